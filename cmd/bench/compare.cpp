@@ -172,7 +172,7 @@ ExitCode compare(Context& context, CompareOptions const& options)
     }
     if (!candidates.empty()) {
         if (context.wants_table()) {
-            console.answer(bench_compare_page(candidates, console.width(), console.color()));
+            console.answer(bench_compare_page(candidates, console.layout()));
         } else {
             answer_json(context, bench::comparison_json(candidates));
         }

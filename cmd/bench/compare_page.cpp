@@ -15,7 +15,7 @@ constexpr std::array k_figures{"rate", "consume_rate", "p50", "p99", "publish_ga
 
 } // namespace
 
-std::string bench_compare_page(std::vector<bench::Candidate> const& candidates, int width, bool color)
+std::string bench_compare_page(std::vector<bench::Candidate> const& candidates, output::Layout layout)
 {
     output::Table table({{"", Align::left, true},
                          {"RATE", Align::right},
@@ -42,7 +42,7 @@ std::string bench_compare_page(std::vector<bench::Candidate> const& candidates, 
             table.add(std::move(most));
         }
     }
-    auto text = table.render(width, color);
+    auto text = table.render(layout);
     auto const conclusions = bench::conclusions(candidates);
     text += conclusions.empty() ? "" : "\n";
     for (auto const& conclusion : conclusions) {

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "bench/comparison.hpp"
+#include "output/layout.hpp"
 
 #include <string>
 #include <vector>
@@ -8,6 +9,6 @@
 namespace rmqha::cmd {
 
 /// A row of medians for each candidate, below it the least and the most of its rounds, then how they differ. Pure.
-std::string bench_compare_page(std::vector<bench::Candidate> const& candidates, int width, bool color);
+std::string bench_compare_page(std::vector<bench::Candidate> const& candidates, output::Layout layout);
 
 } // namespace rmqha::cmd

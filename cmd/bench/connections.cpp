@@ -169,7 +169,7 @@ ExitCode open_connections(Context& context, ConnectionsOptions const& options)
     console.clear_progress();
     report.client = base::own_usage();
     console.answer(context.wants_table()
-                       ? connections_page(report, console.width(), console.color())
+                       ? connections_page(report, console.layout())
                        : output::to_text(connections_json(report), context.format() == output::Format::json));
     auto const& result = report.result;
     auto const broken =

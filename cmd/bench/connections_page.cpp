@@ -24,7 +24,7 @@ using base::format_size;
 using bench::ConnectionsResult;
 using output::Align;
 
-std::string nodes_table(ConnectionsResult const& result, int width, bool color)
+std::string nodes_table(ConnectionsResult const& result, output::Layout layout)
 {
     output::Table table(
         {{"NODE"}, {"OPEN", Align::right}, {"OPENED", Align::right}, {"LOST", Align::right}, {"FAILED", Align::right}});
@@ -32,10 +32,10 @@ std::string nodes_table(ConnectionsResult const& result, int width, bool color)
         table.add({label, format_count(node.open), format_count(node.opened), format_count(node.lost),
                    format_count(node.failed)});
     }
-    return table.render(width, color);
+    return table.render(layout);
 }
 
-std::string memory_table(ConnectionsReport const& report, int width, bool color)
+std::string memory_table(ConnectionsReport const& report, output::Layout layout)
 {
     output::Table table({{"BROKER MEMORY"},
                          {"BEFORE", Align::right},
@@ -46,11 +46,11 @@ std::string memory_table(ConnectionsReport const& report, int width, bool color)
         table.add({name, before == report.before.nodes.end() ? "-" : format_size(before->second.memory.total),
                    format_size(node.memory.total), format_size(node.memory.connections)});
     }
-    return table.empty() ? "" : "\n" + table.render(width, color);
+    return table.empty() ? "" : "\n" + table.render(layout);
 }
 
 /// What went wrong, the most frequent first, and no more than anybody reads.
-std::string troubles_table(ConnectionsResult const& result, int width, bool color)
+std::string troubles_table(ConnectionsResult const& result, output::Layout layout)
 {
     constexpr int k_most = 12;
     std::multimap<std::uint64_t, std::vector<output::Cell>, std::greater<>> rows;
@@ -63,7 +63,7 @@ std::string troubles_table(ConnectionsResult const& result, int width, bool colo
     for (auto row = rows.begin(); row != rows.end() && std::distance(rows.begin(), row) < k_most; ++row) {
         table.add(row->second);
     }
-    return table.empty() ? "" : "\n" + table.render(width, color);
+    return table.empty() ? "" : "\n" + table.render(layout);
 }
 
 std::string held_text(ConnectionsResult const& result)
@@ -126,14 +126,14 @@ std::optional<ConnectionMemory> memory_of_connection(ConnectionsReport const& re
     return memory;
 }
 
-std::string connections_page(ConnectionsReport const& report, int width, bool color)
+std::string connections_page(ConnectionsReport const& report, output::Layout layout)
 {
     auto const& result = report.result;
     LatencyTable const times{.heading = "TIME TO OPEN",
                              .shares = {0.5, 0.9, 0.99, 0.999},
                              .rows = {{"first time", result.first_times}, {"again", result.later_times}}};
-    auto text = nodes_table(result, width, color) + times.render(width, color) + memory_table(report, width, color) +
-                troubles_table(result, width, color) + "\n";
+    auto text = nodes_table(result, layout) + times.render(layout) + memory_table(report, layout) +
+                troubles_table(result, layout) + "\n";
     text +=
         fmt::format("{} of {} connections opened in {}, {}\n", format_count(result.opened), format_count(result.wanted),
                     format_duration(result.opening), bench::format_figure({result.opening_rate(), bench::Unit::rate}));

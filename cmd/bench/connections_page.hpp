@@ -4,6 +4,7 @@
 
 #include "base/process.hpp"
 #include "bench/connections_result.hpp"
+#include "output/layout.hpp"
 
 #include <nlohmann/json_fwd.hpp>
 
@@ -28,7 +29,7 @@ struct ConnectionMemory {
 /// Nothing when it is not known.
 std::optional<ConnectionMemory> memory_of_connection(ConnectionsReport const& report);
 
-std::string connections_page(ConnectionsReport const& report, int width, bool color);
+std::string connections_page(ConnectionsReport const& report, output::Layout layout);
 nlohmann::ordered_json connections_json(ConnectionsReport const& report);
 
 } // namespace rmqha::cmd

@@ -9,7 +9,7 @@
 
 namespace rmqha::cmd {
 
-std::string LatencyTable::render(int width, bool color) const
+std::string LatencyTable::render(output::Layout layout) const
 {
     std::vector<output::Table::Column> columns{{heading}};
     for (double const share : shares) {
@@ -27,7 +27,7 @@ std::string LatencyTable::render(int width, bool color) const
             table.add(std::move(cells));
         }
     }
-    return table.empty() ? "" : "\n" + table.render(width, color);
+    return table.empty() ? "" : "\n" + table.render(layout);
 }
 
 } // namespace rmqha::cmd

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "bench/histogram.hpp"
+#include "output/layout.hpp"
 
 #include <string>
 #include <vector>
@@ -18,7 +19,7 @@ struct LatencyTable {
     std::vector<Row> rows;
 
     /// An empty line and the table; nothing without a row.
-    std::string render(int width, bool color) const;
+    std::string render(output::Layout layout) const;
 };
 
 } // namespace rmqha::cmd

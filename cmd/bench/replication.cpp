@@ -93,7 +93,7 @@ ExitCode replicate(Context& context, ReplicationOptions const& options)
         failure = std::current_exception();
     }
     if (context.wants_table()) {
-        console.answer(bench_replication_page(replication, console.width(), console.color()));
+        console.answer(bench_replication_page(replication, console.layout()));
     } else {
         answer_json(context, bench::replication_json(replication));
     }

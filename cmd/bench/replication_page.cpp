@@ -10,7 +10,7 @@ namespace rmqha::cmd {
 
 using output::Align;
 
-std::string bench_replication_page(bench::Replication const& replication, int width, bool color)
+std::string bench_replication_page(bench::Replication const& replication, output::Layout layout)
 {
     output::Table table({{"ROUND"},
                          {"LEADER", Align::left, true},
@@ -30,7 +30,7 @@ std::string bench_replication_page(bench::Replication const& replication, int wi
     if (replication.rounds.size() > 1) {
         add("median", median_of(replication));
     }
-    return table.render(width, color);
+    return table.render(layout);
 }
 
 } // namespace rmqha::cmd

@@ -23,7 +23,7 @@ std::string per_second(double value)
     return bench::format_figure({value, bench::Unit::rate});
 }
 
-std::string messages_table(bench::Result const& result, int width, bool color)
+std::string messages_table(bench::Result const& result, output::Layout layout)
 {
     output::Table table(
         {{"", Align::left}, {"MESSAGES", Align::right}, {"PER SECOND", Align::right}, {"MB/S", Align::right}});
@@ -37,7 +37,7 @@ std::string messages_table(bench::Result const& result, int width, bool color)
     table.add({"confirmed", format_count(totals.confirmed), per_second(result.confirm_rate())});
     table.add({"consumed", format_count(totals.consumed), per_second(result.consume_rate()),
                megabytes(totals.consumed_bytes)});
-    return table.render(width, color);
+    return table.render(layout);
 }
 
 } // namespace
@@ -104,14 +104,14 @@ std::vector<std::string> bench_remarks(bench::Result const& result)
     return remarks;
 }
 
-std::string bench_page(bench::Result const& result, int width, bool color)
+std::string bench_page(bench::Result const& result, output::Layout layout)
 {
     LatencyTable const latencies{.heading = "LATENCY",
                                  .shares = {0.5, 0.9, 0.99, 0.999, 0.9999},
                                  .rows = {{"until confirmed", result.confirm_latency},
                                           {"until consumed", result.consume_latency},
                                           {"behind schedule", result.schedule_delay}}};
-    auto text = messages_table(result, width, color) + latencies.render(width, color);
+    auto text = messages_table(result, layout) + latencies.render(layout);
     auto const remarks = bench_remarks(result);
     text += remarks.empty() ? "" : "\n";
     for (auto const& remark : remarks) {

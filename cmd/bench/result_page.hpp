@@ -1,6 +1,7 @@
 #pragma once
 
 #include "bench/result.hpp"
+#include "output/layout.hpp"
 
 #include <string>
 #include <vector>
@@ -8,7 +9,7 @@
 namespace rmqha::cmd {
 
 /// What a run showed: messages, latencies, what became of them, what it cost and what limited it. Pure.
-std::string bench_page(bench::Result const& result, int width, bool color);
+std::string bench_page(bench::Result const& result, output::Layout layout);
 
 /// The sentences below the tables, which the page for browsers has too: those with something to say.
 std::vector<std::string> bench_remarks(bench::Result const& result);

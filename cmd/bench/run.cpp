@@ -115,7 +115,7 @@ ExitCode run(Context& context, RunOptions const& options)
     auto const result =
         run_load(target, options.load, {.interval = [&](bench::Interval const& interval) { lines.add(interval); }});
     if (context.wants_table()) {
-        console.answer(bench_page(result, console.width(), console.color()));
+        console.answer(bench_page(result, console.layout()));
     } else {
         answer_json(context, bench::result_json(result));
     }

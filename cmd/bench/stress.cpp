@@ -125,7 +125,7 @@ ExitCode stress(Context& context, StressOptions const& options)
     report.usages = usage.usages();
     report.faults = faults.faults();
     if (context.wants_table()) {
-        console.answer(stress_page(report, console.width(), console.color()));
+        console.answer(stress_page(report, console.layout()));
     } else {
         answer_json(context, stress_json(report));
     }

@@ -16,7 +16,7 @@ namespace {
 
 using output::Align;
 
-std::string growth_table(std::vector<bench::Usage> const& usages, int width, bool color)
+std::string growth_table(std::vector<bench::Usage> const& usages, output::Layout layout)
 {
     output::Table table({{"", Align::left, true},
                          {"", Align::left},
@@ -32,10 +32,10 @@ std::string growth_table(std::vector<bench::Usage> const& usages, int width, boo
         table.add({usage.who, usage.what, amount(growth.early), amount(growth.late),
                    fmt::format("{:+.0f}%", 100 * growth.share()), amount(growth.most)});
     }
-    return table.empty() ? "" : "\n" + table.render(width, color);
+    return table.empty() ? "" : "\n" + table.render(layout);
 }
 
-std::string faults_table(std::vector<drill::FaultRecord> const& faults, int width, bool color)
+std::string faults_table(std::vector<drill::FaultRecord> const& faults, output::Layout layout)
 {
     output::Table table(
         {{"FAULT"}, {"TIMES", Align::right}, {"RECOVERED IN", Align::right}, {"LONGEST", Align::right}});
@@ -52,15 +52,15 @@ std::string faults_table(std::vector<drill::FaultRecord> const& faults, int widt
                        base::format_duration(times[times.size() / 2]), base::format_duration(times.back())});
         }
     }
-    return table.empty() ? "" : "\n" + table.render(width, color);
+    return table.empty() ? "" : "\n" + table.render(layout);
 }
 
 } // namespace
 
-std::string stress_page(StressReport const& report, int width, bool color)
+std::string stress_page(StressReport const& report, output::Layout layout)
 {
-    return bench_page(report.result, width, color) + growth_table(report.usages, width, color) +
-           faults_table(report.faults, width, color);
+    return bench_page(report.result, layout) + growth_table(report.usages, layout) +
+           faults_table(report.faults, layout);
 }
 
 nlohmann::ordered_json stress_json(StressReport const& report)

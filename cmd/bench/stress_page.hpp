@@ -4,6 +4,7 @@
 
 #include "bench/growth.hpp"
 #include "bench/result.hpp"
+#include "output/layout.hpp"
 
 #include <nlohmann/json_fwd.hpp>
 
@@ -20,7 +21,7 @@ struct StressReport {
 };
 
 /// The page of the load, how memory and descriptors grew, and what was broken. Pure.
-std::string stress_page(StressReport const& report, int width, bool color);
+std::string stress_page(StressReport const& report, output::Layout layout);
 nlohmann::ordered_json stress_json(StressReport const& report);
 
 } // namespace rmqha::cmd

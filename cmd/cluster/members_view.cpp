@@ -53,7 +53,7 @@ bool is_whole(MembersView const& view)
                                 [](auto const& one) { return one.severity == health::Severity::critical; });
 }
 
-std::string members_page_of(MembersView const& view, PageOptions const& options)
+std::string members_page_of(MembersView const& view, output::Layout layout)
 {
     auto const& snapshot = view.status.snapshot;
     auto const& name = snapshot.cluster_name.empty() ? view.status.context : snapshot.cluster_name;
@@ -72,7 +72,7 @@ std::string members_page_of(MembersView const& view, PageOptions const& options)
         table.add({node.label(), state_cell(node), or_unknown(node.version), or_unknown(node.erlang),
                    size_text(node.memory_used), size_text(node.disk_free), sees_text(node, snapshot)});
     }
-    text += table.render(options.width, options.color) + findings_list(view.status, options);
+    text += table.render(layout) + findings_list(view.status, {.layout = layout});
     return snapshot.disabled_flags ? text : text + "\nfeature flags: not known\n";
 }
 
@@ -120,7 +120,7 @@ base::ExitCode show_members(Context& context)
     fail_unless_reached(view.status.snapshot);
     auto& console = context.console;
     if (context.wants_table()) {
-        console.answer(members_page_of(view, {.width = console.width(), .color = console.color()}));
+        console.answer(members_page_of(view, console.layout()));
     } else {
         auto const& snapshot = view.status.snapshot;
         ordered_json json{{"schema_version", 1},

@@ -64,7 +64,7 @@ ExitCode check_users(Context& context, session::Management& api)
     audit.findings = audit::findings_of(facts, audit.rules);
     audit.took = context.clock.now() - start;
     auto& console = context.console;
-    console.answer(context.wants_table() ? audit_page(audit, {.width = console.width(), .color = console.color()})
+    console.answer(context.wants_table()                      ? audit_page(audit, console.layout())
                    : context.format() == output::Format::json ? audit_json(audit)
                                                               : audit_ndjson(audit));
     bool const wrong = std::ranges::any_of(

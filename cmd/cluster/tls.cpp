@@ -246,7 +246,7 @@ void show_checked(Context& context, std::vector<CheckedListener> const& all)
                    expiry_text(one.served),
                    {text, style}});
     }
-    context.console.answer(table.render(context.console.width(), context.console.color()));
+    context.console.answer(table.render(context.console.layout()));
 }
 
 ExitCode check_tls(Context& context, TlsCheckOptions const& options)

@@ -19,7 +19,7 @@ ExitCode check_upgrade(Context& context, UpgradeCheckOptions const& options)
 {
     auto const report = ask_for_upgrade(context, {.to = version_wanted(options.to), .conf = options.conf});
     auto& console = context.console;
-    console.answer(context.wants_table() ? upgrade_page(report, {.width = console.width(), .color = console.color()})
+    console.answer(context.wants_table() ? upgrade_page(report, console.layout())
                                          : upgrade_json(report, context.format() == output::Format::json));
     auto const verdict = report.upgrade.verdict;
     return verdict == Verdict::yes ? ExitCode::ok : verdict == Verdict::no ? ExitCode::no : ExitCode::partial;

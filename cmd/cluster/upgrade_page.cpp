@@ -55,7 +55,7 @@ output::Cell todo_cell(UpgradeStep const& step)
     return open > 0 ? output::Cell("not known", output::Style::warning) : output::Cell("ready", output::Style::good);
 }
 
-std::string steps_table(Upgrade const& upgrade, PageOptions const& options)
+std::string steps_table(Upgrade const& upgrade, output::Layout layout)
 {
     output::Table table({{"STEP"}, {"ERLANG"}, {"STATE"}});
     for (auto const& step : upgrade.steps) {
@@ -64,10 +64,10 @@ std::string steps_table(Upgrade const& upgrade, PageOptions const& options)
         table.add({to_string(step.release->series), std::string(step.release->erlang),
                    !next && clear ? output::Cell("later") : todo_cell(step)});
     }
-    return table.render(options.width, options.color);
+    return table.render(layout);
 }
 
-std::string upgrade_finding(audit::Finding const& finding, PageOptions const& options)
+std::string upgrade_finding(audit::Finding const& finding, output::Layout layout)
 {
     constexpr std::size_t k_indent = 10;
     std::string const severity(to_string(finding.severity));
@@ -75,24 +75,24 @@ std::string upgrade_finding(audit::Finding const& finding, PageOptions const& op
     if (finding.count > finding.objects.size()) {
         objects += fmt::format(" and {} more", base::format_count(finding.count - finding.objects.size()));
     }
-    auto text = output::styled(severity, style_of(finding.severity), options.color) +
+    auto text = output::styled(severity, style_of(finding.severity), layout.color) +
                 std::string(k_indent - severity.size(), ' ') +
                 wrapped(output::escaped(fmt::format("{} {}: {}", finding.code, objects, finding.evidence)),
-                        options.width, k_indent) +
+                        layout.width, k_indent) +
                 "\n";
     if (!finding.remedy.empty()) {
         text += std::string(k_indent, ' ') +
-                wrapped("→ next: " + output::escaped(finding.remedy), options.width, k_indent + 2) + "\n";
+                wrapped("→ next: " + output::escaped(finding.remedy), layout.width, k_indent + 2) + "\n";
     }
     return text;
 }
 
 std::string findings_text(std::string const& heading, std::vector<audit::Finding> const& findings,
-                          PageOptions const& options)
+                          output::Layout layout)
 {
     std::string text = findings.empty() ? "" : "\n" + heading;
     for (auto const& finding : findings) {
-        text += upgrade_finding(finding, options);
+        text += upgrade_finding(finding, layout);
     }
     return text;
 }
@@ -113,20 +113,20 @@ Json upgrade_findings_json(std::vector<audit::Finding> const& findings)
 
 } // namespace
 
-std::string upgrade_page(UpgradeReport const& report, PageOptions const& options)
+std::string upgrade_page(UpgradeReport const& report, output::Layout layout)
 {
     auto const& upgrade = report.upgrade;
     auto const style = upgrade.verdict == Verdict::yes  ? output::Style::good
                        : upgrade.verdict == Verdict::no ? output::Style::bad
                                                         : output::Style::warning;
     auto text = fmt::format("{}: {}\n", report.cluster.empty() ? "cluster" : output::escaped(report.cluster),
-                            output::styled(upgrade_headline(upgrade), style, options.color));
-    text += findings_text("", upgrade.findings, options);
+                            output::styled(upgrade_headline(upgrade), style, layout.color));
+    text += findings_text("", upgrade.findings, layout);
     if (!upgrade.steps.empty()) {
-        text += "\n" + steps_table(upgrade, options);
+        text += "\n" + steps_table(upgrade, layout);
     }
     for (auto const& step : upgrade.steps) {
-        text += findings_text(fmt::format("Before {}:\n", to_string(step.release->series)), step.findings, options);
+        text += findings_text(fmt::format("Before {}:\n", to_string(step.release->series)), step.findings, layout);
     }
     if (upgrade.verdict == Verdict::yes && !upgrade.done) {
         auto const next =
@@ -135,7 +135,7 @@ std::string upgrade_page(UpgradeReport const& report, PageOptions const& options
                 wrapped(fmt::format("→ next: back up the definitions, as there is no way back; then upgrade one node "
                                     "after the other to {}",
                                     next),
-                        options.width, 2) +
+                        layout.width, 2) +
                 "\n";
     }
     return text;

@@ -3,6 +3,8 @@
 #include "cmd/monitor/page.hpp"
 #include "maintenance/upgrade.hpp"
 
+#include "output/layout.hpp"
+
 #include <chrono>
 #include <string>
 
@@ -16,7 +18,7 @@ struct UpgradeReport {
 };
 
 /// The verdict on the next step, all steps, and what has to be done before each. Pure.
-std::string upgrade_page(UpgradeReport const& report, PageOptions const& options);
+std::string upgrade_page(UpgradeReport const& report, output::Layout layout);
 
 /// The same as JSON text, schema_version 1. Pure.
 std::string upgrade_json(UpgradeReport const& report, bool indented);

@@ -208,7 +208,7 @@ std::string status_view(provision::ClusterStatus const& status, output::Format f
                    std::to_string(one.node.ports.prometheus),
                    lives ? base::format_duration(one.uptime) : "-"});
     }
-    return text + table.render(console.width(), console.color());
+    return text + table.render(console.layout());
 }
 
 std::string list_view(std::vector<provision::ClusterStatus> const& clusters, output::Format format,
@@ -243,7 +243,7 @@ std::string list_view(std::vector<provision::ClusterStatus> const& clusters, out
                    std::to_string(status.cluster.nodes.front().ports.amqp),
                    status.cluster.created});
     }
-    return table.render(console.width(), console.color());
+    return table.render(console.layout());
 }
 
 } // namespace rmqha::cmd

@@ -189,7 +189,7 @@ base::ExitCode probe_all(Context& context)
     }
     auto& console = context.console;
     if (context.wants_table()) {
-        console.answer(table.render(console.width(), console.color()));
+        console.answer(table.render(console.layout()));
         for (auto const& attempt : attempts) {
             if (attempt.server && !attempt.score.deductions.empty()) {
                 console.answer(
@@ -249,7 +249,7 @@ base::ExitCode spread(Context& context, std::uint64_t count)
     }
     auto& console = context.console;
     if (context.wants_table()) {
-        console.answer(table.render(console.width(), console.color()));
+        console.answer(table.render(console.layout()));
     } else {
         answer_json(context, {{"schema_version", 1},
                               {"strategy", config::to_string(settings.strategy)},

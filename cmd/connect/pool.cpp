@@ -78,7 +78,7 @@ std::string text_of(PoolSummary const& summary, output::Console const& console)
         table.add(
             {label, base::format_count(share.open), base::format_count(share.opened), base::format_count(share.lost)});
     }
-    auto text = summary.nodes.empty() ? std::string() : table.render(console.width(), console.color());
+    auto text = summary.nodes.empty() ? std::string() : table.render(console.layout());
     text += fmt::format("{} of {} open, {} lost, {} replaced", base::format_count(summary.open),
                         base::format_count(summary.size), base::format_count(summary.lost),
                         base::format_count(summary.replaced));

@@ -90,7 +90,7 @@ ordered_json to_json(std::vector<config::Node> const& nodes)
 void answer(Context& context, output::Table const& table, ordered_json const& json)
 {
     auto& console = context.console;
-    console.answer(context.wants_table() ? table.render(console.width(), console.color())
+    console.answer(context.wants_table() ? table.render(console.layout())
                                          : output::to_text(json, context.format() == output::Format::json));
 }
 

@@ -155,7 +155,7 @@ ExitCode can_stop(Context& context, CanStopOptions const& options)
     }
     report.took = context.clock.now() - start;
     auto& console = context.console;
-    console.answer(context.wants_table() ? can_stop_page(report, {.width = console.width(), .color = console.color()})
+    console.answer(context.wants_table() ? can_stop_page(report, console.layout())
                                          : can_stop_json(report, context.format() == output::Format::json));
     auto const verdict = verdict_of(report);
     return verdict == Verdict::yes ? ExitCode::ok : verdict == Verdict::no ? ExitCode::no : ExitCode::partial;

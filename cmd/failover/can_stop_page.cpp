@@ -53,14 +53,14 @@ std::string cluster_name(CanStopReport const& report)
     return output::escaped(name.empty() ? "cluster" : name);
 }
 
-std::string headline(CanStopReport const& report, PageOptions const& options)
+std::string headline(CanStopReport const& report, output::Layout layout)
 {
     auto const verdict = verdict_of(report);
     std::string text;
     if (report.each) {
         auto const may = std::ranges::count(report.answers, Verdict::yes, &StopAnswer::verdict);
         text = output::styled(fmt::format("{} of {} nodes can be stopped, one at a time", may, report.answers.size()),
-                              verdict_style(verdict), options.color);
+                              verdict_style(verdict), layout.color);
     } else {
         auto const& nodes = report.answers.front().nodes;
         std::vector<std::string> names;
@@ -72,13 +72,13 @@ std::string headline(CanStopReport const& report, PageOptions const& options)
         text = verdict == Verdict::yes  ? fmt::format("{} can be stopped{}", who, together)
                : verdict == Verdict::no ? fmt::format("{} must not be stopped{} now", who, together)
                                         : fmt::format("not known whether {} can be stopped{}", who, together);
-        text = output::styled(text, verdict_style(verdict), options.color);
+        text = output::styled(text, verdict_style(verdict), layout.color);
     }
     return fmt::format("{}: {}\n\n", cluster_name(report), text);
 }
 
 /// What the stop does in any case.
-std::string nodes_table(StopAnswer const& answer, PageOptions const& options)
+std::string nodes_table(StopAnswer const& answer, output::Layout layout)
 {
     output::Table table({{"NODE", Align::left, true},
                          {"STATE"},
@@ -89,7 +89,7 @@ std::string nodes_table(StopAnswer const& answer, PageOptions const& options)
         table.add({node.name, state_cell_of(node), count_text(node.connections), count_text(node.leaders),
                    count_text(node.exclusive)});
     }
-    return table.render(options.width, options.color);
+    return table.render(layout);
 }
 
 /// Objections of one kind: they follow each other.
@@ -109,14 +109,14 @@ std::vector<Group> groups_of(std::vector<Objection> const& objections)
     return groups;
 }
 
-std::string group_text(Group const& group, std::size_t limit, PageOptions const& options)
+std::string group_text(Group const& group, std::size_t limit, output::Layout layout)
 {
     auto const& first = *group.front();
     std::string const severity(to_string(first.severity));
     auto const line = [&](std::string const& text) {
-        return wrapped(output::escaped(text), options.width, k_text_column) + "\n";
+        return wrapped(output::escaped(text), layout.width, k_text_column) + "\n";
     };
-    std::string text = "\n" + output::styled(severity, style_of(first.severity), options.color) +
+    std::string text = "\n" + output::styled(severity, style_of(first.severity), layout.color) +
                        std::string(k_text_column - severity.size(), ' ');
     if (group.size() == 1) {
         text += line(fmt::format("{} {}: {}", first.code, first.object, first.reason));
@@ -132,12 +132,12 @@ std::string group_text(Group const& group, std::size_t limit, PageOptions const&
     }
     if (!first.remedy.empty()) {
         text += std::string(k_text_column, ' ') +
-                wrapped("→ next: " + output::escaped(first.remedy), options.width, k_text_column + 2) + "\n";
+                wrapped("→ next: " + output::escaped(first.remedy), layout.width, k_text_column + 2) + "\n";
     }
     return text;
 }
 
-std::string next_step(StopAnswer const& answer, PageOptions const& options)
+std::string next_step(StopAnswer const& answer, output::Layout layout)
 {
     std::vector<std::string> drains;
     for (Stopping const& node : answer.nodes) {
@@ -152,7 +152,7 @@ std::string next_step(StopAnswer const& answer, PageOptions const& options)
            wrapped("→ next: " + output::escaped(fmt::format("{}", fmt::join(drains, " && "))) +
                        ", to move clients and leaders to other nodes; then stop " +
                        (answer.nodes.size() > 1 ? "them" : "it"),
-                   options.width, 2) +
+                   layout.width, 2) +
            "\n";
 }
 
@@ -175,7 +175,7 @@ std::string because_of(StopAnswer const& answer)
     return parts.empty() ? "-" : fmt::format("{}", fmt::join(parts, "; "));
 }
 
-std::string each_table(CanStopReport const& report, PageOptions const& options)
+std::string each_table(CanStopReport const& report, output::Layout layout)
 {
     output::Table table({{"NODE", Align::left, true},
                          {"STATE"},
@@ -189,7 +189,7 @@ std::string each_table(CanStopReport const& report, PageOptions const& options)
                    Cell(std::string(to_string(answer.verdict)), verdict_style(answer.verdict)),
                    count_text(node.connections), count_text(node.leaders), because_of(answer)});
     }
-    return table.render(options.width, options.color);
+    return table.render(layout);
 }
 
 /// What is about no queue, told once though it goes for several nodes.
@@ -210,15 +210,15 @@ std::vector<Objection> about_the_cluster(CanStopReport const& report)
     return shared;
 }
 
-std::string survival_line(failover::Survival const& survival, PageOptions const& options)
+std::string survival_line(failover::Survival const& survival, output::Layout layout)
 {
     std::string const lead = "survives the loss of any one node: ";
     auto const verdict =
         survival.verdict == Verdict::unknown ? std::string("not known") : std::string(to_string(survival.verdict));
-    auto line = wrapped(lead + verdict + ", because " + output::escaped(survival.because), options.width, 2);
+    auto line = wrapped(lead + verdict + ", because " + output::escaped(survival.because), layout.width, 2);
     if (line.compare(lead.size(), verdict.size(), verdict) == 0) { // and not on two lines of a narrow terminal
         line.replace(lead.size(), verdict.size(),
-                     output::styled(verdict, verdict_style(survival.verdict), options.color));
+                     output::styled(verdict, verdict_style(survival.verdict), layout.color));
     }
     return "\n" + line + "\n";
 }
@@ -240,20 +240,20 @@ Verdict verdict_of(CanStopReport const& report)
     return any(Verdict::no) ? Verdict::no : any(Verdict::unknown) ? Verdict::unknown : Verdict::yes;
 }
 
-std::string can_stop_page(CanStopReport const& report, PageOptions const& options)
+std::string can_stop_page(CanStopReport const& report, output::Layout layout)
 {
-    std::string page = headline(report, options);
+    std::string page = headline(report, layout);
     std::vector<Objection> const shared = report.each ? about_the_cluster(report) : report.answers.front().objections;
-    page += report.each ? each_table(report, options) : nodes_table(report.answers.front(), options);
+    page += report.each ? each_table(report, layout) : nodes_table(report.answers.front(), layout);
     for (Group const& group : groups_of(shared)) {
-        page += group_text(group, report.limit, options);
+        page += group_text(group, report.limit, layout);
     }
     if (!report.each) {
-        page += next_step(report.answers.front(), options);
+        page += next_step(report.answers.front(), layout);
     } else if (any_queue(report)) {
         page += "\nrun \"rmqha failover can-stop NODE\" to list the queues\n";
     }
-    return page + survival_line(report.survival, options);
+    return page + survival_line(report.survival, layout);
 }
 
 } // namespace rmqha::cmd

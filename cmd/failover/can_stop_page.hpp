@@ -3,6 +3,7 @@
 #include "cmd/monitor/page.hpp"
 
 #include "failover/stop_answer.hpp"
+#include "output/layout.hpp"
 
 #include <chrono>
 #include <string>
@@ -28,7 +29,7 @@ failover::Verdict verdict_of(CanStopReport const& report);
 
 /// The verdict, what the stop does in any case, and what speaks against it, each kind with what to do; without a named
 /// node a row for each, and what goes for all. Pure.
-std::string can_stop_page(CanStopReport const& report, PageOptions const& options);
+std::string can_stop_page(CanStopReport const& report, output::Layout layout);
 
 /// The same as JSON text, schema_version 1, with all objections. Pure.
 std::string can_stop_json(CanStopReport const& report, bool indented);

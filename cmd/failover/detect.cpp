@@ -63,10 +63,8 @@ ExitCode detect(Context& context, DetectOptions const& options)
     }
     record_changes(context, report);
     auto& console = context.console;
-    console.answer(
-        context.wants_table()
-            ? detect_page(report, {.width = console.width(), .color = console.color(), .explain = options.explain})
-            : detect_json(report, context.format() == output::Format::json));
+    console.answer(context.wants_table() ? detect_page(report, {.layout = console.layout(), .explain = options.explain})
+                                         : detect_json(report, context.format() == output::Format::json));
     fail_unless_reached(snapshot); // what was seen is told all the same: most of all then
     if (any_failed(report)) {
         return ExitCode::no;

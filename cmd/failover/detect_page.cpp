@@ -84,12 +84,12 @@ std::string headline(DetectReport const& report, PageOptions const& options)
     }
     std::vector<std::string> parts;
     for (auto const& [condition, count] : counts) {
-        parts.push_back(
-            output::styled(fmt::format("{} {}", count, words_of(condition)), style_of(condition), options.color));
+        parts.push_back(output::styled(fmt::format("{} {}", count, words_of(condition)), style_of(condition),
+                                       options.layout.color));
     }
     bool const well = all_run(report) && counts[Condition::running] == nodes.size();
     std::string const verdict =
-        well ? output::styled(fmt::format("all {} nodes are running", nodes.size()), Style::good, options.color)
+        well ? output::styled(fmt::format("all {} nodes are running", nodes.size()), Style::good, options.layout.color)
              : fmt::format("{}", fmt::join(parts, ", "));
     std::string text = fmt::format("{}: {}\n", output::escaped(name), verdict);
     auto const& cut_off = report.detection.cut_off;
@@ -97,7 +97,7 @@ std::string headline(DetectReport const& report, PageOptions const& options)
         auto const* const what = cut_off.chance == failover::CutOff::Chance::likely
                                      ? "probably this host is cut off, not the nodes: "
                                      : "possibly this host is cut off, not the nodes: ";
-        text += "  " + wrapped(output::escaped(what + cut_off.reason), options.width, 2) + "\n";
+        text += "  " + wrapped(output::escaped(what + cut_off.reason), options.layout.width, 2) + "\n";
     }
     return text;
 }
@@ -116,19 +116,19 @@ std::string table_of(DetectReport const& report, PageOptions const& options)
                    outcome_text(one.node.amqp), outcome_text(one.node.management), outcome_text(one.node.metrics),
                    peers_text(one.peers)});
     }
-    return table.render(options.width, options.color);
+    return table.render(options.layout);
 }
 
 /// A word in its colour, and behind it what there is to say, wrapped.
 std::string entry(std::string const& word, Style style, std::string const& text, std::string const& remedy,
                   PageOptions const& options)
 {
-    std::string result = "\n" + output::styled(word, style, options.color) +
+    std::string result = "\n" + output::styled(word, style, options.layout.color) +
                          std::string(k_detail_indent - std::min(k_detail_indent - 1, word.size()), ' ') +
-                         wrapped(output::escaped(text), options.width, k_detail_indent) + "\n";
+                         wrapped(output::escaped(text), options.layout.width, k_detail_indent) + "\n";
     if (!remedy.empty()) {
         result += std::string(k_detail_indent, ' ') +
-                  wrapped("→ next: " + output::escaped(remedy), options.width, k_detail_indent + 2) + "\n";
+                  wrapped("→ next: " + output::escaped(remedy), options.layout.width, k_detail_indent + 2) + "\n";
     }
     return result;
 }
@@ -160,7 +160,7 @@ std::string evidence_of(Detected const& one, PageOptions const& options)
 {
     std::string text = "\n" + output::escaped(one.node.label()) + "\n";
     auto const add = [&](std::string const& line) {
-        text += wrapped("  " + output::escaped(line), options.width, 4) + "\n";
+        text += wrapped("  " + output::escaped(line), options.layout.width, 4) + "\n";
     };
     auto const way = [&](char const* name, health::Asked const& asked) {
         add(asked.answered() ? fmt::format("{}: answered in {}", name, base::format_duration(asked.took))

@@ -175,9 +175,8 @@ ExitCode diagnose(Context& context, DiagnoseOptions const& options)
     auto& console = context.console;
     switch (context.format()) {
     case output::Format::table:
-        console.answer(diagnose_page(
-            diagnosis,
-            {.width = console.width(), .color = console.color(), .rows = options.limit.value_or(k_default_rows)}));
+        console.answer(
+            diagnose_page(diagnosis, {.layout = console.layout(), .rows = options.limit.value_or(k_default_rows)}));
         break;
     case output::Format::json:
         console.answer(diagnose_json(diagnosis, options.limit.value_or(0)));

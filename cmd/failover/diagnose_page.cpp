@@ -57,7 +57,7 @@ std::string timeline_text(logs::Diagnosis const& diagnosis, DiagnosePageOptions 
                    times_text(episode),
                    {event_text(episode, k_named), style_of(traits_of(episode.kind).severity)}});
     }
-    auto text = table.render(options.width, options.color);
+    auto text = table.render(options.layout);
     if (rows.size() < diagnosis.timeline.size()) {
         text += fmt::format("… and {} earlier rows (--limit 0 shows all)\n",
                             base::format_count(diagnosis.timeline.size() - rows.size()));
@@ -71,12 +71,13 @@ std::string cause_text(logs::Cause const& cause, DiagnosePageOptions const& opti
     std::string const blank(k_indent, ' ');
     std::string const certainty(to_string(cause.certainty));
     auto const style = cause.certainty == Certainty::possible ? Style::warning : Style::bad;
-    auto text = output::styled(certainty, style, options.color) + std::string(k_indent - certainty.size(), ' ') +
-                wrapped(output::escaped(cause.code + ": " + cause.summary), options.width, k_indent) + "\n";
+    auto text = output::styled(certainty, style, options.layout.color) + std::string(k_indent - certainty.size(), ' ') +
+                wrapped(output::escaped(cause.code + ": " + cause.summary), options.layout.width, k_indent) + "\n";
     for (auto const& line : cause.evidence) {
-        text += blank + wrapped("- " + output::escaped(line), options.width, k_indent + 2) + "\n";
+        text += blank + wrapped("- " + output::escaped(line), options.layout.width, k_indent + 2) + "\n";
     }
-    return text + blank + wrapped("→ next: " + output::escaped(cause.remedy), options.width, k_indent + 2) + "\n";
+    return text + blank + wrapped("→ next: " + output::escaped(cause.remedy), options.layout.width, k_indent + 2) +
+           "\n";
 }
 
 std::string summary(logs::Diagnosis const& diagnosis)
@@ -137,7 +138,7 @@ std::string diagnose_page(logs::Diagnosis const& diagnosis, DiagnosePageOptions 
     for (auto const& cause : diagnosis.causes) {
         text += cause_text(cause, options);
     }
-    return text + (diagnosis.causes.empty() ? "" : "\n") + wrapped(summary(diagnosis), options.width, 2);
+    return text + (diagnosis.causes.empty() ? "" : "\n") + wrapped(summary(diagnosis), options.layout.width, 2);
 }
 
 } // namespace rmqha::cmd

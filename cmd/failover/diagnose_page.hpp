@@ -2,6 +2,8 @@
 
 #include "logs/diagnosis.hpp"
 
+#include "output/layout.hpp"
+
 #include <cstddef>
 #include <span>
 #include <string>
@@ -9,8 +11,7 @@
 namespace rmqha::cmd {
 
 struct DiagnosePageOptions {
-    int width = 80; ///< columns
-    bool color = false;
+    output::Layout layout{};
     std::size_t rows = 50; ///< of the timeline, the latest; 0: all
 };
 

@@ -132,7 +132,7 @@ void answer(Context& context, DrillReport const& report)
 {
     auto& console = context.console;
     if (context.wants_table()) {
-        console.answer(drill_page(report, console.width(), console.color()));
+        console.answer(drill_page(report, console.layout()));
     } else {
         answer_json(context, drill_json(report));
     }

@@ -34,7 +34,7 @@ std::optional<base::Duration> first_detected(drill::RoundResult const& round)
     return first;
 }
 
-std::string rounds_table(DrillReport const& report, int width, bool color)
+std::string rounds_table(DrillReport const& report, output::Layout layout)
 {
     output::Table table({{"#", Align::right},
                          {"FAULT"},
@@ -56,11 +56,11 @@ std::string rounds_table(DrillReport const& report, int width, bool color)
                    count_cell(account.lost, Style::bad), count_cell(drill::duplicates_of(account), Style::plain),
                    count_cell(drill::reordered_of(account), Style::warning)});
     }
-    return table.render(width, color);
+    return table.render(layout);
 }
 
 /// Of a drill of one round: how long its publishers were held up.
-std::string times_table(DrillReport const& report, int width, bool color)
+std::string times_table(DrillReport const& report, output::Layout layout)
 {
     auto const& round = report.rounds.front();
     output::Table table({{"PUBLISHER AT", Align::left, true},
@@ -73,11 +73,11 @@ std::string times_table(DrillReport const& report, int width, bool color)
         table.add({round.publishers[i].home, or_dash(outage.detected), or_dash(report.by_confirms(outage.back)),
                    or_dash(report.by_confirms(outage.downtime)), or_dash(report.by_confirms(outage.mending))});
     }
-    return table.render(width, color);
+    return table.render(layout);
 }
 
 /// Of the same: what became of their messages.
-std::string messages_table(drill::RoundResult const& round, int width, bool color)
+std::string messages_table(drill::RoundResult const& round, output::Layout layout)
 {
     output::Table table({{"PUBLISHER AT", Align::left, true},
                          {"CONFIRMED", Align::right},
@@ -94,17 +94,17 @@ std::string messages_table(drill::RoundResult const& round, int width, bool colo
                    count_cell(account.lost, Style::bad), count_cell(account.duplicates, Style::plain),
                    count_cell(account.reordered, Style::warning)});
     }
-    return table.render(width, color);
+    return table.render(layout);
 }
 
 } // namespace
 
-std::string drill_page(DrillReport const& report, int width, bool color)
+std::string drill_page(DrillReport const& report, output::Layout layout)
 {
-    auto text = rounds_table(report, width, color);
+    auto text = rounds_table(report, layout);
     if (report.rounds.size() == 1) {
-        text += "\n" + times_table(report, width, color);
-        text += "\n" + messages_table(report.rounds.front(), width, color);
+        text += "\n" + times_table(report, layout);
+        text += "\n" + messages_table(report.rounds.front(), layout);
     }
     auto const totals = drill::totals_of(report.rounds);
     text += fmt::format("\n{} {}, {} lost, {} duplicated, {} out of order\nlongest downtime {}\n",
@@ -122,10 +122,10 @@ std::string drill_page(DrillReport const& report, int width, bool color)
                             totals.stuck, report.rounds.size());
     }
     for (auto const& broken : report.broken_limits) {
-        text += output::styled("failed: " + broken, Style::bad, color) + "\n";
+        text += output::styled("failed: " + broken, Style::bad, layout.color) + "\n";
     }
     if (report.broken_limits.empty()) {
-        text += output::styled("passed", Style::good, color) + "\n";
+        text += output::styled("passed", Style::good, layout.color) + "\n";
     }
     return text;
 }

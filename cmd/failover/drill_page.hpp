@@ -2,6 +2,8 @@
 
 #include "drill/verdict.hpp"
 
+#include "output/layout.hpp"
+
 #include <nlohmann/json_fwd.hpp>
 
 #include <optional>
@@ -26,7 +28,7 @@ struct DrillReport {
 };
 
 /// A row for each round, then, of a drill of one round, two tables of its publishers; totals and verdict. Pure.
-std::string drill_page(DrillReport const& report, int width, bool color);
+std::string drill_page(DrillReport const& report, output::Layout layout);
 
 /// The same facts, and the timeline of each publisher; times count from the fault.
 nlohmann::ordered_json drill_json(DrillReport const& report);

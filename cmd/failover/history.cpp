@@ -66,7 +66,7 @@ std::deque<ordered_json> events_of(HistoryOptions const& options, std::chrono::s
     return events;
 }
 
-std::string table_of(std::deque<ordered_json> const& events, int width, bool color)
+std::string table_of(std::deque<ordered_json> const& events, output::Layout layout)
 {
     output::Table table({{"TIME"},
                          {"CLUSTER", output::Align::left, true},
@@ -89,7 +89,7 @@ std::string table_of(std::deque<ordered_json> const& events, int width, bool col
                                 reason.empty() ? "" : ": " + reason),
                     style}});
     }
-    return table.render(width, color);
+    return table.render(layout);
 }
 
 base::ExitCode history(Context& context, HistoryOptions const& options)
@@ -107,7 +107,7 @@ base::ExitCode history(Context& context, HistoryOptions const& options)
         console.note(fmt::format(
             "no events{}: this user's \"rmqha failover run\", \"recover\" and \"detect\" have recorded none", of));
     } else {
-        console.answer(table_of(events, console.width(), console.color()));
+        console.answer(table_of(events, console.layout()));
     }
     return base::ExitCode::ok;
 }

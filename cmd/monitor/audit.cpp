@@ -68,7 +68,7 @@ ExitCode run(Context& context, AuditOptions const& options)
     auto& console = context.console;
     switch (context.format()) {
     case output::Format::table:
-        console.answer(audit_page(audit, {.width = console.width(), .color = console.color()}));
+        console.answer(audit_page(audit, console.layout()));
         break;
     case output::Format::json:
         console.answer(audit_json(audit));

@@ -78,7 +78,7 @@ Json finding_json(audit::Finding const& finding)
 
 } // namespace
 
-std::string audit_page(Audit const& audit, AuditPageOptions const& options)
+std::string audit_page(Audit const& audit, output::Layout const& options)
 {
     constexpr std::size_t k_indent = 10;
     std::string text;

@@ -2,6 +2,8 @@
 
 #include "audit/rules.hpp"
 
+#include "output/layout.hpp"
+
 #include <string>
 #include <vector>
 
@@ -18,13 +20,8 @@ struct Audit {
     std::vector<std::string> left_out; ///< codes given with --skip
 };
 
-struct AuditPageOptions {
-    int width = 80; ///< columns
-    bool color = false;
-};
-
 /// Findings with what to do next, then how many rules came out how. Pure.
-std::string audit_page(Audit const& audit, AuditPageOptions const& options);
+std::string audit_page(Audit const& audit, output::Layout const& options);
 
 /// The same as JSON text, schema_version 1. Pure.
 std::string audit_json(Audit const& audit);

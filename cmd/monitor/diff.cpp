@@ -83,7 +83,7 @@ ExitCode diff(Context& context, DiffOptions const& options)
     auto& console = context.console;
     switch (context.format()) {
     case output::Format::table:
-        console.answer(diff_page(comparison, {.width = console.width(), .color = console.color()}));
+        console.answer(diff_page(comparison, console.layout()));
         break;
     case output::Format::json:
         console.answer(diff_json(comparison));

@@ -48,7 +48,7 @@ Json change_json(Change const& change)
             {"after", text(change.after)}};
 }
 
-std::string change_text(Change const& change, DiffPageOptions const& options)
+std::string change_text(Change const& change, output::Layout const& options)
 {
     bool const came = change.before.empty();
     bool const went = change.after.empty();
@@ -68,7 +68,7 @@ std::string change_text(Change const& change, DiffPageOptions const& options)
 
 } // namespace
 
-std::string diff_page(Comparison const& comparison, DiffPageOptions const& options)
+std::string diff_page(Comparison const& comparison, output::Layout const& options)
 {
     auto const& difference = comparison.difference;
     auto text = moment_text("-", comparison.before, comparison.before_from) +

@@ -2,6 +2,8 @@
 
 #include "moments/difference.hpp"
 
+#include "output/layout.hpp"
+
 #include <string>
 #include <vector>
 
@@ -16,13 +18,8 @@ struct Comparison {
     moments::Difference difference;
 };
 
-struct DiffPageOptions {
-    int width = 80; ///< columns
-    bool color = false;
-};
-
 /// Both moments, then what changed, at most twenty of a kind. Pure.
-std::string diff_page(Comparison const& comparison, DiffPageOptions const& options);
+std::string diff_page(Comparison const& comparison, output::Layout const& options);
 
 /// The same as JSON text, schema_version 1, with all changes. Pure.
 std::string diff_json(Comparison const& comparison);

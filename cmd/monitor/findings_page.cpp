@@ -133,7 +133,7 @@ std::string queues_table(Status const& status, PageOptions const& options)
                    queue->messages ? base::format_count(*queue->messages) : "-",
                    Cell(fmt::format("{}", fmt::join(codes, ", ")), style_of(list->front()->severity))});
     }
-    std::string text = "\n" + table.render(options.width, options.color);
+    std::string text = "\n" + table.render(options.layout);
     if (risky.size() > k_most_rows) {
         text +=
             fmt::format("… and {} more (--format json lists all)\n", base::format_count(risky.size() - k_most_rows));
@@ -176,12 +176,12 @@ std::string findings_list(Status const& status, PageOptions const& options)
         auto const* const finding = groups[i].finding;
         std::string const severity(to_string(finding->severity));
         std::string const what = finding_text(groups[i]);
-        text += "\n" + output::styled(severity, style_of(finding->severity), options.color) +
-                std::string(k_indent - severity.size(), ' ') + wrapped(output::escaped(what), options.width, k_indent) +
-                "\n";
+        text += "\n" + output::styled(severity, style_of(finding->severity), options.layout.color) +
+                std::string(k_indent - severity.size(), ' ') +
+                wrapped(output::escaped(what), options.layout.width, k_indent) + "\n";
         if (!finding->remedy.empty()) {
             text += std::string(k_indent, ' ') +
-                    wrapped("→ next: " + output::escaped(finding->remedy), options.width, k_indent + 2) + "\n";
+                    wrapped("→ next: " + output::escaped(finding->remedy), options.layout.width, k_indent + 2) + "\n";
         }
     }
     if (groups.size() > k_most_rows) {

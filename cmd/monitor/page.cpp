@@ -49,7 +49,7 @@ std::string nodes_table(Status const& status, PageOptions const& options)
                    node.version.empty() ? "-" : node.version,
                    shown(node.uptime, [](base::milliseconds uptime) { return base::format_duration(uptime); })});
     }
-    return table.render(options.width, options.color);
+    return table.render(options.layout);
 }
 
 std::string headline(Status const& status, PageOptions const& options)
@@ -61,7 +61,7 @@ std::string headline(Status const& status, PageOptions const& options)
     }
     std::string text =
         fmt::format("{}: {}  score {} of 100{}\n", output::escaped(name),
-                    output::styled(std::string(to_string(score.state)), style_of(score.state), options.color),
+                    output::styled(std::string(to_string(score.state)), style_of(score.state), options.layout.color),
                     score.value, score.partial ? ", partial: some data is missing" : "");
     std::string why;
     if (score.state == Severity::ok) {
@@ -80,7 +80,7 @@ std::string headline(Status const& status, PageOptions const& options)
         }
         why = fmt::format("{}", fmt::join(parts, "; "));
     }
-    return text + wrapped("  " + output::escaped(why), options.width, 2) + "\n";
+    return text + wrapped("  " + output::escaped(why), options.layout.width, 2) + "\n";
 }
 
 /// What clients do, as far as it was asked for and told. A client counts only some seconds after it has connected: that
@@ -118,7 +118,7 @@ std::string explanation(Status const& status, PageOptions const& options)
         if (deduction.findings > 1) {
             line += fmt::format(" and {} more with the same cause", deduction.findings - 1);
         }
-        text += fmt::format("  {:>6}  {}\n", -deduction.points, wrapped(line, options.width, 10));
+        text += fmt::format("  {:>6}  {}\n", -deduction.points, wrapped(line, options.layout.width, 10));
     }
     if (score.capped) {
         text += fmt::format("  {:>6}  highest score with a critical finding\n", health::k_most_with_critical);
@@ -132,7 +132,7 @@ std::string explanation(Status const& status, PageOptions const& options)
         text += fmt::format("  {}: score {}; metrics: {}, peers: {}\n", output::escaped(node.label()), scores[i].score,
                             figures, node.view ? node.view->source : "none");
     }
-    text += wrapped("  queues: " + output::escaped(status.snapshot.queues_source), options.width, 4) + "\n";
+    text += wrapped("  queues: " + output::escaped(status.snapshot.queues_source), options.layout.width, 4) + "\n";
     if (!status.snapshot.depths_source.empty()) {
         text += fmt::format("  messages and consumers: {}\n", output::escaped(status.snapshot.depths_source));
     }

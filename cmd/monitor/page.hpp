@@ -2,6 +2,7 @@
 
 #include "health/score.hpp"
 #include "output/console.hpp"
+#include "output/layout.hpp"
 
 #include <string>
 #include <vector>
@@ -18,8 +19,7 @@ struct Status {
 };
 
 struct PageOptions {
-    int width = 80; ///< columns
-    bool color = false;
+    output::Layout layout{};
     bool explain = false; ///< how the score came about, what was skipped, and who told what
 };
 

@@ -41,8 +41,7 @@ std::string text_of(Context& context, StatusOptions const& options, Status const
     case StatusFormat::table:
         break;
     }
-    return status_page(
-        status, {.width = context.console.width(), .color = context.console.color(), .explain = options.explain});
+    return status_page(status, {.layout = context.console.layout(), .explain = options.explain});
 }
 
 base::ExitCode status(Context& context, StatusOptions const& options)

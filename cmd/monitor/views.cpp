@@ -20,7 +20,7 @@ base::ExitCode views(Context& context)
     std::erase_if(status.findings, [](health::Finding const& finding) { return !is_about_views(finding); });
 
     auto& console = context.console;
-    console.answer(context.wants_table() ? views_page(status, {.width = console.width(), .color = console.color()})
+    console.answer(context.wants_table() ? views_page(status, console.layout())
                                          : views_json(status, context.format() == output::Format::json));
     if (views_disagree(status)) {
         return base::ExitCode::no;

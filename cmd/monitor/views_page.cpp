@@ -64,7 +64,7 @@ Cell belief_cell(health::Snapshot const& snapshot, Node const& teller, std::stri
     return {text, up ? Style::good : Style::bad};
 }
 
-std::string matrix(health::Snapshot const& snapshot, PageOptions const& options)
+std::string matrix(health::Snapshot const& snapshot, output::Layout layout)
 {
     auto const members = members_of(snapshot);
     std::vector<output::Table::Column> columns{{"", Align::right}, {"NODE", Align::left, true}};
@@ -83,7 +83,7 @@ std::string matrix(health::Snapshot const& snapshot, PageOptions const& options)
         row.push_back(node.view ? Cell(node.view->source) : Cell("none", Style::warning));
         table.add(row);
     }
-    return table.render(options.width, options.color);
+    return table.render(layout);
 }
 
 /// Whether two nodes tell the same kind of view: others cannot be held against each other.
@@ -132,15 +132,15 @@ bool views_complete(Status const& status)
            });
 }
 
-std::string views_page(Status const& status, PageOptions const& options)
+std::string views_page(Status const& status, output::Layout layout)
 {
-    std::string text = headline(status, options.color) + matrix(status.snapshot, options);
+    std::string text = headline(status, layout.color) + matrix(status.snapshot, layout);
     for (Node const& node : status.snapshot.nodes) {
         if (!node.view && !node.why.empty()) {
-            text += "\n" + wrapped(output::escaped(node.label() + ": " + node.why), options.width, 2) + "\n";
+            text += "\n" + wrapped(output::escaped(node.label() + ": " + node.why), layout.width, 2) + "\n";
         }
     }
-    return text + findings_list(status, options);
+    return text + findings_list(status, {.layout = layout});
 }
 
 std::string views_json(Status const& status, bool indented)

@@ -2,6 +2,8 @@
 
 #include "cmd/monitor/page.hpp"
 
+#include "output/layout.hpp"
+
 #include <string>
 
 namespace rmqha::cmd {
@@ -16,7 +18,7 @@ bool views_disagree(Status const& status);
 bool views_complete(Status const& status);
 
 /// A row for each node that tells, a column for each it tells of; below it what is wrong and what to do. Pure.
-std::string views_page(Status const& status, PageOptions const& options);
+std::string views_page(Status const& status, output::Layout layout);
 
 /// The same as JSON text, schema_version 1; "agree" is null when there was nothing to compare. Pure.
 std::string views_json(Status const& status, bool indented);

@@ -161,7 +161,7 @@ void show_comparison(Context& context, PolicyComparison const& compared)
         answer_json(context, json);
         return;
     }
-    console.answer(plan_page(compared.plan, {.width = console.width(), .color = console.color()}));
+    console.answer(plan_page(compared.plan, console.layout()));
     if (!compared.not_in_file.empty()) {
         console.note(fmt::format("{} polic{} not in the file; --prune deletes them", compared.not_in_file.size(),
                                  compared.not_in_file.size() == 1 ? "y is" : "ies are"));

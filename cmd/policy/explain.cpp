@@ -42,7 +42,7 @@ ExitCode explain(Context& context, ExplainOptions const& options)
     auto const explanation = policy::explanation_of(evaluator, queue);
     auto& console = context.console;
     if (context.wants_table()) {
-        console.answer(explanation_page(explanation, {.width = console.width(), .color = console.color()}));
+        console.answer(explanation_page(explanation, console.layout()));
     } else {
         answer_json(context, explanation_json(explanation));
     }

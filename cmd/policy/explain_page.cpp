@@ -65,16 +65,16 @@ char const* kind_of_policy(PolicyKind kind)
     return kind == PolicyKind::policy ? "policy" : "operator";
 }
 
-std::string keys_table(policy::Explanation const& explanation, PolicyLayout const& layout)
+std::string keys_table(policy::Explanation const& explanation, output::Layout const& layout)
 {
     output::Table table({{"KEY"}, {.heading = "VALUE", .wraps = true}, {"FROM"}, {.heading = "NOTE", .wraps = true}});
     for (auto const& key : explanation.keys) {
         table.add({key.key, plain_value(key.value), origin_name(key), policy::note_of(key, explanation.queue.type)});
     }
-    return table.render(layout.width, layout.color);
+    return table.render(layout);
 }
 
-std::string verdicts_table(policy::Explanation const& explanation, PolicyLayout const& layout)
+std::string verdicts_table(policy::Explanation const& explanation, output::Layout const& layout)
 {
     output::Table table({{"POLICY", Align::left, true},
                          {"KIND"},
@@ -88,12 +88,12 @@ std::string verdicts_table(policy::Explanation const& explanation, PolicyLayout 
                    {fate_name(verdict.fate), style_of(verdict.fate)},
                    policy::reason_of(verdict, explanation)});
     }
-    return table.render(layout.width, layout.color);
+    return table.render(layout);
 }
 
 } // namespace
 
-std::string explanation_page(policy::Explanation const& explanation, PolicyLayout const& layout)
+std::string explanation_page(policy::Explanation const& explanation, output::Layout const& layout)
 {
     auto const& queue = explanation.queue;
     auto page = fmt::format("{} queue \"{}\" in vhost \"{}\"\n", queue.type, output::escaped(queue.name),

@@ -114,7 +114,7 @@ std::string changes_text(policy::Effective const& before, policy::Effective cons
     return fmt::format("{}", fmt::join(parts, "; "));
 }
 
-std::string queues_table(std::vector<policy::QueueChange> const& changes, PolicyLayout const& layout)
+std::string queues_table(std::vector<policy::QueueChange> const& changes, output::Layout const& layout)
 {
     output::Table table({{"VHOST", output::Align::left, true},
                          {"QUEUE", output::Align::left, true},
@@ -130,7 +130,7 @@ std::string queues_table(std::vector<policy::QueueChange> const& changes, Policy
                    {was == is ? was : fmt::format("{} -> {}", was, is)},
                    {changes_text(before, after)}});
     }
-    return table.render(layout.width, layout.color);
+    return table.render(layout);
 }
 
 std::string gap_line(policy::Gap const& gap)
@@ -210,7 +210,7 @@ std::string differences_text(Policy const& before, Policy const& after)
     return fmt::format("{}", fmt::join(parts, ", "));
 }
 
-std::string policies_page(std::vector<Policy> const& policies, PolicyLayout const& layout)
+std::string policies_page(std::vector<Policy> const& policies, output::Layout const& layout)
 {
     output::Table table({{"VHOST", output::Align::left, true},
                          {"NAME", output::Align::left, true},
@@ -228,7 +228,7 @@ std::string policies_page(std::vector<Policy> const& policies, PolicyLayout cons
                    one.pattern,
                    line_of(one.definition)});
     }
-    return table.render(layout.width, layout.color);
+    return table.render(layout);
 }
 
 std::string policy_page(Policy const& one)
@@ -247,7 +247,7 @@ std::string policy_page(Policy const& one)
     return page;
 }
 
-std::string plan_page(policy::Plan const& plan, PolicyLayout const& layout)
+std::string plan_page(policy::Plan const& plan, output::Layout const& layout)
 {
     if (plan.empty()) {
         return "nothing to change\n";

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "output/layout.hpp"
 #include "policy/explanation.hpp"
 #include "policy/lint.hpp"
 #include "policy/plan.hpp"
@@ -10,12 +11,6 @@
 #include <vector>
 
 namespace rmqha::cmd {
-
-/// How a page is laid out.
-struct PolicyLayout {
-    int width = 80;
-    bool color = false;
-};
 
 /// A value without the quotes that JSON has around a string.
 std::string plain_value(std::string const& json);
@@ -28,14 +23,14 @@ std::string priority_text(double priority);
 std::string differences_text(policy::Policy const& before, policy::Policy const& after);
 
 /// A table of policies, one per line.
-std::string policies_page(std::vector<policy::Policy> const& policies, PolicyLayout const& layout);
+std::string policies_page(std::vector<policy::Policy> const& policies, output::Layout const& layout);
 /// Everything of one policy.
 std::string policy_page(policy::Policy const& policy);
 /// What is in force at a queue, where from, and what became of every policy.
-std::string explanation_page(policy::Explanation const& explanation, PolicyLayout const& layout);
+std::string explanation_page(policy::Explanation const& explanation, output::Layout const& layout);
 std::string lint_page(std::vector<policy::LintFinding> const& findings);
 /// What would be done, and what it does to the queues.
-std::string plan_page(policy::Plan const& plan, PolicyLayout const& layout);
+std::string plan_page(policy::Plan const& plan, output::Layout const& layout);
 
 nlohmann::ordered_json policy_json(policy::Policy const& policy);
 nlohmann::ordered_json effective_json(policy::Effective const& effective);

@@ -99,7 +99,7 @@ ExitCode show_preview(Context& context, session::Management& api, policy::Change
 {
     auto const plan = policy::preview(context, api, change);
     if (context.wants_table()) {
-        context.console.answer(plan_page(plan, {.width = context.console.width(), .color = context.console.color()}));
+        context.console.answer(plan_page(plan, context.console.layout()));
     } else {
         nlohmann::ordered_json json{{"schema_version", 1}};
         json.update(plan_json(plan));

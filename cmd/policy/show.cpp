@@ -71,7 +71,7 @@ ExitCode list(Context& context, ShowOptions const& options)
                                         : fmt::format("vhost \"{}\" has no policies, or none that this user may see",
                                                       context.settings().vhost));
     } else {
-        console.answer(policies_page(policies, {.width = console.width(), .color = console.color()}));
+        console.answer(policies_page(policies, console.layout()));
     }
     return ExitCode::ok;
 }

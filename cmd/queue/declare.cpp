@@ -96,7 +96,7 @@ std::string table_of(std::vector<Difference> const& differences, int width)
     for (auto const& one : differences) {
         table.add({one.what, one.asked.empty() ? "-" : one.asked, one.there.empty() ? "-" : one.there});
     }
-    return table.render(width, false);
+    return table.render({.width = width});
 }
 
 /// Why a queue is not declared over the one that is there.

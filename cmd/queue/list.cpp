@@ -222,7 +222,7 @@ base::ExitCode list(Context& context, ListOptions const& options)
         }
         table.add(std::move(row));
     }
-    console.answer(table.render(console.width(), console.color()));
+    console.answer(table.render(console.layout()));
     return base::ExitCode::ok;
 }
 

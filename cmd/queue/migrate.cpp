@@ -122,7 +122,7 @@ void show_plan(Context& context, std::string const& version, migration::Plan pla
     if (!context.wants_table()) {
         console.answer(migration_json(report, context.format() == output::Format::json));
     } else if (!report.plan.queues.empty()) {
-        console.answer(migration_page(report, console.width(), console.color()));
+        console.answer(migration_page(report, console.layout()));
     }
 }
 

@@ -89,18 +89,18 @@ std::string paragraph(std::string const& text, std::size_t indent, int width)
     return lines;
 }
 
-std::string reason_text(SharedReason const& shared, int width, bool color)
+std::string reason_text(SharedReason const& shared, output::Layout layout)
 {
     auto const& reason = shared.reason;
     auto const heading = reason.verdict == Verdict::ready ? output::Cell("good to know") : verdict_cell(reason.verdict);
-    auto text = fmt::format("\n{}: {}\n", output::styled(heading.text, heading.style, color),
+    auto text = fmt::format("\n{}: {}\n", output::styled(heading.text, heading.style, layout.color),
                             output::escaped(some_of(shared.queues)));
-    text += paragraph(reason.text + (reason.remedy.empty() ? "" : ". " + reason.remedy), 2, width);
+    text += paragraph(reason.text + (reason.remedy.empty() ? "" : ". " + reason.remedy), 2, layout.width);
     if (!reason.clients.empty()) {
-        text += paragraph("Clients: " + some_of(reason.clients), 2, width);
+        text += paragraph("Clients: " + some_of(reason.clients), 2, layout.width);
     }
     if (reason.verdict != Verdict::ready && reason.verdict != Verdict::stays_classic) {
-        text += paragraph(fmt::format("To go on all the same: --accept {}", reason.key), 2, width);
+        text += paragraph(fmt::format("To go on all the same: --accept {}", reason.key), 2, layout.width);
     }
     return text;
 }
@@ -125,7 +125,7 @@ constexpr std::array k_notices{"Consumers are cancelled once, and must subscribe
 
 } // namespace
 
-std::string migration_page(MigrationReport const& report, int width, bool color)
+std::string migration_page(MigrationReport const& report, output::Layout layout)
 {
     auto const& plan = report.plan;
     output::Table table({{"QUEUE", output::Align::left, true}, {"MESSAGES", output::Align::right}, {"VERDICT"}});
@@ -133,9 +133,9 @@ std::string migration_page(MigrationReport const& report, int width, bool color)
         auto const& messages = one.facts->messages;
         table.add({one.facts->queue.name, messages ? base::format_count(*messages) : "-", verdict_cell(one.verdict)});
     }
-    auto text = table.render(width, color);
+    auto text = table.render(layout);
     for (auto const& shared : shared_reasons(plan)) {
-        text += reason_text(shared, width, color);
+        text += reason_text(shared, layout);
     }
     for (auto const& setting : settings_of(plan)) {
         text += fmt::format("\nIn rabbitmq.conf of every node, before the migration; restart the nodes one by one:\n"
@@ -148,7 +148,7 @@ std::string migration_page(MigrationReport const& report, int width, bool color)
                                        "adds these to the target:"
                                      : "Policies whose keys quorum queues do not accept would no longer apply. Set "
                                        "these before the migration:",
-                                 0, width);
+                                 0, layout.width);
         for (auto const& command : report.policy_commands) {
             text += "  " + output::escaped(command) + "\n";
         }
@@ -164,7 +164,7 @@ std::string migration_page(MigrationReport const& report, int width, bool color)
         }
         text += "\nWhat clients notice:\n";
         for (auto const* const notice : k_notices) {
-            text += paragraph(notice, 2, width);
+            text += paragraph(notice, 2, layout.width);
         }
     }
     return text;

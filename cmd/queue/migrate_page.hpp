@@ -2,6 +2,8 @@
 
 #include "migration/plan.hpp"
 
+#include "output/layout.hpp"
+
 #include <string>
 #include <vector>
 
@@ -16,7 +18,7 @@ struct MigrationReport {
 };
 
 /// Verdicts, what has to be done before, and what clients notice. Pure.
-std::string migration_page(MigrationReport const& report, int width, bool color);
+std::string migration_page(MigrationReport const& report, output::Layout layout);
 
 /// The same as JSON text, schema_version 1. Pure.
 std::string migration_json(MigrationReport const& report, bool indented);

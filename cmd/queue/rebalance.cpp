@@ -73,7 +73,7 @@ std::string table_of(Context& context, Leaders const& before, std::map<std::stri
         auto const then = after.find(node);
         table.add({node, base::format_count(count), base::format_count(then == after.end() ? 0 : then->second)});
     }
-    return table.render(context.console.width(), context.console.color());
+    return table.render(context.console.layout());
 }
 
 nlohmann::ordered_json json_of(Leaders const& before, std::map<std::string, std::size_t> const& after,

@@ -62,7 +62,7 @@ struct Outcome {
     bool unknown = false;                       ///< whether it is done: no answer came
 };
 
-std::string plan_text(std::vector<Listed> const& chosen, int width, bool color)
+std::string plan_text(std::vector<Listed> const& chosen, output::Layout layout)
 {
     output::Table table({{"QUEUE", output::Align::left, true},
                          {"TYPE"},
@@ -73,7 +73,7 @@ std::string plan_text(std::vector<Listed> const& chosen, int width, bool color)
         table.add(
             {queues::short_label(one.queue), one.queue.type, count(one.queue.messages), count(one.queue.consumers)});
     }
-    return table.render(width, color);
+    return table.render(layout);
 }
 
 /// `old`: of how many queues the count is the management API's.
@@ -251,8 +251,7 @@ base::ExitCode remove(Context& context, RemoveOptions const& options)
         if (!context.wants_table()) {
             return tell(context, outcomes, options);
         }
-        console.answer(
-            fmt::format("would {}:\n{}", options.verb(), plan_text(chosen, console.width(), console.color())));
+        console.answer(fmt::format("would {}:\n{}", options.verb(), plan_text(chosen, console.layout())));
         for (auto const& one : outcomes) {
             if (!one.problem.empty()) {
                 console.warn(fmt::format("{}: {}", health::queue_label(one.queue), one.problem));
@@ -261,7 +260,7 @@ base::ExitCode remove(Context& context, RemoveOptions const& options)
         return code_of(outcomes);
     }
     if (chosen.size() > 1) {
-        console.note(fmt::format("about to {}:\n{}", options.verb(), plan_text(chosen, console.width(), false)));
+        console.note(fmt::format("about to {}:\n{}", options.verb(), plan_text(chosen, {.width = console.width()})));
     }
     if (!context.confirmed(question(chosen, old, options))) {
         console.note(fmt::format("nothing was {}", options.done()));

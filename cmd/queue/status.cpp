@@ -50,7 +50,7 @@ output::Style style_of_copy(queues::Copy const& copy)
                                             : output::Style::bad;
 }
 
-std::string page(Shown const& shown, PageOptions const& options)
+std::string page(Shown const& shown, output::Layout layout)
 {
     auto const& queue = shown.listed.queue;
     auto const& findings = shown.listed.findings;
@@ -61,7 +61,7 @@ std::string page(Shown const& shown, PageOptions const& options)
     auto const state = !findings.empty() ? findings.front().severity
                        : complete        ? health::Severity::ok
                                          : health::Severity::warning;
-    text += output::styled(std::string(to_string(state)), style_of(state), options.color) + "\n";
+    text += output::styled(std::string(to_string(state)), style_of(state), layout.color) + "\n";
     text += fmt::format("  messages: {} ({} ready), consumers: {}, policy: {}\n\n", count(queue.messages),
                         count(queue.messages_ready), count(queue.consumers),
                         queue.policy.empty() ? "none" : output::escaped(queue.policy));
@@ -82,13 +82,13 @@ std::string page(Shown const& shown, PageOptions const& options)
         }
         table.add(std::move(row));
     }
-    text += table.render(options.width, options.color);
+    text += table.render(layout);
     for (auto const& finding : findings) {
         text += "\n" + wrapped(fmt::format("{} {}: {}", to_string(finding.severity), finding.code,
                                            output::escaped(finding.evidence)),
-                               options.width, 2);
+                               layout.width, 2);
         if (!finding.remedy.empty()) {
-            text += "\n" + wrapped("  " + output::escaped(finding.remedy), options.width, 4);
+            text += "\n" + wrapped("  " + output::escaped(finding.remedy), layout.width, 4);
         }
     }
     return text + (findings.empty() ? "" : "\n");
@@ -118,7 +118,7 @@ void answer(Context& context, std::vector<Shown> const& all)
     auto& console = context.console;
     if (context.wants_table()) {
         for (std::size_t i = 0; i < all.size(); ++i) {
-            console.answer((i > 0 ? "\n" : "") + page(all[i], {.width = console.width(), .color = console.color()}));
+            console.answer((i > 0 ? "\n" : "") + page(all[i], console.layout()));
         }
         return;
     }

@@ -35,7 +35,7 @@ void answer_plan(Context& context, SetupComparison const& compared, std::vector<
         return;
     }
     answer_notes(console, notes);
-    console.answer(setup_page(compared, {.width = console.width(), .color = console.color()}));
+    console.answer(setup_page(compared, console.layout()));
     if (auto const left = compared.plan.not_in_files.size() + compared.policies_not_in_files; left > 0) {
         console.note(
             fmt::format("{} object{} not in the file; --prune deletes those in its vhosts, --prune-cluster all", left,
@@ -55,7 +55,7 @@ void answer_done(Context& context, SetupComparison const& compared, std::vector<
         answer_json(context, {{"refused", refused}, {"notes", notes}}, compared);
     } else {
         answer_notes(console, notes);
-        console.answer(setup_done_page(compared, refusals, {.width = console.width(), .color = console.color()}));
+        console.answer(setup_done_page(compared, refusals, console.layout()));
         for (auto const& refusal : refusals) {
             console.warn(setup::without_passwords(fmt::format("{}: {}", refusal.object, refusal.reason)));
         }

@@ -56,8 +56,7 @@ ExitCode diff(Context& context, DiffOptions const& options)
         change.action = change.action == setup::Action::replace ? setup::Action::change : change.action;
     }
     if (context.wants_table()) {
-        context.console.answer(
-            setup_page(compared, {.width = context.console.width(), .color = context.console.color()}));
+        context.console.answer(setup_page(compared, context.console.layout()));
     } else {
         nlohmann::ordered_json json{{"schema_version", 1}};
         json.update(setup_json(compared));

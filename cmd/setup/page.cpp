@@ -133,7 +133,7 @@ std::string usage_text(Change const& change)
     }
 }
 
-std::string setup_page(SetupComparison const& compared, PolicyLayout const& layout)
+std::string setup_page(SetupComparison const& compared, output::Layout const& layout)
 {
     std::string page;
     Counts counts{};
@@ -153,7 +153,7 @@ std::string setup_page(SetupComparison const& compared, PolicyLayout const& layo
 }
 
 std::string setup_done_page(SetupComparison const& compared, std::vector<Refusal> const& refusals,
-                            PolicyLayout const& layout)
+                            output::Layout const& layout)
 {
     constexpr std::array k_words{"made", "changed", "replaced", "deleted"};
     std::set<std::string> refused;

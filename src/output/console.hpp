@@ -1,5 +1,7 @@
 #pragma once
 
+#include "output/layout.hpp"
+
 #include <atomic>
 #include <cstddef>
 #include <mutex>
@@ -74,6 +76,7 @@ public:
     void clear_progress();
 
     bool color() const noexcept { return m_color; } ///< whether the answer may carry colour
+    Layout layout() const { return {.width = width(), .color = m_color}; }
     /// Columns of stdout's terminal. When it is not one: $COLUMNS, else so many (100,000) that nothing is ever cut for
     /// a reader that is a program.
     int width() const;

@@ -102,7 +102,7 @@ std::string padded(std::string const& text, Style style, Align align, int width,
     return align == Align::right ? padding + shown : shown + padding;
 }
 
-struct Layout {
+struct Grid {
     std::vector<int> widths; ///< one less than there are columns when the last one's text goes below
     std::vector<int> tails;  ///< see tail_of()
     int width = 0;
@@ -115,14 +115,14 @@ bool says_something(Cell const& cell)
 }
 
 /// A row, in as many lines as its tallest cell takes.
-std::string lines_of(std::vector<Cell> const& cells, std::vector<Table::Column> const& columns, Layout const& layout)
+std::string lines_of(std::vector<Cell> const& cells, std::vector<Table::Column> const& columns, Grid const& grid)
 {
     std::vector<std::vector<std::string>> texts;
     std::size_t height = 1;
-    for (std::size_t i = 0; i < layout.widths.size(); ++i) {
+    for (std::size_t i = 0; i < grid.widths.size(); ++i) {
         auto const& text = cells[i].text;
-        int const width = layout.widths[i];
-        texts.push_back(columns[i].wraps ? wrap(text, width) : std::vector{cut(text, width, layout.tails[i])});
+        int const width = grid.widths[i];
+        texts.push_back(columns[i].wraps ? wrap(text, width) : std::vector{cut(text, width, grid.tails[i])});
         height = std::max(height, texts[i].size());
     }
     std::string result;
@@ -131,15 +131,15 @@ std::string lines_of(std::vector<Cell> const& cells, std::vector<Table::Column> 
         for (std::size_t i = 0; i < texts.size(); ++i) {
             line +=
                 std::string(i == 0 ? 0 : k_gap, ' ') + padded(at < texts[i].size() ? texts[i][at] : "", cells[i].style,
-                                                              columns[i].align, layout.widths[i], layout.color);
+                                                              columns[i].align, grid.widths[i], grid.color);
         }
         line.erase(line.find_last_not_of(' ') + 1);
         result += line + '\n';
     }
     auto const& last = cells.back();
     if (texts.size() < cells.size() && says_something(last)) {
-        for (auto const& line : wrap(last.text, std::max(k_readable, layout.width - k_indent))) {
-            result += std::string(k_indent, ' ') + styled(line, last.style, layout.color) + '\n';
+        for (auto const& line : wrap(last.text, std::max(k_readable, grid.width - k_indent))) {
+            result += std::string(k_indent, ' ') + styled(line, last.style, grid.color) + '\n';
         }
     }
     return result;
@@ -161,7 +161,7 @@ void Table::add(std::vector<Cell> row)
     m_rows.push_back(std::move(row));
 }
 
-std::string Table::render(int width, bool color) const
+std::string Table::render(Layout layout) const
 {
     std::vector<int> wanted;
     for (std::size_t i = 0; i < m_columns.size(); ++i) {
@@ -170,22 +170,23 @@ std::string Table::render(int width, bool color) const
             wanted[i] = std::max(wanted[i], display_width(row[i].text));
         }
     }
-    Layout layout{.widths = fitted(wanted, m_columns, width), .tails = {}, .width = width, .color = color};
-    for (std::size_t i = 0; i < layout.widths.size(); ++i) {
-        layout.tails.push_back(layout.widths[i] < wanted[i] ? tail_of(m_rows, i, layout.widths[i]) : 0);
+    Grid grid{
+        .widths = fitted(wanted, m_columns, layout.width), .tails = {}, .width = layout.width, .color = layout.color};
+    for (std::size_t i = 0; i < grid.widths.size(); ++i) {
+        grid.tails.push_back(grid.widths[i] < wanted[i] ? tail_of(m_rows, i, grid.widths[i]) : 0);
     }
 
     std::vector<Cell> headings;
     for (auto const& column : m_columns) {
         headings.emplace_back(column.heading, Style::faint);
     }
-    bool const below = layout.widths.size() < m_columns.size();
+    bool const below = grid.widths.size() < m_columns.size();
     if (below && std::ranges::none_of(m_rows, says_something, [](auto const& row) { return row.back(); })) {
         headings.back().text.clear();
     }
-    auto result = lines_of(headings, m_columns, layout);
+    auto result = lines_of(headings, m_columns, grid);
     for (auto const& row : m_rows) {
-        result += lines_of(row, m_columns, layout);
+        result += lines_of(row, m_columns, grid);
     }
     return result;
 }

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "output/layout.hpp"
 #include "output/text.hpp"
 
 #include <string>
@@ -37,7 +38,7 @@ public:
     void add(std::vector<Cell> row);
     bool empty() const noexcept { return m_rows.empty(); }
     /// The table as lines, each ending in a line feed; the headings too when there are no rows.
-    std::string render(int width, bool color) const;
+    std::string render(Layout layout) const;
 
 private:
     std::vector<Column> m_columns;

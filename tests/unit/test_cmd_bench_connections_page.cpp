@@ -38,7 +38,7 @@ cmd::ConnectionsReport sample_report()
 
 TEST_CASE("the page of connections tells how many, how fast, what failed and what they cost")
 {
-    CHECK(cmd::connections_page(sample_report(), 80, false) == R"(NODE     OPEN  OPENED  LOST  FAILED
+    CHECK(cmd::connections_page(sample_report(), {.width = 80}) == R"(NODE     OPEN  OPENED  LOST  FAILED
 a:5672  1,000   1,000     0       0
 b:5672      0     500   500      12
 c:5672      0       0     0      40
@@ -76,6 +76,6 @@ TEST_CASE("what a node had to spare hides what connections take of it as a whole
     CHECK_FALSE(memory->growth);
     CHECK(cmd::connections_json(report).at("memory").at("connection_growth_bytes").is_null());
     report.with.problem = "no node answers";
-    CHECK_THAT(cmd::connections_page(report, 80, false),
+    CHECK_THAT(cmd::connections_page(report, {.width = 80}),
                Catch::Contains("memory used by the connections is not known: no node answers"));
 }

@@ -24,14 +24,14 @@ bench::Replication replication(std::vector<base::Duration> const& times)
 
 TEST_CASE("what copying took is told for each round, and for the one in the middle", "[bench]")
 {
-    CHECK(cmd::bench_replication_page(replication({4s, 1s, 2s}), 80, false) ==
+    CHECK(cmd::bench_replication_page(replication({4s, 1s, 2s}), {.width = 80}) ==
           R"(ROUND   LEADER    NEW REPLICA  MESSAGES  CAUGHT UP IN  PER SECOND   MB/S
 1       rabbit@a  rabbit@b      100,000         4.00s    25,000/s   25.0
 2       rabbit@a  rabbit@b      100,000         1.00s   100,000/s  100.0
 3       rabbit@a  rabbit@b      100,000         2.00s    50,000/s   50.0
 median  rabbit@a  rabbit@b      100,000         2.00s    50,000/s   50.0
 )");
-    CHECK(cmd::bench_replication_page(replication({4s}), 80, false) ==
+    CHECK(cmd::bench_replication_page(replication({4s}), {.width = 80}) ==
           R"(ROUND  LEADER    NEW REPLICA  MESSAGES  CAUGHT UP IN  PER SECOND  MB/S
 1      rabbit@a  rabbit@b      100,000         4.00s    25,000/s  25.0
 )");

@@ -7,7 +7,7 @@ using namespace rmqha;
 
 TEST_CASE("the page of a run tells messages, latencies and what became of them", "[bench]")
 {
-    CHECK(cmd::bench_page(test::sample_result(), 100, false) == R"(           MESSAGES  PER SECOND  MB/S
+    CHECK(cmd::bench_page(test::sample_result(), {.width = 100}) == R"(           MESSAGES  PER SECOND  MB/S
 published    40,000    13,333/s   1.3
 confirmed    40,000    13,333/s
 consumed     40,000    13,333/s   1.3
@@ -32,7 +32,7 @@ ran for 3.0s and ended because the duration was over
 
 TEST_CASE("the page of a run that did nothing has no latencies", "[bench]")
 {
-    CHECK(cmd::bench_page({}, 100, false) == R"(           MESSAGES  PER SECOND  MB/S
+    CHECK(cmd::bench_page({}, {.width = 100}) == R"(           MESSAGES  PER SECOND  MB/S
 published         0         0/s   0.0
 confirmed         0         0/s
 consumed          0         0/s   0.0

@@ -29,7 +29,7 @@ cmd::StressReport sample_stress()
 
 TEST_CASE("the page of a long load tells what grew, and what was broken", "[bench]")
 {
-    auto const page = cmd::stress_page(sample_stress(), 100, false);
+    auto const page = cmd::stress_page(sample_stress(), {.width = 100});
     auto const growth = page.find("\n\n", page.find("ran for")) + 1;
     CHECK(page.substr(growth) == R"(
                            START        END  GROWTH       PEAK

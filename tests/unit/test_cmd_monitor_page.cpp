@@ -50,7 +50,7 @@ r3@h3  running  2.0ms    10 %   48.8 GiB  none    4.0.5        3h
 
 TEST_CASE("the page of a cluster in trouble says what is wrong, what it costs and what to do next")
 {
-    CHECK(cmd::status_page(status_of(troubled()), {.width = 80, .color = false, .explain = true}) ==
+    CHECK(cmd::status_page(status_of(troubled()), {.layout = {.width = 80, .color = false}, .explain = true}) ==
           R"(prod: CRITICAL  score 13 of 100
   ALARM-MEMORY r1@h1; NODE-DOWN r3@h3; QUEUE-DOWN queue "jobs" in vhost "/"
 
@@ -110,7 +110,7 @@ TEST_CASE("what could not be asked is on the page, what this broker does not rep
     CHECK_THAT(page, Catch::StartsWith("prod: UNKNOWN  score 100 of 100, partial: some data is missing\n"));
     CHECK_THAT(page, Catch::Contains("UNKNOWN   QUEUE-DOWN queues: location of the queues not known"));
     CHECK_THAT(page, !Catch::Contains("PARTITION"));
-    CHECK_THAT(cmd::status_page(status_of(snapshot), {.width = 80, .color = false, .explain = true}),
+    CHECK_THAT(cmd::status_page(status_of(snapshot), {.layout = {.width = 80, .color = false}, .explain = true}),
                Catch::Contains("SKIPPED   PARTITION"));
 }
 
@@ -134,7 +134,7 @@ TEST_CASE("a queue's name cannot drive the terminal, and colour comes only when 
     auto snapshot = troubled();
     snapshot.queues->front().name = "\033[2Jgone";
     CHECK_THAT(cmd::status_page(status_of(snapshot), {}), !Catch::Contains("\033"));
-    CHECK_THAT(cmd::status_page(status_of(snapshot), {.width = 80, .color = true}),
+    CHECK_THAT(cmd::status_page(status_of(snapshot), {.layout = {.width = 80, .color = true}}),
                Catch::Contains("\033[1;31mCRITICAL"));
 }
 

@@ -31,7 +31,7 @@ logs::Diagnosis sample()
 
 TEST_CASE("a diagnosis tells what happened, why and what to do")
 {
-    CHECK(cmd::diagnose_page(sample(), {.width = 80}) ==
+    CHECK(cmd::diagnose_page(sample(), {.layout = {.width = 80}}) ==
           "TIME (UTC)    NODE  TIMES      EVENT\n"
           "2026-01-31\n"
           "12:00:01.000  a@h              serves\n"
@@ -51,12 +51,12 @@ TEST_CASE("a diagnosis tells what happened, why and what to do")
 
 TEST_CASE("the latest rows are shown, and how many there are besides")
 {
-    auto const page = cmd::diagnose_page(sample(), {.width = 100, .rows = 1});
+    auto const page = cmd::diagnose_page(sample(), {.layout = {.width = 100}, .rows = 1});
     CHECK_THAT(page, Catch::StartsWith("TIME (UTC)    NODE  TIMES  EVENT\n"
                                        "2026-01-31\n"
                                        "12:01:40.000  a@h          connection to b@h lost: connection_closed\n"
                                        "… and 2 earlier rows (--limit 0 shows all)\n\n"));
-    CHECK_THAT(cmd::diagnose_page(sample(), {.width = 100, .rows = 0}), !Catch::Contains("earlier"));
+    CHECK_THAT(cmd::diagnose_page(sample(), {.layout = {.width = 100}, .rows = 0}), !Catch::Contains("earlier"));
 }
 
 TEST_CASE("nothing at all is a line")
@@ -67,7 +67,7 @@ TEST_CASE("nothing at all is a line")
     diagnosis.logs.at(0).bytes = 100;
     diagnosis.logs.push_back({.path = "b", .node = "b", .problem = logs::LogProblem{base::ExitCode::data, "empty"}});
     CHECK(
-        cmd::diagnose_page(diagnosis, {.width = 200}) ==
+        cmd::diagnose_page(diagnosis, {.layout = {.width = 200}}) ==
         "no incident: 0 events in 1 log of 100 B, 2026-01-31T12:00:01.000Z to 2026-01-31T12:00:01.000Z; 1 not read\n");
 }
 
@@ -75,7 +75,7 @@ TEST_CASE("what a log says cannot drive the terminal")
 {
     Logs logs;
     logs.add("a@h", 1, "node 'b\x1b[31m@h' down: \x1b[2Jconnection_closed\x7f");
-    auto const page = cmd::diagnose_page(logs.diagnose(), {.width = 200});
+    auto const page = cmd::diagnose_page(logs.diagnose(), {.layout = {.width = 200}});
     CHECK(page.find('\x1b') == std::string::npos);
     CHECK_THAT(page, Catch::Contains("lost: \\x1b[2Jconnection_closed"));
 }

@@ -45,7 +45,7 @@ cmd::DrillReport sample_drill()
 
 TEST_CASE("a drill's page tells rounds, publishers and verdict within 80 columns", "[drill]")
 {
-    auto const page = cmd::drill_page(sample_drill(), 80, false);
+    auto const page = cmd::drill_page(sample_drill(), {.width = 80});
     CHECK_THAT(page, Contains("close-connections") && Contains("400ms") &&
                          Contains("1,500 confirmed, 1 lost, 2 "
                                   "duplicated"));
@@ -58,7 +58,7 @@ TEST_CASE("a drill's page tells rounds, publishers and verdict within 80 columns
     }
     auto passed = sample_drill();
     passed.broken_limits.clear();
-    CHECK_THAT(cmd::drill_page(passed, 80, false), Catch::EndsWith("passed\n"));
+    CHECK_THAT(cmd::drill_page(passed, {.width = 80}), Catch::EndsWith("passed\n"));
 }
 
 TEST_CASE("a drill's JSON counts times from the fault", "[drill]")
@@ -81,7 +81,7 @@ TEST_CASE("a drill without confirms knows of no downtime", "[drill]")
 {
     auto report = sample_drill();
     report.confirms = false;
-    CHECK_THAT(cmd::drill_page(report, 80, false), Contains("longest downtime -\n") && !Contains("400ms"));
+    CHECK_THAT(cmd::drill_page(report, {.width = 80}), Contains("longest downtime -\n") && !Contains("400ms"));
     CHECK_THAT(cmd::drill_html(report), Contains("longest downtime –."));
     auto const json = cmd::drill_json(report);
     CHECK(json.at("longest_downtime_ms").is_null());

@@ -12,27 +12,27 @@ TEST_CASE("a table's columns are as wide as their widest cell, numbers to the ri
     Table table({{"node"}, {"queues", Align::right}, {"note"}});
     table.add({"rabbit@a", "7", "ok"});
     table.add({"b", "1,234"});
-    CHECK(table.render(80, false) == "node      queues  note\n"
-                                     "rabbit@a       7  ok\n"
-                                     "b          1,234\n");
+    CHECK(table.render({.width = 80}) == "node      queues  note\n"
+                                         "rabbit@a       7  ok\n"
+                                         "b          1,234\n");
 }
 
 TEST_CASE("a table too wide cuts the column that may shrink and no other, in the middle", "[output]")
 {
     Table table({{"name", Align::left, true}, {"messages", Align::right}});
     table.add({"orders.of.the.whole.world", "123456789012"});
-    CHECK(table.render(30, false) == "name                  messages\n"
-                                     "orders.o…e.world  123456789012\n");
+    CHECK(table.render({.width = 30}) == "name                  messages\n"
+                                         "orders.o…e.world  123456789012\n");
 }
 
 TEST_CASE("of two columns that may shrink the wider one loses letters first", "[output]")
 {
     Table table({{"a", Align::left, true}, {"b", Align::left, true}});
     table.add({"0123456789", "0123456789abcdef"});
-    CHECK(table.render(24, false) == "a           b\n"
-                                     "0123456789  012345…bcdef\n");
-    CHECK(table.render(1, false) == "a         b\n"
-                                    "0123…789  0123…def\n");
+    CHECK(table.render({.width = 24}) == "a           b\n"
+                                         "0123456789  012345…bcdef\n");
+    CHECK(table.render({.width = 1}) == "a         b\n"
+                                        "0123…789  0123…def\n");
 }
 
 TEST_CASE("names are cut where that tells them apart", "[output]")
@@ -41,7 +41,7 @@ TEST_CASE("names are cut where that tells them apart", "[output]")
         Table table({{"n", Align::left, true}});
         table.add({one});
         table.add({other});
-        return table.render(12, false);
+        return table.render({.width = 12});
     };
     CHECK(shown("orders-of-europe-17", "orders-of-europe-18") == "n\norders…pe-17\norders…pe-18\n");
     CHECK(shown("rabbit@n1.example.com", "rabbit@n2.example.com") == "n\nrabbit@n1.e…\nrabbit@n2.e…\n");
@@ -53,21 +53,22 @@ TEST_CASE("text goes on below in its column, before any name is cut", "[output]"
     Table table({{"name", Align::left, true}, {.heading = "why", .wraps = true}, {"n", Align::right}});
     table.add({"orders", {"the policy says fifty, and the queue three", Style::bad}, "1"});
     table.add({"invoices", "-", "20"});
-    CHECK(table.render(40, false) == "name      why                          n\n"
-                                     "orders    the policy says fifty, and   1\n"
-                                     "          the queue three\n"
-                                     "invoices  -                           20\n");
-    CHECK_THAT(table.render(40, true), Catch::Contains("\n          \033[1;31mthe queue three\033[0m\n"));
-    CHECK(table.render(100'000, false) == "name      why                                          n\n"
-                                          "orders    the policy says fifty, and the queue three   1\n"
-                                          "invoices  -                                           20\n");
+    CHECK(table.render({.width = 40}) == "name      why                          n\n"
+                                         "orders    the policy says fifty, and   1\n"
+                                         "          the queue three\n"
+                                         "invoices  -                           20\n");
+    CHECK_THAT(table.render({.width = 40, .color = true}),
+               Catch::Contains("\n          \033[1;31mthe queue three\033[0m\n"));
+    CHECK(table.render({.width = 100'000}) == "name      why                                          n\n"
+                                              "orders    the policy says fifty, and the queue three   1\n"
+                                              "invoices  -                                           20\n");
 }
 
 TEST_CASE("a last column that would go below its rows with nothing in it is left out", "[output]")
 {
     output::Table table({{.heading = "NAME"}, {.heading = "FINDINGS", .wraps = true}});
     table.add({std::string(30, 'n'), "-"});
-    CHECK(table.render(32, false) == "NAME\n" + std::string(30, 'n') + "\n");
+    CHECK(table.render({.width = 32}) == "NAME\n" + std::string(30, 'n') + "\n");
 }
 
 TEST_CASE("where there is no room for the last column's text it goes below its row", "[output]")
@@ -75,19 +76,19 @@ TEST_CASE("where there is no room for the last column's text it goes below its r
     Table table({{"name", Align::left, true}, {.heading = "why", .wraps = true}});
     table.add({"orders.of.europe", {"the policy says fifty, and the queue three", Style::bad}});
     table.add({"invoices", "-"});
-    CHECK(table.render(40, false) == "name\n"
-                                     "    why\n"
-                                     "orders.of.europe\n"
-                                     "    the policy says fifty, and the queue\n"
-                                     "    three\n"
-                                     "invoices\n");
-    CHECK_THAT(table.render(40, true), Catch::EndsWith("\n    \033[1;31mthree\033[0m\ninvoices\n"));
-    CHECK(table.render(1, false) == "name\n"
-                                    "    why\n"
-                                    "orde…ope\n"
-                                    "    the policy says fifty,\n"
-                                    "    and the queue three\n"
-                                    "invoices\n");
+    CHECK(table.render({.width = 40}) == "name\n"
+                                         "    why\n"
+                                         "orders.of.europe\n"
+                                         "    the policy says fifty, and the queue\n"
+                                         "    three\n"
+                                         "invoices\n");
+    CHECK_THAT(table.render({.width = 40, .color = true}), Catch::EndsWith("\n    \033[1;31mthree\033[0m\ninvoices\n"));
+    CHECK(table.render({.width = 1}) == "name\n"
+                                        "    why\n"
+                                        "orde…ope\n"
+                                        "    the policy says fifty,\n"
+                                        "    and the queue three\n"
+                                        "invoices\n");
 }
 
 TEST_CASE("text wraps at blanks, and a word too long behind a mark or anywhere", "[output]")
@@ -116,9 +117,9 @@ TEST_CASE("wide characters count two columns and combining ones none", "[output]
     Table table({{"name"}, {"n", Align::right}});
     table.add({"注文", "1"});
     table.add({"ab", "2"});
-    CHECK(table.render(80, false) == "name  n\n"
-                                     "注文  1\n"
-                                     "ab    2\n");
+    CHECK(table.render({.width = 80}) == "name  n\n"
+                                         "注文  1\n"
+                                         "ab    2\n");
 }
 
 TEST_CASE("a wide character is cut away whole", "[output]")
@@ -145,7 +146,7 @@ TEST_CASE("control characters, direction marks and broken UTF-8 in a cell are sh
 
     Table table({{"name"}});
     table.add({"two\nlines"});
-    CHECK(table.render(80, false) == "name\ntwo\\nlines\n");
+    CHECK(table.render({.width = 80}) == "name\ntwo\\nlines\n");
 }
 
 TEST_CASE("colour surrounds a cell's text but not its padding", "[output]")
@@ -153,7 +154,7 @@ TEST_CASE("colour surrounds a cell's text but not its padding", "[output]")
     Table table({{"state"}, {"x"}});
     table.add({{"up", Style::good}, "1"});
     table.add({{"paused", Style::bad}, "2"});
-    auto const text = table.render(80, true);
+    auto const text = table.render({.width = 80, .color = true});
     CHECK(text.find("\033[32mup\033[0m      1\n") != std::string::npos);
     CHECK(text.find("\033[1;31mpaused\033[0m  2\n") != std::string::npos);
     CHECK(output::styled("x", Style::bad, false) == "x");
@@ -163,5 +164,5 @@ TEST_CASE("a table without rows is its headings", "[output]")
 {
     Table const table({{"name"}, {"state"}});
     CHECK(table.empty());
-    CHECK(table.render(80, false) == "name  state\n");
+    CHECK(table.render({.width = 80}) == "name  state\n");
 }

@@ -59,7 +59,7 @@ std::vector<std::string> table_lines(std::vector<WatchColumn> columns, std::vect
     for (auto& row : rows) {
         table.add(std::move(row));
     }
-    return lines_of(table.render(options.columns, options.color));
+    return lines_of(table.render({.width = options.columns, .color = options.color}));
 }
 
 } // namespace rmqha::cmd
