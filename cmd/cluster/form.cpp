@@ -9,6 +9,7 @@
 
 #include "base/error.hpp"
 #include "base/file.hpp"
+#include "base/units.hpp"
 #include "config/configuration.hpp"
 #include "health/snapshots.hpp"
 
@@ -144,7 +145,7 @@ ExitCode form_cluster(Context& outer, FormOptions const& options)
         return context.confirmed(fmt::format("{} {}, and lose {}", step.code, step.node, step.loss));
     });
     members::JoinWanted const wanted{.discard_data = options.discard_data};
-    auto const end = fmt::format("formed of {} node{}", cluster.nodes.size(), cluster.nodes.size() == 1 ? "" : "s");
+    auto const end = "formed of " + base::counted(cluster.nodes.size(), "node");
     if (context.dry_run() || !options.emit.empty()) {
         return work.show_plan(members::plan_form(cluster, wanted, world), end, options.emit);
     }

@@ -2,6 +2,7 @@
 
 #include "cmd/cli/command.hpp"
 
+#include "base/units.hpp"
 #include "http/transport.hpp"
 #include "provision/manifest.hpp"
 #include "provision/probe.hpp"
@@ -26,8 +27,7 @@ std::string losses_of(Context& context, std::vector<std::string> const& names)
             if (queues != std::uint64_t{0}) {
                 losses.push_back(
                     fmt::format("cluster \"{}\" with {}", name,
-                                queues ? fmt::format("{} queue{} and their messages", *queues, *queues == 1 ? "" : "s")
-                                       : "all its data"));
+                                queues ? base::counted(*queues, "queue") + " and their messages" : "all its data"));
             }
         } catch (base::Error const&) { // taking it down tells what is the matter
         }

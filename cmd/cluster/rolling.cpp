@@ -232,9 +232,8 @@ ExitCode roll(Context& context, RollingOptions const& options)
         console.note(fmt::format("continuing what was begun at {}; --anew starts from the beginning",
                                  base::format_time(unfinished->since)));
     }
-    if (!context.confirmed(fmt::format("{} {} node{} of {}, one after the other",
-                                       options.upgrades() ? "upgrade" : "restart", wanted.nodes.size(),
-                                       wanted.nodes.size() == 1 ? "" : "s", cluster_label(settings)))) {
+    if (!context.confirmed(fmt::format("{} {} of {}, one after the other", options.upgrades() ? "upgrade" : "restart",
+                                       base::counted(wanted.nodes.size(), "node"), cluster_label(settings)))) {
         console.note("no node was stopped");
         return ExitCode::no;
     }

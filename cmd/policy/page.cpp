@@ -150,10 +150,8 @@ std::string loss_line(policy::Loss const& loss)
     auto const queue = fmt::format("queue \"{}\"", output::escaped(loss.queue));
     if (loss.at_once) {
         return fmt::format("drops  {} of {}: {} {}\n",
-                           loss.messages ? fmt::format("{} message{}", base::format_count(*loss.messages),
-                                                       *loss.messages == 1 ? "" : "s")
-                                         : "messages",
-                           queue, loss.key, loss.limit);
+                           loss.messages ? base::counted(*loss.messages, "message") : "messages", queue, loss.key,
+                           loss.limit);
     }
     auto const time = base::format_duration(base::milliseconds(std::stoll(loss.limit)));
     return loss.key == "expires"

@@ -74,8 +74,7 @@ std::string PublishProgress::line(Now const& now)
     std::array<std::string, 5> parts = {
         fmt::format("{}/s", base::format_count(static_cast<std::uint64_t>(per_second))), left,
         fmt::format("{}/{} open", base::format_count(now.in_flight), base::format_count(m_window)), now.node,
-        ledger.reconnects == 0 ? ""
-                               : fmt::format("{} failover{}", ledger.reconnects, ledger.reconnects == 1 ? "" : "s")};
+        ledger.reconnects == 0 ? "" : base::counted(ledger.reconnects, "failover")};
     constexpr std::size_t k_columns = 79;
     auto const joined = [&] {
         auto line = text;

@@ -2,6 +2,7 @@
 
 #include "base/error.hpp"
 #include "base/spelling.hpp"
+#include "base/units.hpp"
 
 #include <fmt/format.h>
 
@@ -75,7 +76,8 @@ void add_uncounted_queues(Snapshot const& snapshot, std::set<std::string> const&
     });
     if (count > 0) {
         out.push_back({unknown.front(), Severity::unknown, "queues",
-                       fmt::format("messages of {} queue{} not known: the node is down", count, count == 1 ? "" : "s"),
+                       fmt::format("messages of {} not known: the node is down",
+                                   base::counted(static_cast<std::uint64_t>(count), "queue")),
                        "rmqha queue list --at-risk", unknown.front()});
         out.back().also = unknown;
         out.back().partial = true; // what was found of other queues is over when it is no more

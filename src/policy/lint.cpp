@@ -1,6 +1,7 @@
 #include "policy/lint.hpp"
 
 #include "base/error.hpp"
+#include "base/units.hpp"
 #include "policy/in_force.hpp"
 #include "policy/pitfalls.hpp"
 
@@ -30,7 +31,7 @@ struct Sight {
 
 std::string queues_text(std::size_t count)
 {
-    return fmt::format("{} queue{}", count, count == 1 ? "" : "s");
+    return base::counted(count, "queue");
 }
 
 /// What a policy with this apply-to is for.

@@ -171,7 +171,7 @@ WatchPage watch_page(WatchData const* data, WatchControls const& controls, Watch
     auto const rows = static_cast<std::size_t>(std::max(1, options.rows));
     Lines lines;
     if (data == nullptr) {
-        lines.push_back(fmt::format("checking {} node{}, for {} so far", options.nodes, options.nodes == 1 ? "" : "s",
+        lines.push_back(fmt::format("checking {}, for {} so far", base::counted(options.nodes, "node"),
                                     age_text(options.now - options.began)));
     } else {
         append(lines, watch_headline(*data, options));
