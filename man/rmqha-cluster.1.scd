@@ -55,6 +55,9 @@ the one called _local_.
 *rolling-restart* and *rolling-upgrade* run RabbitMQ's own tools on the nodes' hosts: see *NODE HOSTS* in
 *rmqha*(1). With *--dry-run*, they show the commands instead.
 
+If one of them is interrupted, run it again: it asks the nodes how far it came, and continues. Add *--resume* where a
+new run must not start, as in a script that retries. It finds interrupted runs in this user's *rmqha failover history*.
+
 # COMMANDS
 
 ## up
@@ -289,6 +292,9 @@ _FILE_
 	Write the steps as a shell script instead of running them. The script is commented, meant to be read, and
 	does not repeat the checks.
 
+*--resume*
+	Only continue an interrupted run; exit with 1 if there is none.
+
 ## dissolve
 
 Dissolves a cluster and deletes all its data: queues, messages, users and everything else. It lists them and
@@ -301,6 +307,9 @@ _FILE_
 
 *--emit* _sh_
 	Write the steps as a shell script instead of running them.
+
+*--resume*
+	Only continue an interrupted run; exit with 1 if there is none.
 
 ## secure
 
@@ -388,6 +397,9 @@ _NODE_
 *--emit* _sh_
 	Write the steps as a shell script instead of running them.
 
+*--resume*
+	Only continue an interrupted run; exit with 1 if there is none.
+
 ## forget
 
 Removes a node from its cluster, and deletes its data; asks first. Its members of quorum queues are removed
@@ -408,6 +420,9 @@ _NODE_
 
 *--emit* _sh_
 	Write the steps as a shell script instead of running them.
+
+*--resume*
+	Only continue an interrupted run; exit with 1 if there is none.
 
 ## upgrade-check
 
@@ -490,6 +505,9 @@ nodes of the cluster must be given.
 *--emit* _sh_
 	Write the steps as a shell script instead of running them. RabbitMQ's own checks then replace those of this
 	command.
+
+*--resume*
+	Only continue an interrupted run; exit with 1 if there is none.
 
 ## rolling-upgrade
 

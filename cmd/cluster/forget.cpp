@@ -1,11 +1,10 @@
+#include "cmd/cli/procedures.hpp"
 #include "cmd/cli/runner.hpp"
 #include "cmd/cluster/commands.hpp"
 #include "cmd/cluster/members_page.hpp"
 #include "cmd/cluster/node_meant.hpp"
-#include "procedure/lock.hpp"
 #include "recover/look.hpp"
 
-#include "base/file.hpp"
 #include "health/snapshots.hpp"
 #include "health/unreached.hpp"
 
@@ -27,6 +26,7 @@ struct ForgetOptions {
     std::string node;
     bool force = false;
     std::string emit;
+    bool resume = false;
 };
 
 /// What the cluster's queues have on this node; why that is not known, when it is not.
@@ -62,10 +62,13 @@ ExitCode forget_node(Context& context, ForgetOptions const& options)
     bool const plans = context.dry_run() || !options.emit.empty();
     std::vector<base::FileLock> locks;
     if (!plans) {
-        locks = procedure::lock_out_others(base::state_home() / "failover", config::labels(context.settings().nodes));
+        locks = lock_nodes(context);
     }
     auto const runner = make_runner(context, known.names);
-    auto const journal = members_journal(context);
+    auto const journal = journal_of(context, "forget");
+    if (options.resume && !journal.is_unfinished(leaver)) {
+        throw nothing_to_resume();
+    }
     auto& console = context.console;
     auto const look = [&] {
         members::ForgetFacts facts{
@@ -125,6 +128,7 @@ void add_cluster_forget(Command cluster)
     sub.add_text("node", options->node, "NODE", "Node to remove: rabbit@rabbit4, or its host").required();
     sub.add_flag("--force", options->force, "Remove it even if queues lose their majority or only copy");
     add_emit(sub, options->emit);
+    add_resume(sub, options->resume);
     sub.set_examples({{"rmqha cluster forget rabbit4 --dry-run", "what queues would lose, and the commands"},
                       {"rmqha cluster forget rabbit@rabbit4 --yes", "asks nothing"}});
     sub.set_effect(Effect::plans);

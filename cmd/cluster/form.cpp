@@ -1,14 +1,13 @@
+#include "cmd/cli/procedures.hpp"
 #include "cmd/cli/runner.hpp"
 #include "cmd/cluster/cluster_file.hpp"
 #include "cmd/cluster/commands.hpp"
 #include "cmd/cluster/members_page.hpp"
 #include "cmd/cluster/script.hpp"
 #include "members/forming.hpp"
-#include "procedure/lock.hpp"
 #include "runner/make.hpp"
 
 #include "base/error.hpp"
-#include "base/file.hpp"
 #include "base/units.hpp"
 #include "config/configuration.hpp"
 #include "health/snapshots.hpp"
@@ -31,6 +30,7 @@ struct FormOptions {
     std::string file;
     bool discard_data = false;
     std::string emit;
+    bool resume = false;
 };
 
 /// Their files come from an image or a manifest, and would be gone with the container.
@@ -47,10 +47,10 @@ void require_hosts(Context& context)
 /// What both commands do: plan, write the plan as a script, or do it.
 class ClusterWork {
 public:
-    ClusterWork(Context& context, std::string name)
+    ClusterWork(Context& context, std::string name, procedure::Journal journal)
         : m_context(context),
           m_report{.node = std::move(name), .end = {}},
-          m_journal(members_journal(context)),
+          m_journal(std::move(journal)),
           m_runner(make_runner(context, runner_names(context)))
     {
         m_report.dry_run = context.dry_run();
@@ -129,9 +129,13 @@ private:
     std::unique_ptr<runner::Runner> m_runner;
 };
 
-std::vector<base::FileLock> lock_nodes(Context& context)
+procedure::Journal journal_for(Context& context, char const* event, FormOptions const& options)
 {
-    return procedure::lock_out_others(base::state_home() / "failover", config::labels(context.settings().nodes));
+    auto journal = journal_of(context, event);
+    if (options.resume && !journal.is_unfinished()) {
+        throw nothing_to_resume();
+    }
+    return journal;
 }
 
 ExitCode form_cluster(Context& outer, FormOptions const& options)
@@ -140,7 +144,7 @@ ExitCode form_cluster(Context& outer, FormOptions const& options)
     auto& context = file.context();
     require_hosts(context);
     auto const& cluster = file.blueprint();
-    ClusterWork work(context, cluster.name);
+    ClusterWork work(context, cluster.name, journal_for(context, "form", options));
     auto const world = work.world([&](auto const& step) {
         return context.confirmed(fmt::format("{} {}, and lose {}", step.code, step.node, step.loss));
     });
@@ -170,7 +174,7 @@ ExitCode dissolve_cluster(Context& outer, FormOptions const& options)
     require_hosts(context);
     auto const nodes = file ? file->blueprint().nodes : known_names(context);
     auto const name = file ? file->blueprint().name : cluster_label(context.settings());
-    ClusterWork work(context, name);
+    ClusterWork work(context, name, journal_for(context, "dissolve", options));
     bool agreed = false; // to all of it: each step loses the same
     auto const world = work.world([&](auto const& step) {
         agreed = agreed || context.confirmed(fmt::format("dissolve cluster {}, and delete {}", name, step.loss));
@@ -194,6 +198,7 @@ void add_cluster_form(Command cluster)
         .required();
     form.add_flag("--discard-data", options->discard_data, "Delete the data of nodes that join; asks first");
     add_emit(form, options->emit);
+    add_resume(form, options->resume);
     form.set_examples(
         {{"rmqha cluster form prod.toml --dry-run", "check the nodes, and show the steps"},
          {"rmqha cluster form prod.toml", "run them; the second time, there is nothing to do"},
@@ -205,6 +210,7 @@ void add_cluster_form(Command cluster)
     auto const dissolve = cluster.add_command("dissolve", "Dissolve a cluster and delete all its data; asks first");
     dissolve.add_text("file", ends->file, "[FILE]", "The same file as for form (default: the cluster of the context)");
     add_emit(dissolve, ends->emit);
+    add_resume(dissolve, ends->resume);
     dissolve.set_examples({{"rmqha cluster dissolve prod.toml --dry-run", "what is lost, and the steps"}});
     dissolve.set_effect(Effect::plans);
     dissolve.set_action(dissolve_cluster, ends);

@@ -1,12 +1,11 @@
+#include "cmd/cli/procedures.hpp"
 #include "cmd/cli/runner.hpp"
 #include "cmd/cluster/commands.hpp"
 #include "cmd/cluster/members_page.hpp"
 #include "cmd/cluster/node_meant.hpp"
 #include "cmd/monitor/rules.hpp"
 #include "cmd/queue/commands.hpp"
-#include "procedure/lock.hpp"
 
-#include "base/file.hpp"
 #include "health/snapshots.hpp"
 
 #include <fmt/format.h>
@@ -30,6 +29,7 @@ struct JoinOptions {
     bool discard_data = false;
     bool no_replicas = false;
     std::string emit;
+    bool resume = false;
 };
 
 /// The queues of the cluster that the node joins. Throws when they are not known, or of another cluster.
@@ -63,10 +63,13 @@ ExitCode join_cluster(Context& context, JoinOptions const& options)
     bool const plans = context.dry_run() || !options.emit.empty();
     std::vector<base::FileLock> locks;
     if (!plans) {
-        locks = procedure::lock_out_others(base::state_home() / "failover", config::labels(context.settings().nodes));
+        locks = lock_nodes(context);
     }
     auto const runner = make_runner(context, known.names);
-    auto const journal = members_journal(context);
+    auto const journal = journal_of(context, "join");
+    if (options.resume && !journal.is_unfinished(joiner)) {
+        throw nothing_to_resume();
+    }
     auto& console = context.console;
     std::optional<MembersReport::Replicas> replicas;
     auto const count_replicas = [&] { // before anything is changed
@@ -131,6 +134,7 @@ void add_cluster_join(Command cluster)
                  "Delete the queues, users and vhosts of that node; asks first");
     sub.add_flag("--no-replicas", options->no_replicas, "Do not add members of quorum queues on the new node");
     add_emit(sub, options->emit);
+    add_resume(sub, options->resume);
     sub.set_examples({{"rmqha cluster join rabbit4 --to rabbit1 --dry-run", "check both, and show the commands"},
                       {"rmqha cluster join rabbit@rabbit4 --to rabbit@rabbit1", "then do it"}});
     sub.set_effect(Effect::plans);

@@ -97,11 +97,6 @@ ordered_json members_json(MembersReport const& report)
     return json;
 }
 
-procedure::Journal members_journal(Context& context)
-{
-    return {failover::History(failover::History::default_file()), cluster_label(context.settings()), "members"};
-}
-
 Script script_of(procedure::Outcome const& outcome, runner::Runner const& runner, std::string const& what)
 {
     Script script{.what = what, .steps = {}};

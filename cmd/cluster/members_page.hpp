@@ -42,8 +42,6 @@ std::string members_page(MembersReport const& report);
 nlohmann::ordered_json members_json(MembersReport const& report);
 
 class Context;
-/// Where changes of this context's cluster are written down.
-procedure::Journal members_journal(Context& context);
 /// Writes it in the context's format.
 void answer(Context& context, MembersReport const& report);
 /// The same when it is about a whole cluster, which `node` then names; JSON has "cluster" and "done".

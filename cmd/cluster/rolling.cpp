@@ -1,16 +1,15 @@
 #include "cmd/cli/options.hpp"
+#include "cmd/cli/procedures.hpp"
 #include "cmd/cluster/broker_access.hpp"
 #include "cmd/cluster/commands.hpp"
 #include "cmd/cluster/rolling_page.hpp"
 #include "cmd/cluster/script.hpp"
 #include "cmd/cluster/upgrade_question.hpp"
 #include "maintenance/rolling_procedure.hpp"
-#include "procedure/lock.hpp"
 #include "runner/tool.hpp"
 #include "session/connection.hpp"
 
 #include "base/error.hpp"
-#include "base/file.hpp"
 #include "base/process.hpp"
 #include "base/units.hpp"
 #include "health/snapshots.hpp"
@@ -42,6 +41,7 @@ struct RollingOptions {
     std::string hook;
     base::milliseconds hook_time = std::chrono::minutes(30);
     std::string emit;
+    bool resume = false;
 
     bool upgrades() const { return !to.empty(); }
 };
@@ -207,9 +207,11 @@ ExitCode roll(Context& context, RollingOptions const& options)
         wanted.to = version_wanted(options.to);
     }
     auto const& settings = context.settings();
-    procedure::Journal const journal(failover::History(failover::History::default_file()), cluster_label(settings),
-                                     options.upgrades() ? "rolling-upgrade" : "rolling-restart");
+    auto const journal = journal_of(context, options.upgrades() ? "rolling-upgrade" : "rolling-restart");
     auto const unfinished = options.anew ? std::nullopt : maintenance::unfinished(journal, context.clock.wall());
+    if (options.resume && !unfinished) {
+        throw nothing_to_resume();
+    }
     wanted.since = unfinished ? unfinished->since : context.clock.wall();
     auto const before = unfinished.value_or(maintenance::Unfinished{});
     if (wanted.to) {
@@ -229,15 +231,15 @@ ExitCode roll(Context& context, RollingOptions const& options)
         return answer_rolling(context, planned(access, facts, wanted, options));
     }
     if (unfinished) {
-        console.note(fmt::format("continuing what was begun at {}; --anew starts from the beginning",
-                                 base::format_time(unfinished->since)));
+        console.note(fmt::format("continuing what was begun at {}{}", base::format_time(unfinished->since),
+                                 options.upgrades() ? "" : "; --anew starts from the beginning"));
     }
     if (!context.confirmed(fmt::format("{} {} of {}, one after the other", options.upgrades() ? "upgrade" : "restart",
                                        base::counted(wanted.nodes.size(), "node"), cluster_label(settings)))) {
         console.note("no node was stopped");
         return ExitCode::no;
     }
-    auto const locks = procedure::lock_out_others(base::state_home() / "failover", config::labels(settings.nodes));
+    auto const locks = lock_nodes(context);
     if (!unfinished) {
         wanted.since = context.clock.wall(); // an answer may have taken long
         maintenance::begin_restart(journal, wanted.since);
@@ -297,8 +299,9 @@ void add_cluster_rolling(Command cluster)
     auto const restart = cluster.add_command(
         "rolling-restart", "Restart all nodes, one at a time, each only when the cluster can spare it");
     add_rolling_options(restart, *restarts);
-    restart.add_flag("--anew", restarts->anew,
-                     "Also restart nodes that an unfinished rolling restart has already done");
+    auto const resume = add_resume(restart, restarts->resume);
+    restart.add_flag("--anew", restarts->anew, "Also restart nodes that an unfinished rolling restart has already done")
+        .excludes(resume);
     add_emit(restart, restarts->emit);
     restart.set_examples(
         {{"rmqha cluster rolling-restart --dry-run", "the plan, as commands to type"},
@@ -318,6 +321,7 @@ void add_cluster_rolling(Command cluster)
     upgrade.add_duration("--hook-timeout", upgrades->hook_time,
                          "Time limit for this command on each node (default 30m)");
     add_rolling_options(upgrade, *upgrades);
+    add_resume(upgrade, upgrades->resume);
     upgrade.set_examples({{"rmqha cluster rolling-upgrade --to 4.2.1 --hook 'ssh $RMQHA_NODE_HOST apt-get install -y "
                            "rabbitmq-server=4.2.1-1'",
                            "all nodes to 4.2.1"}});

@@ -118,7 +118,7 @@ void add_failover_history(Command failover)
 {
     auto const options = std::make_shared<HistoryOptions>();
     auto const sub = failover.add_command(
-        "history", "Show the events recorded by this user's failover run, recover and detect, latest last");
+        "history", "Show failovers, recoveries, cluster changes and migrations recorded for this user, latest last");
     sub.add_text("--since", options->since, "TIME|DURATION",
                  "show only events after this time, or within this duration");
     sub.add_text("--about", options->about, "NODE", "show only events about this node");

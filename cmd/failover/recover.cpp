@@ -1,12 +1,11 @@
 #include "cmd/cli/options.hpp"
+#include "cmd/cli/procedures.hpp"
 #include "cmd/cli/runner.hpp"
 #include "cmd/failover/commands.hpp"
 #include "cmd/failover/recover_page.hpp"
-#include "procedure/lock.hpp"
 #include "recover/look.hpp"
 
 #include "base/error.hpp"
-#include "base/file.hpp"
 #include "health/snapshots.hpp"
 #include "output/text.hpp"
 
@@ -89,11 +88,11 @@ ExitCode recover_nodes(Context& context, RecoverOptions const& options)
     auto const label = cluster_label(settings);
     auto const what = options.cluster ? "cluster " + label : wanted.node;
     auto const runner = make_runner(context, nodes);
-    procedure::Journal const journal(failover::History(failover::History::default_file()), label, "recovery");
+    auto const journal = journal_of(context, "recovery");
     if (context.dry_run()) {
         return foresee(context, *runner, nodes, wanted, recover::unfinished(journal, context.clock.wall()), what);
     }
-    auto const locks = procedure::lock_out_others(base::state_home() / "failover", config::labels(settings.nodes));
+    auto const locks = lock_nodes(context);
     auto& console = context.console;
     auto const deadline = context.deadline(k_recover_time);
     auto const outcome = recover::recover(

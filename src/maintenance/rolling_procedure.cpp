@@ -266,9 +266,6 @@ RollingOutcome restart_in_turn(RollingWanted const& wanted, Unfinished const& be
     Rolling rolling(wanted, before, rolling_world);
     try {
         auto outcome = procedure::run(rolling, world);
-        if (outcome.done() && outcome.taken.empty()) { // else that is written
-            world.journal->write({.node = {}, .to = k_finished}, world.clock.wall());
-        }
         return {{std::move(outcome)}, rolling.restarted()};
     } catch (base::Interrupted const&) {
         rolling.note_those_stopped();
@@ -278,7 +275,7 @@ RollingOutcome restart_in_turn(RollingWanted const& wanted, Unfinished const& be
 
 void begin_restart(procedure::Journal const& journal, Wall now)
 {
-    journal.write({.node = {}, .to = k_begun}, now);
+    journal.write({.node = {}, .to = k_begun, .state = "begun"}, now);
 }
 
 std::optional<Unfinished> unfinished(procedure::Journal const& journal, Wall now)

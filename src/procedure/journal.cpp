@@ -56,4 +56,16 @@ void Journal::read(std::function<void(Line const&, Wall time)> const& take) cons
     });
 }
 
+bool Journal::is_unfinished(std::string const& node) const
+{
+    bool unfinished = false;
+    read([&](Line const& line, Wall /*time*/) {
+        if (node.empty() || line.node.empty() || line.node == node) {
+            bool const finished = line.state == "closed" && line.reason.empty();
+            unfinished = line.state == "begun" || (unfinished && !finished);
+        }
+    });
+    return unfinished;
+}
+
 } // namespace rmqha::procedure

@@ -27,6 +27,8 @@ public:
     void write(Line const& line, Wall now) const;
     /// The lines of this cluster and event, the oldest first.
     void read(std::function<void(Line const&, Wall time)> const& take) const;
+    /// Whether a step was begun, and no work has come to a good end since. With a `node`, other nodes do not count.
+    bool is_unfinished(std::string const& node = {}) const;
 
 private:
     failover::History m_history;

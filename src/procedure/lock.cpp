@@ -24,7 +24,7 @@ std::vector<base::FileLock> lock_out_others(std::filesystem::path const& folder,
             if (error.code() != base::ExitCode::timeout) {
                 throw;
             }
-            throw base::Error(base::ExitCode::unavailable, address + ": another recovery is running there",
+            throw base::Error(base::ExitCode::unavailable, address + ": another rmqha command is making changes there",
                               "Wait for it to finish, or interrupt it.");
         }
     }

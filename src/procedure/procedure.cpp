@@ -133,9 +133,15 @@ private:
                .state = well ? "done" : "failed"});
     }
 
+    /// It may have been interrupted after its last step.
+    bool ends_earlier_work() const
+    {
+        return !m_world.dry_run && m_world.journal != nullptr && m_world.journal->is_unfinished(m_world.subject);
+    }
+
     Outcome close(std::string const& node, std::string const& problem)
     {
-        if (!m_outcome.taken.empty() || !problem.empty()) {
+        if (!m_outcome.taken.empty() || !problem.empty() || ends_earlier_work()) {
             write({.node = node,
                    .to = problem.empty() ? m_world.done : "not " + m_world.done,
                    .reason = problem,

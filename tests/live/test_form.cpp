@@ -150,8 +150,13 @@ TEST_CASE("a cluster whose forming was cut off half-way is formed by the same co
         // The first node counts it in from now on; with Khepri it has no majority without it.
         REQUIRE(test::run_rmqha({"cluster", "kill", "--name", nodes.name(), "2"}).status == 0);
     }
-    CHECK(report_of({"--context", nodes.name()}, {"cluster", "form", nodes.file().string()}, 0).at("done") == true);
+    CHECK(
+        report_of({"--context", nodes.name()}, {"cluster", "form", nodes.file().string(), "--resume"}, 0).at("done") ==
+        true);
     CHECK(is_cluster_of_three(nodes));
+    CHECK_THAT(
+        test::run_rmqha({"--context", nodes.name(), "cluster", "form", nodes.file().string(), "--resume"}).errors,
+        Catch::Contains("no interrupted run"));
     CHECK(test::run_rmqha({"--context", nodes.name(), "queue", "declare", "orders", "--type", "quorum"}).status == 0);
 }
 

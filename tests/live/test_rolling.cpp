@@ -115,10 +115,11 @@ TEST_CASE("a rolling restart that is killed within and after each step is gone o
     Restarted const cluster(test::server_under_test());
     Traffic traffic(cluster.name());
     test::TemporaryFolder const folder;
-    auto const steps = [] { // begun or done
+    auto const steps = [&] { // begun or done
         int lines = 0;
-        failover::History(failover::History::default_file()).read([&lines](std::string_view line) {
-            lines += line.find("\"state\":") != std::string_view::npos ? 1 : 0;
+        failover::History(failover::History::default_file()).read([&](std::string_view line) {
+            bool const ours = line.find(cluster.name()) != std::string_view::npos; // other tests write there, too
+            lines += ours && line.find("\"state\":") != std::string_view::npos ? 1 : 0;
         });
         return lines;
     };
@@ -176,8 +177,10 @@ TEST_CASE("a rolling restart ends when something is in doubt, and goes on from t
 
         INFO("mended, it goes on from there");
         base::write_file(cluster.conf(2), settings);
-        auto const rest = cluster.report({"cluster", "rolling-restart", "--yes", "--format", "json"}, 0);
+        auto const rest = cluster.report({"cluster", "rolling-restart", "--resume", "--yes", "--format", "json"}, 0);
         CHECK(rest.at("restarted") == json{"rabbit2@localhost", "rabbit3@localhost"});
+        CHECK_THAT(cluster.run({"cluster", "rolling-restart", "--resume", "--yes"}).errors,
+                   Contains("no interrupted run"));
     }
     {
         INFO("a hook that installs nothing ends an upgrade at the first node");

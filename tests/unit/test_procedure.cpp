@@ -105,6 +105,28 @@ TEST_CASE("steps are taken, waited for, and written down", "[procedure]")
     CHECK(scene.written() == Lines{"start begun", "start done", "join begun", "join done", "done closed"});
 }
 
+TEST_CASE("work is unfinished from its first step until a run finds nothing left to do", "[procedure]")
+{
+    WorkScene scene;
+    procedure::Stuck const stuck{"rabbit@a", "it is down", "Start it."};
+    ScriptedWork refused({stuck});
+    procedure::run(refused, scene.world());
+    CHECK_FALSE(scene.journal.is_unfinished());
+
+    ScriptedWork halted({step_of("start"), stuck});
+    procedure::run(halted, scene.world());
+    CHECK(scene.journal.is_unfinished("rabbit@a"));
+    CHECK_FALSE(scene.journal.is_unfinished("rabbit@b"));
+
+    ScriptedWork rest({procedure::Done{}});
+    auto dry = scene.world();
+    dry.dry_run = true;
+    procedure::run(rest, dry);
+    CHECK(scene.journal.is_unfinished());
+    procedure::run(rest, scene.world());
+    CHECK_FALSE(scene.journal.is_unfinished());
+}
+
 TEST_CASE("whoever has to agree to a loss is asked once, and it must still be the next step then", "[procedure]")
 {
     WorkScene scene;

@@ -279,7 +279,7 @@ TEST_CASE("recoveries exclude each other as soon as they have a node in common",
     TemporaryFolder const folder;
     auto const locks = procedure::lock_out_others(folder.path(), {"b:5672", "a:5672", "b:5672"});
     CHECK_THROWS_WITH(procedure::lock_out_others(folder.path(), {"c:5672", "b:5672"}),
-                      "b:5672: another recovery is running there");
+                      "b:5672: another rmqha command is making changes there");
     CHECK_NOTHROW(procedure::lock_out_others(folder.path(), {"c:5672"}));
 }
 
