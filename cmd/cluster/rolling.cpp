@@ -11,6 +11,7 @@
 
 #include "base/error.hpp"
 #include "base/process.hpp"
+#include "base/shell.hpp"
 #include "base/units.hpp"
 #include "health/snapshots.hpp"
 #include "health/unreached.hpp"
@@ -44,6 +45,7 @@ struct RollingOptions {
     bool resume = false;
 
     bool upgrades() const { return !to.empty(); }
+    char const* verb() const { return upgrades() ? "upgrade" : "restart"; }
 };
 
 /// In the configured order, whatever order they were named in.
@@ -95,12 +97,17 @@ void require_upgradable(Context& context, maintenance::Version const& to, std::s
     }
 }
 
-void run_hook(Context& context, RollingOptions const& options, std::string const& node)
+base::Command hook_command(RollingOptions const& options, std::string const& node)
 {
     base::Command command;
     command.argv = {"/bin/sh", "-c", options.hook};
     command.environment = {"RMQHA_NODE_NAME=" + node, "RMQHA_NODE_HOST=" + node.substr(node.find('@') + 1)};
-    auto const finished = base::run(command, context.clock.now() + options.hook_time, context.stop);
+    return command;
+}
+
+void run_hook(Context& context, RollingOptions const& options, std::string const& node)
+{
+    auto const finished = base::run(hook_command(options, node), context.clock.now() + options.hook_time, context.stop);
     context.console.detail(finished.output);
     if (finished.status != 0) {
         throw Error(ExitCode::unavailable,
@@ -134,7 +141,8 @@ std::vector<std::string> typed_commands(runner::Runner const& runner, RollingOpt
     std::vector<std::string> lines{runner.describe(node, std::vector<std::string>{"rabbitmq-upgrade", "drain"}),
                                    runner.describe(node, runner::Act::stop)};
     if (!options.hook.empty()) {
-        lines.push_back(fmt::format("RMQHA_NODE_NAME={} {}", node, options.hook));
+        auto const hook = hook_command(options, node);
+        lines.push_back(fmt::format("env {} {}", base::shell_line(hook.environment), base::shell_line(hook.argv)));
     }
     lines.push_back(runner.describe(node, runner::Act::start));
     return lines;
@@ -163,7 +171,8 @@ RollingReport planned(BrokerAccess& access, failover::StopFacts const& facts, Ro
 }
 
 /// Without rmqha the broker's own word has to do for each node.
-Script script_for(BrokerAccess& access, RollingReport const& plan, failover::StopFacts const& facts)
+Script script_for(BrokerAccess& access, RollingReport const& plan, failover::StopFacts const& facts,
+                  RollingOptions const& options)
 {
     auto const& runner = access.runner();
     auto const tool = [&](std::string const& node, std::vector<std::string> const& argv) {
@@ -171,12 +180,12 @@ Script script_for(BrokerAccess& access, RollingReport const& plan, failover::Sto
     };
     bool const mirrors =
         std::ranges::any_of(facts.snapshot.nodes, [](auto const& node) { return node.version.starts_with("3."); });
-    Script script{.what = "restarts all nodes, one after the other", .steps = {}};
+    Script script{.what = fmt::format("{} the nodes, one at a time", options.verb()), .steps = {}};
     for (auto const& planned : plan.plan) {
         if (planned.done) {
             continue;
         }
-        Script::Step step{.title = "restart " + planned.node, .lines = {}};
+        Script::Step step{.title = fmt::format("{} {}", options.verb(), planned.node), .lines = {}};
         step.lines.push_back(tool(planned.node, {"rabbitmq-upgrade", "await_online_quorum_plus_one"}));
         if (mirrors) {
             step.lines.push_back(tool(planned.node, {"rabbitmq-upgrade", "await_online_synchronized_mirror"}));
@@ -185,8 +194,10 @@ Script script_for(BrokerAccess& access, RollingReport const& plan, failover::Sto
         step.lines.push_back(awaiting_line(planned.node, runner));
         script.steps.push_back(std::move(step));
     }
-    script.steps.push_back({.title = "spread the leaders of queues",
-                            .lines = {tool(access.names().front(), {"rabbitmq-queues", "rebalance", "quorum"})}});
+    if (!options.no_rebalance) {
+        script.steps.push_back({.title = "spread the leaders of queues",
+                                .lines = {tool(access.names().front(), {"rabbitmq-queues", "rebalance", "quorum"})}});
+    }
     return script;
 }
 
@@ -224,7 +235,7 @@ ExitCode roll(Context& context, RollingOptions const& options)
     fail_unless_reached(facts.snapshot);
     require_all_members(facts, access.names());
     if (!options.emit.empty()) {
-        answer(context, script_for(access, planned(access, facts, wanted, options), facts));
+        answer(context, script_for(access, planned(access, facts, wanted, options), facts, options));
         return ExitCode::ok;
     }
     if (context.dry_run()) {
@@ -234,7 +245,7 @@ ExitCode roll(Context& context, RollingOptions const& options)
         console.note(fmt::format("continuing what was begun at {}{}", base::format_time(unfinished->since),
                                  options.upgrades() ? "" : "; --anew starts from the beginning"));
     }
-    if (!context.confirmed(fmt::format("{} {} of {}, one after the other", options.upgrades() ? "upgrade" : "restart",
+    if (!context.confirmed(fmt::format("{} {} of {}, one after the other", options.verb(),
                                        base::counted(wanted.nodes.size(), "node"), cluster_label(settings)))) {
         console.note("no node was stopped");
         return ExitCode::no;
@@ -289,6 +300,7 @@ void add_rolling_options(Command command, RollingOptions& options)
     command.add_number("--replica-lag-max", options.lag_max, {.low = 0},
                        "Log entries a member may lag behind its leader and still count (default 100000)");
     command.add_flag("--no-rebalance", options.no_rebalance, "Do not rebalance queue leaders at the end");
+    add_emit(command, options.emit);
 }
 
 } // namespace
@@ -302,7 +314,6 @@ void add_cluster_rolling(Command cluster)
     auto const resume = add_resume(restart, restarts->resume);
     restart.add_flag("--anew", restarts->anew, "Also restart nodes that an unfinished rolling restart has already done")
         .excludes(resume);
-    add_emit(restart, restarts->emit);
     restart.set_examples(
         {{"rmqha cluster rolling-restart --dry-run", "the plan, as commands to type"},
          {"rmqha cluster rolling-restart --yes", "without a question; if it stops, run it again to continue"}});

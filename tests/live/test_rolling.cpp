@@ -187,12 +187,24 @@ TEST_CASE("a rolling restart ends when something is in doubt, and goes on from t
         test::TemporaryFolder const folder;
         auto const seen = folder / "seen";
         auto const version = test::server_under_test().version;
-        auto const halted =
-            cluster.report({"cluster", "rolling-upgrade", "--to", version.substr(0, version.rfind('.')) + ".99",
-                            "--hook", "echo $RMQHA_NODE_NAME >>" + seen.string(), "--yes", "--format", "json"},
-                           1);
+        auto const newer = version.substr(0, version.rfind('.')) + ".99";
+        auto const halted = cluster.report({"cluster", "rolling-upgrade", "--to", newer, "--hook",
+                                            "echo $RMQHA_NODE_NAME >>" + seen.string(), "--yes", "--format", "json"},
+                                           1);
         CHECK_THAT(halted.at("problem").at("reason").get<std::string>(), Contains("still runs RabbitMQ " + version));
         CHECK(base::read_file(seen) == "rabbit1@localhost\n");
+
+        INFO("in a script, the hook gets the same variables");
+        auto const script = cluster.run({"cluster", "rolling-upgrade", "--to", newer, "--hook",
+                                         "echo $RMQHA_NODE_NAME $RMQHA_NODE_HOST", "--only", "rabbit3",
+                                         "--no-rebalance", "--emit", "sh"});
+        INFO(script.output << script.errors);
+        CHECK_THAT(script.output, !Contains("rebalance"));
+        base::write_file(folder / "script", script.output);
+        base::Stop const never;
+        CHECK(base::run({.argv = {"/bin/sh", "-c", "grep RMQHA_NODE_NAME \"$0\" | sh", folder / "script"}},
+                        std::chrono::steady_clock::now() + 1min, never)
+                  .output == "rabbit3@localhost localhost\n");
     }
     {
         INFO("a node in maintenance mode has no clients, and the cluster cannot spare another");
