@@ -47,6 +47,8 @@ std::vector<std::string> shared_environment(LocalCluster const& cluster, std::st
         "LC_ALL=C.UTF-8",
         fmt::format("ERL_EPMD_PORT={}", epmd_port(cluster.base_port)),
         "ERL_EPMD_ADDRESS=127.0.0.1",
+        // Schedulers that spin while they wait make the tools seven times slower on a busy machine.
+        "ERL_AFLAGS=+sbwt none +sbwtdcpu none +sbwtdio none",
         "RABBITMQ_CONF_ENV_FILE=/dev/null", // else the system's own settings are read
     };
     if (cluster.own_hosts) {
