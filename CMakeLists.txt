@@ -51,6 +51,13 @@ if(CMAKE_BUILD_TYPE STREQUAL "Debug")
 elseif(NOT RMQHA_TESTS)
     # Who only wants the program need not have fmt check our format strings again, which takes a tenth of the time.
     target_compile_definitions(rmqha_options INTERFACE FMT_CONSTEVAL=)
+    # Another tenth goes into g++ collecting its garbage, for which there is no need with 3 GiB for each core.
+    cmake_host_system_information(RESULT machine QUERY TOTAL_PHYSICAL_MEMORY NUMBER_OF_LOGICAL_CORES)
+    list(JOIN machine / mib_per_core)
+    math(EXPR mib_per_core ${mib_per_core})
+    if(mib_per_core GREATER 3072)
+        target_compile_options(rmqha_options INTERFACE $<$<CXX_COMPILER_ID:GNU>:--param=ggc-min-heapsize=786432>)
+    endif()
 endif()
 
 # It takes a third of the time when sources are compiled together: GROUP… are modules, or commands, joined by "|". Helpers of one
@@ -134,7 +141,7 @@ set_source_files_properties(${CMAKE_CURRENT_BINARY_DIR}/embedded.cpp PROPERTIES 
 target_include_directories(rmqha_cmd PUBLIC ${CMAKE_CURRENT_SOURCE_DIR})
 target_link_libraries(rmqha_cmd PUBLIC rmqha_lib PRIVATE CLI11::CLI11)
 target_compile_options(rmqha_lib PRIVATE $<$<CONFIG:Release>:-O1>)
-target_compile_options(rmqha_cmd PRIVATE $<$<CONFIG:Release>:-O1>)
+target_compile_options(rmqha_cmd PRIVATE $<$<CONFIG:Release>:-Og>) # options and pages: a fifth less time than -O1
 if(NOT CMAKE_BUILD_TYPE STREQUAL "Debug")
     compile_together(rmqha_cmd cmd/ cli bench monitor failover queue policy setup "connect|publish|consume" "cluster|context")
 endif()
