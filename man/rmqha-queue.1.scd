@@ -292,7 +292,8 @@ _TO_
 
 *--verify*
 	Read the target queue afterwards, and check that it holds every message that was moved: body, properties and
-	headers. This counts as a delivery, and is not possible while the target has consumers.
+	headers. This counts as a delivery, and is skipped with a warning if the target has consumers or a
+	delivery limit below 10, or is a stream.
 
 *--follow*
 	Do not stop when the queue is empty.
@@ -327,10 +328,18 @@ there lives on a single node. See *FROM MIRRORED TO QUORUM QUEUES* for the whole
 
 	A policy with a key that quorum queues do not accept, such as ha-mode, would not apply to them at all: its limits
 	and dead-letter exchange would be lost, too. The commands for the policies to
-	set instead are shown; *--to-vhost* and *--to-context* add them to the target.
+	set instead are shown; *--to-vhost* and *--to-context* add them to the target. *--in-place* refuses until
+	you have set them, or add *--accept* policy.
 
 *--to-version* _VERSION_
 	Plan for a cluster with this RabbitMQ version. Default: the version of this cluster, or of *--to-context*.
+
+*--delivery-limit* _N|unlimited_
+	Declare the quorum queues with this delivery limit; classic queues have none. RabbitMQ 4 drops a message that
+	was requeued more than 20 times, so a queue is not ready without this option, a limit by policy, a dead-letter
+	exchange, or *--accept* x-delivery-limit. The limit becomes the argument x-delivery-limit (-1 for unlimited),
+	which clients that declare a quorum queue must repeat. On RabbitMQ 3, unlimited is the default and adds no
+	argument: set a limit by policy before you upgrade.
 
 *--relaxed*
 	All nodes already accept declares with other arguments
@@ -345,45 +354,71 @@ there lives on a single node. See *FROM MIRRORED TO QUORUM QUEUES* for the whole
 	some can arrive twice, and newer ones before older ones. The classic queue is deleted only when the broker finds
 	it empty and unused. Messages sent through the default exchange, dead letters included, cannot be redirected: those sent at the
 	moment of the replacement are lost. The command refuses queues without bindings, which have no other messages,
-	until you pause their publishers and add *--accept* default-exchange.
+	until you pause their publishers and add *--accept* default-exchange. It also refuses if a policy would drop
+	messages from the spare queue that the classic queue keeps.
 
 *--to-vhost* _VHOST_, *--to-context* _CONTEXT_
 	Declare quorum queues of the same names in another vhost, which must exist, or in another cluster, with their
 	policies, exchanges and bindings; then move the messages there. The classic queues stay, with their bindings.
-	Bindings between exchanges are not copied.
+	Exchanges that are bound to these exchanges are copied, too. Users, permissions and other queues are not.
 
 *--prepare*
 	With *--to-vhost* or *--to-context*: declare everything, and move no messages yet.
 
 *--verify*
-	With *--to-vhost* or *--to-context*: verify each queue after its messages were moved, as *move* does.
+	Read the queues afterwards, and check that they hold every message. See *move* for the limits.
 
 *--rollback*
 	Move the messages back to the classic queues. With *--in-place*, this is for a migration that was interrupted:
 	a classic queue that is deleted already is declared again, with its arguments and bindings. Stop consumers
 	first, and publishers that use the default exchange.
 
-If a migration is interrupted, run the same command again: it reads from the broker how far it came.
+*--resume*
+	Only continue an interrupted run; exit with 1 if there is none.
+
+If a migration is interrupted, run the same command again: it reads from the broker how far it came. Each step is
+recorded in *rmqha failover history*. A user can run one migration per vhost at a time.
+
+RabbitMQ 4.3.6 cannot list a binding that has both arguments and a "~" in its routing key. The migration of such a
+queue stops with HTTP status 500, before any of its messages are moved.
 
 # FROM MIRRORED TO QUORUM QUEUES
 
-A new cluster beside the old one is the safest way to RabbitMQ 4. Name both in the configuration file, as old and new.
+A new cluster beside the old one is the safest way to RabbitMQ 4. Name both with *rmqha context set*, as old and new,
+and create the vhost and its users in the new one: see *rmqha-setup*(1). Then, for each vhost:
 
-First plan, and change the clients and settings that the plan names:
+*1. Plan*, and change the clients and settings that the plan names:
 
-	*rmqha --context old queue migrate --all --plan --to-context new*
+```
+$ rmqha --context old queue migrate --all --to-context new --delivery-limit unlimited --plan
+```
 
-Declare the quorum queues in the new cluster:
+*2. Declare* the quorum queues in the new cluster, with their policies, exchanges and bindings:
 
-	*rmqha --context old queue migrate --all --to-context new --prepare*
+```
+$ rmqha --context old queue migrate --all --to-context new --delivery-limit unlimited --prepare
+```
 
-Switch the consumers to the new cluster, then the publishers.
+*3. Switch* the consumers to the new cluster, then the publishers.
 
-Then move the messages. Repeat this until no publisher is left in the old cluster and nothing moves any more:
+*4. Move the messages.* Repeat this until no publisher is left in the old cluster and nothing moves any more:
 
-	*rmqha --context old queue migrate --all --to-context new --yes*
+```
+$ rmqha --context old queue migrate --all --to-context new --delivery-limit unlimited
+```
 
-To go back, switch the clients back, and move the messages with *--rollback*.
+*5. Check* the new cluster, also for dead-letter exchanges that do not exist there:
+
+```
+$ rmqha --context new queue list
+$ rmqha --context new monitor audit
+```
+
+*To go back*, switch the clients back, and move the messages:
+
+```
+$ rmqha --context old queue migrate --all --to-context new --rollback
+```
 
 Without a second cluster, *--to-vhost* does the same with another vhost, and *--in-place* needs no change of the clients
 if their declares are accepted.

@@ -20,7 +20,10 @@
 
 namespace rmqha::cmd {
 
-BrokerSite::BrokerSite(Context& context) : m_context(context), m_api(context, base::milliseconds::max()) {}
+BrokerSite::BrokerSite(Context& context, MoveOrder moves)
+    : m_context(context), m_api(context, base::milliseconds::max()), m_moves(std::move(moves))
+{
+}
 
 std::optional<migration::FoundQueue> BrokerSite::find(std::string const& queue)
 {
@@ -63,6 +66,11 @@ void BrokerSite::declare(std::string const& queue, management::PolicyDefinition 
 {
     auto const json = base::required_json<nlohmann::ordered_json>(migration::json_text(arguments));
     declare_over_amqp({.name = queue, .arguments = messaging::table_of(json, "arguments")});
+}
+
+std::uint32_t BrokerSite::consumers(std::string const& queue)
+{
+    return declare_over_amqp({.name = queue, .passive = true, .arguments = {}}).consumers;
 }
 
 /// Of classic queues the broker itself checks it, in the same moment. It cannot for quorum queues: those are spare ones
@@ -136,11 +144,28 @@ void BrokerSite::declare_exchange(std::string const& name, std::string const& de
           fmt::format("exchange \"{}\"", name));
 }
 
+std::vector<migration::Binding> BrokerSite::exchange_bindings(std::string const& name)
+{
+    return m_api.get(management::path_of("/api/exchanges", m_context.settings().vhost, name) + "/bindings/destination",
+                     migration::read_bindings, "bindings");
+}
+
+void BrokerSite::bind_exchange(std::string const& name, migration::Binding const& binding)
+{
+    auto const path = setup::bindings_path({.kind = setup::Kind::binding,
+                                            .vhost = m_context.settings().vhost,
+                                            .names = {binding.exchange, "exchange", name}});
+    write({.method = "POST", .path = path, .body = body_of(binding), .repeatable = true}, "bindings");
+}
+
 void BrokerSite::move(std::string const& from, std::string const& to)
 {
     base::Stop stop;
     OtherContext same(m_context, {}, stop);
-    move_all(m_context, same, {.from = from, .to = to, .count = {}});
+    auto order = m_moves;
+    order.from = from;
+    order.to = to;
+    move_all(m_context, same, order);
 }
 
 std::uint64_t move_all(Context& here, Context& there, MoveOrder const& order)

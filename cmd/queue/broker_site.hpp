@@ -16,7 +16,8 @@ namespace rmqha::cmd {
 /// The vhost in force of a context, changed over its management API; messages move over AMQP.
 class BrokerSite final : public migration::Site {
 public:
-    explicit BrokerSite(Context& context);
+    /// `moves`: how messages are moved; its queues do not matter.
+    explicit BrokerSite(Context& context, MoveOrder moves = {});
 
     std::optional<migration::FoundQueue> find(std::string const& queue) override;
     void declare(std::string const& queue, management::PolicyDefinition const& arguments) override;
@@ -26,7 +27,12 @@ public:
     void unbind(std::string const& queue, migration::Binding const& binding) override;
     std::string exchange(std::string const& name) override;
     void declare_exchange(std::string const& name, std::string const& definition) override;
+    std::vector<migration::Binding> exchange_bindings(std::string const& name) override;
+    void bind_exchange(std::string const& name, migration::Binding const& binding) override;
     void move(std::string const& from, std::string const& to) override;
+
+    /// At this moment; the management API would report those of some seconds ago.
+    std::uint32_t consumers(std::string const& queue);
 
 private:
     std::string binding_path(std::string const& queue, std::string const& exchange) const;
@@ -35,6 +41,7 @@ private:
 
     Context& m_context;
     session::Management m_api;
+    MoveOrder m_moves;
 };
 
 /// Moves all messages of order.from, and notes how many. Returns how many it holds afterwards: what has arrived since,

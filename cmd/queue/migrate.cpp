@@ -1,5 +1,6 @@
 #include "cmd/cli/options.hpp"
 #include "cmd/cli/other_context.hpp"
+#include "cmd/cli/procedures.hpp"
 #include "cmd/policy/commands.hpp"
 #include "cmd/queue/commands.hpp"
 #include "cmd/queue/migrate_page.hpp"
@@ -9,11 +10,13 @@
 #include "base/shell.hpp"
 #include "base/spelling.hpp"
 #include "base/stop.hpp"
+#include "base/units.hpp"
 #include "config/configuration.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <limits>
 #include <memory>
 #include <set>
 
@@ -27,6 +30,7 @@ struct MigrateOptions {
     bool relaxed = false;
     MigrationWay way;
     std::string version;
+    std::string delivery_limit;
     std::vector<std::string> accepted;
 };
 
@@ -44,6 +48,19 @@ void check(MigrateOptions const& options)
                           fmt::format("--to-version: \"{}\" is not a RabbitMQ version", options.version),
                           "Write it as 4.3 or 4.3.6.");
     }
+}
+
+std::optional<std::int64_t> delivery_limit_of(std::string const& text)
+{
+    if (text == "unlimited" || text == "-1") {
+        return migration::k_unlimited;
+    }
+    auto const limit = base::parse_integer(text, 1, std::numeric_limits<std::int32_t>::max());
+    if (!limit && !text.empty()) {
+        throw base::Error(base::ExitCode::usage, fmt::format("--delivery-limit: \"{}\" is not a limit", text),
+                          "Use a number from 1, or unlimited.");
+    }
+    return limit;
 }
 
 std::string version_of(session::Management& api)
@@ -129,8 +146,10 @@ void show_plan(Context& context, std::string const& version, migration::Plan pla
 base::ExitCode migrate(Context& context, MigrateOptions const& options)
 {
     check(options);
+    auto const delivery_limit = delivery_limit_of(options.delivery_limit);
     session::Management api(context, k_planning_time);
     auto facts = collect(context, api, options);
+    facts.delivery_limit = delivery_limit;
     auto const begun = options.way.in_place ? begun_queues(facts.queues, meant_by(context, options.choice))
                                             : std::vector<std::string>{};
     choose(context, options.choice, begun, facts.queues);
@@ -170,14 +189,15 @@ void add_queue_migrate(Command queue)
                                       "with --to-vhost or --to-context: declare everything, and move no messages yet")
                              .excludes(in_place)
                              .excludes(plan);
-    sub.add_flag("--verify", way.verify,
-                 "with --to-vhost or --to-context: read the queues afterwards, and check that they hold every message")
-        .excludes(in_place)
+    sub.add_flag("--verify", way.verify, "read the queues afterwards, and check that they hold every message")
         .excludes(plan)
         .excludes(prepare);
     sub.add_flag("--rollback", way.rollback, "move the messages back to the classic queues")
         .excludes(prepare)
         .excludes(plan);
+    add_resume(sub, way.resume).excludes(plan);
+    sub.add_text("--delivery-limit", options->delivery_limit, "N|unlimited",
+                 "declare the quorum queues with this delivery limit; classic queues have none");
     sub.add_text("--to-version", options->version, "VERSION",
                  "plan for a cluster with this RabbitMQ version (default: this cluster's)");
     sub.add_flag("--relaxed", options->relaxed,

@@ -1,9 +1,11 @@
 #include "cmd/queue/migrate_run.hpp"
 
+#include "cmd/cli/procedures.hpp"
 #include "cmd/policy/commands.hpp"
 #include "cmd/queue/broker_site.hpp"
+#include "cmd/queue/migrate_guards.hpp"
 #include "migration/beside.hpp"
-#include "migration/bindings.hpp"
+#include "procedure/lock.hpp"
 
 #include "base/stop.hpp"
 #include "base/units.hpp"
@@ -19,8 +21,6 @@ namespace rmqha::cmd {
 namespace {
 
 using migration::Verdict;
-
-constexpr auto k_some_remain = "some messages remain";
 
 /// The queues to be migrated, by name. What has to stay classic is noted.
 std::vector<std::string> ready_queues(Context& context, migration::Plan const& plan)
@@ -44,58 +44,6 @@ std::vector<std::string> ready_queues(Context& context, migration::Plan const& p
                           "Nothing was changed. See what they need with --plan, or go on with --accept KEY.");
     }
     return ready;
-}
-
-/// What is sent through the default exchange cannot be redirected. A queue without bindings has no other messages.
-void check_direct_publishes(Context& context, session::Management& api, std::string const& queue,
-                            base::Told<bool> const& seen)
-{
-    auto const bindings = api.get(management::path_of("/api/queues", context.settings().vhost, queue) + "/bindings",
-                                  migration::read_bindings, "bindings");
-    if (bindings.empty() || seen == true) {
-        throw base::Error(base::ExitCode::no,
-                          fmt::format("queue \"{}\" receives its messages through the default exchange", queue),
-                          "Those sent while the queue is replaced would be lost. Pause the publishers and add --accept "
-                          "default-exchange, or use --to-vhost.");
-    }
-    if (!seen) {
-        context.console.warn(fmt::format("{}: not known whether publishers use the default exchange; what they send "
-                                         "while the queue is replaced would be lost",
-                                         queue));
-    }
-}
-
-/// What would break the promise that no message is lost.
-void check_in_place(Context& context, migration::Plan const& plan, std::vector<std::string> const& queues,
-                    std::set<std::string> const& accepted)
-{
-    session::Management api(context, std::chrono::seconds(30));
-    policy::Evaluator const evaluator(policy::get_policies(api, context.settings().vhost), policy::get_rules(api));
-    for (auto const& one : plan.queues) {
-        auto spare = one.facts->queue;
-        if (std::ranges::find(queues, spare.name) == queues.end()) {
-            continue;
-        }
-        auto const answer = api.get(management::path_of("/api/queues", spare.vhost, spare.name));
-        auto const state = api.value(management::read_queue(answer), fmt::format("queue \"{}\"", spare.name));
-        if (state.consumers > std::uint64_t{0}) {
-            throw base::Error(
-                base::ExitCode::no, fmt::format("queue \"{}\" has {} consumers", spare.name, *state.consumers),
-                "The messages that they work on would be lost. Stop them, and start them again afterwards; "
-                "or use --to-vhost.");
-        }
-        if (!accepted.contains("default-exchange")) {
-            check_direct_publishes(context, api, spare.name, migration::read_direct_publishes(answer));
-        }
-        spare.name = migration::spare_name(spare.name);
-        spare.type = "quorum";
-        spare.arguments.clear();
-        if (evaluator.effective(spare).definition.contains("expires")) {
-            throw base::Error(base::ExitCode::no,
-                              fmt::format("a policy with the key expires would apply to \"{}\"", spare.name),
-                              "It could delete the queue with its messages. Exclude that name from the policy first.");
-        }
-    }
 }
 
 /// What became of a queue, in the answer.
@@ -132,18 +80,6 @@ std::vector<std::string> steps_back(MigrationWay const& way)
     return steps;
 }
 
-base::ExitCode migrate_in_place(Context& context, std::vector<std::string> const& queues, bool rollback)
-{
-    BrokerSite site(context);
-    auto const note = [&](std::string const& text) { context.console.note(text); };
-    for (auto const& queue : queues) {
-        context.stop.throw_if_requested();
-        rollback ? migration::restore_queue(site, queue, note) : migration::replace_queue(site, queue, note);
-        tell_outcome(context, queue, rollback ? "rolled back" : "replaced by a quorum queue");
-    }
-    return base::ExitCode::ok;
-}
-
 /// Policies as the quorum queues need them. One of the same name that is there stays as it is.
 void add_policies(Context& there, migration::Plan const& plan)
 {
@@ -167,58 +103,136 @@ void add_policies(Context& there, migration::Plan const& plan)
     }
 }
 
-/// Returns whether all messages have moved.
-bool move_queue(Context& from, Context& to, std::string const& queue, bool verify)
-{
-    base::Stop stop;
-    OtherContext target(to, {}, stop);
-    return move_all(from, target, {.from = queue, .to = queue, .verify = verify, .count = {}}) == 0;
-}
+/// One run over the chosen queues, written down in the journal.
+class MigrationRun {
+public:
+    MigrationRun(Context& context, migration::Plan const& plan, MigrationWay const& way)
+        : m_context(context),
+          m_plan(plan),
+          m_way(way),
+          m_journal(journal_of(context, "migration " + context.settings().vhost))
+    {
+    }
 
-base::ExitCode migrate_elsewhere(Context& context, migration::Plan const& plan, MigrationWay const& way,
-                                 std::vector<std::string> const& queues)
-{
-    OtherContext there(context, way.target, context.stop);
-    if (same_place(context.settings(), there.settings())) {
-        throw base::Error(base::ExitCode::usage, "queue migrate: the target is the vhost where the queues are",
-                          "Name another vhost or cluster, or use --in-place.");
-    }
-    auto& console = context.console;
-    if (way.rollback) {
-        BrokerSite site(there);
-        bool complete = true;
-        for (auto const& queue : queues) {
-            if (site.find(queue)) {
-                bool const all = move_queue(there, context, queue, way.verify);
-                tell_outcome(context, queue, all ? "messages moved back" : k_some_remain);
-                complete = complete && all;
-            }
+    bool is_unfinished() const { return m_journal.is_unfinished(); }
+
+    base::ExitCode run(std::vector<std::string> const& queues)
+    {
+        auto places = config::labels(m_context.settings().nodes);
+        for (auto& place : places) { // not the nodes themselves: they may have to be recovered meanwhile
+            place += fmt::format(", vhost \"{}\"", m_context.settings().vhost);
         }
-        console.note("the quorum queues are still there; delete them when nobody uses them");
-        return complete ? base::ExitCode::ok : base::ExitCode::partial;
-    }
-    BrokerSite here_site(context);
-    BrokerSite there_site(there);
-    add_policies(there, plan);
-    for (auto const& queue : queues) {
-        migration::prepare_beside(here_site, there_site, queue, [&](std::string const& text) { console.note(text); });
-        if (way.prepare) {
-            tell_outcome(context, queue, "prepared");
+        auto const locks = procedure::lock_out_others(base::state_home() / "failover", places);
+        m_way.in_place ? run_in_place(queues) : run_elsewhere(queues);
+        if (!m_complete) {
+            return base::ExitCode::partial;
         }
-    }
-    if (way.prepare) {
-        console.note("next: switch the consumers, then the publishers; then run the same command without --prepare");
+        m_journal.write({.node = {}, .to = "finished", .state = "closed"}, m_context.clock.wall());
         return base::ExitCode::ok;
     }
-    bool complete = true;
-    for (auto const& queue : queues) {
-        bool const all = move_queue(context, there, queue, way.verify);
-        tell_outcome(context, queue, all ? "messages moved" : k_some_remain);
-        complete = complete && all;
+
+private:
+    void take(char const* step, std::string const& queue, std::function<void()> const& work)
+    {
+        auto const write = [&](char const* state, std::string const& end) {
+            m_journal.write(
+                {.node = {}, .to = step, .reason = fmt::format("queue \"{}\"{}", queue, end), .state = state},
+                m_context.clock.wall());
+        };
+        m_context.stop.throw_if_requested();
+        write("begun", "");
+        try {
+            work();
+        } catch (base::Error const& error) {
+            write("failed", fmt::format(" failed: {}", error.what()));
+            throw;
+        }
+        write("done", " done");
     }
-    console.note("run the same command again after the last publisher was switched; then delete the classic queues");
-    return complete ? base::ExitCode::ok : base::ExitCode::partial;
-}
+
+    void run_in_place(std::vector<std::string> const& queues)
+    {
+        BrokerSite site(m_context, {.verify = m_way.verify});
+        for (auto const& queue : queues) {
+            if (m_way.rollback) {
+                take("rollback", queue, [&] { migration::restore_queue(site, queue, m_note); });
+            } else {
+                take("replace", queue, [&] {
+                    migration::replace_queue(site, {queue, m_plan.added_arguments}, m_note);
+                });
+            }
+            tell_outcome(m_context, queue, m_way.rollback ? "rolled back" : "replaced by a quorum queue");
+        }
+    }
+
+    void move(Context& from, Context& to, std::string const& queue)
+    {
+        take(m_way.rollback ? "rollback" : "move", queue, [&] {
+            base::Stop stop;
+            OtherContext target(to, {}, stop);
+            if (move_all(from, target, {.from = queue, .to = queue, .verify = m_way.verify}) == 0) {
+                tell_outcome(m_context, queue, m_way.rollback ? "messages moved back" : "messages moved");
+            } else {
+                tell_outcome(m_context, queue, "some messages remain");
+                m_complete = false;
+            }
+        });
+    }
+
+    void run_elsewhere(std::vector<std::string> const& queues)
+    {
+        OtherContext there(m_context, m_way.target, m_context.stop);
+        if (same_place(m_context.settings(), there.settings())) {
+            throw base::Error(base::ExitCode::usage, "queue migrate: the target is the vhost where the queues are",
+                              "Name another vhost or cluster, or use --in-place.");
+        }
+        if (m_way.rollback) {
+            return move_back(there, queues);
+        }
+        prepare(there, queues);
+        if (m_way.prepare) {
+            return m_note(
+                "next: switch the consumers, then the publishers; then run the same command without --prepare");
+        }
+        for (auto const& queue : queues) {
+            move(m_context, there, queue);
+        }
+        m_note("run the same command again after the last publisher was switched; then delete the classic queues");
+    }
+
+    void prepare(Context& there, std::vector<std::string> const& queues)
+    {
+        BrokerSite source(m_context);
+        BrokerSite target(there);
+        add_policies(there, m_plan);
+        for (auto const& queue : queues) {
+            take("prepare", queue, [&] {
+                migration::prepare_beside(source, target, {queue, m_plan.added_arguments}, m_note);
+            });
+            if (m_way.prepare) {
+                tell_outcome(m_context, queue, "prepared");
+            }
+        }
+    }
+
+    void move_back(Context& there, std::vector<std::string> const& queues)
+    {
+        BrokerSite site(there);
+        for (auto const& queue : queues) {
+            if (site.find(queue)) {
+                move(there, m_context, queue);
+            }
+        }
+        m_note("the quorum queues are still there; delete them when nobody uses them");
+    }
+
+    Context& m_context;
+    migration::Plan const& m_plan;
+    MigrationWay const& m_way;
+    procedure::Journal m_journal;
+    migration::Note m_note = [this](std::string const& text) { m_context.console.note(text); };
+    bool m_complete = true; ///< no message has stayed behind
+};
 
 std::string question(std::vector<std::string> const& queues, MigrationWay const& way)
 {
@@ -251,6 +265,10 @@ std::vector<std::string> begun_queues(std::vector<migration::QueueFacts> const& 
 base::ExitCode carry_out(Context& context, migration::Plan const& plan, MigrationWay const& way,
                          std::vector<std::string> const& begun, std::set<std::string> const& accepted)
 {
+    MigrationRun run(context, plan, way);
+    if (way.resume && begun.empty() && !run.is_unfinished()) {
+        throw nothing_to_resume();
+    }
     auto queues = begun;
     if (way.rollback && !way.in_place) {
         for (auto const& one : plan.queues) {
@@ -287,8 +305,7 @@ base::ExitCode carry_out(Context& context, migration::Plan const& plan, Migratio
         console.note("nothing was changed");
         return base::ExitCode::no;
     }
-    return way.in_place ? migrate_in_place(context, queues, way.rollback)
-                        : migrate_elsewhere(context, plan, way, queues);
+    return run.run(queues);
 }
 
 } // namespace rmqha::cmd

@@ -17,6 +17,7 @@ struct MigrationWay {
     bool prepare = false;
     bool rollback = false;
     bool verify = false;
+    bool resume = false;
 
     bool elsewhere() const { return !target.vhost.empty() || !target.context.empty(); }
 };

@@ -104,24 +104,24 @@ Move::Move(Context& here, Context& there, MoveOrder order)
         m_report.to = {m_order.to, there.settings().vhost, context == here.settings().context ? "" : context};
     }
     m_messages = facts.state.messages;
-    m_kind = kind_of_source(facts.version);
+    m_kind = kind_of(here, m_order.from, facts.version);
     check_source(facts.state.consumers);
 }
 
 /// Without the management API a queue counts as one with the broker's default limit, of which only quorum queues make
 /// something.
-Move::SourceKind Move::kind_of_source(std::string const& version)
+Move::QueueKind Move::kind_of(Context& context, std::string const& queue, std::string const& version)
 {
     constexpr base::milliseconds k_patience{3'000};
     constexpr std::int64_t k_default_limit = 20; // from RabbitMQ 4.0 on
     auto const rules = policy::rules_of(version);
-    SourceKind kind;
+    QueueKind kind;
     if (rules.unlimited_deliveries) {
         kind.delivery_limit = k_default_limit;
     }
     try {
-        session::Management api(m_here, m_here.clock.now() + k_patience);
-        auto const found = api.get(management::path_of("/api/queues", m_here.settings().vhost, m_order.from),
+        session::Management api(context, context.clock.now() + k_patience);
+        auto const found = api.get(management::path_of("/api/queues", context.settings().vhost, queue),
                                    management::read_policy_queue, "queue");
         if (found) {
             kind.classic = found->type == "classic";
@@ -131,7 +131,7 @@ Move::SourceKind Move::kind_of_source(std::string const& version)
             }
         }
     } catch (base::Error const& error) {
-        m_here.console.detail(error.what());
+        context.console.detail(error.what());
     }
     return kind;
 }
@@ -204,14 +204,34 @@ void Move::verify(messaging::ConsumeOptions const& source, std::vector<std::uint
     OtherContext there(m_there, {}, m_here.stop);
     auto connector = make_connector(there, "queue verify");
     auto const& vhost = there.settings().vhost;
-    if (facts_of(connector, m_order.to, vhost, time_to_ask(m_here)).state.consumers > 0) {
+    if (published.empty()) { // reading is not free: it counts as a delivery
+        m_report.lost = std::uint64_t{0};
+        return;
+    }
+    auto const facts = facts_of(connector, m_order.to, vhost, time_to_ask(m_here));
+    if (facts.state.consumers > 0) {
         m_here.console.warn(fmt::format("queue \"{}\" has consumers: its messages cannot be verified", m_order.to));
+        return;
+    }
+    constexpr std::int64_t k_lowest_safe_limit = 10; // a migration may read the same queue that often
+    auto const kind = kind_of(there, m_order.to, facts.version);
+    if (kind.stream) {
+        m_here.console.warn(fmt::format("queue \"{}\" is a stream: its messages cannot be verified", m_order.to));
+        return;
+    }
+    if (!kind.classic && kind.delivery_limit && *kind.delivery_limit < k_lowest_safe_limit) {
+        m_here.console.warn(
+            fmt::format("queue \"{}\" has a delivery limit of {}: not verified, because reading could drop messages",
+                        m_order.to, *kind.delivery_limit));
         return;
     }
     auto options = source;
     options.queue = m_order.to;
     options.count.reset();
     options.offset.reset();
+    if (facts.state.messages > 0) {
+        options.count = facts.state.messages; // with publishers, the queue is never idle
+    }
     options.idle_timeout = m_order.idle_timeout;
     m_report.lost = transfer::missing_in({connector, m_here.stop}, options, published);
 }

@@ -44,13 +44,13 @@ public:
     void run();
 
 private:
-    struct SourceKind {
+    struct QueueKind {
         bool classic = false;
         bool stream = false;
         std::optional<std::int64_t> delivery_limit; ///< of a quorum queue; nothing: none
     };
 
-    SourceKind kind_of_source(std::string const& version);
+    static QueueKind kind_of(Context& context, std::string const& queue, std::string const& version);
     void check_source(std::uint32_t consumers) const;
     std::uint64_t remaining();
     void verify(messaging::ConsumeOptions const& source, std::vector<std::uint64_t> const& published);
@@ -60,7 +60,7 @@ private:
     MoveOrder const m_order;
     cluster::Connector m_source;
     cluster::Connector m_target;
-    SourceKind m_kind;
+    QueueKind m_kind;
     std::uint64_t m_messages = 0;
     MoveReport m_report;
 };

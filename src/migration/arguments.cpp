@@ -10,11 +10,13 @@
 
 namespace rmqha::migration {
 
-management::PolicyDefinition quorum_arguments(management::PolicyDefinition const& classic)
+management::PolicyDefinition quorum_arguments(management::PolicyDefinition const& classic,
+                                              management::PolicyDefinition added)
 {
     constexpr std::array<std::string_view, 4> k_refused = {"x-max-priority", "x-queue-mode", "x-queue-version",
                                                            "x-queue-master-locator"};
-    auto arguments = classic;
+    auto arguments = std::move(added);
+    arguments.insert(classic.begin(), classic.end());
     auto const locator = classic.find("x-queue-master-locator");
     if (locator != classic.end() && !classic.contains("x-queue-leader-locator")) {
         arguments["x-queue-leader-locator"] =

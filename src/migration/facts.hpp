@@ -32,6 +32,8 @@ struct QueueFacts {
     base::Told<std::uint64_t> messages;
 };
 
+inline constexpr std::int64_t k_unlimited = -1;
+
 struct Facts {
     std::string version; ///< of the cluster where the quorum queues will be
     std::vector<QueueFacts> queues;
@@ -39,6 +41,7 @@ struct Facts {
     management::Answer<std::vector<Subscriber>> subscribers;
     std::set<std::string> quorum_vhosts; ///< in which a queue declared without a type is a quorum queue
     bool relaxed = false;                ///< brokers accept declares with other arguments: see k_relaxed_setting
+    std::optional<std::int64_t> delivery_limit{}; ///< chosen for the quorum queues; k_unlimited: none
 };
 
 /// What lets clients go on that declare their queue as the classic one it was.

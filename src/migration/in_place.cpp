@@ -30,16 +30,16 @@ void hand_bindings_over(Site& site, std::string const& from, std::string const& 
 }
 
 /// The spare queue has no limits of its own: nothing in it may expire or be dropped.
-void declare_spare(Site& site, std::string const& queue, FoundQueue const& old)
+void declare_spare(Site& site, Replacement const& wanted, FoundQueue const& old)
 {
     auto const noted = [](management::PolicyDefinition const& arguments) {
         return base::json_text(nlohmann::json(json_text(arguments)));
     };
     auto classic = old.arguments;
     classic["x-queue-type"] = R"("classic")"; // whatever type the vhost gives queues without it
-    site.declare(spare_name(queue), {{"x-queue-type", R"("quorum")"},
-                                     {k_wanted, noted(quorum_arguments(old.arguments))},
-                                     {k_classic, noted(classic)}});
+    site.declare(spare_name(wanted.queue), {{"x-queue-type", R"("quorum")"},
+                                            {k_wanted, noted(quorum_arguments(old.arguments, wanted.added_arguments))},
+                                            {k_classic, noted(classic)}});
 }
 
 management::PolicyDefinition noted_arguments(FoundQueue const& spare, char const* key)
@@ -81,8 +81,9 @@ std::string spare_name(std::string const& queue)
     return queue + ".rmqha";
 }
 
-void replace_queue(Site& site, std::string const& queue, Note const& note)
+void replace_queue(Site& site, Replacement const& wanted, Note const& note)
 {
+    auto const& queue = wanted.queue;
     auto const spare = spare_name(queue);
     auto const now = site.find(queue);
     auto aside = site.find(spare);
@@ -92,7 +93,7 @@ void replace_queue(Site& site, std::string const& queue, Note const& note)
     }
     if (now && now->type == "classic") {
         if (!aside) {
-            declare_spare(site, queue, *now);
+            declare_spare(site, wanted, *now);
             aside = site.find(spare);
         }
         note(fmt::format("{}: moving messages to {}", queue, spare));

@@ -135,6 +135,10 @@ Plan plan_of(Facts const& facts, PlanOptions const& options)
                           queue.name);
     });
     add_policies(plan, evaluator);
+    // RabbitMQ 3 has no limit by default, and with -1 drops a message when it is first requeued.
+    if (facts.delivery_limit && (facts.delivery_limit != k_unlimited || evaluator.rules().unlimited_deliveries)) {
+        plan.added_arguments["x-delivery-limit"] = std::to_string(*facts.delivery_limit);
+    }
     plan.time_to_move =
         std::chrono::seconds(static_cast<std::int64_t>(static_cast<double>(plan.messages) / options.rate));
     return plan;

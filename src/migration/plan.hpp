@@ -14,7 +14,7 @@ namespace rmqha::migration {
 struct PolicySplit {
     management::Policy before;
     management::Policy after;        ///< to be set besides it; no keys in its definition: there is no need for one
-    std::vector<std::string> queues; ///< that need it
+    std::vector<std::string> queues; ///< that need it, sorted
 };
 
 struct PlanOptions {
@@ -29,6 +29,7 @@ struct Plan {
     std::uint64_t messages = 0;           ///< of queues that are classic and need not stay so
     bool messages_known = true;           ///< of all of them
     std::chrono::seconds time_to_move{0};
+    management::PolicyDefinition added_arguments; ///< that every quorum queue is declared with
 
     /// Whether every queue can be migrated now, or is no classic queue.
     bool ready() const;

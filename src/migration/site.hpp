@@ -8,7 +8,7 @@
 
 namespace rmqha::migration {
 
-/// How an exchange routes to a queue.
+/// How an exchange routes to a queue, or to another exchange.
 struct Binding {
     std::string exchange;
     std::string routing_key;
@@ -43,6 +43,8 @@ public:
     /// The definition of an exchange as a JSON object; empty for one that every vhost has.
     virtual std::string exchange(std::string const& name) = 0;
     virtual void declare_exchange(std::string const& name, std::string const& definition) = 0;
+    virtual std::vector<Binding> exchange_bindings(std::string const& name) = 0; ///< from other exchanges to it
+    virtual void bind_exchange(std::string const& name, Binding const& binding) = 0;
 
     /// Until `from` is empty.
     virtual void move(std::string const& from, std::string const& to) = 0;

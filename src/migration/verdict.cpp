@@ -97,6 +97,9 @@ private:
         return policy::value_at(queue, m_evaluator.effective(queue).definition, key, m_evaluator.rules());
     }
 
+    /// What the classic queue has from a policy is carried over: see PolicySplit.
+    bool will_have(char const* key) const { return value_at(key, "quorum") || value_at(key, "classic"); }
+
     void judge_overflow()
     {
         if (value_at("overflow", "classic") == R"("reject-publish-dlx")") {
@@ -110,7 +113,7 @@ private:
 
     void judge_expiry()
     {
-        if (value_at("expires", "quorum")) {
+        if (will_have("expires")) {
             add({.verdict = Verdict::meaning,
                  .key = "x-expires",
                  .text =
@@ -122,11 +125,13 @@ private:
 
     void judge_deliveries()
     {
-        bool const limited = m_version.series >= maintenance::Series{4, 0} && !value_at("delivery-limit", "quorum");
-        if (limited && !value_at("dead-letter-exchange", "quorum")) {
-            add({.key = "x-delivery-limit",
-                 .text = "messages that are returned more than 20 times are dropped",
-                 .remedy = "Set dead-letter-exchange or delivery-limit by policy before consumers use the new queue."});
+        bool const limited =
+            m_version.series >= maintenance::Series{4, 0} && !m_facts.delivery_limit && !will_have("delivery-limit");
+        if (limited && !will_have("dead-letter-exchange")) {
+            add({.verdict = Verdict::meaning,
+                 .key = "x-delivery-limit",
+                 .text = "messages that are requeued more than 20 times would be dropped",
+                 .remedy = "Add --delivery-limit unlimited, or set a dead-letter exchange by policy first."});
         }
     }
 

@@ -79,12 +79,14 @@ void migrate_in_use(test::OwnCluster const& old_own, Place const& place)
     base::write_file(folder / "waiting", lines_of(0, k_waiting), 0600);
     base::write_file(folder / "live", lines_of(k_waiting, k_live), 0600);
     auto const publish = [&](std::string const& file) {
-        return std::vector<std::string>{"--context", old_own.name(), "publish", "-e", "events",
-                                        "-r",        "{1}",          "--lines", "-f", folder / file};
+        return std::vector<std::string>{
+            "--context", old_own.name(), "publish", "-e",          "events",         "-r",
+            "{1}",       "--lines",      "-f",      folder / file, "--content-type", "text/csv"};
     };
     REQUIRE(test::run_rmqha(publish("waiting")).status == 0);
 
-    std::vector<std::string> migrate{"--context", old_own.name(), "queue", "migrate", "--all", "--yes"};
+    std::vector<std::string> migrate{"--context", old_own.name(),     "queue",    "migrate", "--all",
+                                     "--yes",     "--delivery-limit", "unlimited"};
     migrate.insert(migrate.end(), place.way.begin(), place.way.end());
     auto prepare = migrate;
     prepare.emplace_back("--prepare");
@@ -111,6 +113,7 @@ void migrate_in_use(test::OwnCluster const& old_own, Place const& place)
         CHECK(moving.wait(1min) == 128 + SIGKILL);
     }
     CHECK(publishing.wait(10min) == 0);
+    migrate.emplace_back("--resume");
     auto const rest = test::run_rmqha(migrate);
     INFO(rest.output << rest.errors);
     CHECK(rest.status == 0);
@@ -124,9 +127,10 @@ void migrate_in_use(test::OwnCluster const& old_own, Place const& place)
         arrived.insert(line);
     }
     for (int i = 0; i < k_queues; ++i) {
-        for (auto& body : test::bodies_of(test::take_all(new_cluster, fmt::format("q{}", i), place.vhost))) {
-            CHECK(body.starts_with(fmt::format("q{} ", i)));
-            arrived.insert(std::move(body));
+        for (auto const& message : test::take_all(new_cluster, fmt::format("q{}", i), place.vhost)) {
+            CHECK(message.properties.content_type == "text/csv");
+            CHECK(message.body.starts_with(fmt::format("q{} ", i)));
+            arrived.insert(message.body);
         }
     }
     std::set<std::string> const different(arrived.begin(), arrived.end());

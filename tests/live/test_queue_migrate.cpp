@@ -1,6 +1,9 @@
+#include "amqp/failure.hpp"
 #include "base/file.hpp"
+#include "messaging/envelope_value.hpp"
 #include "support/brokers.hpp"
 #include "support/catch.hpp"
+#include "support/live_connector.hpp"
 #include "support/own_cluster.hpp"
 #include "support/running_rmqha.hpp"
 #include "support/temporary_folder.hpp"
@@ -17,6 +20,8 @@ using Catch::Contains;
 using nlohmann::json;
 
 namespace {
+
+constexpr auto k_no_limit = "--delivery-limit=unlimited";
 
 json classic_queue(json arguments = json::object())
 {
@@ -86,13 +91,16 @@ TEST_CASE("a classic queue is replaced in place under a publisher, and no messag
                                   migration.folder.path());
     REQUIRE(test::wait_until(3min, [&] { return migration.queue(vhost, "jobs").value("messages", 0) > 0; }));
 
-    auto const migrated = migration.rmqha({"queue", "migrate", "jobs", "--in-place", "--accept", "declare", "--yes"});
+    auto const migrated = migration.rmqha(
+        {"queue", "migrate", "jobs", k_no_limit, "--in-place", "--accept", "declare", "--verify", "--yes"});
     INFO(migrated.output << migrated.errors);
     CHECK(migrated.status == 0);
+    CHECK_THAT(migrated.errors, Contains("verified") && !Contains("be verified"));
     CHECK(publishing.wait(5min) == 0); // every message was routed and confirmed
     auto const arguments = migration.queue(vhost, "jobs").at("arguments");
     CHECK(arguments.at("x-queue-type") == "quorum");
     CHECK(arguments.at("x-max-length") == 100'000);
+    CHECK(arguments.value("x-delivery-limit", 0) == (cluster.version().starts_with("3.") ? 0 : -1));
     CHECK(migration.queue(vhost, "jobs.rmqha").is_null());
 
     CHECK(migration.different_lines("jobs") == k_messages);
@@ -113,8 +121,8 @@ TEST_CASE("a replacement in place is rolled back after the classic queue was del
                 .rmqha({"publish", "-e", "amq.topic", "-r", "a", "--lines", "-f", migration.numbered_lines(k_messages)})
                 .status == 0);
     {
-        test::RunningRmqha migrating(migration.words({"queue", "migrate", "jobs", "--in-place", "--accept", "declare",
-                                                      "--accept", "x-max-priority", "--yes"}),
+        test::RunningRmqha migrating(migration.words({"queue", "migrate", "jobs", k_no_limit, "--in-place", "--accept",
+                                                      "declare", "--accept", "x-max-priority", "--yes"}),
                                      migration.folder.path());
         REQUIRE(test::wait_until(3min, [&] { // while it is declared, perhaps
             auto const found = migration.queue(vhost, "jobs");
@@ -131,6 +139,38 @@ TEST_CASE("a replacement in place is rolled back after the classic queue was del
     CHECK(bindings() == before);
     CHECK(migration.declare(vhost, "jobs", classic_queue({{"x-max-priority", 5}})) == 204); // as its clients do it
     CHECK(migration.different_lines("jobs") == k_messages);
+}
+
+TEST_CASE("a replacement in place that was killed while the queue had no bindings is resumed", "[live][once]")
+{
+    constexpr int k_messages = 20'000;
+    Migration migration;
+    auto const& vhost = migration.from.name();
+    auto const path = "/api/bindings/" + vhost + "/e/amq.fanout/q/jobs";
+    REQUIRE(migration.declare(vhost, "jobs", classic_queue()) == 201);
+    REQUIRE(migration.cluster.manage(1, "POST", path, "{}").status == 201);
+    REQUIRE(migration.rmqha({"publish", "-r", "jobs", "--lines", "-f", migration.numbered_lines(k_messages)}).status ==
+            0);
+    std::vector<std::string> const start{"queue",      "migrate",  "jobs",    k_no_limit,
+                                         "--in-place", "--accept", "declare", "--yes"};
+    auto resume = start;
+    resume.emplace_back("--resume");
+    CHECK_THAT(migration.rmqha(resume).errors, Contains("no interrupted run"));
+    {
+        test::RunningRmqha migrating(migration.words(start), migration.folder.path());
+        REQUIRE(test::wait_until(3min, [&] { return migration.cluster.manage(1, "GET", path).body == "[]"; }));
+        migrating.signal(SIGSTOP);
+        CHECK_THAT(migration.rmqha({"queue", "migrate", "jobs", "--in-place", "--rollback", "--yes"}).errors,
+                   Contains("another rmqha command"));
+        migrating.signal(SIGKILL);
+        REQUIRE(migrating.wait(1min) == 128 + SIGKILL);
+    }
+    auto const resumed = migration.rmqha(resume);
+    INFO(resumed.output << resumed.errors);
+    REQUIRE(resumed.status == 0);
+    CHECK(migration.queue(vhost, "jobs").at("type") == "quorum");
+    CHECK(migration.different_lines("jobs") == k_messages);
+    CHECK_THAT(migration.rmqha(resume).errors, Contains("no interrupted run"));
 }
 
 TEST_CASE("every classic queue that a plan calls ready becomes a quorum queue in another vhost, and comes back",
@@ -156,10 +196,11 @@ TEST_CASE("every classic queue that a plan calls ready becomes a quorum queue in
     CHECK(plan.at("queues").size() == queues.size());
     CHECK_FALSE(plan.at("ready").get<bool>());
 
-    CHECK_THAT(migration.rmqha({"queue", "migrate", "plain", "--in-place", "--accept", "declare", "--yes"}).errors,
-               Contains("through the default exchange"));
-    std::vector<std::string> const migrate{"queue", "migrate",  "--all",          "--to-vhost", to,
-                                           "--yes", "--accept", "x-max-priority", "--accept",   "x-overflow"};
+    CHECK_THAT(
+        migration.rmqha({"queue", "migrate", "plain", k_no_limit, "--in-place", "--accept", "declare", "--yes"}).errors,
+        Contains("through the default exchange"));
+    std::vector<std::string> const migrate{"queue", "migrate",  "--all",          k_no_limit, "--to-vhost", to,
+                                           "--yes", "--accept", "x-max-priority", "--accept", "x-overflow"};
     auto const migrated = migration.rmqha(migrate);
     INFO(migrated.output << migrated.errors);
     REQUIRE(migrated.status == 0);
@@ -176,7 +217,7 @@ TEST_CASE("every classic queue that a plan calls ready becomes a quorum queue in
           "limits\nlimits\nlimits\nlimits\nlimits\n");
 }
 
-TEST_CASE("a queue migrates to another cluster with its messages, exchange and binding", "[own][once]")
+TEST_CASE("a queue migrates to another cluster with its messages, exchanges and bindings", "[own][once]")
 {
     test::LiveCluster cluster;
     test::OwnCluster const other(cluster.server());
@@ -192,14 +233,17 @@ TEST_CASE("a queue migrates to another cluster with its messages, exchange and b
     manage("PUT", "/api/queues/" + vhost.name() + "/jobs", classic_queue());
     manage("PUT", "/api/exchanges/" + vhost.name() + "/events", {{"type", "topic"}});
     manage("POST", "/api/bindings/" + vhost.name() + "/e/events/q/jobs", {{"routing_key", "a.#"}});
+    manage("PUT", "/api/exchanges/" + vhost.name() + "/front", {{"type", "fanout"}});
+    manage("POST", "/api/bindings/" + vhost.name() + "/e/front/e/events", {{"routing_key", ""}});
+    manage("POST", "/api/bindings/" + vhost.name() + "/e/events/e/front", {{"routing_key", "circle"}});
     REQUIRE(rmqha(cluster.name(), {"--vhost", vhost.name(), "publish", "-e", "events", "-r", "a.b", "old"}).status ==
             0);
 
-    auto const migrated = rmqha(cluster.name(), {"--vhost", vhost.name(), "queue", "migrate", "jobs", "--to-context",
-                                                 other.name(), "--to-vhost", "/", "--yes"});
+    auto const migrated = rmqha(cluster.name(), {"--vhost", vhost.name(), "queue", "migrate", "jobs", k_no_limit,
+                                                 "--to-context", other.name(), "--to-vhost", "/", "--yes"});
     INFO(migrated.output << migrated.errors);
     REQUIRE(migrated.status == 0);
-    CHECK(rmqha(other.name(), {"publish", "-e", "events", "-r", "a.c", "new"}).status == 0);
+    CHECK(rmqha(other.name(), {"publish", "-e", "front", "-r", "a.c", "new"}).status == 0);
     CHECK(rmqha(other.name(), {"consume", "jobs", "-c", "2", "--idle-timeout", "1m"}).output == "old\nnew\n");
 }
 
@@ -219,5 +263,69 @@ TEST_CASE("what a plan says of queues is what the broker answers when they are d
         auto const verdict = json::parse(plan.output).at("queues").at(0);
         CHECK(verdict.at("verdict") == "stays-classic");
         CHECK(verdict.at("reasons").at(0).at("key") == name);
+    }
+}
+
+TEST_CASE("a queue with any argument is migrated, or stays classic because the broker refuses it", "[live]")
+{
+    Migration migration;
+    json const arguments{{"x-max-priority", 5},
+                         {"x-queue-mode", "lazy"},
+                         {"x-queue-version", 2},
+                         {"x-queue-master-locator", "min-masters"},
+                         {"x-overflow", "reject-publish-dlx"},
+                         {"x-message-ttl", 3'600'000},
+                         {"x-expires", 3'600'000},
+                         {"x-max-length", 10},
+                         {"x-max-length-bytes", 1000},
+                         {"x-single-active-consumer", true},
+                         {"x-dead-letter-exchange", "amq.fanout"},
+                         {"x-unknown", "text"}};
+    std::set<std::string> const left_out{"x-max-priority", "x-queue-mode", "x-queue-version", "x-queue-master-locator"};
+    for (auto const& argument : arguments.items()) {
+        auto const& key = argument.key();
+        CAPTURE(key);
+        auto queue = classic_queue({{key, argument.value()}});
+        if (migration.declare(migration.from.name(), key, queue) != 201) {
+            CHECK(key == "x-queue-master-locator"); // RabbitMQ 4.3 has no such classic queues either
+            continue;
+        }
+        queue["arguments"]["x-queue-type"] = "quorum";
+        bool const accepted = migration.declare(migration.to.name(), "as-it-is-" + key, queue) == 201;
+        auto const migrated = migration.rmqha(
+            {"queue", "migrate", key, k_no_limit, "--to-vhost", migration.to.name(), "--accept", key, "--yes"});
+        INFO(migrated.errors);
+        CHECK(migrated.status == 0);
+        if (accepted || left_out.contains(key)) {
+            CHECK(migration.queue(migration.to.name(), key).at("arguments").contains(key) != left_out.contains(key));
+        } else {
+            CHECK_THAT(migrated.errors, Contains("stays a classic queue"));
+        }
+    }
+}
+
+TEST_CASE("exclusive and server-named queues stay classic, as the broker refuses such quorum queues", "[live]")
+{
+    Migration migration;
+    base::SystemClock clock;
+    base::Stop stop;
+    auto const deadline = clock.now() + 3min;
+    for (auto queue : {amqp::QueueSpec{.name = "mine", .exclusive = true}, amqp::QueueSpec{}}) {
+        auto here = test::make_live_connector(migration.cluster, clock, stop, {.vhost = migration.from.name()});
+        auto const owner = here.connect(deadline);
+        auto const name = owner.channel->declare_queue(queue, deadline).name;
+        json verdict;
+        REQUIRE(test::wait_until(1min, [&] { // the node that is asked may not know the queue yet
+            verdict = json::parse(migration.rmqha({"queue", "migrate", name, "--plan", "--format", "json"}).output,
+                                  nullptr, false);
+            return verdict.contains("queues");
+        }));
+        CHECK(verdict.at("queues").at(0).at("verdict") == "stays-classic");
+        if (queue.name.empty() && migration.cluster.version().starts_with("3.8.")) {
+            continue; // it names quorum queues, too; but no client can declare that name again
+        }
+        auto there = test::make_live_connector(migration.cluster, clock, stop, {.vhost = migration.to.name()});
+        queue.arguments = messaging::table_of({{"x-queue-type", "quorum"}}, "arguments");
+        CHECK_THROWS_AS(there.connect(deadline).channel->declare_queue(queue, deadline), amqp::Failure);
     }
 }

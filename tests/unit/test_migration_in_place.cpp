@@ -75,6 +75,8 @@ public:
     }
     std::string exchange(std::string const& /*name*/) override { return {}; }
     void declare_exchange(std::string const& /*name*/, std::string const& /*definition*/) override {}
+    std::vector<Binding> exchange_bindings(std::string const& /*name*/) override { return {}; }
+    void bind_exchange(std::string const& /*name*/, Binding const& /*binding*/) override {}
     void move(std::string const& from, std::string const& to) override
     {
         act();
@@ -122,7 +124,7 @@ bool has_everything(BusyVhost const& vhost)
 TEST_CASE("a classic queue becomes a quorum queue of the same name, with its bindings and every message")
 {
     BusyVhost vhost;
-    migration::replace_queue(vhost, "jobs", unheard);
+    migration::replace_queue(vhost, {"jobs"}, unheard);
     CHECK(vhost.queues.size() == 1);
     auto const& queue = vhost.queues.at("jobs");
     CHECK(queue.found.type == "quorum");
@@ -135,12 +137,12 @@ TEST_CASE("a classic queue becomes a quorum queue of the same name, with its bin
 TEST_CASE("replacing a queue can be interrupted anywhere, and goes on without losing a message")
 {
     BusyVhost whole;
-    migration::replace_queue(whole, "jobs", unheard);
+    migration::replace_queue(whole, {"jobs"}, unheard);
     for (int moment = 1; moment <= whole.acts; ++moment) {
         BusyVhost vhost;
         vhost.interrupted_at = moment;
-        CHECK_THROWS_AS(migration::replace_queue(vhost, "jobs", unheard), base::Interrupted);
-        migration::replace_queue(vhost, "jobs", unheard);
+        CHECK_THROWS_AS(migration::replace_queue(vhost, {"jobs"}, unheard), base::Interrupted);
+        migration::replace_queue(vhost, {"jobs"}, unheard);
         CAPTURE(moment);
         CHECK(vhost.queues.size() == 1);
         CHECK(vhost.queues.at("jobs").found.type == "quorum");
@@ -152,13 +154,13 @@ TEST_CASE("rolling back leaves the classic queue as it was, with every message, 
 {
     BusyVhost whole;
     auto const before = whole.queues.at("jobs").found.arguments;
-    migration::replace_queue(whole, "jobs", unheard);
+    migration::replace_queue(whole, {"jobs"}, unheard);
     int declared_again = 0;
     for (int moment = 1; moment < whole.acts; ++moment) {
         for (int later = 1;; ++later) { // the rolling back, too, ends at each moment
             BusyVhost vhost;
             vhost.interrupted_at = moment;
-            CHECK_THROWS_AS(migration::replace_queue(vhost, "jobs", unheard), base::Interrupted);
+            CHECK_THROWS_AS(migration::replace_queue(vhost, {"jobs"}, unheard), base::Interrupted);
             if (!vhost.queues.contains("jobs.rmqha")) {
                 break; // not begun, or all done
             }
@@ -192,9 +194,9 @@ TEST_CASE("a queue that still has consumers is not replaced")
 {
     BusyVhost vhost;
     vhost.queues.at("jobs").consumers = 1;
-    CHECK_THROWS_WITH(migration::replace_queue(vhost, "jobs", unheard), Catch::Contains("or has consumers"));
+    CHECK_THROWS_WITH(migration::replace_queue(vhost, {"jobs"}, unheard), Catch::Contains("or has consumers"));
     vhost.queues.at("jobs").consumers = 0;
-    migration::replace_queue(vhost, "jobs", unheard);
+    migration::replace_queue(vhost, {"jobs"}, unheard);
     CHECK(has_everything(vhost));
 }
 

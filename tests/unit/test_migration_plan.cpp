@@ -1,3 +1,4 @@
+#include "migration/in_place_policies.hpp"
 #include "migration/plan.hpp"
 
 #include "support/catch.hpp"
@@ -21,6 +22,7 @@ migration::Facts facts_with(migration::QueueFacts queue, std::string version)
 {
     migration::Facts facts{.version = std::move(version), .subscribers = std::vector<migration::Subscriber>{}};
     facts.relaxed = true;
+    facts.delivery_limit = migration::k_unlimited;
     facts.queues.push_back(std::move(queue));
     return facts;
 }
@@ -188,4 +190,50 @@ TEST_CASE("queues for dead letters are migrated first, then those with few messa
     CHECK(names == std::vector<std::string>{"dead", "small", "big"});
     CHECK(plan.messages == 14'010);
     CHECK(plan.time_to_move == std::chrono::seconds(14));
+}
+
+TEST_CASE("the default delivery limit of RabbitMQ 4 is not ready until somebody has dealt with it")
+{
+    auto facts = facts_with({.queue = classic("jobs")}, "4.0.5");
+    CHECK(plan_of(facts, {}).added_arguments == management::PolicyDefinition{{"x-delivery-limit", "-1"}});
+    facts.version = "3.13.7";
+    CHECK(plan_of(facts, {}).added_arguments.empty());
+    facts.delivery_limit = 5;
+    CHECK(plan_of(facts, {}).added_arguments == management::PolicyDefinition{{"x-delivery-limit", "5"}});
+    facts.delivery_limit.reset();
+    CHECK(judged(facts) == "ready");
+    facts.version = "4.0.5";
+    CHECK(judged(facts) == "meaning x-delivery-limit");
+    facts.policies = {policy_named("ha", {{"ha-mode", R"("all")"}, {"dead-letter-exchange", R"("dead")"}})};
+    CHECK(judged(facts) == "ready");
+    facts.policies.front().definition["expires"] = "1000";
+    CHECK(judged(facts) == "meaning x-expires");
+}
+
+TEST_CASE("no queue is replaced in place while a policy would drop messages from its spare queue")
+{
+    std::string const key = GENERATE("max-length", "max-length-bytes", "message-ttl");
+    auto own = policy_named("own", {{key, "1000"}});
+    own.pattern = "^jobs$";
+    own.priority = 1;
+    auto const check = [](std::vector<management::Policy> policies) {
+        migration::check_spare_policies(classic("jobs"), {std::move(policies), policy::rules_of("3.13.7")});
+    };
+    CHECK_NOTHROW(check({policy_named("all", {{key, "10"}})}));
+    CHECK_THROWS_WITH(check({own, policy_named("all", {{key, "10"}})}), Catch::Contains(key));
+    CHECK_THROWS_WITH(check({policy_named("all", {{"expires", "10"}})}), Catch::Contains("expires"));
+}
+
+TEST_CASE("no queue is replaced in place before the policy that keeps its limits is set")
+{
+    auto facts = facts_with({.queue = classic("jobs")}, GENERATE("3.10.8", "3.13.7"));
+    auto const check = [&] {
+        check_split_policies(classic("jobs"), plan_of(facts, {}), {facts.policies, policy::rules_of(facts.version)});
+    };
+    facts.policies = {policy_named("ha", {{"ha-mode", R"("all")"}})};
+    CHECK_NOTHROW(check());
+    facts.policies.front().definition["max-length"] = "10";
+    CHECK_THROWS_WITH(check(), Catch::Contains("would lose max-length"));
+    facts.policies.push_back(plan_of(facts, {}).policies.front().after);
+    CHECK_NOTHROW(check());
 }

@@ -1,0 +1,2 @@
+64
+queue migrate --all --plan --delivery-limit many
