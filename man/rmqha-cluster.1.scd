@@ -442,7 +442,7 @@ the nodes' hosts reads their rabbitmq.conf. No broker reports which AMQP 1.0 cli
 	Version to upgrade to: 4.2, or 4.2.1 for a certain release.
 
 *--conf* _FILE_
-	rabbitmq.conf of a node to check, if the nodes' hosts cannot be reached.
+	A node's rabbitmq.conf to check, if the nodes' hosts cannot be reached.
 
 ## drain
 

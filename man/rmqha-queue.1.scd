@@ -346,7 +346,7 @@ there lives on a single node. See *FROM MIRRORED TO QUORUM QUEUES* for the whole
 	(quorum_queue.property_equivalence.relaxed_checks_on_redeclaration).
 
 *--accept* _KEY_
-	Go on in spite of this reason of the plan; repeat for more. The plan shows the keys.
+	Migrate despite this objection of the plan; repeat for more. The plan shows the keys.
 
 *--in-place*
 	Replace each queue under its name. Its consumers must be stopped; publishers to exchanges can continue. The

@@ -39,10 +39,10 @@ _FILE_
 	contradict each other, the message names both places. See *FILES*.
 
 *--set* _NAME=VALUE_
-	Value for _${NAME}_ in the files; repeatable. Other users of the machine can see it.
+	Value for _${NAME}_ in the files; repeat for more. Other users of the machine can see it.
 
 *--set-file* _NAME=FILE_
-	The same from a file, for secrets; repeatable. The last line end is left out.
+	The same from a file, for secrets; repeat for more. The last line end is left out.
 
 *--allow-unknown*
 	Accept policy keys that rmqha does not know, such as those of plugins.
@@ -53,7 +53,7 @@ _FILE_
 	deletes no queue; with _queues = []_, it deletes all of the listed vhosts.
 
 *--prune-cluster*
-	The same, and vhosts, users and global parameters. The user who is logged in is never deleted.
+	Like --prune, and also delete vhosts, users and global parameters. The user who is logged in is never deleted.
 
 *--replace*
 	Delete queues and exchanges that cannot be changed, and declare them again. A queue loses its messages;
@@ -214,7 +214,7 @@ production. _"${size:number}"_ becomes a number. Write _$${_ for the characters 
 ```
 rmqha setup plan shop.toml                                # exits 1 if there is something to change
 rmqha setup apply shop.toml --set-file archive=archive.password
-rmqha setup apply shop.toml --prune --dry-run             # what would be deleted besides
+rmqha setup apply shop.toml --prune --dry-run             # also show what would be deleted
 rmqha setup export shop.toml                              # keep it under version control
 rmqha setup diff staging production
 rmqha setup backup --dir /var/backups/rabbitmq --keep 30  # in a cron job

@@ -34,7 +34,7 @@ void add_cluster_upgrade_check(Command cluster)
         cluster.add_command("upgrade-check", "Check whether the cluster can be upgraded now, and what to do first");
     command.add_text("--to", options->to, "VERSION", "Version to upgrade to: 4.2, or 4.2.1").required();
     command.add_text("--conf", options->conf, "FILE",
-                     "rabbitmq.conf of a node to check, if the nodes' hosts cannot be reached");
+                     "A node's rabbitmq.conf to check, if the nodes' hosts cannot be reached");
     command.set_examples({{"rmqha cluster upgrade-check --to 4.3",
                            "exits 0 if the next step can be taken now, 1 if not, 3 if not everything is known"}});
     command.set_action(check_upgrade, options);

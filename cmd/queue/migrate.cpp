@@ -184,7 +184,9 @@ void add_queue_migrate(Command queue)
     sub.add_text("--to-vhost", way.target.vhost, "VHOST",
                  "declare the quorum queues in this vhost, and move the messages there")
         .excludes(in_place);
-    sub.add_text("--to-context", way.target.context, "CONTEXT", "the same in another cluster").excludes(in_place);
+    sub.add_text("--to-context", way.target.context, "CONTEXT",
+                 "declare the quorum queues in this cluster, and move the messages there")
+        .excludes(in_place);
     auto const prepare = sub.add_flag("--prepare", way.prepare,
                                       "with --to-vhost or --to-context: declare everything, and move no messages yet")
                              .excludes(in_place)
@@ -202,7 +204,7 @@ void add_queue_migrate(Command queue)
                  "plan for a cluster with this RabbitMQ version (default: this cluster's)");
     sub.add_flag("--relaxed", options->relaxed,
                  "all nodes already accept declares with other arguments (relaxed_checks_on_redeclaration)");
-    sub.add_text("--accept", options->accepted, "KEY", "go on in spite of this reason of the plan; repeat for more");
+    sub.add_text("--accept", options->accepted, "KEY", "migrate despite this objection of the plan; repeat for more");
     sub.set_examples({{"rmqha queue migrate --all --plan", "exits 0 if all classic queues of the vhost are ready"},
                       {"rmqha queue migrate --all --plan --to-version 4.3", "plan the move to a new cluster"},
                       {"rmqha queue migrate jobs --in-place --dry-run", "show the steps"},

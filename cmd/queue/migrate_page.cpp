@@ -100,7 +100,7 @@ std::string reason_text(SharedReason const& shared, output::Layout layout)
         text += paragraph("Clients: " + some_of(reason.clients), 2, layout.width);
     }
     if (reason.verdict != Verdict::ready && reason.verdict != Verdict::stays_classic) {
-        text += paragraph(fmt::format("To go on all the same: --accept {}", reason.key), 2, layout.width);
+        text += paragraph(fmt::format("To migrate anyway: --accept {}", reason.key), 2, layout.width);
     }
     return text;
 }
@@ -138,7 +138,7 @@ std::string migration_page(MigrationReport const& report, output::Layout layout)
         text += reason_text(shared, layout);
     }
     for (auto const& setting : settings_of(plan)) {
-        text += fmt::format("\nIn rabbitmq.conf of every node, before the migration; restart the nodes one by one:\n"
+        text += fmt::format("\nFirst add this to rabbitmq.conf on every node, and restart them one by one:\n"
                             "  {}\n",
                             setting);
     }

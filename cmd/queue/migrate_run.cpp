@@ -32,7 +32,7 @@ std::vector<std::string> ready_queues(Context& context, migration::Plan const& p
         if (one.verdict == Verdict::stays_classic) {
             context.console.note(fmt::format("{} stays a classic queue: {}", name, one.reasons.front().text));
         } else if (one.verdict == Verdict::done) {
-            context.console.note(fmt::format("{} is no classic queue", name));
+            context.console.note(fmt::format("{} is not a classic queue", name));
         } else if (one.verdict == Verdict::ready) {
             ready.push_back(name);
         } else {
@@ -41,7 +41,7 @@ std::vector<std::string> ready_queues(Context& context, migration::Plan const& p
     }
     if (!obstacles.empty()) {
         throw base::Error(base::ExitCode::no, fmt::format("not ready: {}", fmt::join(obstacles, ", ")),
-                          "Nothing was changed. See what they need with --plan, or go on with --accept KEY.");
+                          "Nothing was changed. See what they need with --plan, or override with --accept KEY.");
     }
     return ready;
 }

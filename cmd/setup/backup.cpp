@@ -145,7 +145,7 @@ void add_setup_backup(Command setup)
     restored.add_flag("--quorum", restoring->quorum,
                       "make quorum queues of mirrored queues, where RabbitMQ 4 has no mirrors");
     restored.set_examples(
-        {{"rmqha setup restore backup.json --dry-run", "what would be made, and what a newer version changes"},
+        {{"rmqha setup restore backup.json --dry-run", "what would be created, and what a newer version changes"},
          {"rmqha setup restore backup.json --quorum", "move to RabbitMQ 4 with replicated queues"}});
     restored.set_action(restore, restoring);
     restored.set_effect(Effect::plans);

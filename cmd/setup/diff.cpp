@@ -72,7 +72,7 @@ void add_setup_diff(Command setup)
     auto const options = std::make_shared<DiffOptions>();
     auto const diffing = setup.add_command("diff", "Compare two set-ups: files, or clusters by their contexts");
     diffing.add_text("before", options->before, "A", "file or context").required();
-    diffing.add_text("after", options->after, "B", "file or context; shown is what changes from the first to this one")
+    diffing.add_text("after", options->after, "B", "file or context; the output shows what changed since BEFORE")
         .required();
     add_variable_options(diffing, options->source);
     diffing.set_examples({{"rmqha setup diff staging production", "exits 1 if the two clusters differ"},

@@ -94,7 +94,7 @@ void add_plan_options(Command command, PlanRequest& request)
     command.add_flag("--prune", request.planning.prune,
                      "delete what the files leave out, in the vhosts that they list and for the lists that they have");
     command.add_flag("--prune-cluster", request.planning.prune_cluster,
-                     "the same, and vhosts, users and global parameters");
+                     "like --prune, and also delete vhosts, users and global parameters");
     command.add_flag("--replace", request.planning.replace,
                      "delete queues and exchanges that cannot be changed, and declare them again");
 }
@@ -111,10 +111,10 @@ void add_setup_plan(Command setup)
     planning.set_action(plan, request);
     planning.set_effect(Effect::reads);
 
-    auto const applying = setup.add_command("apply", "Set up the cluster as files say");
+    auto const applying = setup.add_command("apply", "Apply set-up files to the cluster");
     add_plan_options(applying, *request);
-    applying.set_examples({{"rmqha setup apply shop.toml", "make what is missing, and change what differs"},
-                           {"rmqha setup apply shop.toml --prune --dry-run", "what would be deleted besides"},
+    applying.set_examples({{"rmqha setup apply shop.toml", "create what is missing, and change what differs"},
+                           {"rmqha setup apply shop.toml --prune --dry-run", "also show what would be deleted"},
                            {"rmqha setup apply definitions.json", "import definitions, and report what does not fit"}});
     applying.set_action(apply, request);
     applying.set_effect(Effect::plans);

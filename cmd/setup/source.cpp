@@ -102,8 +102,8 @@ void warn_if_readable(Context& context, std::string const& path, setup::Setup co
 
 void add_variable_options(Command command, SetupSource& source)
 {
-    command.add_text("--set", source.set, "NAME=VALUE", "value for ${NAME} in the files; repeatable");
-    command.add_text("--set-file", source.set_file, "NAME=FILE", "the same from a file, for secrets; repeatable");
+    command.add_text("--set", source.set, "NAME=VALUE", "value for ${NAME} in the files; repeat for more");
+    command.add_text("--set-file", source.set_file, "NAME=FILE", "the same from a file, for secrets; repeat for more");
     command.add_flag("--allow-unknown", source.allow_unknown,
                      "accept policy keys that rmqha does not know, such as those of plugins");
 }

@@ -38,7 +38,7 @@ void add_minority(StopFacts const& facts, std::string const& how_many, std::vect
                        .object = k_cluster,
                        .reason = handling ? how_many + ": with pause_if_all_down it depends on which it lists"
                                           : how_many + ": with cluster_partition_handling pause_minority they would "
-                                                       "pause, too, and the broker does not tell over HTTP",
+                                                       "pause, too, and the broker does not report it over HTTP",
                        .remedy = "rabbitmqctl environment --formatter json | rmqha failover can-stop --environment -"});
     }
 }

@@ -85,7 +85,7 @@ void add_queue_arguments(UpgradeFacts const& facts, std::vector<Finding>& out)
         if (!queues.empty()) {
             out.push_back(queues.finding("UPGRADE-QUEUE-ARGUMENT", Severity::critical,
                                          fmt::format("clients that declare it with {} are refused", argument),
-                                         fmt::format("have its clients {}, and declare the queue anew", instead)));
+                                         fmt::format("have its clients {}, and declare the queue again", instead)));
         }
     };
     add(located, "x-queue-master-locator", "use x-queue-leader-locator instead");

@@ -51,7 +51,7 @@ void check_split_policies(management::PolicyQueue queue, Plan const& plan, polic
                 throw base::Error(base::ExitCode::no,
                                   fmt::format(R"(queue "{}" would lose {}: policy "{}" will no longer apply)",
                                               queue.name, key, split.before.name),
-                                  "Set the policy that --plan shows, or go on with --accept policy.");
+                                  "Set the policy that --plan shows, or override with --accept policy.");
             }
         }
     }

@@ -100,7 +100,7 @@ std::optional<std::string> ssh_destination(std::string const& node, config::Sett
     }
     auto const& destination = known == nullptr || known->ssh.empty() ? host : known->ssh;
     if (destination.starts_with('-')) { // ssh would take it for an option, and a broker may have named it
-        throw Error(ExitCode::data, fmt::format("{}: \"{}\" is no host", node, destination),
+        throw Error(ExitCode::data, fmt::format("{}: \"{}\" is not a host name", node, destination),
                     "Give the node's host: --node HOST,ssh=USER@HOST");
     }
     return destination;
