@@ -12,8 +12,9 @@ foreach(source ${pages})
     set(result ${CMAKE_CURRENT_BINARY_DIR}/${page})
     add_custom_command(
         OUTPUT ${result}
-        COMMAND ${SCDOC} < ${source} > ${result}
-        DEPENDS ${source}
+        COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/expand $<TARGET_FILE:rmqha> ${source} > ${result}.scd
+        COMMAND ${SCDOC} < ${result}.scd > ${result}
+        DEPENDS ${source} expand rmqha
         VERBATIM)
     list(APPEND made ${result})
 endforeach()

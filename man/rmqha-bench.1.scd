@@ -42,106 +42,106 @@ Ctrl-C ends the run early and shows the results so far. A second one ends it at 
 behind (their names begin with _rmqha.bench._).
 
 *-t*, *--queue-type* _quorum|classic|mirrored|stream_
-	Type of the temporary queues (default quorum). Mirrored queues are classic queues with a policy that
+	@help. Mirrored queues are classic queues with a policy that
 	mirrors them to all nodes; this requires the tag _policymaker_.
 
 *-w*, *--window* _N_
-	Unconfirmed messages in flight per producer (default 1000). When it is full, the producer waits until
+	@help. When it is full, the producer waits until
 	half of it is free.
 
 *--no-confirm*
-	Publish without confirms.
+	@help.
 
 *-x*, *--producers* _N_
-	Connections that publish (default 1).
+	@help.
 
 *-y*, *--consumers* _N_
-	Connections that consume (default 1). Each reads one queue; each consumer of a stream reads all messages.
+	@help. Each reads one queue; each consumer of a stream reads all messages.
 
 *-s*, *--size* _SIZE_
-	Message size in bytes: 100, 16,1KiB,64KiB in turn, or 100..4KiB at random (default 100). The minimum is 16.
+	@help. The minimum is 16.
 
 *-r*, *--rate* _RATE_
-	Messages per second of all producers together: 5000, or 0..50000 with --ramp (default: as fast as possible).
+	@help.
 
 *--producer-rate* _RATE_
-	Messages per second of each producer.
+	@help.
 
 *--ramp* _DURATION_
-	Time over which the rate increases.
+	@help.
 
 *--transient-messages*
-	Publish transient messages.
+	@help.
 
 *--mandatory*
-	Have unroutable messages returned instead of dropped. They are counted.
+	@help. They are counted.
 
 *--ack* _N_
-	Messages per acknowledgement (default 100).
+	@help.
 
 *--no-ack*
-	Consume without acknowledgements.
+	@help.
 
 *--prefetch* _N_
-	Unacknowledged messages the broker may send ahead to each consumer; 0 for no limit (default 1000).
+	@help.
 
 *--queues* _N_
-	Number of queues, shared out among producers and consumers (default 1). They are created on the nodes
+	@help. They are created on the nodes
 	in turn, by *--strategy*. Each producer and consumer uses one queue.
 
 *--queue* _QUEUE_
-	Use an existing queue; with --queues, %d in the name stands for 1, 2, 3 . Messages of others in it are
+	@help Messages of others in it are
 	consumed and ignored. For a stream, add *-t stream*.
 
 *--transient*
-	Use transient classic or mirrored queues.
+	@help.
 
 *--in-turn*
-	Each producer publishes to all queues in turn, not only to one.
+	@help.
 
 *-d*, *--duration* _DURATION_
-	How long to measure (default 10s, or the time of --ramp).
+	@help.
 
 *--count* _N_
-	Publish N messages in total, however long it takes; with -x 0, consume N. There is no warm-up then.
+	@help. There is no warm-up then.
 
 *--warm-up* _DURATION_
-	Warm-up before measuring (default 1s; none with --ramp).
+	@help.
 
 *--drain* _DURATION_
-	Longest wait for consumers to receive the remaining messages at the end (default 1m). It also ends
+	@help. It also ends
 	after a quarter of this time without a confirm or delivery. Remaining messages are reported as left in
 	the queues.
 
 *--threads* _N_
-	Client threads that share the connections (default 1). One is enough for several million messages per
+	@help. One is enough for several million messages per
 	second. Each queue is read by one thread.
 
 *--agents* _N_
-	Share the load among N "rmqha bench agent" processes, one per host. See *agent*.
+	@help. See *agent*.
 
 *--group* _NAME_
-	Use only agents of this group.
+	@help.
 
 *--wait* _DURATION_
-	Longest wait for the agents (default 30s). At most 30m.
+	@help. At most 30m.
 
 *--assert* _CONDITION_
-	Exit with 1 unless this is true: p99<20ms, rate>20000, lost==0, publish_gap<1s; repeat for more. See
+	@help. See
 	*FIGURES*.
 
 *--baseline* _FILE_
-	Exit with 1 if the result is worse than this earlier one, saved with --format json.
+	@help.
 
 *--tolerance* _PERCENT_
-	How much worse it may be (default 10%).
+	@help.
 
 *--csv* _FILE_
-	Also write a line for each second to this file. If this fails during the run, the result is still
+	@help. If this fails during the run, the result is still
 	shown, and the exit code is 69.
 
 *--report* _FILE_
-	Write a report with charts to this HTML file. See *report*.
+	@help. See *report*.
 
 ## compare
 
@@ -156,20 +156,19 @@ different only if all rounds of one are above all of the other. By chance, this 
 The load has the same options as *run*. Ctrl-C ends the comparison and shows the completed rounds.
 
 *-t*, *--queue-types* _TYPE_
-	Queue types, separated by commas: quorum, classic, mirrored, stream (default, if nothing else is
-	compared: quorum,classic,stream).
+	@help.
 
 *-w*, *--windows* _N_
-	Confirm windows: unconfirmed messages in flight per producer; 0 for no confirms.
+	@help.
 
 *--contexts* _CONTEXT_
-	Contexts of the clusters to compare.
+	@help.
 
 *--rounds* _N_
-	Runs of each candidate; the starting order rotates (default 3).
+	@help.
 
 *--report* _FILE_
-	Write a report with charts to this HTML file. See *report*.
+	@help. See *report*.
 
 ## replication
 
@@ -192,17 +191,17 @@ members catches up.
 Mirrors require the tag _policymaker_, members the tag _administrator_.
 
 *-t*, *--queue-type* _quorum|mirrored_
-	Queue type: a quorum queue gets a second member, a classic queue a mirror (default quorum). For
+	@help. For
 	_mirrored_, the vhost must not have a policy that mirrors new queues.
 
 *--depth* _N_
-	Messages in the queue (default 100000).
+	@help.
 
 *-s*, *--size* _SIZE_
-	Message size in bytes: 100, 16,1KiB,64KiB in turn, or 100..4KiB at random (default 1kB).
+	@help.
 
 *--rounds* _N_
-	Number of runs, each with a new queue (default 3). Each run is shown, and the one with the median time.
+	@help. Each run is shown, and the one with the median time.
 
 ## stress
 
@@ -219,20 +218,20 @@ too, which can take minutes; a second one leaves the node broken, and names it.
 The load has the same options as *run*, but lasts 10 minutes by default.
 
 *--fault* _all|kill|pause|stop-app|restart|partition|close-connections|memory-alarm|drain_
-	Break random nodes in these ways, one at a time (default none). See *rmqha-failover*(1).
+	@help. See *rmqha-failover*(1).
 
 *--fault-every* _DURATION_
-	Time between recovery and the next fault (default 1m).
+	@help.
 
 *--fault-hold* _DURATION_
-	How long a node stays broken (default 10s). A pause lasts at most 30s, because the other nodes would
+	@help. A pause lasts at most 30s, because the other nodes would
 	otherwise give up the node.
 
 *--assert* _CONDITION_
-	Exit with 1 unless this is true: p99<20ms, lost==0, publish_gap<30s; repeat for more. See *FIGURES*.
+	@help. See *FIGURES*.
 
 *--growth-max* _PERCENT_
-	Exit with 1 if the memory of this client or a node grows by more than this. It also fails if the
+	@help. It also fails if the
 	memory of no node is known, which requires the tag _monitoring_.
 
 ## connections
@@ -255,20 +254,20 @@ connection needs a file descriptor on both sides: *rmqha* raises its own limit a
 (_ulimit -Hn_), and warns if nodes may not have enough.
 
 *-c*, *--count* _N_
-	Number of connections (default 1000).
+	@help.
 
 *-r*, *--rate* _N_
-	Connection attempts per second (default: as fast as possible).
+	@help.
 
 *--parallel* _N_
-	Connection attempts in parallel (default 32).
+	@help.
 
 *-d*, *--hold* _DURATION_
-	How long to hold the connections once open (default 10s). The time starts when each connection is open
+	@help. The time starts when each connection is open
 	or given up.
 
 *--churn* _N_
-	Connections to close and reopen per second meanwhile (default none).
+	@help.
 
 *--assert* _CONDITION_
 	Exit with 1 unless this is true; repeat for more. _open==1000_; _'rate>500'_, connections opened per
@@ -285,7 +284,7 @@ elsewhere.
 _FILE_ is the output of *rmqha bench run --format json* or *rmqha bench compare --format json*.
 
 *-o*, *--output* _FILE_
-	File to write (default: standard output).
+	@help.
 
 ## agent
 
@@ -312,11 +311,11 @@ _unreachable_. On RabbitMQ 3.8, the loss of a node can end the run too. A run th
 agents.
 
 *--group* _NAME_
-	Accept only runs for this group (default "default"). Use groups to share a cluster with others who run
+	@help. Use groups to share a cluster with others who run
 	benchmarks.
 
 *--once*
-	Stop after one run.
+	@help.
 
 # FIGURES
 

@@ -65,36 +65,36 @@ new run must not start, as in a script that retries. It finds interrupted runs i
 Starts a real cluster on this machine, and waits until every node accepts clients.
 
 *--name* _NAME_
-	Local cluster (default: that of *--context*, else local). It must differ from the contexts in
+	@help. It must differ from the contexts in
 	configuration files.
 
 *--nodes* _N_
-	Number of nodes, 1 to 9 (default 3).
+	@help.
 
 *--base-port* _N_
-	First of 120 ports to choose from (default: a free range).
+	@help.
 
 *--plugins* _A,B_
-	Plugins to enable besides rabbitmq_management and rabbitmq_prometheus.
+	@help.
 
 *--tls*
-	Add TLS listeners with certificates of a private CA; the cluster's context uses them. The other listeners
+	@help. The other listeners
 	remain. The folder _tls_ of the cluster contains the CA (_ca.pem_), the certificate of the nodes
 	(_node.pem_, for localhost and 127.0.0.1), and one for a client (_client.pem_ and _client-key.pem_), which
 	can log in with it instead of a password: see *EXAMPLES*. This needs the openssl command.
 
 *--conf* _FILE_
-	Append this file to rabbitmq.conf of every node, where it overrides earlier settings. Files named in it
+	@help, where it overrides earlier settings. Files named in it
 	are opened by the broker; with *--chroot*, inside that folder.
 
 *--server* _PATH_
-	Folder of the RabbitMQ server, or one above it (default: the installed one).
+	@help.
 
 *--chroot* _DIR_
-	Run the server of another Debian system, in this folder; needs root.
+	@help.
 
 *--wait* _DURATION_
-	Longest wait until all nodes accept clients (default 3m). *--deadline* and _RMQHA\_DEADLINE_ also end it, but
+	@help. *--deadline* and _RMQHA\_DEADLINE_ also end it, but
 	not a deadline in a configuration file.
 
 ## down
@@ -102,10 +102,10 @@ Starts a real cluster on this machine, and waits until every node accepts client
 Stops a local cluster and deletes all its data, including what an interrupted *up* has left.
 
 *--name* _NAME_
-	Local cluster (default: that of *--context*, else local).
+	@help.
 
 *--all*
-	All local clusters of this user. On a terminal, it asks first if one of them has queues or does not answer.
+	@help. On a terminal, it asks first if one of them has queues or does not answer.
 
 ## status
 
@@ -120,7 +120,7 @@ With *--format* _json_, a local cluster also has _members_, _feature\_flags\_off
 nodes accept clients and its context is selected.
 
 *--name* _NAME_
-	Local cluster (default: that of *--context*, else local).
+	@help.
 
 ## list
 
@@ -138,7 +138,7 @@ _NODE..._
 	Node: 2, rabbit2 or rabbit2@localhost; repeat for more.
 
 *--name* _NAME_
-	Local cluster (default: that of *--context*, else local).
+	@help.
 
 *--wait* _DURATION_
 	*restart*: longest wait until all nodes accept clients (default 3m).
@@ -158,7 +158,7 @@ _TOOL..._
 	Tool and its arguments, after "--".
 
 *--name* _NAME_
-	Local cluster (default: that of *--context*, else local).
+	@help.
 
 ## init
 
@@ -188,42 +188,42 @@ them, and refuses to replace files that were changed.
 	metrics, clients AMQP and the other protocols.
 
 *-o*, *--output* _DIR_
-	Folder for the files (default: the name of the cluster); - prints a single file.
+	@help.
 
 *--force*
-	Replace files that were changed; secrets are always kept.
+	@help.
 
 *--name* _NAME_
-	Name of the cluster (default rabbitmq).
+	@help.
 
 *--release* _SERIES_
-	RabbitMQ release series, 3.10 to 4.3 (default 4.3).
+	@help.
 
 *--plugins* _A,B_
-	Plugins besides rabbitmq_management and rabbitmq_prometheus.
+	@help.
 
 *--nodes* _N_
-	Number of nodes, 1 to 9 (default 3).
+	@help.
 
 *--memory* _SIZE_
 	Memory limit of each node (default 4GiB; with systemd 60% of the host's). Publishers are blocked at 60% of
 	it.
 
 *--disk* _SIZE_
-	Volume of each node (default 20GiB).
+	@help.
 
 *--namespace* _NAME_
-	Namespace (default: default).
+	@help.
 
 *--storage-class* _NAME_
-	Storage class (default: that of the Kubernetes cluster).
+	@help.
 
 *--zones* _A,B,C_
-	Spread the nodes evenly over these zones, and say which losses they survive. The names are values of the
+	@help. The names are values of the
 	label _topology.kubernetes.io/zone_.
 
 *--monitor-image* _IMAGE_
-	Also run *rmqha monitor serve*, from this image. There is no public one. To build it, put the Debian
+	@help. There is no public one. To build it, put the Debian
 	package of rmqha into an empty folder, with this Dockerfile:
 
 ```
@@ -235,10 +235,10 @@ ENTRYPOINT ["rmqha"]
 ```
 
 *--clients* _ADDRESS,NETWORK_
-	Who may connect with AMQP and other protocols (default: everybody).
+	@help.
 
 *--operators* _ADDRESS,NETWORK_
-	Who may use the management API and read metrics, besides the nodes.
+	@help.
 
 ## form
 
@@ -289,11 +289,11 @@ _FILE_
 	Delete the data of nodes that join; lists it and asks first.
 
 *--emit* _sh_
-	Write the steps as a shell script instead of running them. The script is commented, meant to be read, and
+	@help. The script is commented, meant to be read, and
 	does not repeat the checks.
 
 *--resume*
-	Only continue an interrupted run; exit with 1 if there is none.
+	@help.
 
 ## dissolve
 
@@ -306,10 +306,10 @@ _FILE_
 	The same file as for *form* (default: the cluster of the context).
 
 *--emit* _sh_
-	Write the steps as a shell script instead of running them.
+	@help.
 
 *--resume*
-	Only continue an interrupted run; exit with 1 if there is none.
+	@help.
 
 ## secure
 
@@ -321,7 +321,7 @@ vhost. At the end, it checks all users.
 TLS also needs certificates on the nodes: see *tls*.
 
 *--admin* _NAME_
-	The new administrator (default admin).
+	@help.
 
 *--monitor* _NAME_
 	User for *rmqha monitor*, with the tag _monitoring_ and permissions that match nothing (default monitor).
@@ -346,17 +346,17 @@ API and others, and checks its certificate: whether it has expired or soon will,
 signed by the right CA.
 
 *-o*, *--output* _DIR_
-	Folder for the files (default tls); existing files are kept.
+	@help.
 
 *--also* _NAME_
-	Additional name in all certificates, such as the load balancer's; repeat for more.
+	@help.
 
 *--days* _N_
 	*init*: days that the certificates are valid (default 825); the CA: ten years. *check*: days that a
 	certificate must still be valid (default 30).
 
 *--renew*
-	Replace the nodes' certificates, and keep the CA.
+	@help.
 
 *--authority* _FILE_
 	*check*: CA that must have signed them (default: *--cacert*, else the system's).
@@ -386,19 +386,19 @@ _NODE_
 	Node to add: rabbit@rabbit4, or its host. In a local cluster, its number is enough.
 
 *--to* _NODE_
-	Running member of the cluster.
+	@help.
 
 *--discard-data*
 	Delete the queues, users and vhosts of that node; lists them and asks first.
 
 *--no-replicas*
-	Do not add members of quorum queues on the new node. The management API is then not needed.
+	@help. The management API is then not needed.
 
 *--emit* _sh_
-	Write the steps as a shell script instead of running them.
+	@help.
 
 *--resume*
-	Only continue an interrupted run; exit with 1 if there is none.
+	@help.
 
 ## forget
 
@@ -416,13 +416,13 @@ _NODE_
 	Node to remove: rabbit@rabbit4, or its host. In a local cluster, its number is enough.
 
 *--force*
-	Remove it even if queues lose their majority or only copy.
+	@help.
 
 *--emit* _sh_
-	Write the steps as a shell script instead of running them.
+	@help.
 
 *--resume*
-	Only continue an interrupted run; exit with 1 if there is none.
+	@help.
 
 ## upgrade-check
 
@@ -442,7 +442,7 @@ the nodes' hosts reads their rabbitmq.conf. No broker reports which AMQP 1.0 cli
 	Version to upgrade to: 4.2, or 4.2.1 for a certain release.
 
 *--conf* _FILE_
-	A node's rabbitmq.conf to check, if the nodes' hosts cannot be reached.
+	@help.
 
 ## drain
 
@@ -456,10 +456,10 @@ _NODE_
 	Node: rabbit2, rabbit@rabbit2, or its address.
 
 *--wait* _DURATION_
-	Longest wait until clients and leaders have left (default 2m).
+	@help.
 
 *--force*
-	Do it even if the cluster cannot spare the node now.
+	@help.
 
 ## revive
 
@@ -470,7 +470,7 @@ _NODE_
 	Node: rabbit2, rabbit@rabbit2, or its address.
 
 *--wait* _DURATION_
-	Longest wait until it accepts clients (default 2m).
+	@help.
 
 ## rolling-restart
 
@@ -488,26 +488,26 @@ nodes of the cluster must be given.
 *rmqha failover history* shows the progress.
 
 *--only* _NODE_
-	Only this node; repeat for more.
+	@help.
 
 *--wait* _DURATION_
-	Longest wait for a node to come back, and for its replicas to catch up (default 10m).
+	@help.
 
 *--replica-lag-max* _N_
-	Log entries a member may lag behind its leader and still count (default 100000).
+	@help.
 
 *--no-rebalance*
-	Do not rebalance queue leaders at the end.
+	@help.
 
 *--anew*
-	Also restart nodes that an unfinished rolling restart has already done.
+	@help.
 
 *--emit* _sh_
-	Write the steps as a shell script instead of running them. RabbitMQ's own checks then replace those of this
+	@help. RabbitMQ's own checks then replace those of this
 	command.
 
 *--resume*
-	Only continue an interrupted run; exit with 1 if there is none.
+	@help.
 
 ## rolling-upgrade
 
@@ -528,7 +528,7 @@ interruption, the command may run a second time for the same node.
 	rabbit@rabbit2, and _RMQHA\_NODE\_HOST_ the part after the "@".
 
 *--hook-timeout* _DURATION_
-	Time limit for this command on each node (default 30m).
+	@help.
 
 # THE LIFE OF A CLUSTER
 

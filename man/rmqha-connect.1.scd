@@ -35,19 +35,19 @@ RabbitMQ's tools show the connections as "rmqha connect on HOST (pid PID)".
 # OPTIONS
 
 *--all*
-	Try all nodes at once and show each one's answer.
+	@help.
 
 *--count* _N_
-	Connect N times in a row and show how the strategy spreads the connections.
+	@help.
 
 *--print* _uri|node_
-	Print only the chosen node, for scripts (a URI carries no password).
+	@help.
 
 *--pool* _N_
-	Keep N connections open (1 to 1000), replace lost ones and report every event.
+	@help.
 
 *--hold* _DURATION_
-	How long to keep them open (default: until interrupted). With *--connection-attempts 0*, the time also
+	@help. With *--connection-attempts 0*, the time also
 	starts when some connections are open and no node accepts another one.
 
 # EXIT STATUS

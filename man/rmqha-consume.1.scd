@@ -24,20 +24,20 @@ Without *--count* and *--idle-timeout*, it runs until interrupted.
 # OPTIONS
 
 *-c*, *--count* _N_
-	Stop after N messages; exit 1 if --idle-timeout comes first. Requeued messages do not count.
+	@help. Requeued messages do not count.
 
 *--idle-timeout* _DURATION_
-	Stop when no message has arrived for this long (default: wait forever; with --peek 1s). The time does
+	@help. The time does
 	not run while a _COMMAND_ is working. See *WHEN IS A QUEUE EMPTY?*
 
 *--prefetch* _N_
-	Unacknowledged messages the broker may send ahead (default 200; with COMMAND the same as --parallel).
+	@help.
 	A higher value helps very short commands, which then need not wait for the next message. But messages
 	that wait here for a _COMMAND_ are not available to other consumers, and their waiting time counts
 	towards the broker's limit: see *--command-timeout*.
 
 *--peek*
-	Show the messages and leave them all in the queue. They return to the queue when the command ends: at
+	@help. They return to the queue when the command ends: at
 	*--count*, or after *--idle-timeout* without a message. Until then, other consumers do not get them.
 	The messages are then marked as redelivered. On a quorum queue this counts as a failed delivery:
 	RabbitMQ 4 dead-letters or drops a message that was returned 20 times, unless the queue has another
@@ -45,32 +45,30 @@ Without *--count* and *--idle-timeout*, it runs until interrupted.
 	65,535, were read.
 
 *--offset* _OFFSET_
-	Where to start in a stream: first, last, next (default), an offset, an age such as 1h, or a time;
-	after a failover it continues where it was. See *STREAMS*.
+	@help. See *STREAMS*.
 
 *--auto-ack*
-	Do not acknowledge; messages in flight are lost when a connection breaks. Messages that standard
+	@help. Messages that standard
 	output has not accepted 3 seconds after an interrupt are lost too, and reported. With *--count*,
 	messages are acknowledged all the same, because the broker would otherwise drop those sent beyond the
 	count.
 
 *--exclusive*
-	Be the queue's only consumer, or fail. This locks a classic queue for others. Quorum queues and
+	@help. This locks a classic queue for others. Quorum queues and
 	streams still accept later consumers; for one consumer at a time, declare the queue with
 	*x-single-active-consumer*.
 
 *--consumer-priority* _N_
-	Consumer priority; the broker prefers higher ones (default 0).
+	@help.
 
 *--format* _body|ndjson|TEMPLATE_
-	Output of each message: its body (default), ndjson (a line with all properties), or a template with
-	fields such as {body}, {routing_key}, {headers.NAME}. See *FORMATS*.
+	@help. See *FORMATS*.
 
 *-0*, *--null*
-	End each message with a NUL byte instead of a newline.
+	@help.
 
 *--no-separator*
-	Write nothing between messages.
+	@help.
 
 *--on-failure* _stop|requeue|reject_
 	What to do when _COMMAND_ fails. *stop* (default): start no more commands, let running ones finish,
@@ -79,16 +77,16 @@ Without *--count* and *--idle-timeout*, it runs until interrupted.
 	See *COMMANDS*.
 
 *--parallel* _N_
-	Number of COMMANDs to run at once, 1 to 1000 (default 1).
+	@help.
 
 *--command-timeout* _DURATION_
-	Kill a COMMAND that takes longer, and count it as failed (default: no limit). Everything it has
+	@help. Everything it has
 	started is killed too. The broker also has a limit, usually 30 minutes, after which it takes the
 	message back (*consumer_timeout*). While no node can be reached, the command is killed only after the
 	outage.
 
 *--pass-login*
-	Keep RMQHA_PASSWORD, RMQHA_URI and AMQP_URL in the environment of COMMAND. By default they are
+	@help. By default they are
 	removed, because they may contain a password. RMQHA_PASS_LOGIN=true does the same for all commands
 	that rmqha runs.
 

@@ -88,7 +88,7 @@ and later) has lost its majority: declaring queues, and changing users, permissi
 until more nodes are back.
 
 *--explain*
-	Show the result of each check, and what the other nodes report.
+	@help.
 
 ## can-stop
 
@@ -155,22 +155,21 @@ The last line shows whether the cluster would now survive the loss of any one ru
 the metadata store and the nodes would always keep what they need. Alarms do not matter for this.
 
 *--strict*
-	Treat queues without replicas as a reason not to stop.
+	@help.
 
 *--replica-lag-max* _N_
-	Log entries a member may lag behind its leader and still count (default 100000). Members of busy
+	@help. Members of busy
 	queues always seem to lag by the messages that arrive between two measurements. A member that lags by 100
 	entries or more and does not catch up at all within 7 seconds counts as offline. If the broker does not
 	report the lag (before RabbitMQ 3.10, or without _rabbitmq_prometheus_), members that are online
 	count, and the page says so.
 
 *--environment* _FILE_
-	Output of "rabbitmqctl environment --formatter json" from a node, - for standard input; repeat for
-	more nodes. It contains the partition handling, which the management API does not report. Clusters
+	@help. It contains the partition handling, which the management API does not report. Clusters
 	made by *rmqha cluster up* are queried directly.
 
 *--limit* _N_
-	Queues to list per problem (default 10); JSON lists all.
+	@help.
 
 ## run
 
@@ -250,84 +249,82 @@ If the frozen node led the queue _rmqha.failover_, add ten seconds: RabbitMQ nee
 leader.
 
 *--interval* _DURATION_
-	Time between checks (default 5s). With *--interval 1s --down-after 2*, it reacts to a killed node
+	@help. With *--interval 1s --down-after 2*, it reacts to a killed node
 	within three seconds and to a frozen one within five, with the exceptions above. A login may take as
 	long as the interval, but at least 1.5 and at most 5 seconds; a slower node counts as silent.
 
 *--down-after* _N_
-	Failed checks in a row before a node counts as down (default 3).
+	@help.
 
 *--up-after* _N_
-	Good checks in a row before a node counts as up (default 2).
+	@help.
 
 *--no-wait-for-replicas*
-	Return a node to service before its replicas have caught up.
+	@help.
 
 *--catch-up* _DURATION_
-	Longest wait for replicas to catch up (default 10m). After that, the node returns to service anyway.
+	@help. After that, the node returns to service anyway.
 	It also takes this long if the user may not see the queues of all vhosts. Mirrors have the same time
 	to synchronise once all nodes are back; after that, or if not all queues can be seen, leaders are not
 	rebalanced, and a message says so. *--once* does not wait for mirrors.
 
 *--no-rebalance*
-	Do not rebalance queue leaders when a node is back.
+	@help.
 
 *--alone*
-	Act without electing an active controller; use it only if no other controller runs. It then also acts
+	@help. It then also acts
 	when queues have no majority. It remembers its actions on this host, by the addresses of the nodes,
 	and does not repeat them after a restart: change addresses only while no node is down.
 
 *--once*
-	Check once, act, and remember the state for the next run; for cron. It exits with 1 if a node is not
+	@help. It exits with 1 if a node is not
 	healthy, and prints something only if something has changed or is wrong. The quarantine of a failed
 	node lasts a minute: run it at least that often.
 
 *--haproxy* _SOCKET_
-	Runtime socket of the HAProxy in front of the cluster, a path or host:port; repeat for more. The
+	@help. The
 	socket needs _level admin_. Servers are found by the AMQP addresses of the nodes.
 
 *--haproxy-backend* _NAME_
-	Change only servers of this backend; repeat for more. Default: all backends.
+	@help. Default: all backends.
 
 *--haproxy-weights*
-	Set server weights from the health scores of the nodes. Scores from 1 to 100 are percentages of the
+	@help. Scores from 1 to 100 are percentages of the
 	configured weight, rounded up. The default weight is 1, which makes all scores equal: set *weight 100*
 	for each server. Weights are updated when a score has changed by 5; after a restart of HAProxy, the
 	configured weight applies until then.
 
 *--on-down* _COMMAND_
-	Run this shell command when a node has failed, with the event as JSON on standard input; repeat for
-	more. _RMQHA\_NODE\_NAME_ and _RMQHA\_NODE\_ADDRESS_ are in its environment.
+	@help. _RMQHA\_NODE\_NAME_ and _RMQHA\_NODE\_ADDRESS_ are in its environment.
 
 *--on-up* _COMMAND_
-	Run this shell command when a node is back in service; repeat for more.
+	@help.
 
 *--hook-timeout* _DURATION_
-	Time limit for these commands together (default 10s).
+	@help.
 
 *--no-quarantine*
-	Let other rmqha commands of this user keep using failed nodes.
+	@help.
 
 *--alertmanager* _URL_
-	Send firing and resolved alerts to this Alertmanager; repeat for each member of a cluster. It gets
+	@help. It gets
 	alerts about nodes, partitions and alarms, as from *rmqha monitor serve*. Of several controllers, only
 	the active one sends them, or each of them while none can be active.
 
 *--alertmanager-cacert* _FILE_
-	Trusted CA certificates for its https URL, PEM.
+	@help.
 
 *--alertmanager-token-file* _FILE_
-	File with the bearer token for it; read each time.
+	@help.
 
 *--alert-lifetime* _DURATION_
-	An alert expires when it is not sent again within this time (default 5m).
+	@help.
 
 *--exec* _COMMAND_
-	Run this shell command for each new and each resolved finding, with the finding as JSON on standard
-	input; repeat for more. With *--once*, it runs for each finding.
+	@help. With *--once*, it runs for each finding.
 
 *--exec-timeout* _DURATION_
-	Time limit for all commands of one run together (default 2s).
+	@help.
 
 ## drill
 
@@ -347,78 +344,78 @@ exit code is 75. Repairs still take the time they need. Completed rounds are rep
 passed.
 
 *--fault* _all|kill|pause|stop-app|restart|partition|close-connections|memory-alarm|drain_
-	How to break the node; several are used in turn (default kill). _all_ uses every fault. They are
+	@help. _all_ uses every fault. They are
 	carried out on the node's host: see *NODE HOSTS* in *rmqha*(1). Unless the cluster was made by *rmqha
 	cluster up*, the drill asks first, and shows the node and the effect on its clients. systemd may
 	restart a killed node before the drill does. A pause lasts at most 30 seconds unless *--hold* is
 	longer, because peers give up a node that is silent for a minute.
 
 *--exec* _COMMAND_
-	Break the node with this shell command; $RMQHA_DRILL_NODE holds its name. It is run by /bin/sh, has
+	@help. It is run by /bin/sh, has
 	three minutes, and must exit with 0.
 
 *--exec-mend* _COMMAND_
-	Repair the damage of --exec with this shell command. With or without it, the cluster must be healthy
+	@help. With or without it, the cluster must be healthy
 	three minutes later.
 
 *--on* _leader|follower|random|NODE_
-	Node to break: the queue's leader (default), a follower, a random node, or a name.
+	@help.
 
 *--rounds* _N_
-	Number of rounds (default: one per fault).
+	@help.
 
 *--hold* _DURATION_
-	Keep the node broken for at least this long (default 5s).
+	@help.
 
 *--patience* _DURATION_
-	Keep the node broken until publishing resumes, but no longer than this (default 1m). After the repair,
+	@help. After the repair,
 	publishers have the same time to resume, unless an alarm blocks them.
 
 *--queue-type* _quorum|classic|mirrored_
-	Type of the temporary queue to publish to (default quorum). _mirrored_ is a classic queue with its own
+	@help. _mirrored_ is a classic queue with its own
 	policy, _ha-mode: all_, on RabbitMQ 3.
 
 *--transient*
-	Make the classic or mirrored queue transient.
+	@help.
 
 *--transient-messages*
-	Publish transient messages.
+	@help.
 
 *--late-consumers*
-	Start consuming only after the repair, so that all messages wait in the queue until then.
+	@help.
 
 *--rate* _N_
-	Messages per second of each publisher (default 200).
+	@help.
 
 *--size* _N_
-	Message size in bytes (default 100).
+	@help.
 
 *--window* _N_
-	Unconfirmed messages in flight per publisher (default 1000).
+	@help.
 
 *--no-confirm*
-	Publish without confirms, and so risk losses. Messages in flight when a connection is lost are then
+	@help. Messages in flight when a connection is lost are then
 	lost, and counted. Downtimes and other times that depend on confirms are not known.
 
 *--no-mandatory*
-	Let the broker drop unroutable messages. RabbitMQ 3 confirms and drops messages to a durable classic
+	@help. RabbitMQ 3 confirms and drops messages to a durable classic
 	queue while its node is down.
 
 *--confirm-timeout* _DURATION_
-	Publishers try another node after this long without a confirm (default 5s).
+	@help.
 
 *--max-downtime* _DURATION_
-	Fail if a publisher got no confirms for longer than this. Applies to each round. Cannot be combined
+	@help. Applies to each round. Cannot be combined
 	with *--no-confirm*.
 
 *--max-lost* _N_
-	Fail if more messages are lost (default 0). Counts all rounds together.
+	@help. Counts all rounds together.
 
 *--max-duplicates* _N_
-	Fail if more messages arrive more than once. Counts all rounds together.
+	@help. Counts all rounds together.
 
 *--report* _HTML_
-	Write a report with timelines to this HTML file. If it cannot be written, nothing is broken.
+	@help. If it cannot be written, nothing is broken.
 
 *DETECTED*
 	Time from the fault until the first publisher noticed its lost connection. For faults made by the
@@ -508,7 +505,7 @@ On RabbitMQ 4, streams have no replica on a replaced node until you add one (_ra
 *rmqha queue list* shows which lack one.
 
 *--cluster*
-	Recover all nodes, starting with those that stopped last. If no node is running, those that stopped
+	@help. If no node is running, those that stopped
 	last are started first, because the others need their data. With Khepri, all are started at once.
 
 *--force-boot*
@@ -532,7 +529,7 @@ On RabbitMQ 4, streams have no replica on a replaced node until you add one (_ra
 	everything else, reports this, and exits with 1.
 
 *--no-rebalance*
-	Do not rebalance queue leaders.
+	@help.
 
 ## history
 
@@ -540,13 +537,13 @@ Shows the events of all clusters that *run*, *recover* and *detect* have recorde
 last.
 
 *--since* _TIME|DURATION_
-	Show only events after this time, or within this duration. For example 2026-01-31T12:00:00Z or 2h.
+	@help. For example 2026-01-31T12:00:00Z or 2h.
 
 *--about* _NODE_
-	Show only events about this node.
+	@help.
 
 *--limit* _N_
-	Show at most the latest N events; 0 shows all (default 50).
+	@help.
 
 ## diagnose
 
@@ -585,15 +582,15 @@ RabbitMQ 3.8 and syslog write local times without a time zone. These are read in
 machine; set _TZ_ for another one.
 
 *--since* _WHEN_
-	Ignore entries before this time or age (2h). If a log begins later although its node ran before, there
+	@help. If a log begins later although its node ran before, there
 	is a warning: add the rotated log. Without a _LOG_, the previous one (_.log.1_, _.log.0_) is then read
 	as well.
 
 *--until* _WHEN_
-	Ignore entries after this time or age.
+	@help.
 
 *--limit* _N_
-	Show the latest N rows of the timeline; 0 shows all (default 50; all for json and ndjson). Causes are
+	@help. Causes are
 	found in all rows in any case.
 
 *DATABASE-CORRUPT*

@@ -146,10 +146,10 @@ Shows the score and the reasons for it, nodes, alarms and queues at risk.
 	_prometheus_ prints the same as *check --format prometheus*.
 
 *--explain*
-	Show how the score is calculated, the sources, and what was skipped.
+	@help.
 
 *--no-queues*
-	Do not check queues.
+	@help.
 
 ## check
 
@@ -161,7 +161,7 @@ _CHECK_ is one or more topics or codes from *FINDINGS* (default: all). Queues ar
 needs them.
 
 *--format* _nagios|json|prometheus_
-	Output format (default nagios). _nagios_ prints one line of at most 80 characters with the worst
+	@help. _nagios_ prints one line of at most 80 characters with the worst
 	finding, the number of others and the reason, then performance data, then each finding with the next
 	step. JSON findings have _vhost_, _queue_ and _node_ if they are about one, and _since_ with
 	*--state-file*; _score\_value_ is the score as a number. A sum such as _messages_ is U, null or
@@ -169,16 +169,16 @@ needs them.
 	here; use *RMQHA\_MONITOR\_CHECK\_FORMAT* or _[monitor.check]_.
 
 *--unreachable-as* _critical|unknown_
-	State to report when no node answers (default critical). Refused logins, wrong options and invalid
+	@help. Refused logins, wrong options and invalid
 	configuration are always UNKNOWN.
 
 *--textfile* _FILE_
-	Also write Prometheus metrics to this file, atomically. It is readable by all (0644), for the textfile
+	@help. It is readable by all (0644), for the textfile
 	collector of node_exporter, which reads names that end in _.prom_. It is also written when the cluster
 	cannot be reached. Set an alert on the age of _rmqha_last_run_timestamp_seconds_ too.
 
 *--state-file* _FILE_
-	Remember results between runs in this file. *--for*, *--changes-only*, NODE-RESTARTED and
+	@help. *--for*, *--changes-only*, NODE-RESTARTED and
 	*--mirror-sync-delay-max* need it. Several processes, clusters and checks can share a file. A run is
 	compared with earlier runs for the same cluster, even with a node more or less, with the same checks
 	and the same options, such as thresholds, *--for*, *--changes-only*, *--alertmanager* and *--exec*. So
@@ -187,13 +187,13 @@ needs them.
 	file cannot be used, problems are reported at once, and the result is at least UNKNOWN.
 
 *--for* _N_
-	Report a problem only after N runs in a row have seen it. Until then it is listed as not counted yet.
+	@help. Until then it is listed as not counted yet.
 	It is resolved by the first run that does not see it. If a run could not check it, it stays as it was,
 	as does the backlog of a queue whose node is down. What could not be checked is reported at once,
 	unless an earlier run has known it.
 
 *--changes-only*
-	Print nothing if nothing has changed since the last run. The exit code is not affected.
+	@help. The exit code is not affected.
 
 ## watch
 
@@ -207,10 +207,10 @@ means that a node did not answer. RabbitMQ 3.8 does not report these rates; only
 shown. CHANGE/s, and the figure next to _messages_, is the growth of queues over ten seconds.
 
 *--interval* _DURATION_
-	Time between checks (default 2s, at least 1s). If a query takes longer, the next one waits.
+	@help. If a query takes longer, the next one waits.
 
 *--no-queues*
-	Do not check queues.
+	@help.
 
 *q*, *Ctrl-C*
 	Quit.
@@ -262,30 +262,29 @@ Serves metrics to Prometheus and agent checks to HAProxy. It queries the cluster
 many clients ask, until it is stopped. *--deadline* (10s) limits each query.
 
 *--listen* _ADDRESS:PORT_
-	Address for HTTP (default 127.0.0.1:15693). Use 0.0.0.0 or [::] for all addresses. With port 0, the
+	@help. Use 0.0.0.0 or [::] for all addresses. With port 0, the
 	system chooses a port.
 
 *--agent-listen* _ADDRESS:PORT[=NODE]_
-	Address for HAProxy agent checks, about the node named by agent-send, or always about NODE; repeat for
-	more. A node is named by its Erlang name or host:port.
+	@help. A node is named by its Erlang name or host:port.
 
 *--interval* _DURATION_
-	Time between checks of the cluster (default 15s, at least 1s). If a query takes longer, the next one waits.
+	@help. If a query takes longer, the next one waits.
 
 *--top-queues* _N_
-	Give the N longest queues their own metrics, and sum the others (default 20).
+	@help.
 
 *--no-queues*
-	Do not check queues.
+	@help.
 
 *--tls-cert* _FILE_
-	Serve HTTPS with this certificate and its chain, PEM. TLS 1.2 and 1.3 are supported.
+	@help. TLS 1.2 and 1.3 are supported.
 
 *--tls-key* _FILE_
-	Private key of the certificate, PEM. It must have no passphrase.
+	@help. It must have no passphrase.
 
 *--bearer-token-file* _FILE_
-	Require the bearer token in this file, except for /healthz and /readyz. The files of certificate, key
+	@help. The files of certificate, key
 	and token are read once, at the start.
 
 It answers GET and HEAD requests:
@@ -345,7 +344,7 @@ _LEVELS_ is one number, for a warning, or two, such as 80,90, for warning and cr
 worse when lower, the second number is the lower one.
 
 *--end-to-end*
-	Send a test message through every node and consume it, using a temporary queue. It logs in, declares a
+	@help. It logs in, declares a
 	classic queue, publishes, waits for the confirm, consumes, and deletes the queue. The queue is
 	exclusive, so nothing is left behind. Its name is _rmqha.end-to-end._ and 16 digits, in the vhost of
 	*--vhost*. The user needs configure, write and read permissions that match this name and
@@ -353,53 +352,52 @@ worse when lower, the second number is the lower one.
 	with *--dry-run*.
 
 *--cluster-health-min* _N_
-	Lowest score of a healthy cluster (default 80).
+	@help.
 
 *--memory-usage-max* _LEVELS_
-	Memory use as a percentage of the high watermark; two values set warning and critical (default 85).
+	@help.
 
 *--disk-usage-max* _LEVELS_
-	Disk alarm limit as a percentage of free space; at 100 the alarm fires (default 90).
+	@help.
 
 *--descriptor-usage-max* _N_
-	File descriptors or sockets in use, in percent (default 85). Sockets are checked only if the broker
+	@help. Sockets are checked only if the broker
 	limits them.
 
 *--queue-backlog-max* _LEVELS_
-	Most messages in a queue (default 1000). Both ready and unacknowledged messages count.
+	@help. Both ready and unacknowledged messages count.
 
 *--certificate-days-min* _LEVELS_
-	Days until a certificate expires; two values set warning and critical (default 30,7).
+	@help.
 
 *--replica-lag-max* _N_
-	Log entries that a member of a quorum queue may lag behind its leader (default: not checked). This
+	@help. This
 	queries every node, and takes longer with more queues. Values of different nodes can be up to 5
 	seconds apart on RabbitMQ 3.x: allow for the messages published in that time.
 
 *--end-to-end-max* _DURATION_
-	Longest round trip of the --end-to-end test message (default 1s).
+	@help.
 
 *--replicas* _N_
-	Fewest replicas of a durable queue (default: not checked).
+	@help.
 
 *--client-connections-max* _N_
-	Most connections of one user from one address (default 1000).
+	@help.
 
 *--connection-channels-max* _N_
-	Most channels on one connection (default 200).
+	@help.
 
 *--connection-churn-max* _N_
-	Most new connections per second, of all clients together (default 100).
+	@help.
 
 *--redelivery-max* _N_
-	Percentage of deliveries that may be repeats (default 50); under 10 per second are always fine.
+	@help.
 
 *--unroutable-max* _N_
-	Most messages per second that reach no queue (default: not checked).
+	@help.
 
 *--leader-skew-max* _N_
-	Percentage by which a node may exceed its share of leaders (default 50); up to 9 extra are always
-	fine. This keeps small clusters quiet.
+	@help. This keeps small clusters quiet.
 
 *--mirror-sync-delay-max* _DURATION_
 	Longest time a mirror may be unsynchronised before it is critical; needs --state-file (default 300s).
@@ -408,7 +406,7 @@ worse when lower, the second number is the lower one.
 ## Alerts of check and serve
 
 *--alertmanager* _URL_
-	Send firing and resolved alerts to this Alertmanager; repeat for each member of a cluster. It uses API
+	@help. It uses API
 	v2. _user:password@_ in the URL is used but never printed. The name of an alert is the code of the
 	finding. Its labels are _cluster_ (the context, else the first node's address), _object_ and
 	_severity_ (critical, warning, unknown); evidence and remedy are annotations. Queues with the same
@@ -418,20 +416,19 @@ worse when lower, the second number is the lower one.
 	log and metrics. One second of the deadline is reserved for this.
 
 *--alertmanager-cacert* _FILE_
-	Trusted CA certificates for its https URL, PEM. Default: the system's.
+	@help. Default: the system's.
 
 *--alertmanager-token-file* _FILE_
-	File with the bearer token for it; read each time. The file has one line, sent as _Authorization: Bearer_.
+	@help. The file has one line, sent as _Authorization: Bearer_.
 
 *--alert-lifetime* _DURATION_
-	An alert expires when it is not sent again within this time (default 5m). It must be longer than the
+	@help. It must be longer than the
 	time between two runs of *check*, or two intervals of *serve*. *serve*, and *check* with
 	*--state-file*, also report resolved alerts at once; otherwise they expire after this time. An alert
 	whose severity has changed also expires, because Alertmanager treats it as a new one.
 
 *--exec* _COMMAND_
-	Run this shell command for each new and each resolved finding, with the finding as JSON on standard
-	input; repeat for more. It also runs when the severity changes. The JSON line has _status_ (firing or
+	@help. It also runs when the severity changes. The JSON line has _status_ (firing or
 	resolved), _time_, _cluster_, _context_ and _finding_, with _code_, _severity_, _object_, and
 	_evidence_ and _remedy_ or, when resolved, _since_. Queues with the same problem and cause share one
 	call: _finding_ is the first, _count_ the number, and _objects_ lists all. *check* needs
@@ -442,7 +439,7 @@ worse when lower, the second number is the lower one.
 	the same problem. A command may therefore get the same finding twice.
 
 *--exec-timeout* _DURATION_
-	Time limit for all commands of one run together (default 2s). *check* reserves this part of its
+	@help. *check* reserves this part of its
 	deadline. *serve* does not query the cluster meanwhile, so it must not exceed *--interval*; remaining
 	findings follow after the next query.
 
@@ -467,11 +464,10 @@ _administrator_; for all others, the tag _monitoring_ and a permission in each v
 is 20s (*--deadline*).
 
 *--skip* _CODE_
-	Skip the rule with this code; repeat for more.
+	@help.
 
 *--environment* _FILE_
-	Output of "rabbitmqctl environment --formatter json" from a node, - for standard input; repeat for
-	more nodes. Some rules need it. It contains the configured values, not those set at run time.
+	@help. Some rules need it. It contains the configured values, not those set at run time.
 
 *AUDIT-SINGLE-NODE*
 	The cluster has only one node.
@@ -573,20 +569,20 @@ node answers, and records that too. *--deadline* (10s) limits each snapshot. Que
 position in _names_, from 0.
 
 *--interval* _DURATION_
-	Time between snapshots (default 10s).
+	@help.
 
 *--count* _N_
-	Stop after N snapshots.
+	@help.
 
 *--duration* _DURATION_
-	Stop after this time.
+	@help.
 
 *--output* _FILE_
-	Append to this file (default: standard output). Each line is on disk before the next one. If a crash
+	@help. Each line is on disk before the next one. If a crash
 	has cut off the last line, the next one still starts on a new line.
 
 *--no-queues*
-	Do not check queues.
+	@help.
 
 ## diff
 
@@ -600,11 +596,10 @@ and policies. Without a second _FILE_, the first is compared with the cluster no
 with a warning.
 
 *--from* _WHEN_
-	Snapshot of the first file: first, last, a position (2, -2), a time or an age (2h); default last, or
-	first if only --to is given. A time or an age means the last snapshot before it.
+	@help. A time or an age means the last snapshot before it.
 
 *--to* _WHEN_
-	Snapshot of the second file, or of the first if there is only one (default last).
+	@help.
 
 # EXIT STATUS
 

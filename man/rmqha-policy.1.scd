@@ -40,17 +40,17 @@ the whole name.
 Lists the policies and operator policies of a vhost.
 
 *--all-vhosts*
-	Include all vhosts that the user may see.
+	@help.
 
 *--operator*
-	Show only operator policies.
+	@help.
 
 ## show
 
 Shows a policy in full, and the operator policy of the same name.
 
 *--operator*
-	Show the operator policy, not the policy of the same name.
+	@help.
 
 ## set
 
@@ -77,19 +77,19 @@ _KEY=VALUE_
 	Keys of the definition: _max-length=1000_, _overflow=reject-publish_.
 
 *--definition* _JSON_
-	The definition as a JSON object; KEY=VALUE arguments are added to it.
+	@help.
 
 *--apply-to* _all|queues|classic\_queues|quorum\_queues|streams|exchanges_
-	What the policy applies to (default all); single queue types require RabbitMQ 3.12.
+	@help.
 
 *--priority* _N_
-	Priority; the highest of all matching policies applies (default 0).
+	@help.
 
 *--operator*
-	Create an operator policy: limits that no policy can exceed.
+	@help.
 
 *--allow-unknown*
-	Accept keys that rmqha does not know, such as those of plugins. It also accepts patterns that rmqha
+	@help. It also accepts patterns that rmqha
 	cannot read.
 
 ## set-ha
@@ -98,31 +98,31 @@ Mirrors classic queues, up to RabbitMQ 3.13: creates a policy with the ha-\* key
 does. On a broker without mirrored queues it changes nothing, and shows how to replicate queues there.
 
 *--mode* _all|exactly|nodes_
-	Mirror to all nodes, to a number of nodes, or to named nodes (required).
+	@help.
 
 *--params* _N_
-	Number of replicas for --mode exactly, including the leader.
+	@help.
 
 *--ha-nodes* _NODE,..._
-	Nodes for --mode nodes: rabbit@a,rabbit@b. Nodes that are not in the cluster cause a warning.
+	@help. Nodes that are not in the cluster cause a warning.
 
 *--sync-mode* _automatic|manual_
-	Whether new mirrors copy existing messages; automatic blocks the queue meanwhile.
+	@help.
 
 *--sync-batch-size* _N_
-	Messages copied per batch.
+	@help.
 
 *--promote-on-failure* _always|when-synced_
-	Which mirrors may be promoted when the leader fails.
+	@help.
 
 *--promote-on-shutdown* _always|when-synced_
-	Which mirrors may be promoted when the leader's node is shut down.
+	@help.
 
 *--priority* _N_
-	Priority; the highest of all matching policies applies (default 0).
+	@help.
 
 *--apply-to* _queues|classic\_queues|all_
-	What the policy applies to (default queues); classic_queues requires RabbitMQ 3.12.
+	@help.
 
 ## delete
 
@@ -130,7 +130,7 @@ Deletes a policy; asks first. It shows which messages would be dropped because a
 takes over. Without a terminal it needs *--yes*.
 
 *--operator*
-	Delete an operator policy.
+	@help.
 
 ## explain
 
@@ -210,7 +210,7 @@ These codes are about losing messages, and also cover the arguments of queues:
 	limit; before, each message that is returned once is dropped.
 
 *--all-vhosts*
-	Check all vhosts that the user may see.
+	@help.
 
 ## plan
 
@@ -227,10 +227,10 @@ _FILE_
 	TOML (\*.toml) or JSON, including definitions exported by RabbitMQ. See *FILES*.
 
 *--prune*
-	Delete policies that are missing from the file, in the vhosts that it covers.
+	@help.
 
 *--allow-unknown*
-	Accept keys that rmqha does not know, such as those of plugins. It also accepts patterns that rmqha
+	@help. It also accepts patterns that rmqha
 	cannot read.
 
 ## apply
@@ -250,18 +250,18 @@ policy for another reason, it stops there; run the same command again for the re
 seconds, unless *--deadline* limits the total.
 
 *--prune*
-	Delete policies that are missing from the file, in the vhosts that it covers. It asks first.
+	@help. It asks first.
 
 *--allow-unknown*
-	Accept keys that rmqha does not know, such as those of plugins. It also accepts patterns that rmqha
+	@help. It also accepts patterns that rmqha
 	cannot read.
 
 *--wait*
-	Wait until the broker reports the new policies for all changed queues. The broker needs up to 10
+	@help. The broker needs up to 10
 	seconds. The limit is 2 minutes, or *--deadline*.
 
 *--rollback* _FILE_
-	File for the previous policies (default: in the state folder; its name is printed). The format is TOML
+	@help. The format is TOML
 	if the name ends in .toml, else JSON. If the file has other content, nothing is changed: it may be the
 	rollback of an earlier run.
 
@@ -271,7 +271,7 @@ Exports policies in the format of *apply*, always in the same order: as TOML or,
 definitions that RabbitMQ can import too.
 
 *--all-vhosts*
-	Export all vhosts that the user may see.
+	@help.
 
 # FILES
 

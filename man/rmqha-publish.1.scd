@@ -27,56 +27,55 @@ _BODY_
 	Message body (default: read from standard input or *--file*).
 
 *-f*, *--file* _FILE_
-	Read the input from this file: one message or, with --lines, -0 or --ndjson, many.
+	@help.
 
 *-l*, *--lines*
-	Send each line of the input as a message. Byte-order marks and Windows line ends are removed, and
+	@help. Byte-order marks and Windows line ends are removed, and
 	UTF-16 is sent as UTF-8, with a warning; the first line decides. For binary messages, use *--null* or
 	*--ndjson*.
 
 *--raw*
-	With --lines: send every byte of a line, including byte-order marks, UTF-16 and carriage returns.
+	@help.
 
 *-0*, *--null*
-	Send each NUL-terminated record of the input as a message.
+	@help.
 
 *--ndjson*
-	Read a JSON object per line, with body, routing_key, headers …. See *ENVELOPES*.
+	@help. See *ENVELOPES*.
 
 *-e*, *--exchange* _NAME_
-	Exchange to publish to (default: the default exchange).
+	@help.
 
 *-r*, *--routing-key* _KEY_
-	Routing key; for the default exchange, the queue name. {user.id} inserts a field of a JSON message,
-	{1} its first word. See *ROUTING KEYS*.
+	@help. See *ROUTING KEYS*.
 
 *-c*, *--count* _N_
-	With --lines, -0 or --ndjson: stop after N messages.
+	@help.
 
 *--repeat* _N_
-	Send the message N times.
+	@help.
 
 *--window* _N_
-	Unconfirmed messages in flight (default 1000).
+	@help.
 
 *--rate* _N_
-	Messages per second (default: as fast as possible).
+	@help.
 
 *--no-mandatory*
-	Let the broker drop unroutable messages instead of returning them.
+	@help.
 
 *--no-confirm*
-	Do not ask for confirms; losses go unnoticed. If a connection was lost, the exit code is 3.
+	@help. If a connection was lost, the exit code is 3.
 
 *--confirm-timeout* _DURATION_
-	Try another node after this long without a confirm (default 20s). The time starts when all earlier
+	@help. The time starts when all earlier
 	messages are confirmed.
 
 *--nack-timeout* _DURATION_
-	How long to retry a message that the broker refuses (default 10s).
+	@help.
 
 *--failed* _FILE_
-	Append messages that were not published to this file, in the format of --ndjson. Each is an envelope
+	@help. Each is an envelope
 	with its fate and the reason. If rmqha is stopped or finds no node, messages that were read but not
 	sent are saved too. From a pipe, this includes up to 1 MiB that it still holds, up to an incomplete
 	record or the first one that is not a message (not with *--checkpoint*, which reads them again).
@@ -85,51 +84,51 @@ _BODY_
 	be written, no more messages are read. Cannot be combined with *--no-confirm*.
 
 *--checkpoint* _FILE_
-	Record progress in this file, so that the same command continues where it stopped. See *CHECKPOINTS*.
+	@help. See *CHECKPOINTS*.
 
 ## Message properties
 
 *-H*, *--header* _HEADER_
-	Header, NAME=VALUE or NAME:TYPE=VALUE (string, int, double, bool, timestamp); repeat for more.
+	@help.
 
 *--transient*
-	Send transient messages, which a node restart loses.
+	@help.
 
 *--content-type* _TEXT_
-	MIME type of the body.
+	@help.
 
 *--content-encoding* _TEXT_
-	Encoding of the body, such as gzip.
+	@help.
 
 *--correlation-id* _TEXT_
-	Correlation ID.
+	@help.
 
 *--reply-to* _TEXT_
-	Queue for replies.
+	@help.
 
 *--expiration* _DURATION_
-	Message TTL: how long it may wait in a queue.
+	@help.
 
 *--priority* _N_
-	Message priority.
+	@help.
 
 *--timestamp* _N_
-	Timestamp in seconds since 1970.
+	@help.
 
 *--message-id* _TEXT_
-	Message ID (default: a new one for each message).
+	@help.
 
 *--type* _TEXT_
-	Message type.
+	@help.
 
 *--user-id* _TEXT_
-	User ID; the broker checks it against the login.
+	@help.
 
 *--app-id* _TEXT_
-	Application ID.
+	@help.
 
 *--no-ids*
-	Do not add a message-id and the header x-rmqha-seq.
+	@help.
 
 # ENVELOPES
 

@@ -42,63 +42,63 @@ Declares a queue, or checks that it exists with the same arguments. With *--dry-
 queue through the management API.
 
 *--type* _quorum|classic|stream_
-	Queue type (default quorum, which is replicated).
+	@help.
 
 *--group-size* _N_
-	Initial members of a quorum queue or stream (default: set by the broker, usually 3).
+	@help.
 
 *--leader-locator* _client-local|balanced_
-	Where to place the leader: on the connected node (default), or on the node with the fewest.
+	@help.
 
 *--delivery-limit* _N_
-	Delivery limit of a quorum queue, after which a message is dead-lettered or dropped.
+	@help.
 
 *--max-length* _N_
-	Maximum number of messages. Not for streams.
+	@help. Not for streams.
 
 *--max-length-bytes* _SIZE_
-	Maximum total size of message bodies.
+	@help.
 
 *--overflow* _drop-head|reject-publish|reject-publish-dlx_
-	What to do at the limit: drop the oldest message (default), or refuse new ones. _reject-publish-dlx_,
+	@help. _reject-publish-dlx_,
 	for classic queues, also dead-letters the refused messages.
 
 *--message-ttl* _DURATION_
-	Message TTL. Not for streams.
+	@help. Not for streams.
 
 *--expires* _DURATION_
-	Delete the queue after this long without use. Not for streams.
+	@help. Not for streams.
 
 *--dead-letter-exchange* _NAME_
-	Exchange for rejected, expired and surplus messages. '' is the default exchange.
+	@help. '' is the default exchange.
 
 *--dead-letter-routing-key* _KEY_
-	Routing key for dead letters instead of their own.
+	@help.
 
 *--dead-letter-strategy* _at-most-once|at-least-once_
-	For quorum queues: at-least-once keeps a dead letter until the target has confirmed it. It also needs
+	@help. It also needs
 	*--overflow* reject-publish and *--dead-letter-exchange*, or a policy that sets them.
 
 *--single-active-consumer*
-	Deliver to one consumer at a time.
+	@help.
 
 *--max-priority* _N_
-	Highest message priority of a classic queue.
+	@help.
 
 *--max-age* _DURATION_
-	How long a stream keeps messages.
+	@help.
 
 *--segment-size* _SIZE_
-	Size of a stream's segment files; a stream drops whole segments.
+	@help.
 
 *--argument* _ARGUMENT_
-	Any other argument, NAME=VALUE or NAME:TYPE=VALUE; repeat for more.
+	@help.
 
 *--transient*
-	Declare a classic queue that does not survive a restart of its node.
+	@help.
 
 *--if-compatible*
-	Accept an existing queue of the same kind with other arguments. The differences are shown; without
+	@help. The differences are shown; without
 	this option they are an error. Comparing needs the management API and a user with the tag management.
 	Otherwise no existing queue with other arguments is accepted.
 
@@ -120,40 +120,38 @@ _PATTERN_
 	Show only queues whose name matches this regular expression, anywhere in the name.
 
 *--all-vhosts*
-	Include all vhosts that the user may see.
+	@help.
 
 *--type* _quorum|classic|stream_
-	Show only queues of this type.
+	@help.
 
 *--on-node* _NODE_
-	Show only queues with a replica on this node.
+	@help.
 
 *--at-risk*
-	Show only queues that are unavailable, and replicated queues that would be after the loss of one more
-	node. A queue that is meant to have a single copy is listed only while it is unavailable.
+	@help. A queue that is meant to have a single copy is listed only while it is unavailable.
 
 *--leaderless*
-	Show only queues without a running leader.
+	@help.
 
 *--under-replicated*
-	Show only queues with fewer replicas than configured. The number comes from policies or arguments.
+	@help. The number comes from policies or arguments.
 
 *--unsynchronised*
-	Show only queues with an unsynchronised mirror.
+	@help.
 
 *--backlog* _N_
-	Show only queues with at least this many messages. The number of queues whose message count is not
+	@help. The number of queues whose message count is not
 	known is reported.
 
 *--sort* _name|type|leader|messages|consumers|risk_
-	Sort by name (default), type or leader, or put the most messages, consumers or risk first.
+	@help.
 
 *--reverse*
-	Reverse the order.
+	@help.
 
 *--columns* _A,B_
-	Columns of the table, in this order: vhost, name, type, state, leader, copies, messages, ready,
-	consumers, policy, findings.
+	@help.
 
 ## status
 
@@ -165,11 +163,11 @@ their node runs, and queues without a leader. Up to RabbitMQ 3.10, the members o
 for some seconds, and the stream does not count as healthy; *--wait* waits for them.
 
 *--pattern* _PATTERN_
-	Select all queues whose name matches this regular expression, anywhere in the name. If none matches,
+	@help. If none matches,
 	the exit code is 1.
 
 *--wait* _healthy_
-	Wait until all replicas exist and are healthy, up to --deadline (default 1m). A queue of two members,
+	@help. A queue of two members,
 	which cannot lose either, still counts as healthy here.
 
 ## delete
@@ -187,11 +185,11 @@ the queue comes back with its node. The management API cannot address queues nam
 rabbitmqctl(8) for those.
 
 *--if-empty*
-	Delete only if the queue has no ready messages. For classic queues only: RabbitMQ does not check this
+	@help. For classic queues only: RabbitMQ does not check this
 	for other types.
 
 *--if-unused*
-	Delete only if the queue has no consumers. For classic queues only.
+	@help. For classic queues only.
 
 ## purge
 
@@ -204,10 +202,10 @@ progress. A queue accepts no messages meanwhile. If one queue fails, it continue
 interrupt it, the broker still completes the current queue.
 
 *--all*
-	All queues of the vhost with an unsynchronised mirror.
+	@help.
 
 *--cancel*
-	Cancel running synchronisations instead.
+	@help.
 
 ## rebalance
 
@@ -238,10 +236,10 @@ Before RabbitMQ 3.13, only RabbitMQ's own tools can change members. They are run
 *NODE HOSTS* in *rmqha*(1)) or, if that is not possible, printed.
 
 *--all*
-	All quorum queues of the vhost.
+	@help.
 
 *--target* _N_
-	Number of members (default 3).
+	@help.
 
 ## move
 
@@ -267,10 +265,10 @@ _TO_
 	Queue to send them to. It must exist. With *--to-vhost* or *--to-context*, the default is the same name.
 
 *--to-vhost* _VHOST_
-	Vhost of the target queue.
+	@help.
 
 *--to-context* _CONTEXT_
-	Context of the target queue's cluster. Options that name a user or vhost hold for both clusters.
+	@help. Options that name a user or vhost hold for both clusters.
 
 *--to-origin*
 	Send each dead letter back to the exchange and with the routing key it was published with before it was
@@ -279,16 +277,16 @@ _TO_
 	without a usable x-death header stay in the queue.
 
 *-c*, *--count* _N_
-	Stop after N messages.
+	@help.
 
 *--rate* _N_
-	Messages per second (default: as fast as possible).
+	@help.
 
 *--window* _N_
-	Messages in flight, and the most that can arrive twice after a failure (default 1000).
+	@help.
 
 *--idle-timeout* _DURATION_
-	Stop when the queue has been empty for this long (default 1s).
+	@help.
 
 *--verify*
 	Read the target queue afterwards, and check that it holds every message that was moved: body, properties and
@@ -296,7 +294,7 @@ _TO_
 	delivery limit below 10, or is a stream.
 
 *--follow*
-	Do not stop when the queue is empty.
+	@help.
 
 ## copy
 
@@ -313,10 +311,10 @@ Replaces classic queues, mirrored or not, by quorum queues. RabbitMQ 4.0 removed
 there lives on a single node. See *FROM MIRRORED TO QUORUM QUEUES* for the whole way.
 
 *--all*
-	All classic queues of the vhost.
+	@help.
 
 *--plan*
-	Show what each queue needs, and change nothing. The exit code is 0 if all are ready. Verdicts:
+	@help. The exit code is 0 if all are ready. Verdicts:
 
 	*ready*: can be migrated now.++
 *ready after a setting*: programs that declare the queue as a classic one would be refused. RabbitMQ 3.11.16 and
@@ -335,7 +333,7 @@ there lives on a single node. See *FROM MIRRORED TO QUORUM QUEUES* for the whole
 	Plan for a cluster with this RabbitMQ version. Default: the version of this cluster, or of *--to-context*.
 
 *--delivery-limit* _N|unlimited_
-	Declare the quorum queues with this delivery limit; classic queues have none. RabbitMQ 4 drops a message that
+	@help. RabbitMQ 4 drops a message that
 	was requeued more than 20 times, so a queue is not ready without this option, a limit by policy, a dead-letter
 	exchange, or *--accept* x-delivery-limit. The limit becomes the argument x-delivery-limit (-1 for unlimited),
 	which clients that declare a quorum queue must repeat. On RabbitMQ 3, unlimited is the default and adds no
@@ -346,7 +344,7 @@ there lives on a single node. See *FROM MIRRORED TO QUORUM QUEUES* for the whole
 	(quorum_queue.property_equivalence.relaxed_checks_on_redeclaration).
 
 *--accept* _KEY_
-	Migrate despite this objection of the plan; repeat for more. The plan shows the keys.
+	@help. The plan shows the keys.
 
 *--in-place*
 	Replace each queue under its name. Its consumers must be stopped; publishers to exchanges can continue. The
@@ -363,18 +361,18 @@ there lives on a single node. See *FROM MIRRORED TO QUORUM QUEUES* for the whole
 	Exchanges that are bound to these exchanges are copied, too. Users, permissions and other queues are not.
 
 *--prepare*
-	With *--to-vhost* or *--to-context*: declare everything, and move no messages yet.
+	@help.
 
 *--verify*
-	Read the queues afterwards, and check that they hold every message. See *move* for the limits.
+	@help. See *move* for the limits.
 
 *--rollback*
-	Move the messages back to the classic queues. With *--in-place*, this is for a migration that was interrupted:
+	@help. With *--in-place*, this is for a migration that was interrupted:
 	a classic queue that is deleted already is declared again, with its arguments and bindings. Stop consumers
 	first, and publishers that use the default exchange.
 
 *--resume*
-	Only continue an interrupted run; exit with 1 if there is none.
+	@help.
 
 If a migration is interrupted, run the same command again: it reads from the broker how far it came. Each step is
 recorded in *rmqha failover history*. A user can run one migration per vhost at a time.

@@ -39,13 +39,13 @@ _FILE_
 	contradict each other, the message names both places. See *FILES*.
 
 *--set* _NAME=VALUE_
-	Value for _${NAME}_ in the files; repeat for more. Other users of the machine can see it.
+	@help. Other users of the machine can see it.
 
 *--set-file* _NAME=FILE_
-	The same from a file, for secrets; repeat for more. The last line end is left out.
+	@help. The last line end is left out.
 
 *--allow-unknown*
-	Accept policy keys that rmqha does not know, such as those of plugins.
+	@help.
 
 *--prune*
 	Delete what the files leave out: everything in the vhosts that they list under _vhosts_; elsewhere, only
@@ -53,10 +53,10 @@ _FILE_
 	deletes no queue; with _queues = []_, it deletes all of the listed vhosts.
 
 *--prune-cluster*
-	Like --prune, and also delete vhosts, users and global parameters. The user who is logged in is never deleted.
+	@help. The user who is logged in is never deleted.
 
 *--replace*
-	Delete queues and exchanges that cannot be changed, and declare them again. A queue loses its messages;
+	@help. A queue loses its messages;
 	bindings are restored.
 
 ## apply

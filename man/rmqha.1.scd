@@ -71,46 +71,46 @@ Write sizes in bytes or with a unit: 512, 64KiB, 10MB. If an option is given twi
 it can be repeated.
 
 *-h*, *--help*
-	Show help; after a command, help for that command.
+	@help.
 
 *--version*
-	Show the version.
+	@help.
 
 ## Context
 
 *--context* _CONTEXT_
-	Named cluster from the configuration file.
+	@help.
 
 *--config* _FILE_
-	Use this configuration file instead of the default ones.
+	@help.
 
 ## Nodes
 
 *--node* _HOST[:PORT][,management=PORT][,weight=N]_
-	Cluster node; repeat for more. See *NODES*.
+	@help. See *NODES*.
 
 *--uri* _URI_
-	Nodes as amqp[s]://user@host:port/vhost; repeat, or separate with commas. Without a vhost, also after
+	@help. Without a vhost, also after
 	a trailing slash, the default vhost is used. In the user name and password, write / as %2F, ? as %3F
 	and @ as %40.
 
 *--vhost* _NAME_
-	Virtual host (default /).
+	@help.
 
 *--strategy* _NAME_
-	How to choose a node: round_robin, weighted_round_robin, random, health_based (default), in_order. See
+	@help. See
 	*STRATEGIES*.
 
 ## Login
 
 *--user* _NAME_
-	User name (default guest).
+	@help.
 
 *--password-file* _FILE_
-	File with the password on its first line; - for standard input.
+	@help.
 
 *--password-command* _COMMAND_
-	Shell command that prints the password on its first line.
+	@help.
 
 ## TLS
 
@@ -120,100 +120,100 @@ it can be repeated.
 	node.
 
 *--cacert* _FILE_
-	Trusted CA certificates, PEM (default: the system's).
+	@help.
 
 *--cert* _FILE_
-	Client certificate, PEM; without a user or password it is also the login.
+	@help.
 
 *--key* _FILE_
-	Private key of the client certificate, PEM (default: in the certificate's file).
+	@help.
 
 *--server-name* _NAME_
-	Name expected in the server certificate (default: the host).
+	@help.
 
 *--insecure*
-	Do not verify the server certificate.
+	@help.
 
 ## Resilience
 
 *--connection-attempts* _N_
-	Rounds over all nodes before giving up; 0 retries forever (default 3).
+	@help.
 
 *--retry-delay* _DURATION_
-	Pause before the second round; grows, with jitter (default 1s).
+	@help.
 
 *--heartbeat* _DURATION_
-	AMQP heartbeat; 0s disables it (default 30s).
+	@help.
 
 *--connection-timeout* _DURATION_
-	Time limit for each node to answer (default 3s).
+	@help.
 
 *--blocked-timeout* _DURATION_
-	Longest wait while the broker blocks publishing (default 300s).
+	@help.
 
 *--deadline* _DURATION_
-	Time limit for the whole command (default 10s for queries, none for streams of messages).
+	@help.
 
 ## Node hosts
 
 *--runner-kind* _local|ssh|docker|kubectl_
-	How to reach the nodes' hosts: this host, ssh, docker or kubectl (default: ssh for other hosts). See
+	@help. See
 	*NODE HOSTS*.
 
 *--runner-user* _NAME_
-	User for ssh (default: from the ssh configuration).
+	@help.
 
 *--runner-ssh-config* _FILE_
-	Configuration file for ssh, instead of the user's.
+	@help.
 
 *--runner-sudo*
-	Run commands there with sudo, which must not ask for a password.
+	@help.
 
 *--runner-service* _NAME_
-	Systemd unit of the broker (default rabbitmq-server).
+	@help.
 
 *--runner-start* _COMMAND_
 	Command that starts a node where systemd does not. See *NODE HOSTS*.
 
 *--runner-stop* _COMMAND_
-	Command that stops such a node (default: send SIGTERM).
+	@help.
 
 *--runner-container* _NAME_
 	Container of a node (default: the first part of its host name). See *NODE HOSTS*.
 
 *--runner-pod* _NAME_
-	Pod of a node, for kubectl (default: the first part of its host name).
+	@help.
 
 *--runner-namespace* _NAME_
-	Namespace of the pods (default: from the kubectl configuration).
+	@help.
 
 *--runner-log-folder* _FOLDER_
-	Folder of the nodes' logs (default /var/log/rabbitmq).
+	@help.
 
 *--runner-home* _FOLDER_
-	Folder of the Erlang cookie and the database (default /var/lib/rabbitmq).
+	@help.
 
 ## Output
 
 *--format* _table|json|ndjson_
-	Output format (default table).
+	@help.
 
 *--color* _auto|always|never_
-	Colour the output; auto (default) does so on a terminal, unless NO_COLOR is set.
+	@help.
 
 *-q*, *--quiet*
-	Show only warnings and errors, no notes.
+	@help.
 
 *-v*, *--verbose*
-	Show more detail.
+	@help.
 
 ## Changes
 
 *--dry-run*
-	Show what would change, and change nothing.
+	@help.
 
 *-y*, *--yes*
-	Do not ask for confirmation.
+	@help.
 
 # STRATEGIES
 
