@@ -276,7 +276,8 @@ For each node, the command
 
 A node is restarted after it was configured and before it joins; if it has queues, the command asks first. The
 first node keeps its data, the others lose theirs: see *--discard-data*. Members of a cluster are never
-restarted: new settings take effect at their next start, for example by *rolling-restart*.
+restarted: new settings take effect at their next start, for example by *rolling-restart*. The first node can take two
+minutes to start, because it looks for peers that do not have the cookie yet.
 
 Run again, the command continues after an interruption, or finds nothing to do: it relies on what the nodes
 report. A member that is missing from the file is reported, but not removed. Nodes in containers are refused,

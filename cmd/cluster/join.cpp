@@ -51,6 +51,17 @@ queues::View queues_of(Context& context, std::string const& peer)
     }
 }
 
+/// Returns how many queues got no member. Until all have one, the join counts as unfinished.
+std::size_t add_replicas(Context& context, JoinOptions const& nodes, procedure::Journal const& journal)
+{
+    journal.write({.node = nodes.node, .to = "replicas", .state = "begun"}, context.clock.wall());
+    auto const failed = fill_up(context, queues_of(context, nodes.to), nodes.node);
+    if (failed == 0) {
+        journal.write({.node = nodes.node, .to = "done", .state = "closed"}, context.clock.wall());
+    }
+    return failed;
+}
+
 ExitCode join_cluster(Context& context, JoinOptions const& options)
 {
     auto const known = known_nodes(context);
@@ -67,7 +78,8 @@ ExitCode join_cluster(Context& context, JoinOptions const& options)
     }
     auto const runner = make_runner(context, known.names);
     auto const journal = journal_of(context, "join");
-    if (options.resume && !journal.is_unfinished(joiner)) {
+    bool const unfinished = journal.is_unfinished(joiner);
+    if (options.resume && !unfinished) {
         throw nothing_to_resume();
     }
     auto& console = context.console;
@@ -102,11 +114,11 @@ ExitCode join_cluster(Context& context, JoinOptions const& options)
         answer(context, script);
         return ExitCode::ok;
     }
-    if (context.dry_run() && !outcome.taken.empty()) {
+    if ((context.dry_run() && !outcome.taken.empty()) || (unfinished && outcome.done())) {
         count_replicas();
     }
     if (replicas && replicas->wanted > 0 && outcome.done() && !context.dry_run()) {
-        replicas->failed = fill_up(context, queues_of(context, peer), joiner);
+        replicas->failed = add_replicas(context, {.node = joiner, .to = peer}, journal);
     }
     auto report = members_report(outcome, *runner);
     report.node = joiner;

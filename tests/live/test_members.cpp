@@ -1,4 +1,6 @@
 // Nodes leave their cluster and join it again.
+#include "procedure/journal.hpp"
+
 #include "provision/manifest.hpp"
 #include "provision/plan.hpp"
 #include "support/brokers.hpp"
@@ -58,4 +60,13 @@ TEST_CASE("a node leaves its cluster, and joins it again without what it had sin
     CHECK(joined.at("replicas").at("wanted") == 1);
     CHECK(members() == 3);
     CHECK(json::parse(rmqha({"cluster", "join", "3", "--to", "1"}, 0)).at("steps").empty());
+
+    INFO("a join that was killed before the queues got their members");
+    rmqha({"cluster", "join", "3", "--to", "1", "--resume"}, 1);
+    rmqha({"cluster", "ctl", "1", "--", "rabbitmq-queues", "delete_member", "orders", "rabbit3@localhost"}, 0);
+    REQUIRE(test::wait_until(std::chrono::minutes(1), [&] { return members() == 2; }));
+    procedure::Journal(failover::History(failover::History::default_file()), own.name(), "join")
+        .write({.node = "rabbit3@localhost", .to = "replicas", .state = "begun"}, std::chrono::system_clock::now());
+    rmqha({"cluster", "join", "3", "--to", "1", "--resume"}, 0);
+    CHECK(members() == 3);
 }
