@@ -151,7 +151,9 @@ TEST_CASE("mirrored queues in use become quorum queues of another vhost, and no 
 {
     test::OwnCluster const own(test::server_of("3.10"), {"--nodes", "3"});
     test::LiveCluster cluster(own.name());
-    REQUIRE(cluster.manage(1, "PUT", "/api/vhosts/new", "{}").status == 201);
+    // A cluster that has just started may answer 500.
+    REQUIRE(
+        test::wait_until(2min, [&] { return cluster.manage(1, "PUT", "/api/vhosts/new", "{}").status / 100 == 2; }));
     std::string const permission = R"({"configure": ".*", "write": ".*", "read": ".*"})";
     REQUIRE(cluster.manage(1, "PUT", "/api/permissions/new/rmqha", permission).status / 100 == 2);
     migrate_in_use(own, {own.name(), "new", {"--to-vhost", "new"}});
