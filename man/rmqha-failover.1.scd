@@ -534,7 +534,7 @@ On RabbitMQ 4, streams have no replica on a replaced node until you add one (_ra
 ## history
 
 Shows the events of all clusters that *run*, *recover* and *detect* have recorded for this user, the latest
-last.
+last. It includes the steps of *rmqha cluster* commands, and of *rmqha queue migrate* as "migration _VHOST_".
 
 *--since* _TIME|DURATION_
 	@help. For example 2026-01-31T12:00:00Z or 2h.

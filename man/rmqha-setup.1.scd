@@ -27,10 +27,10 @@ The user needs the tag _administrator_. The cluster's own name, ID and tags are 
 ## plan
 
 Shows what files would change, one line per object. Deletions come with the messages, consumers and connections
-that they would hit, policies with their effect on queues.
+that they would affect, policies with their effect on queues.
 
 Some things are not possible: the type or the arguments of a queue cannot be changed, and shovels need a plugin.
-The plan names them with the way there, and everything else is still planned.
+The plan lists these with a remedy, and still covers everything else.
 
 It exits with 0 if there is nothing to change, with 1 if there is, and with 3 if something is not possible.
 
@@ -49,7 +49,7 @@ _FILE_
 
 *--prune*
 	Delete what the files leave out: everything in the vhosts that they list under _vhosts_; elsewhere, only
-	what is of the same list as an entry that names the vhost. Patterns do not count. A file without _queues_
+	the kinds of objects that the files define in that vhost. Patterns do not count. A file without _queues_
 	deletes no queue; with _queues = []_, it deletes all of the listed vhosts.
 
 *--prune-cluster*
@@ -61,10 +61,10 @@ _FILE_
 
 ## apply
 
-Sets up the cluster as files say: first vhosts, users, permissions, parameters and policies, then exchanges,
+Applies set-up files to the cluster: first vhosts, users, permissions, parameters and policies, then exchanges,
 queues and bindings, then deletions in the opposite order. It asks before it deletes anything or drops messages.
 
-If the broker refuses an object, apply reports it with the broker's reason and goes on with the others. It exits
+If the broker refuses an object, apply reports it with the broker's reason and continues with the others. It exits
 with 3 if something was refused or is not possible. If the broker stops answering, run the same command again
 for the rest.
 
@@ -93,7 +93,7 @@ _BEFORE_, _AFTER_
 ## backup
 
 Saves the cluster's whole set-up, with password hashes and the passwords in URIs, to a new file that only its owner
-can read, and prints its name. The file is definitions that RabbitMQ can import too.
+can read, and prints its name. It is a definitions file, so RabbitMQ can import it too.
 
 *--dir* _DIR_
 	Folder for the backups (default: _~/.local/state/rmqha/backups_).
@@ -121,7 +121,7 @@ TOML file with _#:schema ./rmqha-setup.json_, or a JSON file with a member _$sch
 
 # FILES
 
-Files have lists with the names and members of RabbitMQ's definitions. What has a usual value can be left out:
+Files have lists with the names and members of RabbitMQ's definitions. Members with a default can be left out:
 
 ```
 vhost = "shop"                            # for entries that name none
@@ -201,13 +201,13 @@ _parameters_, _global_parameters_
 
 *Patterns.* In permissions, policies and the settings of vhosts, a _\*_ in the name of a vhost stands for any
 text. Such an entry is for all matching vhosts of the cluster and the files, but creates none. An entry that
-names the vhost in full comes first. Write _\\\*_ for the character itself.
+names the vhost in full takes precedence. Write _\\\*_ for the character itself.
 
 *Variables.* _${name}_ in a value is replaced by *--set* and *--set-file*, so that one file serves staging and
 production. _"${size:number}"_ becomes a number. Write _$${_ for the characters _${_.
 
 *Definitions.* Files exported by RabbitMQ 3 and 4 are read as they are, whole or of a single vhost. With
-*--vhost*, those of a single vhost are for that one. They may contain _password_ in plain text.
+*--vhost*, the export of a single vhost is applied to that one. They may contain _password_ in plain text.
 
 # EXAMPLES
 

@@ -340,7 +340,8 @@ Otherwise, commands for a vhost or queue with a slash in its name fail with an e
 # NODE HOSTS
 
 Some tasks need access to a node's host: to start its service, to run *rabbitmqctl*, or to read its log. These
-are *failover drill*, *failover recover*, *failover diagnose* and, up to RabbitMQ 3.12, *queue repair*. They
+are *failover drill*, *failover recover*, *failover diagnose*, the *cluster* commands that change or restart
+nodes, and, up to RabbitMQ 3.12, *queue repair*. They
 reach clusters made by *rmqha cluster up* in the same way as *rmqha cluster*, other nodes on this host
 directly, and all others by *ssh*, or in containers by *docker* or *kubectl*.
 
@@ -441,16 +442,16 @@ _~/.local/state/rmqha/_
 	The answer is no: the cluster is unhealthy, or fewer messages arrived than requested.
 
 *3*
-	Partial success; each failure is listed.
+	Partial success, such as a health report without the queues of one vhost; each failure is listed.
 
 *64*
-	Wrong usage.
+	Wrong usage, such as an unknown option.
 
 *65*
-	Invalid input, or something named does not exist.
+	Invalid input, or something named does not exist, such as the file given to *policy plan*.
 
 *68*
-	Unknown host name.
+	Unknown host name, such as a misspelt *--node*.
 
 *69*
 	No node could be reached, or the output could not be written.
@@ -459,16 +460,16 @@ _~/.local/state/rmqha/_
 	A bug in rmqha.
 
 *75*
-	The deadline passed, or a node did not answer.
+	The deadline passed, or a node did not answer, for example because it is frozen.
 
 *76*
-	The other side does not speak the protocol.
+	The other side does not speak the protocol, as when *--node* names the management port.
 
 *77*
 	Access denied: wrong login or missing permission.
 
 *78*
-	Invalid configuration.
+	Invalid configuration, such as an unknown key in the file.
 
 *129, 130, 143*
 	Stopped by SIGHUP, SIGINT or SIGTERM, after a clean shutdown. A second SIGINT or SIGTERM ends it at
