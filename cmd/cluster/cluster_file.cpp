@@ -116,4 +116,14 @@ ClusterFile::ClusterFile(Context& context, std::string const& path) : m_outer(co
     m_blueprint.nodes = runner::node_names(this->context().settings());
 }
 
+void require_hosts(Context& context)
+{
+    auto const kind = context.configuration().text("runner.kind");
+    if (kind == "docker" || kind == "kubectl") {
+        throw Error(
+            ExitCode::usage, fmt::format("nodes reached with {} get their settings from elsewhere", kind),
+            "Configure them in the image or manifest. rmqha cluster join, forget and rolling-restart work there.");
+    }
+}
+
 } // namespace rmqha::cmd

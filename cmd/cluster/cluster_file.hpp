@@ -26,4 +26,8 @@ private:
     members::Blueprint m_blueprint;
 };
 
+/// Throws Error(usage) for nodes in containers: their files come from an image or a manifest, and would be gone with
+/// the container.
+void require_hosts(Context& context);
+
 } // namespace rmqha::cmd

@@ -9,7 +9,6 @@
 
 #include "base/error.hpp"
 #include "base/units.hpp"
-#include "config/configuration.hpp"
 #include "health/snapshots.hpp"
 
 #include <fmt/format.h>
@@ -21,7 +20,6 @@
 namespace rmqha::cmd {
 namespace {
 
-using base::Error;
 using base::ExitCode;
 
 constexpr base::milliseconds k_form_time = std::chrono::hours(1); ///< when no --deadline says otherwise
@@ -32,17 +30,6 @@ struct FormOptions {
     std::string emit;
     bool resume = false;
 };
-
-/// Their files come from an image or a manifest, and would be gone with the container.
-void require_hosts(Context& context)
-{
-    auto const kind = context.configuration().text("runner.kind");
-    if (kind == "docker" || kind == "kubectl") {
-        throw Error(
-            ExitCode::usage, fmt::format("nodes reached with {} get their settings from elsewhere", kind),
-            "Configure them in the image or manifest. rmqha cluster join, forget and rolling-restart work there.");
-    }
-}
 
 /// What both commands do: plan, write the plan as a script, or do it.
 class ClusterWork {

@@ -1,5 +1,6 @@
 #include "cmd/cluster/local.hpp"
 
+#include "cmd/cluster/file_view.hpp"
 #include "cmd/cluster/losses.hpp"
 #include "cmd/cluster/members_view.hpp"
 #include "cmd/cluster/name.hpp"
@@ -102,6 +103,9 @@ nlohmann::ordered_json members_of_local(Context& context, provision::ClusterStat
 
 ExitCode status(Context& context, LocalOptions const& options)
 {
+    if (!options.file.empty()) {
+        return show_beside_file(context, options.file);
+    }
     if (!means_local_cluster(context, options.name)) {
         return show_members(context);
     }
@@ -164,6 +168,17 @@ void add_down(LocalGroup const& group)
     sub.add_flag("--all", group.options->all, "All local clusters of this user").excludes(name);
 }
 
+void add_status(LocalGroup const& group)
+{
+    auto const sub = group.add("status", "Show the members of a cluster, their versions, and where they disagree",
+                               status, Effect::reads);
+    auto const name = group.add_name(sub);
+    sub.add_text("file", group.options->file, "[FILE]", "Compare the hosts with this file of rmqha cluster form")
+        .excludes(name);
+    sub.set_examples({{"rmqha cluster status", "members, versions, memory and disk"},
+                      {"rmqha cluster status prod.toml", "what the file declares, beside what the hosts have"}});
+}
+
 } // namespace
 
 base::TimePoint deadline_of_local(Context& context)
@@ -194,8 +209,7 @@ void add_local_clusters(LocalGroup const& group)
 {
     add_up(group);
     add_down(group);
-    group.add_name(group.add("status", "Show the members of a cluster, their versions, and where they disagree", status,
-                             Effect::reads));
+    add_status(group);
     group.add("list", "List the local clusters of this user", list, Effect::reads);
 }
 

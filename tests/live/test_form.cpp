@@ -104,6 +104,37 @@ void check_forms(SeparateNodes const& nodes, Words const& reach)
     auto const before = nodes.log(2).size();
     CHECK(report_of(reach, {"cluster", "form", file}, 0).at("steps").empty());
     CHECK_THAT(nodes.log(2).substr(before), !Contains("joining") && !Contains("Resetting") && !Contains("lustering"));
+
+    CHECK(report_of(reach, {"cluster", "status", file}, 0).at("state") == "matches");
+    auto const changed = (nodes.folder() / "changed.toml").string();
+    base::write_file(changed, std::string(k_file) + "heartbeat = 30\n");
+    CHECK_THAT(report_of(reach, {"cluster", "status", changed}, 1).dump(),
+               Contains(R"({"declared":"30","found":"not set")"));
+}
+
+/// The second node is killed as it joins, and so is rmqha.
+void check_goes_on(SeparateNodes const& nodes, Words form)
+{
+    form.insert(form.end(), {"cluster", "form", nodes.file().string(), "--yes"});
+    auto const before = nodes.log(2).size();
+    auto const joins = [&] {
+        auto const since = nodes.log(2).substr(before);
+        return since.find("Clustering with") != std::string::npos || // with Mnesia; with Khepri:
+               since.find("successfully added") != std::string::npos;
+    };
+    {
+        test::RunningRmqha rmqha(form, nodes.folder());
+        REQUIRE(test::wait_until(10min, [&] { return joins() || rmqha.status(); }));
+        rmqha.signal(SIGKILL);
+        REQUIRE(rmqha.wait(1min) == 128 + SIGKILL);
+        // The first node counts it in from now on; with Khepri it has no majority without it.
+        REQUIRE(test::run_rmqha({"cluster", "kill", "--name", nodes.name(), "2"}).status == 0);
+    }
+    form.emplace_back("--resume");
+    CHECK(report_of(form, {}, 0).at("done") == true);
+    CHECK(is_cluster_of_three(nodes));
+    CHECK_THAT(test::run_rmqha(form).errors, Contains("no interrupted run"));
+    CHECK(test::run_rmqha({"--context", nodes.name(), "queue", "declare", "orders", "--type", "quorum"}).status == 0);
 }
 
 } // namespace
@@ -135,29 +166,14 @@ TEST_CASE("separate nodes on other hosts become one cluster by ssh", "[own][once
 TEST_CASE("a cluster whose forming was cut off half-way is formed by the same command", "[own]")
 {
     SeparateNodes const nodes;
-    auto const before = nodes.log(2).size();
-    auto const joins = [&] {
-        auto const since = nodes.log(2).substr(before);
-        return since.find("Clustering with") != std::string::npos || // with Mnesia; with Khepri:
-               since.find("successfully added") != std::string::npos;
-    };
-    {
-        test::RunningRmqha rmqha({"--context", nodes.name(), "cluster", "form", nodes.file().string(), "--yes"},
-                                 nodes.folder());
-        REQUIRE(test::wait_until(10min, [&] { return joins() || rmqha.status(); }));
-        rmqha.signal(SIGKILL);
-        REQUIRE(rmqha.wait(1min) == 128 + SIGKILL);
-        // The first node counts it in from now on; with Khepri it has no majority without it.
-        REQUIRE(test::run_rmqha({"cluster", "kill", "--name", nodes.name(), "2"}).status == 0);
-    }
-    CHECK(
-        report_of({"--context", nodes.name()}, {"cluster", "form", nodes.file().string(), "--resume"}, 0).at("done") ==
-        true);
-    CHECK(is_cluster_of_three(nodes));
-    CHECK_THAT(
-        test::run_rmqha({"--context", nodes.name(), "cluster", "form", nodes.file().string(), "--resume"}).errors,
-        Catch::Contains("no interrupted run"));
-    CHECK(test::run_rmqha({"--context", nodes.name(), "queue", "declare", "orders", "--type", "quorum"}).status == 0);
+    check_goes_on(nodes, {"--context", nodes.name()});
+}
+
+TEST_CASE("a cluster on other hosts whose forming was cut off half-way is formed by ssh", "[own][once]")
+{
+    SeparateNodes const nodes;
+    test::RemoteHosts const hosts({nodes.cluster()});
+    check_goes_on(nodes, hosts.options());
 }
 
 TEST_CASE("a node with a queue does not join unless that may go", "[own][once]")

@@ -1,0 +1,137 @@
+#include "members/comparison.hpp"
+
+#include <algorithm>
+#include <map>
+#include <sstream>
+
+namespace rmqha::members {
+namespace {
+
+using Found = base::Told<std::string>;
+using SettingsByKey = std::map<std::string, std::string>;
+
+constexpr auto* k_not_set = "not set";
+
+void add_value(std::vector<Comparison>& all, Comparison const& one)
+{
+    auto const same = std::ranges::find_if(all, [&](Comparison const& other) {
+        return other.what == one.what && other.declared == one.declared && other.found == one.found;
+    });
+    if (same == all.end()) {
+        all.push_back(one);
+    } else {
+        same->nodes.push_back(one.nodes.front());
+    }
+}
+
+std::string without_blanks(std::string const& text)
+{
+    constexpr auto* k_blanks = " \t\r";
+    auto const begin = text.find_first_not_of(k_blanks);
+    return begin == std::string::npos ? "" : text.substr(begin, text.find_last_not_of(k_blanks) - begin + 1);
+}
+
+SettingsByKey settings_in(std::string const& text)
+{
+    SettingsByKey settings;
+    std::istringstream lines(text);
+    for (std::string line; std::getline(lines, line);) {
+        auto const equals = line.find('=');
+        auto const key = without_blanks(line.substr(0, equals));
+        if (equals != std::string::npos && !key.starts_with('#')) {
+            settings[key] = without_blanks(line.substr(equals + 1));
+        }
+    }
+    return settings;
+}
+
+Comparison with_secret_hidden(Comparison setting)
+{
+    if (setting.what.find("pass") == std::string::npos && setting.what.find("secret") == std::string::npos) {
+        return setting;
+    }
+    if (setting.found && *setting.found != k_not_set) {
+        setting.found = setting.matches() ? "(hidden)" : "(another value)";
+    }
+    if (setting.declared != k_not_set) {
+        setting.declared = "(hidden)";
+    }
+    return setting;
+}
+
+Found yes_or_no(bool known, bool yes)
+{
+    return known ? Found(yes ? "yes" : "no") : Found();
+}
+
+void compare_members(Blueprint const& cluster, FormFacts const& facts, std::vector<Comparison>& all)
+{
+    auto const& first = first_member(facts, cluster);
+    for (auto const& name : cluster.nodes) {
+        add_value(all, {"member", "yes", yes_or_no(first.serves, recover::contains(first.members, name)), {name}});
+    }
+    for (auto const& name : first.members) {
+        if (!recover::contains(cluster.nodes, name)) {
+            add_value(all, {"member", "no", "yes", {name}});
+        }
+    }
+    for (auto const& node : facts.nodes.nodes) {
+        add_value(all, {"running", "yes", yes_or_no(node.unreached.empty(), node.serves), {node.name}});
+    }
+}
+
+void compare_plugins(Blueprint const& cluster, FormFacts const& facts, std::vector<Comparison>& all)
+{
+    for (auto const& plugin : cluster.plugins) {
+        for (auto const& name : cluster.nodes) {
+            Found found;
+            if (auto const enabled = facts.plugins.find(name); enabled != facts.plugins.end()) {
+                found = enabled->second.contains(plugin) ? "enabled" : "disabled";
+            }
+            add_value(all, {"plugin " + plugin, "enabled", found, {name}});
+        }
+    }
+}
+
+std::vector<Comparison> settings_of(Blueprint const& cluster, FormFacts const& facts, recover::Node const& node)
+{
+    std::vector<Comparison> settings;
+    if (!node.unreached.empty()) {
+        for (auto const& [key, value] : cluster.settings) {
+            settings.push_back({key, value, {}, {node.name}});
+        }
+        return settings;
+    }
+    auto declared = settings_in(settings_text(cluster, facts.versions.at(node.name)));
+    auto found = settings_in(facts.settings.contains(node.name) ? facts.settings.at(node.name) : "");
+    for (auto const& setting : found) {
+        declared.try_emplace(setting.first, k_not_set);
+    }
+    for (auto const& [key, value] : declared) {
+        auto const& there = found.try_emplace(key, k_not_set).first->second;
+        if (there != value || cluster.settings.contains(key)) {
+            settings.push_back({key, value, there, {node.name}});
+        }
+    }
+    return settings;
+}
+
+} // namespace
+
+std::vector<Comparison> compare(Blueprint const& cluster, FormFacts const& facts)
+{
+    std::vector<Comparison> all;
+    compare_members(cluster, facts, all);
+    compare_plugins(cluster, facts, all);
+    std::vector<Comparison> settings;
+    for (auto const& node : facts.nodes.nodes) {
+        for (auto const& setting : settings_of(cluster, facts, node)) {
+            add_value(settings, with_secret_hidden(setting));
+        }
+    }
+    std::ranges::stable_sort(settings, {}, &Comparison::what);
+    all.insert(all.end(), settings.begin(), settings.end());
+    return all;
+}
+
+} // namespace rmqha::members
