@@ -8,7 +8,7 @@ rmqha-cluster - form, secure, restart and upgrade clusters, and run one on this 
 
 *rmqha cluster up* [_options_]++
 *rmqha cluster down* [_options_]++
-*rmqha cluster status* [_options_]++
+*rmqha cluster status* [_options_] [_FILE_]++
 *rmqha cluster list* [_options_]++
 *rmqha cluster kill* [_options_] _NODE..._++
 *rmqha cluster pause* [_options_] _NODE..._++
@@ -118,6 +118,12 @@ feature flags that are disabled. "-" means that a node did not report a value.
 
 With *--format* _json_, a local cluster also has _members_, _feature\_flags\_off_ and _differences_, if all
 nodes accept clients and its context is selected.
+
+_FILE_
+	Compare the hosts with this file of *form*, and change nothing: members, plugins and settings as the file
+	declares them, beside what each host has. This needs access to the hosts, and no RabbitMQ user. Settings are
+	read from the file that *form* wrote on the host; a node uses them from its next start. Passwords are not shown.
+	JSON has _state_ (matches, differs, unknown) and _comparison_; _found_ is null where it is not known.
 
 *--name* _NAME_
 	@help.
@@ -403,15 +409,17 @@ _NODE_
 
 ## forget
 
-Removes a node from its cluster, and deletes its data; asks first. Its members of quorum queues are removed
-while it still has a vote, then it leaves the cluster and is reset. RabbitMQ stays stopped on it, and the
+Removes a node from its cluster, and deletes its data; asks first. Its members of quorum queues and streams are
+removed while it still has a vote, then it leaves the cluster and is reset. RabbitMQ stays stopped on it, and the
 settings of *form* are removed, because with them it would join again at its next start. A node that is down,
 or whose host no longer exists, is removed too; it must not be started again with its old data. If queues
-still list a node that was removed earlier, this command cleans them up.
+still list a node that was removed or reset earlier, this command cleans them up. To replace the members that
+quorum queues lose, run *rmqha queue repair --all* afterwards.
 
 It refuses if a queue would lose its majority or its only copy, or if it cannot find out: see *rmqha failover
-can-stop*. If too few members of a cluster with Khepri are left to decide, it always refuses and says how to
-continue, because the broker would report success and change nothing.
+can-stop*. The copies on a node that is down count too, because it could come back with them. If too few members
+of a cluster with Khepri are left to decide, it always refuses and says how to continue, because the broker would
+report success and change nothing.
 
 _NODE_
 	Node to remove: rabbit@rabbit4, or its host. In a local cluster, its number is enough.
@@ -549,15 +557,19 @@ rmqha: join rabbit@rabbit3: to join the cluster of rabbit@rabbit1
 cluster prod is formed of 3 nodes
 $ rmqha cluster form prod.toml
 cluster prod is already as it should be: nothing to do
+$ rmqha cluster status prod.toml
+cluster "prod": matches prod.toml
+...
 ```
 
 *2. Name it*, with a user who has the tag administrator (*rabbitmqctl add\_user*, *set\_user\_tags*,
-*set\_permissions*), and show its members:
+*set\_permissions*), show its members, and declare a first queue:
 
 ```
 $ rmqha context set prod node=rabbit1 node=rabbit2 node=rabbit3 user=ops runner.user=admin runner.sudo=true
 $ rmqha context use prod
 $ rmqha cluster status
+$ rmqha queue declare jobs
 ```
 
 *3. Add and remove a node.* Queues keep their majority all the time. Add _rabbit4_ to the list in _prod.toml_, and
@@ -570,11 +582,12 @@ rmqha: configure rabbit@rabbit4: its settings and its Erlang cookie differ
 cluster prod is formed of 4 nodes
 ```
 
-Remove _rabbit3_, and change both lists:
+Remove _rabbit3_, change both lists, and give the quorum queues their third member back:
 
 ```
 $ rmqha cluster forget rabbit3
 $ rmqha context set prod node=rabbit1 node=rabbit2 node=rabbit4
+$ rmqha queue repair --all
 ```
 
 *4. Work on a host.* Clients and leaders leave the node first, if the cluster can spare it:
@@ -624,18 +637,18 @@ _~/.local/state/rmqha/clusters/NAME/_
 # EXIT STATUS
 
 *0*
-	Done. *status*: all nodes accept clients. *upgrade-check*: the next step can be taken now. *drain*: no client
-	and no leader of a quorum queue is left.
+	Done. *status*: all nodes accept clients, or match _FILE_. *upgrade-check*: the next step can be taken now.
+	*drain*: no client and no leader of a quorum queue is left.
 
 *1*
-	*status*: not all nodes accept clients. *upgrade-check*: something has to be done first. *join*, *forget*, *form*,
-	*dissolve*: refused, or you declined. *drain*, *rolling-restart*, *rolling-upgrade*: the cluster cannot spare the
-	node, or something else is in doubt.
+	*status*: not all nodes accept clients, or some differ from _FILE_. *upgrade-check*: something has to be done
+	first. *join*, *forget*, *form*, *dissolve*: refused, or you declined. *drain*, *rolling-restart*,
+	*rolling-upgrade*: the cluster cannot spare the node, or something else is in doubt.
 
 *3*
-	*down --all*: some clusters could not be removed; the messages say why. *upgrade-check*: not everything is known.
-	*join*: some queues did not get a member. *drain*: something is left on the node, or not everything is known.
-	*rolling-restart*, *rolling-upgrade*: the leaders were not rebalanced.
+	*down --all*: some clusters could not be removed; the messages say why. *status* _FILE_, *upgrade-check*: not
+	everything is known. *join*: some queues did not get a member. *drain*: something is left on the node, or not
+	everything is known. *rolling-restart*, *rolling-upgrade*: the leaders were not rebalanced.
 
 *69*
 	The server is not installed, or could not be started.

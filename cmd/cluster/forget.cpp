@@ -10,6 +10,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <memory>
 
 namespace rmqha::cmd {
@@ -43,7 +44,7 @@ void add_queues(Context& context, members::ForgetFacts& facts)
             facts.no_objections = stop_facts.snapshot.queues_source;
             return;
         }
-        facts.remains = members::queues_with_member(stop_facts.snapshot, facts.leaver);
+        facts.has_streams = std::ranges::count(*stop_facts.snapshot.queues, "stream", &health::Queue::type) > 0;
         facts.objections =
             members::objections_to_leaving(std::move(stop_facts), facts.leaver, facts.nodes.node(facts.leaver).serves);
     } catch (Error const& error) {

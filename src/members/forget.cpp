@@ -1,5 +1,7 @@
 #include "members/forget.hpp"
 
+#include "base/units.hpp"
+
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -34,6 +36,20 @@ bool can_shrink(health::Queue const& queue, health::Snapshot const& snapshot, st
     }
     auto const members = queue.members.size();
     return has_majority(online + (contains(known, node) ? 1U : 0U), members) && has_majority(online, members - 1);
+}
+
+/// Stopping a node that is down costs nothing, but removing it costs the copies that it would come back with.
+void count_copies_in(health::Snapshot& snapshot, std::string const& node)
+{
+    snapshot.running.insert(node);
+    if (!snapshot.queues) {
+        return;
+    }
+    for (auto& queue : *snapshot.queues) {
+        if (queue.online && contains(queue.members, node) && !contains(*queue.online, node)) {
+            queue.online->push_back(node);
+        }
+    }
 }
 
 /// The one to ask for the others: of those that serve and count the leaver in, else of all that serve.
@@ -74,14 +90,43 @@ std::optional<Stuck> objection_of(ForgetFacts const& facts)
     if (facts.objections->empty()) {
         return std::nullopt;
     }
-    return Stuck{
-        facts.leaver, text_of(*facts.objections),
-        fmt::format("For what to do about each, see: rmqha failover can-stop {} --strict\nTo remove it anyway: --force",
-                    facts.leaver)};
+    auto const first =
+        facts.nodes.node(facts.leaver).serves
+            ? fmt::format("For what to do about each, see: rmqha failover can-stop {} --strict", facts.leaver)
+            : "Bring back the nodes that are down first: rmqha failover recover NODE";
+    return Stuck{facts.leaver, text_of(*facts.objections), first + "\nTo remove it anyway: --force"};
 }
 
-Step leave(Node const& leaver, Node const& peer, bool finds_back)
+/// RabbitMQ's own commands refuse a node that does not run: `rabbitmq-queues shrink` on 4.3, and `rabbitmq-streams
+/// delete_replica` on 3.10. The functions behind them do not.
+constexpr auto* k_shrink_quorum_queues = "rabbit_quorum_queue:shrink_all(binary_to_atom(_1, utf8)).";
+/// The coordinator of streams drops a former member by itself only minutes later, and needs its vote until then.
+constexpr auto* k_shrink_streams =
+    "Node = binary_to_atom(_1, utf8), [rabbit_stream_coordinator:delete_replica(Id, Node) || "
+    "Q <- rabbit_amqqueue:list(), amqqueue:get_type(Q) == rabbit_stream_queue, "
+    "#{name := Id, nodes := Nodes} <- [amqqueue:get_type_state(Q)], lists:member(Node, Nodes)], "
+    "catch ra:remove_member({rabbit_stream_coordinator, node()}, {rabbit_stream_coordinator, Node}).";
+constexpr auto* k_count_remains =
+    "Node = binary_to_atom(_1, utf8), length([Q || Q <- rabbit_amqqueue:list(), "
+    "#{nodes := Nodes} <- [amqqueue:get_type_state(Q)], "
+    "case is_map(Nodes) of true -> is_map_key(Node, Nodes); false -> lists:member(Node, Nodes) end]).";
+
+recover::Command evaluation(char const* expression, Node const& peer, std::string const& leaver)
 {
+    return {peer.name, Words{"rabbitmqctl", "eval", expression, "--", leaver}};
+}
+
+/// On RabbitMQ 3.10, forgetting a node leaves its replicas of streams.
+void shrink_streams(Step& step, ForgetFacts const& facts, Node const& peer)
+{
+    if (facts.has_streams != false) {
+        step.commands.push_back(evaluation(k_shrink_streams, peer, facts.leaver));
+    }
+}
+
+Step leave(ForgetFacts const& facts, Node const& peer)
+{
+    auto const& leaver = facts.nodes.node(facts.leaver);
     Step step{.code = "leave",
               .node = leaver.name,
               .reason = fmt::format("to leave the cluster of {}", peer.name),
@@ -89,19 +134,49 @@ Step leave(Node const& leaver, Node const& peer, bool finds_back)
               .commands = {}};
     if (leaver.serves) { // with its own vote queues lose no majority
         step.commands.push_back({peer.name, Words{"rabbitmq-queues", "shrink", leaver.name}});
+        shrink_streams(step, facts, peer);
         step.commands.push_back({leaver.name, Words{"rabbitmqctl", "stop_app"}});
     }
     step.commands.push_back({peer.name, Words{"rabbitmqctl", "forget_cluster_node", leaver.name}});
+    if (!leaver.serves) {
+        shrink_streams(step, facts, peer);
+    }
     if (leaver.unreached.empty() && leaver.process == runner::ProcessState::running) {
         step.loss = fmt::format("all data on {}", leaver.name);
         step.commands.push_back({leaver.name, Words{"rabbitmqctl", "reset"}});
-        if (finds_back) {
+        if (facts.finds_back) {
             step.commands.push_back({leaver.name, runner::Act::stop});
             step.commands.push_back({leaver.name, Words{"rm", "-f", "--", leaver.places.settings}});
         }
     } else {
         step.loss = fmt::format("the membership of {}, which cannot start again with the data it has", leaver.name);
     }
+    return step;
+}
+
+/// For a node that is no member any more.
+recover::Decision shrink_step(ForgetFacts const& facts, Node const& peer, recover::Tried const& tried)
+{
+    auto const& leaver = facts.leaver;
+    if (facts.remains ? *facts.remains == 0 : !tried.contains("leave", leaver)) {
+        return recover::Done{};
+    }
+    if (facts.remains && facts.just_changed) {
+        return recover::Wait{leaver, "queues still list it as a member"};
+    }
+    if (tried.contains("shrink", leaver)) {
+        return facts.remains
+                   ? Stuck{leaver, "it is still a member of " + base::counted(*facts.remains, "queue"),
+                           "Find them with rmqha queue list --all-vhosts. A queue needs a majority to lose a member."}
+                   : Stuck{leaver, "it was removed, but it is not known whether queues still count it as a member",
+                           "Run the same command again to check."};
+    }
+    Step step{.code = "shrink",
+              .node = leaver,
+              .reason = "queues still count it as a member",
+              .loss = {},
+              .commands = {evaluation(k_shrink_quorum_queues, peer, leaver)}};
+    shrink_streams(step, facts, peer);
     return step;
 }
 
@@ -139,6 +214,9 @@ std::vector<failover::Objection> objections_to_leaving(failover::StopFacts facts
     if (queues && runs) {
         std::erase_if(*queues, [&](health::Queue const& queue) { return can_shrink(queue, facts.snapshot, node); });
     }
+    if (!runs) {
+        count_copies_in(facts.snapshot, node);
+    }
     std::vector<failover::Objection> objections;
     failover::add_unknown_objections(facts, objections);
     failover::add_queue_objections(facts, {.nodes = {node}, .strict = true}, objections);
@@ -149,15 +227,13 @@ std::vector<failover::Objection> objections_to_leaving(failover::StopFacts facts
     return objections;
 }
 
-std::vector<std::string> queues_with_member(health::Snapshot const& snapshot, std::string const& node)
+std::optional<recover::Command> count_of_remains(ForgetFacts const& facts)
 {
-    Words labels;
-    for (auto const& queue : snapshot.queues.value_or(std::vector<health::Queue>{})) {
-        if (contains(queue.members, node)) {
-            labels.push_back(health::queue_label(queue));
-        }
+    auto const* const peer = speaker_of(facts);
+    if (peer == nullptr || contains(peer->members, facts.leaver)) {
+        return std::nullopt;
     }
-    return labels;
+    return evaluation(k_count_remains, *peer, facts.leaver);
 }
 
 recover::Decision forget_step(ForgetFacts const& facts, ForgetWanted const& wanted, recover::Tried const& tried)
@@ -169,20 +245,7 @@ recover::Decision forget_step(ForgetFacts const& facts, ForgetWanted const& want
                      "Bring the others back first: rmqha failover recover --cluster"};
     }
     if (!contains(peer->members, leaver.name)) {
-        bool const counted_in = facts.remains ? !facts.remains->empty() : tried.contains("leave", leaver.name);
-        if (!counted_in) {
-            return recover::Done{};
-        }
-        if (tried.contains("shrink", leaver.name)) {
-            return Stuck{leaver.name,
-                         fmt::format("queues still count it as a member: {}", fmt::join(facts.remains.known(), ", ")),
-                         "Find out why their members cannot be changed: rmqha queue status QUEUE"};
-        }
-        return Step{.code = "shrink",
-                    .node = leaver.name,
-                    .reason = "queues still count it as a member",
-                    .loss = {},
-                    .commands = {{peer->name, Words{"rabbitmq-queues", "shrink", leaver.name}}}};
+        return shrink_step(facts, *peer, tried);
     }
     if (tried.contains("leave", leaver.name)) {
         return recover::Wait{leaver.name, fmt::format("{} still lists it as a member", peer->name)};
@@ -203,7 +266,7 @@ recover::Decision forget_step(ForgetFacts const& facts, ForgetWanted const& want
     if (auto const stuck = objection_of(facts); stuck && !wanted.force) {
         return *stuck;
     }
-    return leave(leaver, *peer, facts.finds_back);
+    return leave(facts, *peer);
 }
 
 } // namespace rmqha::members

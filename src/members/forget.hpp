@@ -5,6 +5,7 @@
 #include "base/told.hpp"
 #include "failover/stop_answer.hpp"
 
+#include <cstdint>
 #include <optional>
 #include <set>
 #include <string>
@@ -20,16 +21,19 @@ struct ForgetFacts {
 
     /// What speaks against its leaving, see objections_to_leaving(); nothing when the queues are not known.
     base::Told<std::vector<failover::Objection>> objections;
-    std::string no_objections;                    ///< why they are not known
-    base::Told<std::vector<std::string>> remains; ///< queues that count the leaver as a member
+    std::string no_objections;         ///< why they are not known
+    base::Told<std::uint64_t> remains; ///< queues and streams that still count the leaver as a member
+    base::Told<bool> has_streams;      ///< the cluster
+    bool just_changed = false;         ///< by the last step: the database may not show it yet
 };
 
 /// What a queue would lose for good with this node: its majority, or its only copy. `runs`: the node is there to hand
 /// over its memberships in order, which takes no majority from a queue that has one with and without it. Pure.
 std::vector<failover::Objection> objections_to_leaving(failover::StopFacts facts, std::string const& node, bool runs);
 
-/// Quorum queues and streams that have a member on this node, as `queue "q" in vhost "v"`. Pure.
-std::vector<std::string> queues_with_member(health::Snapshot const& snapshot, std::string const& node);
+/// What prints ForgetFacts::remains; nothing while the leaver is a member. It reads the broker's database: the
+/// management API of RabbitMQ 3.10 lists former members of streams for minutes. Pure.
+std::optional<recover::Command> count_of_remains(ForgetFacts const& facts);
 
 /// Why `peer` cannot remove that member: Khepri does it by a majority's vote; of two the one that is left decides
 /// alone. Pure.

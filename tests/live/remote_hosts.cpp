@@ -64,20 +64,21 @@ RemoteHosts::RemoteHosts(std::vector<provision::LocalCluster> clusters)
     };
     add("systemctl", k_systemctl);
     add("sudo", fmt::format("etc={}/etc$number\n{}", base::shell_word(m_folder.path()), k_sudo));
-    for (auto const* const tool :
-         {"rabbitmqctl", "rabbitmq-queues", "rabbitmq-upgrade", "rabbitmq-diagnostics", "rabbitmq-plugins"}) {
+    for (auto const* const tool : {"rabbitmqctl", "rabbitmq-queues", "rabbitmq-streams", "rabbitmq-upgrade",
+                                   "rabbitmq-diagnostics", "rabbitmq-plugins"}) {
         add(tool, fmt::format("exec \"$rmqha\" cluster ctl --name \"$cluster\" \"$node\" -- {} \"$@\"\n", tool));
     }
 }
 
-std::vector<std::string> RemoteHosts::options() const
+std::vector<std::string> RemoteHosts::options(int gone) const
 {
     std::string hosts;
     std::vector<std::string> options{"--runner-sudo", "--user", provision::k_user};
     for (auto const& cluster : m_clusters) {
         for (auto const& node : cluster.nodes) {
             auto const host = fmt::format("mq{}", node.number);
-            hosts += fmt::format("Host {0}\nSetEnv RMQHA_TEST_HOST={0}\n", host);
+            hosts += fmt::format("Host {0}\nSetEnv RMQHA_TEST_HOST={0}\n{1}", host,
+                                 node.number == gone ? "ProxyCommand false\n" : "");
             options.insert(options.end(), {"--node", config::to_text({.host = "127.0.0.1",
                                                                       .port = node.ports.amqp,
                                                                       .management_port = node.ports.management,

@@ -18,8 +18,9 @@ public:
     /// Several when nodes of several versions are to meet. The first one's user logs in.
     explicit RemoteHosts(std::vector<provision::LocalCluster> clusters);
 
-    /// What makes rmqha see the nodes so, whatever follows.
-    std::vector<std::string> options() const;
+    /// What makes rmqha see the nodes so, whatever follows. No login gets through to the host with the number
+    /// `gone`.
+    std::vector<std::string> options(int gone = 0) const;
 
 private:
     std::vector<provision::LocalCluster> m_clusters;

@@ -19,7 +19,8 @@ ForgetFacts forgettable()
 {
     ForgetFacts facts{.nodes = well_cluster(), .leaver = k_c};
     facts.objections.emplace();
-    facts.remains.emplace();
+    facts.remains = 0;
+    facts.has_streams = false;
     return facts;
 }
 
@@ -78,14 +79,31 @@ TEST_CASE("queues that still count a removed node in are shrunk, once", "[member
 {
     auto facts = forgettable();
     recover::Tried tried;
+    CHECK_FALSE(members::count_of_remains(facts));
     leave_cluster(facts, tried);
+    CHECK(members::count_of_remains(facts).value().node == k_a);
     forget_decision<recover::Done>(facts, {}, tried);
-    facts.remains = Lines{"queue \"q\""};
-    CHECK(verbs_of(forget_decision<Step>(facts, {}, tried)) == Lines{"rabbit@a: shrink"});
+    facts.remains = 2;
+    CHECK(verbs_of(forget_decision<Step>(facts, {}, tried)) == Lines{"rabbit@a: eval"});
     tried.add("shrink", k_c, {});
-    CHECK_THAT(forget_decision<Stuck>(facts, {}, tried).reason, Contains("queue \"q\""));
-    facts.remains = {}; // nobody reports them: done once is enough
-    forget_decision<Stuck>(facts, {}, tried);
+    facts.just_changed = true;
+    forget_decision<recover::Wait>(facts, {}, tried);
+    facts.just_changed = false;
+    CHECK_THAT(forget_decision<Stuck>(facts, {}, tried).reason, Contains("member of 2 queues"));
+    facts.remains = {};
+    CHECK_THAT(forget_decision<Stuck>(facts, {}, tried).reason, Contains("not known whether queues"));
+}
+
+TEST_CASE("streams lose their replica on a node while it votes, or else once it is forgotten", "[members]")
+{
+    auto facts = forgettable();
+    facts.has_streams = GENERATE(base::Told<bool>(true), base::Told<bool>());
+    auto const step = forget_decision<Step>(facts);
+    CHECK(verbs_of(step).at(2) == "rabbit@c: stop_app");
+    CHECK_THAT(std::get<Lines>(step.commands.at(1).what).at(2), Contains("delete_replica"));
+    CHECK(std::get<Lines>(step.commands.at(1).what).back() == k_c);
+    kill(facts.nodes, k_c);
+    CHECK(verbs_of(forget_decision<Step>(facts)) == Lines{"rabbit@a: forget_cluster_node", "rabbit@a: eval"});
 }
 
 TEST_CASE("a node is not removed where that cannot be undone", "[members]")
@@ -160,4 +178,19 @@ TEST_CASE("a queue objects when it loses its majority or its only copy for good"
     CHECK(codes("r2@h2", true).empty());
     facts.hidden_vhosts = std::set<std::string>{"prod"};
     CHECK(codes("r2@h2", true) == Lines{"STOP-NOT-KNOWN"});
+}
+
+TEST_CASE("a node that is down is not removed with copies that queues wait for", "[members]")
+{
+    auto facts = stop_facts();
+    facts.snapshot.running = {"r1@h1"};
+    auto& queue = facts.snapshot.queues->front();
+    queue.online = Lines{"r1@h1"};
+    CHECK(members::objections_to_leaving(facts, "r3@h3", false).at(0).code == "STOP-QUEUE-MAJORITY");
+    facts.snapshot.running = {"r1@h1", "r2@h2"};
+    queue.online = Lines{"r1@h1", "r2@h2"};
+    CHECK(members::objections_to_leaving(facts, "r3@h3", false).empty());
+    facts.snapshot.queues = std::vector{classic_queue("c")};
+    facts.snapshot.queues->front().leader = "r3@h3";
+    CHECK(members::objections_to_leaving(facts, "r3@h3", false).at(0).code == "STOP-QUEUE-OFFLINE");
 }

@@ -1,0 +1,130 @@
+// Nodes leave their cluster in every state, and no queue counts them in afterwards.
+#include "live/remote_hosts.hpp"
+
+#include "support/brokers.hpp"
+#include "support/catch.hpp"
+#include "support/own_cluster.hpp"
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+using namespace rmqha;
+using namespace std::chrono_literals;
+using Catch::Contains;
+using nlohmann::json;
+using Words = std::vector<std::string>;
+
+namespace {
+
+/// Five nodes, with a quorum queue and a stream on all of them.
+class Shrinking {
+public:
+    Shrinking()
+    {
+        for (auto const& [name, size] : {std::pair{"quorum", "x-quorum-initial-group-size"}, //
+                                         std::pair{"stream", "x-initial-cluster-size"}}) {
+            if (has_streams() || name == std::string("quorum")) {
+                run({"--context", m_own.name(), "queue", "declare", name, "--type", name, "--argument",
+                     fmt::format("{}:int=5", size)});
+                run({"--context", m_own.name(), "publish", "-r", name, "kept"});
+                REQUIRE(members_of(name) == 5);
+            }
+        }
+    }
+
+    test::OwnCluster const& own() const { return m_own; }
+    bool has_streams() const { return !m_own.cluster().server.version.starts_with("3.8."); }
+
+    static std::string run(Words const& words, int status = 0)
+    {
+        auto done = test::run_rmqha(words);
+        CAPTURE(words, done.output, done.errors);
+        REQUIRE(done.status == status);
+        return done.output;
+    }
+    std::string ctl(std::string const& node, Words const& argv) const
+    {
+        Words words{"cluster", "ctl", "--name", m_own.name(), node, "--", "rabbitmqctl"};
+        words.insert(words.end(), argv.begin(), argv.end());
+        return run(words);
+    }
+    void check_members(int count) const
+    {
+        CHECK(members_of("quorum") == count);
+        if (has_streams()) {
+            CHECK(members_of("stream") == count);
+        }
+    }
+
+private:
+    /// By the broker's database, not by the management API, which rmqha asks.
+    int members_of(std::string const& queue) const
+    {
+        return std::stoi(ctl("1", {"eval", fmt::format("{{ok, Q}} = rabbit_amqqueue:lookup(rabbit_misc:r(<<\"/\">>, "
+                                                       "queue, <<\"{}\">>)), "
+                                                       "N = maps:get(nodes, amqqueue:get_type_state(Q)), "
+                                                       "case is_map(N) of true -> map_size(N); false -> length(N) end.",
+                                                       queue)}));
+    }
+
+    test::OwnCluster m_own{test::server_under_test(), {"--nodes", "5"}};
+};
+
+json forget(Words reach, std::string const& node, int status)
+{
+    reach.insert(reach.end(), {"cluster", "forget", node + "@localhost", "--yes", "--format", "json"});
+    return json::parse(Shrinking::run(reach, status));
+}
+
+/// `without_third`: the way to the nodes once the host of the third is gone.
+void check_forgets(Shrinking const& cluster, Words const& reach, Words const& without_third)
+{
+    auto const& own = cluster.own();
+    {
+        INFO("a node that runs");
+        forget(reach, "rabbit5", 0);
+        cluster.check_members(4);
+    }
+    {
+        INFO("a node that was reset by hand");
+        own.isolate("rabbit4@localhost");
+        cluster.ctl("4", {"stop_app"});
+        cluster.ctl("4", {"reset"});
+        forget(reach, "rabbit4", 0);
+        cluster.check_members(3);
+    }
+    {
+        INFO("two of three are dead");
+        Shrinking::run({"cluster", "kill", "--name", own.name(), "2", "3"});
+        auto const problem = forget(without_third, "rabbit3", 1).at("problem");
+        bool const khepri = own.cluster().server.version >= "4.2";
+        CHECK_THAT(problem.dump(), Contains(khepri ? "force_standalone_khepri_boot" : "rmqha failover recover"));
+    }
+    {
+        INFO("a host that is gone");
+        Shrinking::run({"cluster", "restart", "--name", own.name(), "--no-wait", "2"});
+        auto plan = without_third;
+        plan.insert(plan.end(), {"cluster", "forget", "rabbit3@localhost", "--dry-run"});
+        CHECK(test::wait_until(5min, [&] { return test::run_rmqha(plan).status == 0; })); // queues elect leaders
+        forget(without_third, "rabbit3", 0);
+        cluster.check_members(2);
+    }
+    CHECK(Shrinking::run({"--context", own.name(), "consume", "quorum", "-c", "1", "--idle-timeout", "1m"}) ==
+          "kept\n");
+}
+
+} // namespace
+
+TEST_CASE("no queue lists a forgotten node, whether it ran, was reset by hand or is dead", "[own]")
+{
+    Shrinking const cluster;
+    Words const reach{"--context", cluster.own().name()};
+    check_forgets(cluster, reach, reach);
+}
+
+TEST_CASE("nodes on other hosts are forgotten by ssh, also when the host is gone", "[own][once]")
+{
+    Shrinking const cluster;
+    test::RemoteHosts const hosts({cluster.own().cluster()});
+    check_forgets(cluster, hosts.options(), hosts.options(3));
+}
