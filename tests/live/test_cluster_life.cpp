@@ -1,20 +1,18 @@
 // The manual's page on the life of a cluster, typed as it stands.
+#include "live/manual_commands.hpp"
 #include "live/remote_hosts.hpp"
 
 #include "base/file.hpp"
 #include "base/shell.hpp"
-#include "base/stop.hpp"
 #include "provision/plan.hpp"
 #include "support/brokers.hpp"
 #include "support/catch.hpp"
 #include "support/own_cluster.hpp"
-#include "support/recorded.hpp"
 
 #include <fmt/format.h>
 
 #include <chrono>
 #include <regex>
-#include <sstream>
 
 using namespace rmqha;
 using namespace std::chrono_literals;
@@ -22,42 +20,12 @@ using Catch::Contains;
 
 namespace {
 
-struct Shown {
-    std::string command;
-    std::vector<std::string> answer; ///< lines of it
-};
-
-/// The page's text from one line on, up to another.
-std::string part_of(std::string const& page, std::string const& from, std::string const& to)
-{
-    auto const begin = page.find("\n" + from + "\n");
-    REQUIRE(begin != std::string::npos);
-    return page.substr(begin, page.find("\n" + to + "\n", begin) - begin);
-}
-
 /// Of the file, after a command.
 struct Edit {
     char const* after;
     char const* from;
     char const* to;
 };
-
-std::vector<Shown> commands_in(std::string const& text)
-{
-    std::vector<Shown> commands;
-    bool code = false;
-    std::istringstream lines(text);
-    for (std::string line; std::getline(lines, line);) {
-        if (line == "```") {
-            code = !code;
-        } else if (code && line.starts_with("$ ")) {
-            commands.push_back({line.substr(2), {}});
-        } else if (code && line != "..." && !line.empty() && !line.ends_with("[y/N]")) {
-            commands.back().answer.push_back(line);
-        }
-    }
-    return commands;
-}
 
 std::string replaced(std::string const& text, std::string const& pattern, std::string const& by)
 {
@@ -128,9 +96,8 @@ private:
 
 TEST_CASE("the manual's page leads from three new hosts through the life of a cluster", "[.life]")
 {
-    auto const page = base::read_file(test::manual_page("rmqha-cluster")).value();
-    auto const form = part_of(page, "## form", "## dissolve");
-    auto const commands = commands_in(part_of(page, "# THE LIFE OF A CLUSTER", "# FILES"));
+    auto const form = test::manual_part("rmqha-cluster", "## form", "## dissolve");
+    auto const commands = test::commands_in(test::manual_part("rmqha-cluster", "# THE LIFE OF A CLUSTER", "# FILES"));
     REQUIRE(commands.size() > 10);
 
     Hosts const hosts;
@@ -140,13 +107,7 @@ TEST_CASE("the manual's page leads from three new hosts through the life of a cl
     auto text = form.substr(begin, form.find("```", begin) - begin);
     base::write_file(file, hosts.file(text));
     for (auto const& [shown, answer] : commands) {
-        base::Stop const never;
-        auto const done = base::run({.argv = {"/bin/sh", "-c",
-                                              fmt::format("cd {} && rmqha() {{ {} --yes \"$@\"; }} && {}",
-                                                          base::shell_word(folder.path().string()),
-                                                          test::rmqha_binary(), hosts.command(shown))},
-                                     .environment = {"XDG_CONFIG_HOME=" + folder.path().string()}},
-                                    std::chrono::steady_clock::now() + 15min, never);
+        auto const done = test::type_in(folder.path(), hosts.command(shown));
         CAPTURE(shown, done.output, done.errors);
         REQUIRE(done.status == 0);
         // What the page leaves to an editor.

@@ -4,13 +4,17 @@
 #include "support/brokers.hpp"
 #include "support/catch.hpp"
 #include "support/live_connector.hpp"
+#include "support/live_queue.hpp"
 #include "support/own_cluster.hpp"
 #include "support/running_rmqha.hpp"
 #include "support/temporary_folder.hpp"
 
+#include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
+#include <algorithm>
 #include <csignal>
+#include <functional>
 #include <map>
 #include <set>
 
@@ -139,6 +143,112 @@ TEST_CASE("a replacement in place is rolled back after the classic queue was del
     CHECK(bindings() == before);
     CHECK(migration.declare(vhost, "jobs", classic_queue({{"x-max-priority", 5}})) == 204); // as its clients do it
     CHECK(migration.different_lines("jobs") == k_messages);
+}
+
+TEST_CASE("a replacement in place is rolled back after each of its steps", "[live][once]")
+{
+    constexpr int k_messages = 100;
+    Migration migration;
+    auto const& vhost = migration.from.name();
+    auto const manage = [&](std::string const& method, std::string const& path, std::string const& body = {}) {
+        REQUIRE(migration.cluster.manage(1, method, path, body).status / 100 == 2);
+    };
+    auto const binding = [&](std::string const& queue) {
+        return "/api/bindings/" + vhost + "/e/amq.fanout/q/" + queue;
+    };
+    auto const declare = [&](std::string const& queue, json const& arguments) {
+        REQUIRE(migration.declare(vhost, queue, {{"durable", true}, {"arguments", arguments}}) == 201);
+    };
+    auto const move = [&](std::string const& from, std::string const& to, int count) {
+        REQUIRE(migration.rmqha({"queue", "move", from, to, "--count", std::to_string(count)}).status == 0);
+    };
+    json const quorum{{"x-queue-type", "quorum"}};
+    json const spare{{"x-queue-type", "quorum"},
+                     {"x-rmqha-arguments", quorum.dump()},
+                     {"x-rmqha-classic", R"({"x-queue-type":"classic"})"}};
+    std::vector<std::function<void()>> const steps{[&] { declare("jobs.rmqha", spare); },
+                                                   [&] { manage("POST", binding("jobs.rmqha"), "{}"); },
+                                                   [&] { manage("DELETE", binding("jobs") + "/~"); },
+                                                   [&] { move("jobs", "jobs.rmqha", k_messages / 2); },
+                                                   [&] { move("jobs", "jobs.rmqha", k_messages / 2); },
+                                                   [&] { manage("DELETE", "/api/queues/" + vhost + "/jobs"); },
+                                                   [&] { declare("jobs", quorum); },
+                                                   [&] { manage("POST", binding("jobs"), "{}"); },
+                                                   [&] { manage("DELETE", binding("jobs.rmqha") + "/~"); },
+                                                   [&] { move("jobs.rmqha", "jobs", k_messages / 2); },
+                                                   [&] { move("jobs.rmqha", "jobs", k_messages / 2); }};
+    declare("jobs", json::object());
+    manage("POST", binding("jobs"), "{}");
+    auto const lines = migration.numbered_lines(k_messages);
+    for (std::size_t taken = 1; taken <= steps.size(); ++taken) {
+        REQUIRE(migration.rmqha({"publish", "-e", "amq.fanout", "--lines", "-f", lines}).status == 0);
+        std::for_each_n(steps.begin(), taken, [](auto const& step) { step(); });
+        auto const back = migration.rmqha({"queue", "migrate", "jobs", "--in-place", "--rollback", "--yes"});
+        CAPTURE(taken, back.output, back.errors);
+        REQUIRE(back.status == 0);
+        CHECK(migration.queue(vhost, "jobs.rmqha").is_null());
+        CHECK(migration.queue(vhost, "jobs").at("type") == "classic");
+        auto const bodies = test::bodies_of(test::take_all(migration.cluster, "jobs", vhost));
+        CHECK(std::set(bodies.begin(), bodies.end()).size() == k_messages);
+    }
+}
+
+TEST_CASE("a publisher to the default exchange learns of every message that a replacement in place misses", "[live]")
+{
+    constexpr int k_messages = 3000;
+    Migration migration;
+    auto const& vhost = migration.from.name();
+    REQUIRE(migration.declare(vhost, "jobs", classic_queue()) == 201);
+    test::RunningRmqha publishing(
+        migration.words({"publish", "-r", "jobs", "--rate", "200", "--lines", "-f",
+                         migration.numbered_lines(k_messages), "--failed", migration.folder / "failed"}),
+        migration.folder.path());
+    REQUIRE(test::wait_until(3min, [&] { return migration.queue(vhost, "jobs").value("messages", 0) > 0; }));
+    base::Finished migrated;
+    test::wait_until(3min, [&] { // it gives up while the queue is never empty
+        migrated = migration.rmqha({"queue", "migrate", "jobs", k_no_limit, "--in-place", "--accept", "declare",
+                                    "--accept", "default-exchange", "--yes"});
+        return migrated.status != 69;
+    });
+    INFO(migrated.output << migrated.errors);
+    REQUIRE(migrated.status == 0);
+    REQUIRE(publishing.wait(5min));
+    INFO(publishing.errors());
+    if (!base::read_file(migration.folder / "failed").value_or("").empty()) {
+        REQUIRE(migration.rmqha({"publish", "--ndjson", "-f", migration.folder / "failed"}).status == 0);
+    }
+    CHECK(migration.different_lines("jobs") == k_messages);
+}
+
+TEST_CASE("old clients can declare a migrated queue with the setting that the plan names", "[live]")
+{
+    Migration migration;
+    auto const& vhost = migration.from.name();
+    auto& cluster = migration.cluster;
+    REQUIRE(migration.declare(vhost, "jobs", classic_queue()) == 201);
+    auto const plan = migration.rmqha({"queue", "migrate", "jobs", k_no_limit, "--in-place", "--plan"}).output;
+    bool const has_setting = !cluster.version().starts_with("3.");
+    CAPTURE(plan);
+    CHECK((plan.find("relaxed_checks_on_redeclaration") != std::string::npos) == has_setting);
+    REQUIRE(migration
+                .rmqha({"queue", "migrate", "jobs", k_no_limit, "--in-place", "--accept", "declare", "--accept",
+                        "default-exchange", "--yes"})
+                .status == 0);
+
+    auto const accepted = [&] {
+        std::vector<json> const clients{json::object(), {{"x-queue-type", "classic"}}, {{"x-queue-mode", "lazy"}}};
+        return std::ranges::count_if(clients, [&](json const& arguments) {
+            return migration.declare(vhost, "jobs", classic_queue(arguments)) == 204;
+        });
+    };
+    auto const relax = [&](bool on) {
+        cluster.tool(1, {"rabbitmqctl", "eval",
+                         fmt::format("application:set_env(rabbit, quorum_relaxed_checks_on_redeclaration, {}).", on)});
+    };
+    CHECK(accepted() == 0);
+    relax(true);
+    CHECK(accepted() == (has_setting ? 3 : 0));
+    relax(false);
 }
 
 TEST_CASE("a replacement in place that was killed while the queue had no bindings is resumed", "[live][once]")

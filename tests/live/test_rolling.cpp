@@ -1,4 +1,5 @@
 #include "drill/load.hpp"
+#include "live/remote_hosts.hpp"
 
 #include "base/file.hpp"
 #include "failover/history.hpp"
@@ -16,6 +17,7 @@
 #include <filesystem>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string_view>
 
 using namespace rmqha;
@@ -109,6 +111,47 @@ TEST_CASE("a cluster is restarted node by node under load, and nothing is lost",
     CHECK(account.lost == 0);
 }
 
+TEST_CASE("a cluster on other hosts is restarted by ssh under load, and its leaders are spread again", "[own][once]")
+{
+    Restarted const cluster(test::server_under_test());
+    for (auto const* const queue : {"a", "b", "c", "d", "e"}) {
+        REQUIRE(cluster.run({"queue", "declare", queue, "--type", "quorum"}).status == 0);
+    }
+    Traffic traffic(cluster.name());
+    test::RemoteHosts const hosts({cluster.cluster()});
+    auto words = hosts.options();
+    words.insert(words.end(), {"cluster", "rolling-restart", "--yes", "--format", "json"});
+    auto const done = test::run_rmqha(words);
+    INFO(done.output << done.errors);
+    REQUIRE(done.status == 0);
+    CHECK(json::parse(done.output).at("restarted").size() == 3);
+    auto const account = traffic.finish();
+    CHECK(account.confirmed > 1000);
+    CHECK(account.lost == 0);
+    CHECK(test::wait_until(1min, [&] { // the node that was restarted last would lead none
+        std::set<std::string> leaders;
+        auto const listed = json::parse(cluster.run({"queue", "list", "--format", "json"}).output);
+        for (auto const& queue : listed.at("queues")) {
+            leaders.insert(queue.at("leader").dump());
+        }
+        return leaders.size() == 3 && !leaders.contains("null");
+    }));
+}
+
+TEST_CASE("ten rolling restarts in a row lose nothing", "[.rolling]")
+{
+    Restarted const cluster(test::server_under_test());
+    Traffic traffic(cluster.name());
+    for (int round = 0; round < 10; ++round) {
+        CAPTURE(round);
+        CHECK(cluster.report({"cluster", "rolling-restart", "--yes", "--format", "json"}, 0).at("restarted").size() ==
+              3);
+    }
+    auto const account = traffic.finish();
+    CHECK(account.confirmed > 10'000);
+    CHECK(account.lost == 0);
+}
+
 TEST_CASE("a rolling restart that is killed within and after each step is gone on with, and nothing is lost",
           "[own][once]")
 {
@@ -168,6 +211,7 @@ TEST_CASE("a rolling restart ends when something is in doubt, and goes on from t
     Restarted const cluster(test::server_under_test());
     {
         INFO("a node does not come back: no further one is stopped");
+        Traffic traffic(cluster.name());
         auto const settings = *base::read_file(cluster.conf(2));
         base::write_file(cluster.conf(2), settings + "no.such.setting = 1\n");
         auto const halted = cluster.report({"cluster", "rolling-restart", "--yes", "--format", "json"}, 1);
@@ -181,6 +225,9 @@ TEST_CASE("a rolling restart ends when something is in doubt, and goes on from t
         CHECK(rest.at("restarted") == json{"rabbit2@localhost", "rabbit3@localhost"});
         CHECK_THAT(cluster.run({"cluster", "rolling-restart", "--resume", "--yes"}).errors,
                    Contains("no interrupted run"));
+        auto const account = traffic.finish();
+        CHECK(account.confirmed > 1000);
+        CHECK(account.lost == 0);
     }
     {
         INFO("a hook that installs nothing ends an upgrade at the first node");
