@@ -525,7 +525,7 @@ On RabbitMQ 4, streams have no replica on a replaced node until you add one (_ra
 *--lost* _NODE_
 	With *--force-boot*: give up this member, by its Erlang name, as permanently lost; it need not be
 	reachable or named. Repeat for more. If it can be reached, it is checked all the same. Remove it from
-	the cluster afterwards with _rabbitmqctl forget\_cluster\_node_. Until then, the recovery does
+	the cluster afterwards with *rmqha cluster forget*. Until then, the recovery does
 	everything else, reports this, and exits with 1.
 
 *--no-rebalance*

@@ -435,8 +435,8 @@ worse when lower, the second number is the lower one.
 	*--state-file* to know what is new; without it, every finding is new in each run, and none is ever
 	resolved. Up to eight commands run at once, critical findings first. Their output is dropped. If a
 	command fails or is killed, *check* is at least UNKNOWN for ten minutes, and *serve* reports it in its
-	log and metrics. The next runs try again for up to a day, until it succeeds or there is newer news of
-	the same problem. A command may therefore get the same finding twice.
+	log and metrics. The next runs try again for up to a day, until it succeeds or the state of the
+	problem changes. A command may therefore get the same finding twice.
 
 *--exec-timeout* _DURATION_
 	@help. *check* reserves this part of its

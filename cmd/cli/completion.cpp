@@ -250,7 +250,7 @@ void add_completion(Command root)
     command
         .add_choice("SHELL", *script,
                     {{"bash", bash_completion()}, {"zsh", zsh_completion()}, {"fish", fish_completion()}},
-                    "bash, zsh or fish")
+                    "one of bash, zsh and fish")
         .required();
     command.set_examples(
         {{"source <(rmqha completion bash)", "complete in this bash; add the line to ~/.bashrc to keep it"},

@@ -92,7 +92,7 @@ void add_monitor_status(Command monitor)
     command.set_examples(
         {{"rmqha monitor status", "exits 0 if healthy, 1 if not, 3 if some data is missing"},
          {"rmqha monitor status --explain", "show how the score is calculated"},
-         {"rmqha monitor status --format json | jq .score", "for scripts"},
+         {"rmqha monitor status --format json | jq .score_value", "for scripts"},
          {"rmqha monitor status --replicas 3", "also report durable queues with fewer than 3 replicas"}});
     command.set_action(status, options);
     command.set_effect(Effect::reads);
