@@ -277,9 +277,7 @@ TEST_CASE("a member that has died on a node that runs counts neither for the que
         });
     }));
     CHECK(queues.until([&] { return status_of({"queue", "status", "orders"}) == 1; }));
-    if (!version.starts_with("4.3.")) { // whose metrics keep the dead
-        CHECK(queues.until([&] { return status_of({"failover", "can-stop", "rabbit3"}) == 1; }));
-    }
+    CHECK(queues.until([&] { return status_of({"failover", "can-stop", "rabbit3"}) == 1; }));
     member("restart_server");
     CHECK(status_of({"queue", "status", "orders", "--wait", "healthy", "--deadline", "5m"}) == 0);
 }
