@@ -6,9 +6,10 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
+
 using namespace rmqha;
 using namespace rmqha::test;
-using Catch::VectorContains;
 using Lines = std::vector<std::string>;
 
 namespace {
@@ -67,7 +68,8 @@ TEST_CASE("what differs from a cluster's file is shown with its nodes, but no pa
           "plugin rabbitmq_shovel | enabled | disabled | rabbit@c", "channel_max | not set | 9 | rabbit@b",
           "default_pass | (hidden) | (another value) | rabbit@b", "heartbeat | 30 | 30 | rabbit@a rabbit@c",
           "heartbeat | 30 | not set | rabbit@b"}) {
-        CHECK_THAT(rows, VectorContains(row));
+        CAPTURE(rows, row);
+        CHECK(std::ranges::count(rows, row) == 1);
     }
 }
 
@@ -81,6 +83,7 @@ TEST_CASE("of a host that cannot be reached it is not known whether it is as the
     auto const rows = compared(declared_cluster(), facts);
     for (std::string const row : {"running | yes | ? | rabbit@c", "plugin rabbitmq_shovel | enabled | ? | rabbit@c",
                                   "heartbeat | 30 | ? | rabbit@c"}) {
-        CHECK_THAT(rows, VectorContains(row));
+        CAPTURE(rows, row);
+        CHECK(std::ranges::count(rows, row) == 1);
     }
 }
