@@ -83,7 +83,11 @@ TEST_CASE("moving messages loses none, though rmqha is killed twice and a node o
         CHECK(moving.wait(1min) == 128 + SIGKILL);
     }
     queues.cluster.restart(1);
-    auto const rest = test::run_rmqha(move);
+    base::Finished rest;
+    test::wait_until(3min, [&] { // a queue whose node has just started may deliver nothing for a while
+        rest = test::run_rmqha(move);
+        return rest.errors.find("Run the same command again") == std::string::npos;
+    });
     INFO(rest.output << rest.errors);
     CHECK(rest.status == 0);
     auto const arrived = test::bodies_of(test::take_all(queues.cluster, queues.to.name()));
