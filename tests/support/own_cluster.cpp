@@ -90,6 +90,14 @@ void OwnCluster::separate() const
     words[1] = "restart";
     words.emplace_back("--no-wait");
     run(words);
+    // One that is stopped before it has a database looks for peers at its next start: for many minutes on a busy
+    // machine.
+    for (auto const& node : m_cluster.nodes) {
+        REQUIRE(wait_until(std::chrono::minutes(5), [&] {
+            return run_rmqha({"cluster", "ctl", "--name", m_name, node.name, "--", "rabbitmqctl", "await_startup"})
+                       .status == 0;
+        }));
+    }
 }
 
 } // namespace rmqha::test
