@@ -36,7 +36,7 @@ struct FileView {
 std::string file_page(FileView const& view, output::Layout layout)
 {
     using output::Style;
-    output::Table table({{"WHAT"},
+    output::Table table({{.heading = "WHAT", .wraps = true},
                          {.heading = "IN THE FILE", .wraps = true},
                          {.heading = "FOUND", .wraps = true},
                          {.heading = "ON", .wraps = true}});
