@@ -118,7 +118,7 @@ UpgradeFacts collect_upgrade_facts(health::CollectOptions options, http::Transpo
     return facts;
 }
 
-std::vector<Setting> removed_settings(std::string const& node, std::string_view conf)
+std::vector<Setting> settings_in(std::string const& node, std::string_view conf)
 {
     std::vector<Setting> settings;
     while (!conf.empty()) {
@@ -130,10 +130,15 @@ std::vector<Setting> removed_settings(std::string const& node, std::string_view 
             continue;
         }
         auto const key = trimmed(line.substr(0, equals));
-        if (is_removed_somewhere(key)) {
-            settings.push_back({node, std::string(key), std::string(trimmed(line.substr(equals + 1)))});
-        }
+        settings.push_back({node, std::string(key), std::string(trimmed(line.substr(equals + 1)))});
     }
+    return settings;
+}
+
+std::vector<Setting> removed_settings(std::string const& node, std::string_view conf)
+{
+    auto settings = settings_in(node, conf);
+    std::erase_if(settings, [](Setting const& setting) { return !is_removed_somewhere(setting.key); });
     return settings;
 }
 

@@ -14,6 +14,9 @@ namespace rmqha::maintenance {
 UpgradeFacts collect_upgrade_facts(health::CollectOptions options, http::Transport& transport, base::Stop const& stop,
                                    health::Snapshot& snapshot);
 
+/// All that the text of a rabbitmq.conf sets, in its order, with its secrets. Pure.
+std::vector<Setting> settings_in(std::string const& node, std::string_view conf);
+
 /// Of the text of a rabbitmq.conf, what some release no longer takes. Nothing else is kept: it holds secrets. Pure.
 std::vector<Setting> removed_settings(std::string const& node, std::string_view conf);
 

@@ -1,8 +1,9 @@
 #include "members/comparison.hpp"
 
+#include "maintenance/upgrade_facts.hpp"
+
 #include <algorithm>
 #include <map>
-#include <sstream>
 
 namespace rmqha::members {
 namespace {
@@ -24,23 +25,11 @@ void add_value(std::vector<Comparison>& all, Comparison const& one)
     }
 }
 
-std::string without_blanks(std::string const& text)
-{
-    constexpr auto* k_blanks = " \t\r";
-    auto const begin = text.find_first_not_of(k_blanks);
-    return begin == std::string::npos ? "" : text.substr(begin, text.find_last_not_of(k_blanks) - begin + 1);
-}
-
-SettingsByKey settings_in(std::string const& text)
+SettingsByKey by_key(std::string const& conf)
 {
     SettingsByKey settings;
-    std::istringstream lines(text);
-    for (std::string line; std::getline(lines, line);) {
-        auto const equals = line.find('=');
-        auto const key = without_blanks(line.substr(0, equals));
-        if (equals != std::string::npos && !key.starts_with('#')) {
-            settings[key] = without_blanks(line.substr(equals + 1));
-        }
+    for (auto const& setting : maintenance::settings_in({}, conf)) {
+        settings[setting.key] = setting.value;
     }
     return settings;
 }
@@ -102,8 +91,8 @@ std::vector<Comparison> settings_of(Blueprint const& cluster, FormFacts const& f
         }
         return settings;
     }
-    auto declared = settings_in(settings_text(cluster, facts.versions.at(node.name)));
-    auto found = settings_in(facts.settings.contains(node.name) ? facts.settings.at(node.name) : "");
+    auto declared = by_key(settings_text(cluster, facts.versions.at(node.name)));
+    auto found = by_key(facts.settings.contains(node.name) ? facts.settings.at(node.name) : "");
     for (auto const& setting : found) {
         declared.try_emplace(setting.first, k_not_set);
     }
