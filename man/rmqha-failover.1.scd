@@ -100,8 +100,8 @@ certain; others are for information. Each has a code and says what to do.
 
 Replicas count if they are online or synchronised, on nodes that run and stay. Nodes in maintenance do not
 count, because they may stop at any moment; up to RabbitMQ 3.12, which does not report maintenance, this
-includes running nodes whose ports are all closed. Nor does a member of a quorum queue count that has died on a
-running node, or has no vote.
+includes running nodes whose ports are all closed. Members of quorum queues that have died on a running
+node, or have no vote, do not count either.
 
 *STOP-QUEUE-MAJORITY*
 	A quorum queue or stream would lose its majority, or has already lost it.

@@ -64,8 +64,8 @@ RemoteHosts::RemoteHosts(std::vector<provision::LocalCluster> clusters)
     };
     add("systemctl", k_systemctl);
     add("sudo", fmt::format("etc={}/etc$number\n{}", base::shell_word(m_folder.path()), k_sudo));
-    for (auto const* const tool : {"rabbitmqctl", "rabbitmq-queues", "rabbitmq-streams", "rabbitmq-upgrade",
-                                   "rabbitmq-diagnostics", "rabbitmq-plugins"}) {
+    for (auto const* const tool :
+         {"rabbitmqctl", "rabbitmq-queues", "rabbitmq-upgrade", "rabbitmq-diagnostics", "rabbitmq-plugins"}) {
         add(tool, fmt::format("exec \"$rmqha\" cluster ctl --name \"$cluster\" \"$node\" -- {} \"$@\"\n", tool));
     }
 }

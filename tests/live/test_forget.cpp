@@ -57,7 +57,7 @@ public:
     }
 
 private:
-    /// By the broker's database, not by the management API, which rmqha asks.
+    /// By the broker's database: the management API lists former members of streams for minutes.
     int members_of(std::string const& queue) const
     {
         return std::stoi(ctl("1", {"eval", fmt::format("{{ok, Q}} = rabbit_amqqueue:lookup(rabbit_misc:r(<<\"/\">>, "
