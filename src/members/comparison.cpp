@@ -65,7 +65,8 @@ void compare_members(Blueprint const& cluster, FormFacts const& facts, std::vect
         }
     }
     for (auto const& node : facts.nodes.nodes) {
-        add_value(all, {"running", "yes", yes_or_no(node.unreached.empty(), node.serves), {node.name}});
+        bool const silent = !node.serves && node.process == runner::ProcessState::running && !node.no_answer.empty();
+        add_value(all, {"running", "yes", yes_or_no(node.unreached.empty() && !silent, node.serves), {node.name}});
     }
 }
 

@@ -87,3 +87,12 @@ TEST_CASE("of a host that cannot be reached it is not known whether it is as the
         CHECK(std::ranges::count(rows, row) == 1);
     }
 }
+
+TEST_CASE("of a node whose tools give no answer it is not known whether it runs", "[members]")
+{
+    auto facts = hosts_with(declared_cluster());
+    auto& node = facts.nodes.node(k_c);
+    node.serves = false;
+    node.no_answer = "timed out";
+    CHECK(std::ranges::count(compared(declared_cluster(), facts), "running | yes | ? | rabbit@c") == 1);
+}
