@@ -150,7 +150,7 @@ endif()
 if(NOT CMAKE_CXX_COMPILER_LAUNCHER AND NOT CMAKE_BUILD_TYPE STREQUAL "Debug")
     foreach(target rmqha_fast rmqha_lib)
         target_precompile_headers(${target} PRIVATE <fmt/chrono.h> <fmt/format.h> <fmt/ranges.h> <nlohmann/json.hpp>
-            <algorithm> <chrono> <filesystem> <functional> <future> <map> <ranges> <regex> <set> <thread> <variant>)
+            <algorithm> <chrono> <filesystem> <functional> <future> <map> <ranges> <set> <thread> <variant>)
     endforeach()
     target_precompile_headers(rmqha_cmd REUSE_FROM rmqha_lib)
 endif()

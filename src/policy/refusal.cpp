@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <regex>
 #include <utility>
 #include <vector>
 
@@ -14,6 +13,20 @@ void replace_all(std::string& text, std::string_view from, std::string_view to)
     for (auto at = text.find(from); at != std::string::npos; at = text.find(from, at + to.size())) {
         text.replace(at, from.size(), to);
     }
+}
+
+/// Of the pairs in an Erlang term: {"key",value}.
+std::vector<std::string> keys_in(std::string const& text)
+{
+    std::vector<std::string> keys;
+    for (auto at = text.find("{\""); at != std::string::npos; at = text.find("{\"", at + 1)) {
+        auto const begin = at + 2;
+        auto const end = text.find('"', begin);
+        if (end != std::string::npos && end > begin && text[end + 1] == ',') {
+            keys.push_back(text.substr(begin, end - begin));
+        }
+    }
+    return keys;
 }
 
 } // namespace
@@ -31,11 +44,7 @@ std::string refusal_in_words(std::string_view reason)
 
     constexpr std::string_view k_unknown = "are not recognised policy settings";
     if (text.find(k_unknown) != std::string::npos) {
-        static std::regex const key("\\{\"([^\"]+)\",");
-        std::vector<std::string> names;
-        for (std::sregex_iterator found(text.begin(), text.end(), key), end; found != end; ++found) {
-            names.push_back((*found)[1]);
-        }
+        auto const names = keys_in(text);
         return fmt::format("this broker does not support the key{} {}", names.size() == 1 ? "" : "s",
                            fmt::join(names, ", "));
     }
