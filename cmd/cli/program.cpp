@@ -11,14 +11,18 @@
 #include "base/error.hpp"
 #include "base/stop.hpp"
 #include "base/version.hpp"
+#include "http/transport.hpp"
 
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <csignal>
+#include <future>
 #include <new>
 #include <optional>
+#include <span>
 
 namespace rmqha::cmd {
 namespace {
@@ -66,6 +70,16 @@ void build(CLI::App& root, SharedOptions& options, Behaviours& behaviours)
                 "(RMQHA_VHOST, RMQHA_PUBLISH_WINDOW) and in the\nconfiguration file. Flags override the environment, "
                 "which overrides the file.\nSee rmqha(1).\n");
     normalise(root);
+}
+
+/// Health checks run often and take little more than the start: libcurl loads while the options are set up. If that
+/// fails, the first request says so.
+std::future<void> load_ahead(std::span<char*> words)
+{
+    if (std::ranges::count(words, std::string_view("monitor")) == 0) {
+        return {};
+    }
+    return std::async(std::launch::async, [] { http::make_curl_transport(); });
 }
 
 /// 128 + signal, as shells have it.
@@ -165,6 +179,7 @@ ExitStatus run_program(int argc, char** argv, base::Stop& stop)
         if (argc == 2 && std::string_view(argv[1]) == k_version_flag) { // at once, without the options of all commands
             return print(version_text() + "\n", ExitCode::ok);
         }
+        auto const loading = load_ahead({argv, static_cast<std::size_t>(argc)});
         std::optional<std::string> text;
         build(root, options, behaviours);
         bool const alone = argc <= 1;

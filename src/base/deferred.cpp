@@ -11,7 +11,7 @@ void* DeferredAddress::get() const
 {
     auto* found = m_found.load(std::memory_order_acquire);
     if (found == nullptr) {
-        auto* const library = ::dlopen(m_library, RTLD_NOW); // stays loaded
+        auto* const library = ::dlopen(m_library, RTLD_LAZY); // stays loaded
         found = library == nullptr ? nullptr : ::dlsym(library, m_function);
         if (found == nullptr) {
             throw Error(ExitCode::unavailable, fmt::format("cannot load {}: {}", m_library, ::dlerror()),
