@@ -158,7 +158,7 @@ Step leave(ForgetFacts const& facts, Node const& peer)
 recover::Decision shrink_step(ForgetFacts const& facts, Node const& peer, recover::Tried const& tried)
 {
     auto const& leaver = facts.leaver;
-    if (facts.remains ? *facts.remains == 0 : !tried.contains("leave", leaver)) {
+    if (facts.remains && *facts.remains == 0) {
         return recover::Done{};
     }
     if (facts.remains && facts.just_changed) {
@@ -168,12 +168,12 @@ recover::Decision shrink_step(ForgetFacts const& facts, Node const& peer, recove
         return facts.remains
                    ? Stuck{leaver, "it is still a member of " + base::counted(*facts.remains, "queue"),
                            "Find them with rmqha queue list --all-vhosts. A queue needs a majority to lose a member."}
-                   : Stuck{leaver, "it was removed, but it is not known whether queues still count it as a member",
+                   : Stuck{leaver, "it is not in the cluster, but it is not known whether queues still count it in",
                            "Run the same command again to check."};
     }
     Step step{.code = "shrink",
               .node = leaver,
-              .reason = "queues still count it as a member",
+              .reason = facts.remains ? "queues still count it as a member" : "queues may still count it as a member",
               .loss = {},
               .commands = {evaluation(k_shrink_quorum_queues, peer, leaver)}};
     shrink_streams(step, facts, peer);

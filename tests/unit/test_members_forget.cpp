@@ -94,6 +94,18 @@ TEST_CASE("queues that still count a removed node in are shrunk, once", "[member
     CHECK_THAT(forget_decision<Stuck>(facts, {}, tried).reason, Contains("not known whether queues"));
 }
 
+TEST_CASE("a node that left earlier is not called forgotten while its queues cannot be counted", "[members]")
+{
+    auto facts = forgettable();
+    recover::Tried earlier;
+    leave_cluster(facts, earlier);
+    facts.remains = {};
+    recover::Tried tried;
+    CHECK(forget_decision<Step>(facts, {}, tried).code == "shrink");
+    tried.add("shrink", k_c, {});
+    CHECK_THAT(forget_decision<Stuck>(facts, {}, tried).reason, Contains("not known whether queues"));
+}
+
 TEST_CASE("streams lose their replica on a node while it votes, or else once it is forgotten", "[members]")
 {
     auto facts = forgettable();
