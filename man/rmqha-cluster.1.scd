@@ -123,7 +123,7 @@ _FILE_
 	Compare the hosts with this file of *form*, and change nothing: members, plugins and settings as the file
 	declares them, beside what each host has. This needs access to the hosts, and no RabbitMQ user. Settings are
 	read from the file that *form* wrote on the host; a node uses them from its next start. Values are hidden if
-	their key has "pass" or "secret" in it.
+	their key has "pass" or "secret" in it, and so are passwords in URIs.
 	JSON has _state_ (matches, differs, unknown) and _comparison_; _found_ is null where it is not known.
 
 *--name* _NAME_

@@ -2,6 +2,8 @@
 
 #include "maintenance/upgrade_facts.hpp"
 
+#include "config/uri.hpp"
+
 #include <algorithm>
 #include <map>
 
@@ -34,16 +36,21 @@ SettingsByKey by_key(std::string const& conf)
     return settings;
 }
 
+std::string shown(std::string const& key, std::string const& value)
+{
+    bool const secret = key.find("pass") != std::string::npos || key.find("secret") != std::string::npos;
+    return secret && value != k_not_set ? "(hidden)" : config::without_passwords(value);
+}
+
 Comparison with_secret_hidden(Comparison setting)
 {
-    if (setting.what.find("pass") == std::string::npos && setting.what.find("secret") == std::string::npos) {
-        return setting;
+    bool const matched = setting.matches();
+    setting.declared = shown(setting.what, setting.declared);
+    if (setting.found) {
+        setting.found = shown(setting.what, *setting.found);
     }
-    if (setting.found && *setting.found != k_not_set) {
-        setting.found = setting.matches() ? "(hidden)" : "(another value)";
-    }
-    if (setting.declared != k_not_set) {
-        setting.declared = "(hidden)";
+    if (setting.matches() && !matched) {
+        setting.found = "(another value)";
     }
     return setting;
 }

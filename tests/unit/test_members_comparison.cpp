@@ -73,6 +73,20 @@ TEST_CASE("what differs from a cluster's file is shown with its nodes, but no pa
     }
 }
 
+TEST_CASE("a password in a URI is compared with a cluster's file, but not shown", "[members]")
+{
+    auto cluster = declared_cluster();
+    cluster.settings = {{"auth_http.user_path", "https://ann:sesame@auth/user"}};
+    auto facts = hosts_with(cluster);
+    auto other = cluster;
+    other.settings = {{"auth_http.user_path", "https://ann:other@auth/user"}};
+    facts.settings[k_c] = members::settings_text(other, "4.2.1");
+    auto const rows = compared(cluster, facts);
+    CHECK(Lines(rows.end() - 2, rows.end()) ==
+          Lines{"auth_http.user_path | https://ann:***@auth/user | https://ann:***@auth/user | rabbit@a rabbit@b",
+                "auth_http.user_path | https://ann:***@auth/user | (another value) | rabbit@c"});
+}
+
 TEST_CASE("of a host that cannot be reached it is not known whether it is as the file says", "[members]")
 {
     auto facts = hosts_with(declared_cluster());
