@@ -171,9 +171,22 @@ Node const& first_member(FormFacts const& facts, Blueprint const& cluster)
     return facts.nodes.node(cluster.nodes.front());
 }
 
+std::optional<Step> urgent_step(FormFacts const& facts, Blueprint const& cluster)
+{
+    for (auto const& node : facts.nodes.nodes) {
+        if (auto step = half_join_step(node, first_member(facts, cluster), facts.nodes.stamp)) {
+            return step;
+        }
+    }
+    return std::nullopt;
+}
+
 Decision prepare_step(FormFacts const& facts, Blueprint const& cluster, std::string const& new_cookie,
                       recover::Tried const& tried)
 {
+    if (auto const undo = urgent_step(facts, cluster)) {
+        return *undo;
+    }
     for (auto const& node : facts.nodes.nodes) {
         if (!node.unreached.empty()) {
             return Stuck{node.name, node.unreached, "Bring its host back, or let rmqha log in there, and try again."};

@@ -24,6 +24,10 @@ struct FormFacts {
 /// The node that the others join: the first member of a larger cluster, else the first of all. Pure.
 recover::Node const& first_member(FormFacts const& facts, Blueprint const& cluster);
 
+/// What undoes a half-done join (half_join_step). The cluster takes no change until then, so this goes first, and needs
+/// only `facts.nodes`. Pure.
+std::optional<recover::Step> urgent_step(FormFacts const& facts, Blueprint const& cluster);
+
 /// What to do next before nodes can join: "configure" a node that is by itself, which restarts it; write the "settings"
 /// of a member, and enable "plugins", which restarts none; start what does not run. They share one Erlang cookie then:
 /// that of a cluster that exists, or of all of them, else `new_cookie`. Pure.

@@ -16,7 +16,7 @@ using namespace std::chrono_literals;
 using procedure::World;
 using recover::Step;
 
-constexpr auto k_ask_time = 1min; // for all that is asked of a host besides a look
+constexpr auto k_ask_time = 1min; // for what a cluster holds
 
 /// What FormFacts have of one node.
 struct Host {
@@ -43,8 +43,8 @@ void note(std::map<std::string, Value>& known, std::string const& node, std::opt
 
 class HostLook {
 public:
-    HostLook(recover::Node const& node, World const& world)
-        : m_node(node), m_world(world), m_deadline(world.clock.now() + k_ask_time)
+    HostLook(recover::Node const& node, World const& world, base::TimePoint deadline)
+        : m_node(node), m_world(world), m_deadline(deadline)
     {
     }
 
@@ -102,6 +102,27 @@ private:
     base::TimePoint m_deadline;
 };
 
+/// Fills in what `facts` have besides their nodes; what they know already and cannot have changed is not asked again.
+/// `only`: this node, and those that were never asked.
+void ask_hosts(FormFacts& facts, std::string const& only, recover::Lookout const& lookout, World const& world)
+{
+    auto const old = facts;
+    auto const until = lookout.look_until();
+    std::map<std::string, std::future<Host>> hosts;
+    for (auto const& node : old.nodes.nodes) {
+        if (node.unreached.empty() && (only.empty() || node.name == only || !old.versions.contains(node.name))) {
+            hosts[node.name] = std::async(std::launch::async, [&] { return HostLook(node, world, until).take(old); });
+        }
+    }
+    for (auto& [name, future] : hosts) {
+        auto host = future.get();
+        facts.versions[name] = host.version;
+        note(facts.plugins, name, host.plugins);
+        note(facts.settings, name, host.settings);
+        note(facts.holdings, name, host.holdings);
+    }
+}
+
 class Forming final : public MemberWork {
 public:
     Forming(Blueprint const& cluster, JoinWanted const& wanted, World const& world)
@@ -142,6 +163,10 @@ public:
 
     void ended(Step const& step) override
     {
+        if (!m_joining && step.code == "undo") { // it must come back to the same node
+            m_joining.emplace(step.node, first_member(m_facts, m_cluster).name, m_wanted, m_world);
+            m_busy.clear();
+        }
         if (m_joining) {
             m_joining->ended(step);
         } else {
@@ -152,7 +177,14 @@ public:
 private:
     recover::Decision prepare()
     {
-        m_facts = look_for_form(m_cluster, m_lookout, m_world, m_facts, m_busy);
+        if (m_busy.empty()) {
+            m_facts.nodes = m_lookout.look(m_cluster.nodes);
+        } else {
+            m_facts.nodes.node(m_busy) = m_lookout.look({m_busy}).nodes.front();
+        }
+        if (!urgent_step(m_facts, m_cluster)) {
+            ask_hosts(m_facts, m_busy, m_lookout, m_world);
+        }
         auto decision = prepare_step(m_facts, m_cluster, m_new_cookie, m_lookout.tried());
         if (auto const* const step = std::get_if<Step>(&decision)) {
             m_busy = step->node;
@@ -198,29 +230,10 @@ private:
 
 } // namespace
 
-FormFacts look_for_form(Blueprint const& cluster, recover::Lookout& lookout, World const& world, FormFacts const& old,
-                        std::string const& only)
+FormFacts look_for_form(Blueprint const& cluster, recover::Lookout& lookout, World const& world)
 {
-    auto const seen = lookout.look(only.empty() ? cluster.nodes : std::vector<std::string>{only});
-    std::map<std::string, std::future<Host>> hosts;
-    for (auto const& node : seen.nodes) {
-        if (node.unreached.empty()) {
-            hosts[node.name] = std::async(std::launch::async, [&] { return HostLook(node, world).take(old); });
-        }
-    }
-    auto facts = only.empty() ? FormFacts{} : old;
-    if (only.empty()) {
-        facts.nodes = seen;
-    } else {
-        facts.nodes.node(only) = seen.nodes.front();
-    }
-    for (auto& [name, future] : hosts) {
-        auto host = future.get();
-        facts.versions[name] = host.version;
-        note(facts.plugins, name, host.plugins);
-        note(facts.settings, name, host.settings);
-        note(facts.holdings, name, host.holdings);
-    }
+    FormFacts facts{.nodes = lookout.look(cluster.nodes)};
+    ask_hosts(facts, {}, lookout, world);
     return facts;
 }
 

@@ -8,11 +8,9 @@
 
 namespace rmqha::members {
 
-/// Asks the hosts for all that FormFacts have; each question costs a second of processor time. `old`: what is still
-/// known, so that it is not asked for again. `only`: this node, while `old` stands for the others. Throws Error when
+/// Asks the hosts for all that FormFacts have; each question costs a second of processor time. Throws Error when
 /// something is not known, and Interrupted.
-FormFacts look_for_form(Blueprint const& cluster, recover::Lookout& lookout, procedure::World const& world,
-                        FormFacts const& old = {}, std::string const& only = {});
+FormFacts look_for_form(Blueprint const& cluster, recover::Lookout& lookout, procedure::World const& world);
 
 /// Makes the nodes one cluster, as the blueprint has it. Throws as procedure::run() does; Interrupted between two
 /// steps.

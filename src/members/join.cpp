@@ -107,7 +107,7 @@ std::optional<Stuck> unlike_cookies(Node const& joiner, Node const& peer)
 /// What keeps the node out whatever is given up.
 std::optional<Stuck> hindrance(JoinFacts const& facts)
 {
-    auto const& [joiner, peer, holdings, no_holdings, reached] = facts;
+    auto const& [joiner, peer, holdings, no_holdings, reached, stamp] = facts;
     if (joiner.members.size() > 1) {
         return Stuck{joiner.name, fmt::format("it is a member of another cluster: {}", fmt::join(joiner.members, ", ")),
                      fmt::format("Remove it from that one first: rmqha cluster forget {}", joiner.name)};
@@ -145,11 +145,14 @@ recover::Decision step_for_member(Node const& joiner, Node const& peer)
 
 recover::Decision join_step(JoinFacts const& facts, JoinWanted const& wanted, recover::Tried const& tried)
 {
-    auto const& [joiner, peer, holdings, no_holdings, reached] = facts;
+    auto const& [joiner, peer, holdings, no_holdings, reached, stamp] = facts;
     if (!peer.serves) {
         auto const& why = !peer.unreached.empty() ? peer.unreached : peer.no_answer;
         return Stuck{peer.name, why.empty() ? "RabbitMQ does not run there" : why,
                      "Name a member of the cluster that runs: --to NODE"};
+    }
+    if (auto const undo = half_join_step(joiner, peer, stamp); undo && !tried.contains(undo->code, joiner.name)) {
+        return *undo;
     }
     bool const counted_in = contains(peer.members, joiner.name);
     bool const joined = tried.contains("join", joiner.name);
@@ -213,6 +216,28 @@ Step undo_step(std::string const& joiner, std::string const& peer)
                          {peer, Words{"rabbitmqctl", "forget_cluster_node", joiner}},
                          {joiner, Words{"rabbitmqctl", "reset"}},
                          {joiner, Words{"rabbitmqctl", "start_app"}}}};
+}
+
+std::optional<Step> half_join_step(Node const& joiner, Node const& peer, std::string const& stamp)
+{
+    using Join = recover::Life::Join;
+    bool const dead = joiner.process == runner::ProcessState::stopped && joiner.life.join != Join::none;
+    bool const hangs = joiner.life.state == recover::Life::State::boots && joiner.life.join == Join::failed;
+    if (!(dead || hangs) || joiner.serves || !peer.serves || peer.members.size() != 2 ||
+        !contains(peer.members, joiner.name)) {
+        return std::nullopt;
+    }
+    auto const& data = joiner.places.data;
+    Step step{.code = "undo",
+              .node = joiner.name,
+              .reason = fmt::format("its join was interrupted, and {} has no majority", peer.name),
+              .loss = {},
+              .commands = {{joiner.name, runner::Act::stop},
+                           {peer.name, Words{"rabbitmqctl", "force_standalone_khepri_boot"}}}};
+    if (hangs || joiner.has_data) {
+        step.commands.push_back({joiner.name, Words{"mv", "-T", data, fmt::format("{}.{}", data, stamp)}});
+    }
+    return step;
 }
 
 std::string ping_of(std::string const& peer)

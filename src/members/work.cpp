@@ -54,7 +54,7 @@ JoinFacts Joining::look()
 {
     auto const deadline = m_world.clock.now() + k_look_time;
     auto const nodes = m_lookout.look({m_joiner, m_peer});
-    JoinFacts facts{.joiner = nodes.node(m_joiner), .peer = nodes.node(m_peer)};
+    JoinFacts facts{.joiner = nodes.node(m_joiner), .peer = nodes.node(m_peer), .stamp = nodes.stamp};
     if (!facts.joiner.serves || recover::contains(facts.joiner.members, m_peer)) {
         return facts;
     }

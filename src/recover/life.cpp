@@ -49,6 +49,18 @@ void add(Life& life, logs::Event const& event)
     }
 }
 
+Life::Join join_in(std::string_view log)
+{
+    if (auto const ready = log.rfind("Server startup complete"); ready != std::string_view::npos) {
+        log.remove_prefix(ready);
+    }
+    if (log.find("Khepri clustering: Failed to add node") != std::string_view::npos) {
+        return Life::Join::failed;
+    }
+    bool const begun = log.find("Khepri clustering: Attempt to add node") != std::string_view::npos;
+    return begun ? Life::Join::begun : Life::Join::none;
+}
+
 } // namespace
 
 Life life_of(std::string_view log)
@@ -61,6 +73,7 @@ Life life_of(std::string_view log)
     });
     scanner.take(log);
     scanner.end();
+    life.join = join_in(log);
     return life;
 }
 

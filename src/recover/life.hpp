@@ -16,11 +16,14 @@ struct Life {
         stopped, ///< in order, or only RabbitMQ within its Erlang node
         failed,  ///< to boot
     };
+    /// With Khepri: a join has emptied the node, and it has not served since, however often it was started.
+    enum class Join { none, begun, failed };
     std::optional<logs::Time> booted; ///< when it began, by the node's clock
     State state = State::unknown;
     std::optional<logs::Event> trouble; ///< what kept it from serving, the likeliest root
     bool awaits = false;                ///< it boots, and waits for other nodes longer than any start takes
     std::optional<logs::Event> refused; ///< another node that came with another Erlang cookie
+    Join join = Join::none;
 };
 
 /// `log` may begin anywhere. Pure.

@@ -33,7 +33,6 @@ void Lookout::ended(Step const& step)
     m_gone.erase(step.node);
 }
 
-/// No look goes on for long after the deadline.
 base::TimePoint Lookout::look_until() const
 {
     auto const now = m_world.clock.now();

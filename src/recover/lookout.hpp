@@ -17,8 +17,10 @@ public:
     void ended(Step const& step); ///< it was taken
     Tried const& tried() const noexcept { return m_tried; }
 
-private:
+    /// For a look that begins now: none goes on for long after the deadline.
     base::TimePoint look_until() const;
+
+private:
     void make_sure(Node& node);
 
     procedure::World const& m_world;

@@ -72,6 +72,16 @@ TEST_CASE("fresh hosts are configured, and then join one after the other", "[mem
     CHECK(planned(formed()).empty());
 }
 
+TEST_CASE("a half-done join is undone before anything else", "[members]")
+{
+    auto facts = fresh_hosts();
+    kill(facts.nodes, k_b);
+    facts.nodes.node(k_a).members = {k_a, k_b};
+    CHECK(planned(facts).at(0) == "settings rabbit@a");
+    facts.nodes.node(k_b).life.join = recover::Life::Join::begun;
+    CHECK(planned(facts) == Lines{"undo rabbit@b"});
+}
+
 TEST_CASE("a cluster gets one cookie, made new unless there is one already", "[members]")
 {
     auto facts = fresh_hosts();

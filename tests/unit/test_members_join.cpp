@@ -305,3 +305,43 @@ TEST_CASE("a node that joins a cluster which then takes no changes is removed ag
     CHECK(changes.at(4) == "rabbit@a: rabbitmqctl forget_cluster_node rabbit@c");
     CHECK(changes.at(5) == "rabbit@c: rabbitmqctl reset");
 }
+
+TEST_CASE("a second node that died as it joined with Khepri is dropped, so that the first has a majority", "[members]")
+{
+    using Join = recover::Life::Join;
+    using Words = std::vector<std::string>;
+    auto facts = joinable();
+    facts.stamp = "now";
+    facts.peer.members = {k_a, k_c};
+    facts.peer.running = {k_a};
+    facts.joiner.serves = false;
+    facts.joiner.process = runner::ProcessState::stopped;
+    facts.joiner.places.data = "/data/c";
+    facts.joiner.has_data = true;
+    facts.joiner.life.join = Join::begun;
+    auto const step = join_decision<Step>(facts);
+    CHECK(step.code == "undo");
+    REQUIRE(step.commands.size() == 3);
+    CHECK(step.commands.at(1).node == k_a);
+    CHECK(std::get<Words>(step.commands.at(1).what).at(1) == "force_standalone_khepri_boot");
+    CHECK(std::get<Words>(step.commands.at(2).what) == Words{"mv", "-T", "/data/c", "/data/c.now"});
+
+    SECTION("one that has served since is only started")
+    {
+        facts.joiner.life.join = Join::none;
+        CHECK(join_decision<Step>(facts).code == "start");
+    }
+    SECTION("and so is a third node")
+    {
+        facts.peer.members = {k_a, k_b, k_c};
+        CHECK(join_decision<Step>(facts).code == "start");
+    }
+    SECTION("one that was started again is waited for, until its own try has failed")
+    {
+        facts.joiner.process = runner::ProcessState::running;
+        facts.joiner.life.state = recover::Life::State::boots;
+        join_decision<recover::Wait>(facts);
+        facts.joiner.life.join = Join::failed;
+        CHECK(join_decision<Step>(facts).code == "undo");
+    }
+}

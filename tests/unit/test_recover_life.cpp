@@ -56,3 +56,14 @@ TEST_CASE("a node that refuses others' cookies says so", "[recover]")
     REQUIRE(life.refused);
     CHECK(life.refused->subject == "rabbit@b");
 }
+
+TEST_CASE("a join with Khepri counts as unfinished until the node has served", "[recover]")
+{
+    auto const begun =
+        test::log_line(14, "info", "Khepri clustering: Attempt to add node rabbit@b to cluster [rabbit@a]");
+    auto const failed = test::log_line(15, "info", "Khepri clustering: Failed to add node rabbit@b to cluster");
+    CHECK(recover::life_of(k_ready).join == Life::Join::none);
+    CHECK(recover::life_of(k_ready + begun + k_boot).join == Life::Join::begun);
+    CHECK(recover::life_of(k_ready + begun + failed + begun).join == Life::Join::failed);
+    CHECK(recover::life_of(begun + failed + begun + k_ready).join == Life::Join::none);
+}
