@@ -42,12 +42,6 @@ public:
         REQUIRE(done.status == status);
         return done.output;
     }
-    std::string ctl(std::string const& node, Words const& argv) const
-    {
-        Words words{"cluster", "ctl", "--name", m_own.name(), node, "--", "rabbitmqctl"};
-        words.insert(words.end(), argv.begin(), argv.end());
-        return run(words);
-    }
     void check_members(int count) const
     {
         CHECK(members_of("quorum") == count);
@@ -60,11 +54,12 @@ private:
     /// By the broker's database: the management API lists former members of streams for minutes.
     int members_of(std::string const& queue) const
     {
-        return std::stoi(ctl("1", {"eval", fmt::format("{{ok, Q}} = rabbit_amqqueue:lookup(rabbit_misc:r(<<\"/\">>, "
-                                                       "queue, <<\"{}\">>)), "
-                                                       "N = maps:get(nodes, amqqueue:get_type_state(Q)), "
-                                                       "case is_map(N) of true -> map_size(N); false -> length(N) end.",
-                                                       queue)}));
+        auto const count = fmt::format("{{ok, Q}} = rabbit_amqqueue:lookup(rabbit_misc:r(<<\"/\">>, "
+                                       "queue, <<\"{}\">>)), "
+                                       "N = maps:get(nodes, amqqueue:get_type_state(Q)), "
+                                       "case is_map(N) of true -> map_size(N); false -> length(N) end.",
+                                       queue);
+        return std::stoi(test::run_tool(m_own.name(), "1", {"rabbitmqctl", "eval", count}));
     }
 
     test::OwnCluster m_own{test::server_under_test(), {"--nodes", "5"}};
@@ -88,8 +83,8 @@ void check_forgets(Shrinking const& cluster, Words const& reach, Words const& wi
     {
         INFO("a node that was reset by hand");
         own.isolate("rabbit4@localhost");
-        cluster.ctl("4", {"stop_app"});
-        cluster.ctl("4", {"reset"});
+        test::run_tool(own.name(), "4", {"rabbitmqctl", "stop_app"});
+        test::run_tool(own.name(), "4", {"rabbitmqctl", "reset"});
         forget(reach, "rabbit4", 0);
         cluster.check_members(3);
     }

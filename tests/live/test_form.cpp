@@ -55,14 +55,6 @@ public:
         auto const& node = cluster().nodes.at(static_cast<std::size_t>(number) - 1);
         return base::read_file(cluster().folder / provision::cookie_file_of(node)).value_or("");
     }
-    void tool(std::string const& number, Words const& argv) const
-    {
-        Words words{"cluster", "ctl", "--name", name(), number, "--"};
-        words.insert(words.end(), argv.begin(), argv.end());
-        auto const done = test::run_rmqha(words);
-        CAPTURE(words, done.output, done.errors);
-        REQUIRE(done.status == 0);
-    }
 
 private:
     test::OwnCluster m_own;
@@ -131,7 +123,12 @@ void check_goes_on(SeparateNodes const& nodes, Words form)
         REQUIRE(test::run_rmqha({"cluster", "kill", "--name", nodes.name(), "2"}).status == 0);
     }
     form.emplace_back("--resume");
-    CHECK(report_of(form, {}, 0).at("done") == true);
+    auto const log = nodes.log(2);
+    auto const added = log.rfind("successfully added");
+    bool const half = added != std::string::npos && log.find("startup complete", added) == std::string::npos;
+    auto const resumed = report_of(form, {}, 0);
+    CHECK(resumed.at("done") == true);
+    CHECK((resumed.at("steps").at(0).at("step") == "undo") == half);
     CHECK(is_cluster_of_three(nodes));
     CHECK_THAT(test::run_rmqha(form).errors, Contains("no interrupted run"));
     CHECK(test::run_rmqha({"--context", nodes.name(), "queue", "declare", "orders", "--type", "quorum"}).status == 0);
@@ -179,16 +176,14 @@ TEST_CASE("a cluster on other hosts whose forming was cut off half-way is formed
 TEST_CASE("a node with a queue does not join unless that may go", "[own][once]")
 {
     SeparateNodes const nodes;
-    REQUIRE(test::wait_until(5min, [&] { // it starts
-        return test::run_rmqha({"cluster", "ctl", "--name", nodes.name(), "2", "--", "rabbitmqctl", "add_vhost", "/x"})
-                   .status == 0;
-    }));
-    nodes.tool("2", {"rabbitmqctl", "eval",
-                     "Q = rabbit_misc:r(<<\"/x\">>, queue, <<\"orders\">>), "
-                     "{new, _} = rabbit_amqqueue:declare(Q, true, false, [], none, <<\"test\">>), ok."});
+    test::run_tool(nodes.name(), "2", {"rabbitmqctl", "add_vhost", "/x"});
+    test::run_tool(nodes.name(), "2",
+                   {"rabbitmqctl", "eval",
+                    "Q = rabbit_misc:r(<<\"/x\">>, queue, <<\"orders\">>), "
+                    "{new, _} = rabbit_amqqueue:declare(Q, true, false, [], none, <<\"test\">>), ok."});
     Words const reach{"--context", nodes.name()};
     auto const refused = report_of(reach, {"cluster", "form", nodes.file().string()}, 1);
     CHECK(refused.at("problem").at("node") == "rabbit2@localhost");
     CHECK_THAT(refused.at("problem").at("reason").get<std::string>(), Contains("1 queue (orders)"));
-    nodes.tool("2", {"rabbitmqctl", "list_queues", "--vhost", "/x"});
+    test::run_tool(nodes.name(), "2", {"rabbitmqctl", "list_queues", "--vhost", "/x"});
 }

@@ -1,8 +1,10 @@
-// Nodes of two versions: what the broker lets happen, and rmqha does not.
+// Joins that the broker lets do harm, and rmqha does not.
 #include "live/remote_hosts.hpp"
 
 #include "base/file.hpp"
 #include "base/random.hpp"
+#include "base/stop.hpp"
+#include "config/node.hpp"
 #include "provision/manifest.hpp"
 #include "provision/plan.hpp"
 #include "support/brokers.hpp"
@@ -12,6 +14,7 @@
 #include <nlohmann/json.hpp>
 
 #include <filesystem>
+#include <utility>
 
 using namespace rmqha;
 using namespace std::chrono_literals;
@@ -57,39 +60,111 @@ private:
     provision::LocalCluster m_cluster;
 };
 
-std::string tool(std::string const& cluster, Words const& argv)
+constexpr auto* k_seed = "rabbit1@localhost";
+
+/// The last node of `cluster` gets a queue with a message in it.
+void leave_message(provision::LocalCluster const& cluster)
 {
-    Words words{"cluster", "ctl", "--name", cluster, "--"};
-    words.insert(words.end(), argv.begin(), argv.end());
-    auto const done = test::run_rmqha(words);
-    CAPTURE(words, done.output, done.errors);
-    REQUIRE(done.status == 0);
-    return done.output;
+    auto const node = config::to_text({.host = "127.0.0.1", .port = cluster.nodes.back().ports.amqp});
+    for (Words words :
+         {Words{"queue", "declare", "mine", "--type", "classic"}, Words{"publish", "-r", "mine", "kept"}}) {
+        words.insert(words.begin(), {"--node", node, "--user", provision::k_user, "--password-file",
+                                     (cluster.folder / provision::k_password_file).string()});
+        auto const done = test::run_rmqha(words);
+        INFO(done.errors);
+        REQUIRE(done.status == 0);
+    }
+}
+
+void check_message_kept(provision::LocalCluster const& cluster)
+{
+    CHECK_THAT(
+        test::run_tool(cluster.name, cluster.nodes.back().name, {"rabbitmqctl", "list_queues", "name", "messages"}),
+        Contains("mine\t1"));
+}
+
+json join_seed(Words reach, Words const& joiner_and_options, int status)
+{
+    reach.insert(reach.end(), {"cluster", "join", "--to", k_seed, "--yes", "--format", "json"});
+    reach.insert(reach.end(), joiner_and_options.begin(), joiner_and_options.end());
+    auto const done = test::run_rmqha(reach);
+    CAPTURE(reach, done.output, done.errors);
+    REQUIRE(done.status == status);
+    return json::parse(done.output);
+}
+
+/// The version under test and another one, in both orders.
+std::pair<provision::Server, provision::Server> seed_and_joiner()
+{
+    auto const one = test::server_under_test();
+    auto const other = test::server_of(one.version.starts_with("4.0") ? "3.10" : "4.0");
+    return GENERATE(true, false) ? std::pair(other, one) : std::pair(one, other);
+}
+
+/// The joiner is the last node of `joiners`.
+void check_series_refused(Words const& reach, test::OwnCluster const& own, provision::LocalCluster const& joiners)
+{
+    auto const& joiner = joiners.nodes.back().name;
+    leave_message(joiners);
+    Words const flags{"rabbitmqctl", "list_feature_flags", "name", "state"};
+    auto const before = test::run_tool(own.name(), k_seed, flags);
+
+    auto const problem = join_seed(reach, {joiner, "--discard-data"}, 1).at("problem");
+    CHECK_THAT(problem.at("reason").get<std::string>(), Contains("a node of another series can damage"));
+    CHECK(test::run_tool(own.name(), k_seed, flags) == before);
+    CHECK_THAT(test::run_tool(own.name(), k_seed, {"rabbitmqctl", "cluster_status"}), !Contains(joiner));
+    check_message_kept(joiners);
+}
+
+/// The node leaves, and starts again as an empty cluster of its own. `install` is a shell command to run before that.
+void set_apart(test::OwnCluster const& own, std::string const& node, std::string const& install = "true")
+{
+    own.isolate(node);
+    REQUIRE(test::run_rmqha({"--context", own.name(), "cluster", "forget", node, "--yes"}).status == 0);
+    REQUIRE(test::run_rmqha({"cluster", "stop", "--name", own.name(), node}).status == 0);
+    own.wipe(node);
+    base::Stop const never;
+    REQUIRE(base::run({.argv = {"/bin/sh", "-c", install}}, std::chrono::steady_clock::now() + 1min, never).status ==
+            0);
+    own.start_alone(node);
 }
 
 } // namespace
 
-TEST_CASE("a node of another release series is refused, and neither side has changed", "[own][once]")
+TEST_CASE("a node of another release series is refused by ssh, and neither side has changed", "[own][once]")
 {
-    auto const one = test::server_under_test();
-    auto const other = test::server_of(one.version.starts_with("4.0") ? "3.10" : "4.0");
-    bool const joins_other = GENERATE(true, false);
-    test::OwnCluster const own(joins_other ? other : one, {"--nodes", "1"});
-    Stranger const stranger(own.cluster(), joins_other ? one : other);
-    tool(stranger.cluster().name, {"rabbitmqctl", "add_vhost", "mine"});
-    Words const flags{"rabbitmqctl", "list_feature_flags", "name", "state"};
-    auto const before = tool(own.name(), flags);
-
+    auto const [seed, joiner] = seed_and_joiner();
+    test::OwnCluster const own(seed);
+    Stranger const stranger(own.cluster(), joiner);
     test::RemoteHosts const hosts({own.cluster(), stranger.cluster()});
-    auto words = hosts.options();
-    words.insert(words.end(), {"cluster", "join", "rabbit3@localhost", "--to", "rabbit1@localhost", "--discard-data",
-                               "--yes", "--format", "json"});
-    auto const refused = test::run_rmqha(words);
-    INFO(refused.output << refused.errors);
-    REQUIRE(refused.status == 1);
-    CHECK_THAT(json::parse(refused.output).at("problem").at("reason").get<std::string>(),
-               Contains("a node of another series can damage"));
-    CHECK(tool(own.name(), flags) == before);
-    CHECK_THAT(tool(own.name(), {"rabbitmqctl", "cluster_status"}), !Contains("rabbit3"));
-    CHECK_THAT(tool(stranger.cluster().name, {"rabbitmqctl", "list_vhosts"}), Contains("mine"));
+    check_series_refused(hosts.options(), own, stranger.cluster());
+}
+
+TEST_CASE("a local node of another release series is refused, and neither side has changed", "[own][once]")
+{
+    auto const [seed, joiner] = seed_and_joiner();
+    test::OwnCluster const own(seed, {"--nodes", "2"});
+    set_apart(own, "rabbit2@localhost", own.install_command(joiner));
+    check_series_refused({"--context", own.name()}, own, own.cluster());
+}
+
+TEST_CASE("a node with a message does not join, and a member is not restarted to join again", "[own][once]")
+{
+    test::OwnCluster const own(test::server_under_test(), {"--nodes", "3"});
+    set_apart(own, "rabbit3@localhost");
+    leave_message(own.cluster());
+    auto const running_app = [&] { // another process after each start of RabbitMQ
+        return test::run_tool(own.name(), "2", {"rabbitmqctl", "eval", "pid_to_list(whereis(rabbit_sup))."});
+    };
+    auto const before = running_app();
+
+    test::RemoteHosts const hosts({own.cluster()});
+    for (auto const& reach : {Words{"--context", own.name()}, hosts.options()}) {
+        auto const problem = join_seed(reach, {"rabbit3@localhost"}, 1).at("problem");
+        CHECK_THAT(problem.at("reason").get<std::string>(), Contains("1 queue (mine)") && Contains("1 message"));
+        check_message_kept(own.cluster());
+
+        CHECK(join_seed(reach, {"rabbit2@localhost"}, 0).at("steps").empty());
+        CHECK(running_app() == before);
+    }
 }

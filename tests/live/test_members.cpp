@@ -51,8 +51,8 @@ TEST_CASE("a node leaves its cluster, and joins it again without what it had sin
     CHECK(json::parse(rmqha({"cluster", "forget", "3"}, 0)).at("steps").empty());
 
     own.isolate("rabbit3@localhost");
-    test::run_rmqha({"cluster", "restart", "--name", own.name(), "3"});
-    test::run_rmqha({"cluster", "ctl", "--name", own.name(), "3", "--", "rabbitmqctl", "add_vhost", "mine"});
+    own.start_alone("3");
+    test::run_tool(own.name(), "3", {"rabbitmqctl", "add_vhost", "mine"});
     auto const refused = json::parse(rmqha({"cluster", "join", "3", "--to", "1"}, 1));
     CHECK_THAT(refused.at("problem").at("reason").get<std::string>(), Contains("1 vhost (mine)"));
 

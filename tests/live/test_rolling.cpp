@@ -57,7 +57,7 @@ private:
     test::OwnCluster m_own;
 };
 
-/// 500 messages a second through a quorum queue, from and to all nodes, until finish().
+/// 500 messages a second through a quorum queue, from and to all nodes.
 class Traffic {
 public:
     explicit Traffic(std::string const& name) : m_cluster(name)
@@ -82,12 +82,15 @@ public:
         REQUIRE(test::wait_until(1min, [&] { return m_load->received() > 0; }));
     }
 
-    drill::Account finish()
+    /// Ends it.
+    void check_nothing_lost(std::uint64_t of_more_than = 1000)
     {
         m_load->finish_publishing(m_clock.now() + 2min);
         m_load->await_arrivals(10s, m_clock, m_stop);
         m_load->finish_consuming();
-        return m_load->account();
+        auto const account = m_load->account();
+        CHECK(account.confirmed > of_more_than);
+        CHECK(account.lost == 0);
     }
 
 private:
@@ -106,9 +109,7 @@ TEST_CASE("a cluster is restarted node by node under load, and nothing is lost",
     auto const report = cluster.report({"cluster", "rolling-restart", "--yes", "--format", "json"}, 0);
     CHECK(report.at("done") == true);
     CHECK(report.at("restarted").size() == 3);
-    auto const account = traffic.finish();
-    CHECK(account.confirmed > 1000);
-    CHECK(account.lost == 0);
+    traffic.check_nothing_lost();
 }
 
 TEST_CASE("a cluster on other hosts is restarted by ssh under load, and its leaders are spread again", "[own][once]")
@@ -125,9 +126,7 @@ TEST_CASE("a cluster on other hosts is restarted by ssh under load, and its lead
     INFO(done.output << done.errors);
     REQUIRE(done.status == 0);
     CHECK(json::parse(done.output).at("restarted").size() == 3);
-    auto const account = traffic.finish();
-    CHECK(account.confirmed > 1000);
-    CHECK(account.lost == 0);
+    traffic.check_nothing_lost();
     CHECK(test::wait_until(1min, [&] { // the node that was restarted last would lead none
         std::set<std::string> leaders;
         auto const listed = json::parse(cluster.run({"queue", "list", "--format", "json"}).output);
@@ -147,9 +146,7 @@ TEST_CASE("ten rolling restarts in a row lose nothing", "[.rolling]")
         CHECK(cluster.report({"cluster", "rolling-restart", "--yes", "--format", "json"}, 0).at("restarted").size() ==
               3);
     }
-    auto const account = traffic.finish();
-    CHECK(account.confirmed > 10'000);
-    CHECK(account.lost == 0);
+    traffic.check_nothing_lost(10'000);
 }
 
 TEST_CASE("a rolling restart that is killed within and after each step is gone on with, and nothing is lost",
@@ -185,9 +182,7 @@ TEST_CASE("a rolling restart that is killed within and after each step is gone o
         CHECK(status.value_or(0) == 0);
     }
     CHECK(kills > 6); // three nodes, and at least two steps for each
-    auto const account = traffic.finish();
-    CHECK(account.confirmed > 1000);
-    CHECK(account.lost == 0);
+    traffic.check_nothing_lost();
 }
 
 TEST_CASE("a rolling restart stops no node while a replica is held back, and nothing is lost", "[own][once]")
@@ -201,9 +196,7 @@ TEST_CASE("a rolling restart stops no node while a replica is held back, and not
 
     REQUIRE(test::run_rmqha({"cluster", "resume", "--name", cluster.name(), "3"}).status == 0);
     CHECK(cluster.report({"cluster", "rolling-restart", "--yes", "--format", "json"}, 0).at("restarted").size() == 3);
-    auto const account = traffic.finish();
-    CHECK(account.confirmed > 1000);
-    CHECK(account.lost == 0);
+    traffic.check_nothing_lost();
 }
 
 TEST_CASE("a rolling restart ends when something is in doubt, and goes on from there", "[own]")
@@ -225,9 +218,7 @@ TEST_CASE("a rolling restart ends when something is in doubt, and goes on from t
         CHECK(rest.at("restarted") == json{"rabbit2@localhost", "rabbit3@localhost"});
         CHECK_THAT(cluster.run({"cluster", "rolling-restart", "--resume", "--yes"}).errors,
                    Contains("no interrupted run"));
-        auto const account = traffic.finish();
-        CHECK(account.confirmed > 1000);
-        CHECK(account.lost == 0);
+        traffic.check_nothing_lost();
     }
     {
         INFO("a hook that installs nothing ends an upgrade at the first node");
@@ -285,9 +276,7 @@ TEST_CASE("a cluster is upgraded node by node under load, or told which release 
     INFO(done.output << done.errors);
     REQUIRE(done.status == 0);
     CHECK(json::parse(done.output).at("restarted").size() == 3);
-    auto const account = traffic.finish();
-    CHECK(account.confirmed > 1000);
-    CHECK(account.lost == 0);
+    traffic.check_nothing_lost();
     auto const overview = test::LiveCluster(cluster.name()).manage(2, "GET", "/api/overview");
     CHECK(json::parse(overview.body).at("rabbitmq_version") == next.version);
 }

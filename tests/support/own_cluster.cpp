@@ -14,14 +14,22 @@
 namespace rmqha::test {
 namespace {
 
-void run(std::vector<std::string> const& words)
+std::string run(std::vector<std::string> const& words)
 {
     auto const done = run_rmqha(words);
     CAPTURE(words, done.output, done.errors);
     REQUIRE(done.status == 0);
+    return done.output;
 }
 
 } // namespace
+
+std::string run_tool(std::string const& cluster, std::string const& node, std::vector<std::string> const& argv)
+{
+    std::vector<std::string> words{"cluster", "ctl", "--name", cluster, node, "--"};
+    words.insert(words.end(), argv.begin(), argv.end());
+    return run(words);
+}
 
 OwnCluster::OwnCluster(provision::Server const& server, std::vector<std::string> const& options)
     : m_name(unique_name("own"))
@@ -39,13 +47,6 @@ OwnCluster::OwnCluster(provision::Server const& server, std::vector<std::string>
 OwnCluster::~OwnCluster()
 {
     run_rmqha({"cluster", "down", "--name", m_name});
-}
-
-void OwnCluster::tool(std::vector<std::string> const& argv) const
-{
-    std::vector<std::string> words{"cluster", "ctl", "--name", m_name, "1", "--"};
-    words.insert(words.end(), argv.begin(), argv.end());
-    run(words);
 }
 
 void OwnCluster::isolate(std::string const& node) const
@@ -72,6 +73,12 @@ std::string OwnCluster::install_command(provision::Server const& next) const
                        (m_cluster.folder / "manifest.json").string());
 }
 
+void OwnCluster::wipe(std::string const& node) const
+{
+    std::filesystem::remove_all(m_cluster.folder / "data" / node);
+    std::filesystem::remove(m_cluster.folder / "data" / (node + "-feature_flags"));
+}
+
 void OwnCluster::separate() const
 {
     std::vector<std::string> words{"cluster", "stop", "--name", m_name};
@@ -81,8 +88,7 @@ void OwnCluster::separate() const
     run(words);
     for (auto const& node : m_cluster.nodes) {
         isolate(node.name);
-        std::filesystem::remove_all(m_cluster.folder / "data" / node.name);
-        std::filesystem::remove(m_cluster.folder / "data" / (node.name + "-feature_flags"));
+        wipe(node.name);
         auto const cookie = m_cluster.folder / provision::cookie_file_of(node);
         std::filesystem::remove(cookie);
         base::write_file(cookie, fmt::format("COOKIE{}", node.number), 0400);
@@ -93,11 +99,21 @@ void OwnCluster::separate() const
     // One that is stopped before it has a database looks for peers at its next start: for many minutes on a busy
     // machine.
     for (auto const& node : m_cluster.nodes) {
-        REQUIRE(wait_until(std::chrono::minutes(5), [&] {
-            return run_rmqha({"cluster", "ctl", "--name", m_name, node.name, "--", "rabbitmqctl", "await_startup"})
-                       .status == 0;
-        }));
+        await_startup(node.name);
     }
+}
+
+void OwnCluster::start_alone(std::string const& node) const
+{
+    run({"cluster", "restart", "--name", m_name, node, "--no-wait"});
+    await_startup(node);
+}
+
+void OwnCluster::await_startup(std::string const& node) const
+{
+    REQUIRE(wait_until(std::chrono::minutes(5), [&] {
+        return run_rmqha({"cluster", "ctl", "--name", m_name, node, "--", "rabbitmqctl", "await_startup"}).status == 0;
+    }));
 }
 
 } // namespace rmqha::test
