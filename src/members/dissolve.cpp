@@ -20,9 +20,13 @@ Step end_node(Node const& node, Node const* peer, std::string const& held)
     auto const& places = node.places;
     Step step{.code = "dissolve",
               .node = node.name,
-              .reason = peer == nullptr ? "the last one" : fmt::format("to leave the cluster of {}", peer->name),
+              .reason = peer == nullptr ? "no other node is in its cluster"
+                                        : fmt::format("to leave the cluster of {}", peer->name),
               .loss = held.empty() ? "all data of the cluster" : held,
               .commands = {}};
+    if (node.serves && peer != nullptr) { // a queue of two members needs its vote for that
+        step.commands.push_back({peer->name, Words{"rabbitmq-queues", "shrink", node.name}});
+    }
     if (node.serves) {
         step.commands.push_back({node.name, Words{"rabbitmqctl", "stop_app"}});
     }

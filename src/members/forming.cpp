@@ -252,6 +252,7 @@ std::vector<recover::Decision> plan_form(Blueprint const& cluster, JoinWanted co
 procedure::Outcome dissolve(std::vector<std::string> const& nodes, World world)
 {
     world.done = "dissolved";
+    world.attempts = 2; // forget_cluster_node removes the node even when it fails for a queue or stream
     Dissolving dissolving(nodes, world);
     return procedure::run(dissolving, world);
 }

@@ -142,7 +142,9 @@ TEST_CASE("separate nodes become one cluster, once, and are separate again in th
     Words const reach{"--context", nodes.name()};
     check_forms(nodes, reach);
 
-    CHECK(test::run_rmqha({"--context", nodes.name(), "queue", "declare", "orders", "--type", "quorum"}).status == 0);
+    // Its leader is on the second node, which leaves when the queue has two members left.
+    auto const* const quorum = R"({"durable": true, "arguments": {"x-queue-type": "quorum"}})";
+    CHECK(test::LiveCluster(nodes.name()).manage(2, "PUT", "/api/queues/%2F/orders", quorum).status == 201);
     auto const file = nodes.file().string();
     auto const planned = test::run_rmqha({"--context", nodes.name(), "cluster", "dissolve", file, "--emit", "sh"});
     CHECK_THAT(planned.output, Contains("This deletes: 1 queue (orders)"));

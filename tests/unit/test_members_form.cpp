@@ -198,10 +198,10 @@ TEST_CASE("a cluster is dissolved from its last node to its first", "[members]")
             verbs.push_back(step->commands[i].node + ": " + (argv == nullptr ? "stop" : argv->at(1)));
         }
     }
-    CHECK(verbs == Lines{"rabbit@c: stop_app", "rabbit@a: forget_cluster_node", "rabbit@c: reset", "rabbit@c: stop",
-                         "rabbit@c: -rf", "rabbit@b: stop_app", "rabbit@a: forget_cluster_node", "rabbit@b: reset",
-                         "rabbit@b: stop", "rabbit@b: -rf", "rabbit@a: stop_app", "rabbit@a: reset", "rabbit@a: stop",
-                         "rabbit@a: -rf"});
+    CHECK(verbs == Lines{"rabbit@a: shrink", "rabbit@c: stop_app", "rabbit@a: forget_cluster_node", "rabbit@c: reset",
+                         "rabbit@c: stop", "rabbit@c: -rf", "rabbit@a: shrink", "rabbit@b: stop_app",
+                         "rabbit@a: forget_cluster_node", "rabbit@b: reset", "rabbit@b: stop", "rabbit@b: -rf",
+                         "rabbit@a: stop_app", "rabbit@a: reset", "rabbit@a: stop", "rabbit@a: -rf"});
     kill(facts, k_b);
     facts.node(k_b).has_data = true;
     facts.node(k_c).members = {k_a, k_b, k_c, "rabbit@d"};
