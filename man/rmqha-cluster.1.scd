@@ -390,9 +390,9 @@ After the node has joined, the cluster must accept a change of its metadata. If 
 fails half-way, the node is removed again. Then each quorum queue with fewer than three members gets one on
 the new node, and the command waits until it has caught up. An interruption takes effect between these steps.
 
-With Khepri, a cluster of one node has no majority if its second node dies while joining: no queue can be declared.
-Run *join* or *form* again. If that node's log shows the unfinished join, the first node continues alone at once, the
-data folder of the second is moved aside, and it joins again.
+With Khepri, if the second node of a cluster dies while joining, the first loses its majority, and no queue can be
+declared. Run *join* or *form* again. If the second node's log shows the unfinished join, rmqha lets the first node
+continue alone, moves the second node's data folder aside, and repeats the join.
 
 _NODE_
 	Node to add: rabbit@rabbit4, or its host. In a local cluster, its number is enough.

@@ -168,7 +168,7 @@ recover::Decision shrink_step(ForgetFacts const& facts, Node const& peer, recove
         return facts.remains
                    ? Stuck{leaver, "it is still a member of " + base::counted(*facts.remains, "queue"),
                            "Find them with rmqha queue list --all-vhosts. A queue needs a majority to lose a member."}
-                   : Stuck{leaver, "it is not in the cluster, but it is not known whether queues still count it in",
+                   : Stuck{leaver, "it has left the cluster, but it is not known whether queues still list it",
                            "Run the same command again to check."};
     }
     Step step{.code = "shrink",

@@ -102,15 +102,15 @@ private:
     base::TimePoint m_deadline;
 };
 
-/// Fills in what `facts` have besides their nodes; what they know already and cannot have changed is not asked again.
-/// `only`: this node, and those that were never asked.
+/// Adds the version, settings, plugins and holdings of each host to `facts`, or of the node `only` if one is given.
+/// Answers that are still valid are reused.
 void ask_hosts(FormFacts& facts, std::string const& only, recover::Lookout const& lookout, World const& world)
 {
     auto const old = facts;
     auto const until = lookout.look_until();
     std::map<std::string, std::future<Host>> hosts;
     for (auto const& node : old.nodes.nodes) {
-        if (node.unreached.empty() && (only.empty() || node.name == only || !old.versions.contains(node.name))) {
+        if (node.unreached.empty() && (only.empty() || node.name == only)) {
             hosts[node.name] = std::async(std::launch::async, [&] { return HostLook(node, world, until).take(old); });
         }
     }

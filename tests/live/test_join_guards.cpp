@@ -1,4 +1,4 @@
-// Joins that the broker lets do harm, and rmqha does not.
+// Harmful joins that the broker allows and rmqha refuses.
 #include "live/remote_hosts.hpp"
 
 #include "base/file.hpp"

@@ -25,6 +25,7 @@ public:
     provision::LocalCluster const& cluster() const { return m_cluster; }
     provision::NodePorts const& ports() const { return m_cluster.nodes.front().ports; }
 
+    /// run_tool() against the first node.
     void tool(std::vector<std::string> const& argv) const { run_tool(m_name, "1", argv); }
 
     /// From its next start on, this node ("rabbit2@localhost") finds no peers by itself: one that begins anew is a
