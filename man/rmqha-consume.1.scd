@@ -150,9 +150,9 @@ _1h_, _2026-01-31T12:00:00Z_, _2026-01-31_
 	The first chunk that reaches this age or time; some of its messages may be older.
 
 At the end, rmqha reports the next offset: the one after the last message up to which everything is done.
-After the loss of a node, it continues there. No message is missed, but some may come twice. With *--offset
-next*, or without *--offset*, this is so from the first message on; with *--offset next*, messages that arrive
-during an outage before the first one are not missed either.
+After the loss of a node, it continues there. No message is missed, but some may come twice. The exception: if
+the node is lost before the first message has arrived and *--offset* was not given, messages published during the
+outage are skipped. Give *--offset next* to get these too.
 
 *--peek* and *--auto-ack* do not work with streams. *--on-failure reject* skips the message; *requeue* is
 refused, because messages cannot return to a stream. RabbitMQ serves a stream only on nodes that have a

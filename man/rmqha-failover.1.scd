@@ -236,14 +236,14 @@ another one takes over as soon as it would count a node as down (*--interval* ti
 and 15 seconds). If that node freezes or loses its network, it depends on the broker:
 
 *RabbitMQ 4.3 and later*
-	Another controller, as soon as above.
+	Another controller takes over, in the same time.
 
 *RabbitMQ 4.0 to 4.2*
-	The same controller, through another node. If it was lost with the node, another one acts when the
+	The same controller continues through another node. If it was lost too, another one takes over when the
 	cluster has noticed (_net\_ticktime_, a minute).
 
 *RabbitMQ 3.8 to 3.13*
-	Another controller, when the cluster has noticed.
+	Another controller takes over when the cluster has noticed.
 
 If the frozen node led the queue _rmqha.failover_, add ten seconds: RabbitMQ needs this long to elect another
 leader.

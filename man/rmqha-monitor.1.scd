@@ -68,8 +68,8 @@ the second level of their threshold on.
 
 *QUEUE-DOWN* (queues)
 	Critical: the queue is unavailable: its majority, leader or node is missing. For a stream also: all its
-	replicas are on nodes in maintenance mode, or the stream coordinator has lost its majority. It runs on
-	every node. That a node has come back without it is reported by RabbitMQ 4.0 to 4.2 only.
+	replicas are on nodes in maintenance mode, or the stream coordinator has lost its majority. The
+	coordinator has a member on every node; only RabbitMQ 4.0 to 4.2 report a running node that lacks it.
 
 *QUEUE-CRITICAL* (queues)
 	The queue would be unavailable after the loss of one more node.
@@ -189,8 +189,8 @@ needs them.
 *--for* _N_
 	@help. Until then it is listed as not counted yet.
 	It is resolved by the first run that does not see it. If a run could not check it, it stays as it was,
-	as does the backlog of a queue whose node is down. What could not be checked is reported at once,
-	unless an earlier run has known it.
+	as does the backlog of a queue whose node is down. In the very first run, what could not be checked
+	is reported at once.
 
 *--changes-only*
 	@help. The exit code is not affected.

@@ -238,8 +238,8 @@ _FILE_
 Applies the policies of a file. Policies that are already the same are not touched, so a second run changes
 nothing.
 
-New policies come first, then changes, then deletions. A change waits if a queue would otherwise lose a key,
-such as its mirrors, that it has before and after; this works as far as such an order exists.
+New policies come first, then changes, then deletions. Where possible, the changes are ordered so that no queue
+loses a key in between: without _ha-mode_, for example, it would drop its mirrors.
 
 Before the first change, the current policies of these vhosts are saved to a file that can restore them. There
 is a warning for keys that the broker no longer accepts, such as those for mirrors on RabbitMQ 4. It asks

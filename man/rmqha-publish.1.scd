@@ -19,7 +19,7 @@ header _x-rmqha-seq_, unless *--no-ids* is given.
 
 The broker returns messages that no queue receives. These count as failed, unless *--no-mandatory* is given. A
 summary shows how many messages were confirmed, resent, returned, refused, not sent and possibly duplicated.
-_unknown_ were sent, and never answered.
+Messages counted as _unknown_ were sent, but the broker never answered.
 
 # OPTIONS
 
@@ -77,9 +77,8 @@ _BODY_
 *--failed* _FILE_
 	@help. Each is an envelope
 	with its fate and the reason. If rmqha is stopped or finds no node, messages that were read but not
-	sent are saved too. From a pipe, this includes up to 1 MiB that it still holds, up to an incomplete
-	record or the first one that is not a message (not with *--checkpoint*, which reads them again).
-	Everything else is still in the input. The file is created, readable only by its owner, before
+	sent are saved too. Without *--checkpoint*, so are up to 1 MiB of messages still waiting in an input
+	pipe, as far as the first incomplete or invalid record. Everything else is still in the input. The file is created, readable only by its owner, before
 	anything is sent; existing content is kept. It is complete and on disk when rmqha ends. If it cannot
 	be written, no more messages are read. Cannot be combined with *--no-confirm*.
 

@@ -351,7 +351,7 @@ there lives on a single node. See *FROM MIRRORED TO QUORUM QUEUES* for the whole
 	messages go to a spare queue, _QUEUE_.rmqha, and back. Bindings overlap, so that no message is lost, but
 	some can arrive twice, and newer ones before older ones. The classic queue is deleted only when the broker finds
 	it empty and unused. Messages sent through the default exchange, dead letters included, cannot be redirected: those sent at the
-	moment of the replacement are lost. The command refuses queues without bindings, which have no other messages,
+	moment of the replacement are lost. The command refuses queues without bindings, which get all messages that way,
 	until you pause their publishers and add *--accept* default-exchange. It also refuses if a policy would drop
 	messages from the spare queue that the classic queue keeps.
 

@@ -50,7 +50,7 @@ _FILE_
 *--prune*
 	Delete what the files leave out: everything in the vhosts that they list under _vhosts_; elsewhere, only
 	the kinds of objects that the files define in that vhost. Patterns do not count. A file without _queues_
-	deletes no queue; with _queues = []_, it deletes all of the listed vhosts.
+	deletes no queue; with _queues = []_, it deletes all queues in the listed vhosts.
 
 *--prune-cluster*
 	@help. The user who is logged in is never deleted.

@@ -341,9 +341,8 @@ Otherwise, commands for a vhost or queue with a slash in its name fail with an e
 
 Some tasks need access to a node's host: to start its service, to run *rabbitmqctl*, or to read its log. These
 are *failover drill*, *failover recover*, *failover diagnose*, the *cluster* commands that change or restart
-nodes, and, up to RabbitMQ 3.12, *queue repair*. They
-reach clusters made by *rmqha cluster up* in the same way as *rmqha cluster*, other nodes on this host
-directly, and all others by *ssh*, or in containers by *docker* or *kubectl*.
+nodes, and, up to RabbitMQ 3.12, *queue repair*. Nodes on this host are reached directly, including those of
+*rmqha cluster up*. All others are reached by *ssh* or, in containers, by *docker* or *kubectl*.
 
 *rmqha* runs the system's *ssh* with the user's configuration, keys and agent. It must be able to log in
 without a question (test it with _ssh HOST true_), know the host's key, and find a POSIX shell there. The host
