@@ -71,12 +71,19 @@ json forget(Words reach, std::string const& node, int status)
     return json::parse(Shrinking::run(reach, status));
 }
 
+void wait_until_spared(Words reach, std::string const& node)
+{
+    reach.insert(reach.end(), {"cluster", "forget", node + "@localhost", "--dry-run"});
+    CHECK(test::wait_until(5min, [&] { return test::run_rmqha(reach).status == 0; }));
+}
+
 /// `without_third`: the way to the nodes once the host of the third is gone.
 void check_forgets(Shrinking const& cluster, Words const& reach, Words const& without_third)
 {
     auto const& own = cluster.own();
     {
         INFO("a node that runs");
+        wait_until_spared(reach, "rabbit5"); // RabbitMQ 3.10 reports the members of a new stream some seconds late
         forget(reach, "rabbit5", 0);
         cluster.check_members(4);
     }
@@ -98,9 +105,7 @@ void check_forgets(Shrinking const& cluster, Words const& reach, Words const& wi
     {
         INFO("a host that is gone");
         Shrinking::run({"cluster", "restart", "--name", own.name(), "--no-wait", "2"});
-        auto plan = without_third;
-        plan.insert(plan.end(), {"cluster", "forget", "rabbit3@localhost", "--dry-run"});
-        CHECK(test::wait_until(5min, [&] { return test::run_rmqha(plan).status == 0; })); // queues elect leaders
+        wait_until_spared(without_third, "rabbit3"); // queues elect leaders
         forget(without_third, "rabbit3", 0);
         cluster.check_members(2);
     }
