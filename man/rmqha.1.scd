@@ -462,7 +462,7 @@ _~/.local/state/rmqha/_
 	The deadline passed, or a node did not answer, for example because it is frozen.
 
 *76*
-	The other side does not speak the protocol, as when *--node* names the management port.
+	The other side does not speak the protocol, as when *--tls* is used on a port without TLS.
 
 *77*
 	Access denied: wrong login or missing permission.
