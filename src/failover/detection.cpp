@@ -194,7 +194,8 @@ public:
                              ? "; all its ports are closed: it is in maintenance mode, which this broker does not "
                                "report, or still starting"
                              : "; all its ports are closed: it is still starting, or the address is wrong";
-            found.remedy = "rmqha failover recover " + node.label() + "(ends maintenance mode, or waits for the start)";
+            found.remedy =
+                fmt::format("rmqha failover recover {} (ends maintenance mode, or waits for the start)", node.label());
             return found;
         }
         found.remedy = remedy_among(m_findings, node.label(),

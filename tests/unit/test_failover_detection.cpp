@@ -141,7 +141,7 @@ TEST_CASE("closed ports of a running node may mean maintenance, where the broker
     snapshot.gaps.push_back({"NODE-MAINTENANCE", "cluster", "this broker does not report maintenance mode", {}, true});
     auto const one = second(snapshot);
     CHECK_THAT(one.why, Contains("in maintenance mode, which this broker does not report"));
-    CHECK_THAT(one.remedy, Contains("rmqha failover recover r2@h2"));
+    CHECK_THAT(one.remedy, Contains("rmqha failover recover r2@h2 ("));
     snapshot.nodes[1].metrics = test::answered_in(1ms); // then it is only the port that is wrong
     CHECK(second(snapshot).why == "running, but AMQP at h2:5672 failed: refused");
 }
