@@ -118,7 +118,7 @@ void Merged::add_uris(Source const& source, std::size_t rank)
         uri.refuse(error.what(), error.hint());
     }
     if (ends_in_slash(uri.texts) && find("vhost") == nullptr) {
-        m_notes.push_back(uri.place + ": no vhost after the slash");
+        m_notes.push_back(uri.place + R"(: no vhost after the slash; using the context's, or else "/")");
     }
     bool const password_known = find("password_file") != nullptr || find("password_command") != nullptr;
     auto const* const user = find("user");
