@@ -51,10 +51,10 @@ bool ended_ok(base::Finished const& answer)
     return answer.status == 0;
 }
 
-/// 3.8 has no health checks to ask, and no metrics of single queues: what only they tell is unknown there.
+/// Up to 3.8.9 there are no health checks to ask: what only they tell is unknown there.
 bool tells_little(test::LiveCluster const& cluster)
 {
-    return cluster.version().starts_with("3.8.");
+    return std::regex_match(cluster.version(), std::regex(R"(3\.8\.\d)"));
 }
 
 /// A queue with one message, seen by a check that allows none.
@@ -250,7 +250,7 @@ TEST_CASE("monitor check names the member of a quorum queue that stands still, a
         test::run_rmqha({"--context", cluster.name(), "queue", "declare", queue.name(), "--type", "quorum"}).status ==
         0);
     std::vector<std::string> const words{"REPLICA-LAGGING", "--replica-lag-max", "100"};
-    if (tells_little(cluster)) {
+    if (cluster.version().starts_with("3.8.")) { // it has no metrics of members
         CHECK(check(cluster, words).status == 3);
         return;
     }

@@ -401,7 +401,10 @@ TEST_CASE("a queue with any argument is migrated, or stays classic because the b
             continue;
         }
         queue["arguments"]["x-queue-type"] = "quorum";
-        bool const accepted = migration.declare(migration.to.name(), "as-it-is-" + key, queue) == 201;
+        if (key == "x-overflow") { // what it becomes
+            queue["arguments"][key] = "reject-publish";
+        }
+        bool const accepted = migration.declare(migration.to.name(), "by-hand-" + key, queue) == 201;
         auto const migrated = migration.rmqha(
             {"queue", "migrate", key, k_no_limit, "--to-vhost", migration.to.name(), "--accept", key, "--yes"});
         INFO(migrated.errors);
