@@ -7,6 +7,7 @@
 #include "provision/processes.hpp"
 #include "support/brokers.hpp"
 #include "support/catch.hpp"
+#include "support/terminal.hpp"
 
 #include <nlohmann/json.hpp>
 #include <sys/wait.h>
@@ -339,6 +340,32 @@ TEST_CASE("a node that ends while it boots fails cluster up, and nothing is left
     CHECK(status == 69);
     CHECK(provision::processes_of(id).empty());
     CHECK_FALSE(fs::exists(own.folder()));
+}
+
+TEST_CASE("cluster down --all asks on a terminal before it removes queues", "[own][once]")
+{
+    auto const server = test::server_under_test();
+    // Apart from the clusters of other tests, and where scripts/test finds it, should this test not come to its end.
+    auto const home = provision::clusters_home().parent_path().parent_path() / "users" / test::unique_name("all");
+    std::vector<std::string> const apart{"XDG_STATE_HOME=" + (home / "state").string(),
+                                         "XDG_CONFIG_HOME=" + (home / "config").string()};
+    OwnCluster const own(server);
+    auto up = own.up_words(1);
+    up.insert(up.end(), {"--base-port", "15200"}); // the others are not known there: far from all of them
+    REQUIRE(test::run_rmqha(up, apart).status == 0);
+    CHECK(test::run_rmqha({"--context", own.name(), "queue", "declare", "kept"}, apart).status == 0);
+    auto const answer = [&](char const* keys) {
+        test::Terminal terminal({"env", apart[0], apart[1], test::rmqha_binary(), "cluster", "down", "--all"}, {});
+        CHECK(terminal.shows("remove cluster"));
+        terminal.type(keys);
+        return terminal.wait(5min);
+    };
+    auto const folder = home / "state/rmqha/clusters" / own.name();
+    CHECK(answer("n\n") == 1);
+    REQUIRE(fs::exists(folder));
+    CHECK(answer("y\n") == 0);
+    REQUIRE_FALSE(fs::exists(folder));
+    fs::remove_all(home);
 }
 
 TEST_CASE("an ordinary user has clusters of their own, and a chroot is root's", "[own]")

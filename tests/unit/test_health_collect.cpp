@@ -458,3 +458,15 @@ TEST_CASE("members of the streams that matter are asked for where the list lacks
     };
     CHECK(members().empty());
 }
+
+TEST_CASE("each queue that nodes count adds to the time there is for listing them")
+{
+    test::FakeTransport transport;
+    answer_as_recorded(transport);
+    auto asked = options();
+    asked.per_queue = 1s;
+    base::Stop const stop;
+    auto const answers = collect(asked, transport, stop);
+    CHECK(answers.added >= 3s);
+    CHECK(transport.deadline() == asked.deadline + answers.added);
+}

@@ -565,6 +565,22 @@ TEST_CASE("QUEUE-NO-CONSUMER: messages wait and nobody consumes, only when consu
     CHECK(none("QUEUE-NO-CONSUMER", snapshot));
 }
 
+TEST_CASE("QUEUE-NO-CONSUMER: not of the controllers' queue, which keeps a message while none runs")
+{
+    auto snapshot = healthy_snapshot();
+    queue_of(snapshot).messages = queue_of(snapshot).messages_ready = 1;
+    queue_of(snapshot).consumers = 0;
+    queue_of(snapshot).name = "rmqha.failover";
+    CHECK(none("QUEUE-NO-CONSUMER", snapshot));
+}
+
+TEST_CASE("ALARM-DISK: the remedy allows for a limit above the disk's size")
+{
+    auto snapshot = healthy_snapshot();
+    snapshot.nodes.front().disk_alarm = true;
+    CHECK_THAT(the("ALARM-DISK", snapshot).remedy, Catch::Contains("rabbitmqctl -n r1@h1 set_disk_free_limit"));
+}
+
 TEST_CASE("LEADERS-SKEWED: one running node leads far more than its share")
 {
     auto snapshot = healthy_snapshot();
