@@ -9,6 +9,7 @@
 #include "base/units.hpp"
 #include "output/table.hpp"
 #include "policy/key.hpp"
+#include "policy/pitfalls.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -196,16 +197,28 @@ void foresee(Context& context, DeclareOptions const& options, amqp::QueueSpec co
                               : fmt::format("would declare {} {}", noun_of(options.arguments.type), what));
 }
 
+/// Arguments that this broker accepts, and that lose messages there.
+void warn_of_losses(Context& context, management::PolicyQueue const& queue, std::string const& version)
+{
+    for (auto const& pitfall : policy::pitfalls_of(queue, {}, policy::rules_of(version))) {
+        if (pitfall.key != "dead-letter-strategy") { // has a warning of its own: a policy may add what it lacks
+            context.console.warn(pitfall.text);
+        }
+    }
+}
+
 base::ExitCode declare(Context& context, DeclareOptions const& options)
 {
     auto const spec = spec_of(options);
-    if (policy::lacks_for_at_least_once(asked_queue(options, spec.arguments).arguments, "x-")) {
+    auto const asked = asked_queue(options, spec.arguments);
+    if (policy::lacks_for_at_least_once(asked.arguments, "x-")) {
         context.console.warn("--dead-letter-strategy at-least-once: has no effect without --overflow reject-publish "
                              "and --dead-letter-exchange, unless a policy sets them");
     }
     auto const deadline = deadline_after_login(context, k_declare_time);
     auto connector = make_connector(context, "queue declare");
     auto attempt = connector.connect(deadline);
+    warn_of_losses(context, asked, attempt.server ? attempt.server->version : std::string());
     if (context.dry_run()) {
         foresee(context, options, spec, exists(*attempt.channel, spec.name, deadline));
         attempt.channel->close(deadline);

@@ -282,6 +282,26 @@ TEST_CASE("a member that has died on a node that runs counts neither for the que
     CHECK(status_of({"queue", "status", "orders", "--wait", "healthy", "--deadline", "5m"}) == 0);
 }
 
+TEST_CASE("declaring a delivery limit of -1 warns where the broker takes it for 0", "[live]")
+{
+    Queues const queues;
+    auto const declared = queues.rmqha({"queue", "declare", "q", "--argument", "x-delivery-limit:int=-1", "--dry-run"});
+    INFO(declared.errors);
+    CHECK(declared.status == 0);
+    CHECK(Contains("drops every message").match(declared.errors) == queues.cluster.version().starts_with("3."));
+}
+
+TEST_CASE("messages that came a moment ago are counted before a queue is deleted", "[live]")
+{
+    Queues queues;
+    queues.declare(1, "fresh", k_quorum);
+    for (int count = 1; count <= 3; ++count) { // the broker's statistics are renewed every 5 s
+        queues.publish("fresh", 1);
+        CHECK_THAT(queues.rmqha({"queue", "delete", "fresh"}).errors,
+                   Contains("with " + std::to_string(count) + " message"));
+    }
+}
+
 TEST_CASE("queues are deleted and purged as planned, and what cannot be is said", "[live][main]")
 {
     Queues queues;
