@@ -110,6 +110,11 @@ the second level of their threshold on.
 *QUEUE-BACKLOG* (backlog)
 	The queue has too many messages.
 
+*QUEUE-DEAD-LETTERS* (backlog)
+	A quorum queue with dead-letter-strategy at-least-once keeps dead letters that their target does not accept, and they take more than
+	half of its max-length or max-length-bytes. Critical: it is full and rejects publishers. In a queue without a limit they count as
+	QUEUE-BACKLOG. Their bytes are known only with management statistics.
+
 *QUEUE-NO-CONSUMER* (consumers)
 	Messages are waiting and there is no consumer.
 
@@ -365,7 +370,7 @@ worse when lower, the second number is the lower one.
 	limits them.
 
 *--queue-backlog-max* _LEVELS_
-	@help. Both ready and unacknowledged messages count.
+	@help. Ready and unacknowledged messages count, and the dead letters that a queue keeps.
 
 *--certificate-days-min* _LEVELS_
 	@help.

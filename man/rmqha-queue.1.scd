@@ -129,7 +129,8 @@ _PATTERN_
 	@help.
 
 *--at-risk*
-	@help. A queue that is meant to have a single copy is listed only while it is unavailable.
+	@help. A queue that is meant to have a single copy is listed only while it is unavailable. A queue that is full of dead
+	letters, and so rejects publishers, counts as unavailable.
 
 *--leaderless*
 	@help.

@@ -246,6 +246,13 @@ groups:
         annotations:
           summary: "{{ $value }} queues of {{ $labels.cluster }} are long"
           description: Consumers do not keep up. Run "rmqha queue list --sort messages" to list the queues.
+      - alert: RabbitmqDeadLettersStuck
+        expr: last_over_time(sum by (cluster, code) (rmqha_findings{code="QUEUE-DEAD-LETTERS",severity=~"WARNING|CRITICAL"})[3m:]) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Dead letters fill {{ $value }} queues of {{ $labels.cluster }}"
+          description: Their target does not accept them, and a full queue rejects publishers. Run "rmqha monitor status"; it names the queues.
       - alert: RabbitmqQueueWithoutConsumer
         expr: last_over_time(rmqha_findings{code="QUEUE-NO-CONSUMER",severity=~"WARNING|CRITICAL"}[5m:]) > 0
         for: 15m

@@ -43,6 +43,7 @@ std::string in_short(Finding const& finding)
         {"STREAM-ONE-REPLICA", "only one replica"},
         {"QUEUE-BACKLOG", "backlog"},
         {"QUEUE-NO-CONSUMER", "no consumer"},
+        {"QUEUE-DEAD-LETTERS", "dead letters"},
     };
     if (finding.severity == Severity::unknown) {
         return "unknown";

@@ -5,9 +5,11 @@
 #include "management/answer.hpp"
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace rmqha::health {
@@ -52,6 +54,8 @@ struct ClusterAnswers {
     std::string queues_asked{}; ///< address of the node last asked for them; empty when there was none to ask
     /// Asked only when a running node's metrics did not tell the depths.
     std::optional<management::Answer<std::vector<management::Queue>>> statistics{};
+    /// By vhost and name, of the queues that may have some.
+    std::map<std::pair<std::string, std::string>, management::Answer<management::DeadLetters>> dead_letters{};
     std::optional<management::Answer<management::ClientTotals>> client_totals{};
     std::vector<Client> clients{};
     /// Whose queues `queues` does not have, for want of permissions.

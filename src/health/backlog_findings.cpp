@@ -8,6 +8,40 @@
 namespace rmqha::health {
 namespace {
 
+constexpr auto* k_take_dead_letters =
+    "check that the dead-letter target exists, is up and is not full; to find missing ones: rmqha policy lint";
+
+/// A few are always on their way. With half of a limit they are not, and beyond it the queue rejects all publishers.
+std::optional<Finding> dead_letters(Queue const& queue)
+{
+    if (!queue.dead_letters) {
+        return std::nullopt;
+    }
+    auto const& letters = *queue.dead_letters;
+    auto const exceed = [&](std::uint64_t parts) -> std::string {
+        if (letters.max_length && letters.messages > *letters.max_length / parts) {
+            return "max-length " + base::format_count(*letters.max_length);
+        }
+        if (letters.max_length_bytes && letters.bytes > *letters.max_length_bytes / parts) {
+            return "max-length-bytes " + base::format_size(*letters.max_length_bytes);
+        }
+        return {};
+    };
+    bool const full = !exceed(1).empty();
+    auto const limit = exceed(full ? 1 : 2);
+    if (limit.empty()) {
+        return std::nullopt;
+    }
+    return Finding{.code = k_dead_letters,
+                   .severity = full ? Severity::critical : Severity::warning,
+                   .object = queue_label(queue),
+                   .evidence = fmt::format("{} not accepted by the target: the queue is {} ({})",
+                                           base::counted(letters.messages, "dead letter"),
+                                           full ? "full and rejects publishers" : "more than half full", limit),
+                   .remedy = k_take_dead_letters,
+                   .cause = k_dead_letters};
+}
+
 std::optional<Finding> backlog(Queue const& queue, Rules const& rules)
 {
     // As many as the limit are still allowed: the level is reached by one more.
@@ -17,23 +51,31 @@ std::optional<Finding> backlog(Queue const& queue, Rules const& rules)
         return std::nullopt;
     }
     auto const ready = queue.messages_ready ? std::min(*queue.messages_ready, all) : all;
-    auto const held = all - ready;
-    auto const parts =
-        held == 0 ? std::string()
-                  : fmt::format(": {} ready, {} unacknowledged", base::format_count(ready), base::format_count(held));
-    return Finding{
-        .code = "QUEUE-BACKLOG",
-        .severity = broken->severity,
-        .object = queue_label(queue),
-        .evidence = fmt::format("{} messages{} (queue_backlog_max {})", base::format_count(all), parts,
-                                base::format_count(static_cast<std::uint64_t>(broken->limit))),
-        .remedy = held > ready ? "find the consumers that hold them unacknowledged (adding consumers would not help): "
-                                 "rabbitmqctl list_channels user connection messages_unacknowledged"
-                               : "add consumers, or raise queue_backlog_max if this is expected",
-        .cause = "QUEUE-BACKLOG",
-        .value = static_cast<double>(all),
-        .limit = static_cast<double>(broken->limit),
-        .unit = "messages"};
+    auto const dead = queue.dead_letters ? std::min(queue.dead_letters->messages, all - ready) : 0;
+    auto const held = all - ready - dead;
+    auto parts = ready == all ? std::string()
+                              : fmt::format(": {} ready, {} unacknowledged", base::format_count(ready),
+                                            base::format_count(held));
+    if (dead > 0) {
+        parts += ", " + base::counted(dead, "dead letter");
+    }
+    auto const* remedy = "add consumers, or raise queue_backlog_max if this is expected";
+    if (dead > std::max(ready, held)) {
+        remedy = k_take_dead_letters;
+    } else if (held > ready) {
+        remedy = "find the consumers that hold them unacknowledged (adding consumers would not help): "
+                 "rabbitmqctl list_channels user connection messages_unacknowledged";
+    }
+    return Finding{.code = "QUEUE-BACKLOG",
+                   .severity = broken->severity,
+                   .object = queue_label(queue),
+                   .evidence = fmt::format("{} messages{} (queue_backlog_max {})", base::format_count(all), parts,
+                                           base::format_count(static_cast<std::uint64_t>(broken->limit))),
+                   .remedy = remedy,
+                   .cause = "QUEUE-BACKLOG",
+                   .value = static_cast<double>(all),
+                   .limit = static_cast<double>(broken->limit),
+                   .unit = "messages"};
 }
 
 } // namespace
@@ -44,6 +86,9 @@ void add_backlog_findings(Queue const& queue, Rules const& rules, std::vector<Fi
         return; // a stream keeps what was consumed: its length is no backlog
     }
     if (auto finding = backlog(queue, rules)) {
+        out.push_back(std::move(*finding));
+    }
+    if (auto finding = dead_letters(queue)) {
         out.push_back(std::move(*finding));
     }
     auto const waiting = queue.messages_ready ? *queue.messages_ready : *queue.messages;

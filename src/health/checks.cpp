@@ -63,7 +63,7 @@ void add_unasked_nodes(Snapshot const& snapshot, std::set<std::string> const& co
 void add_uncounted_queues(Snapshot const& snapshot, std::set<std::string> const& codes, std::vector<Finding>& out)
 {
     std::vector<std::string> unknown;
-    for (char const* const code : {"QUEUE-BACKLOG", "QUEUE-NO-CONSUMER"}) {
+    for (char const* const code : {"QUEUE-BACKLOG", "QUEUE-NO-CONSUMER", k_dead_letters}) {
         if (codes.contains(code)) {
             unknown.emplace_back(code);
         }
@@ -128,7 +128,7 @@ std::vector<Check> const& checks()
         {"memory", {"MEMORY-HIGH", "ALARM-MEMORY"}},
         {"disk", {"DISK-LOW", "ALARM-DISK"}},
         {"descriptors", {"FDS-HIGH", "SOCKETS-HIGH"}},
-        {"backlog", {"QUEUE-BACKLOG"}},
+        {"backlog", {"QUEUE-BACKLOG", "QUEUE-DEAD-LETTERS"}},
         {"consumers", {"QUEUE-NO-CONSUMER"}},
         {"leaders", {"LEADERS-SKEWED"}},
         {"clients",

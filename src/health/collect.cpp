@@ -2,6 +2,7 @@
 
 #include "base/stop.hpp"
 #include "health/asker.hpp"
+#include "health/dead_letters.hpp"
 #include "health/hidden_vhosts.hpp"
 #include "health/members.hpp"
 #include "health/questions.hpp"
@@ -241,6 +242,7 @@ Answers collect(CollectOptions options, http::Transport& transport, base::Stop c
     ask_for_stream_coordinator(answers, options, transport, stop);
     Asker asker(answers, options, transport, stop);
     hear_members(answers, checks, asker);
+    ask_for_dead_letters(answers, asker);
     if (options.clients) {
         answers.cluster.clients = ask_for_clients(answers.cluster, *options.clients, asker);
     }

@@ -13,6 +13,7 @@
 namespace rmqha::health {
 
 inline constexpr char const* k_mirror_unsynced = "MIRROR-UNSYNCED";
+inline constexpr char const* k_dead_letters = "QUEUE-DEAD-LETTERS";
 inline constexpr char const* k_stream_one_replica = "STREAM-ONE-REPLICA";
 
 /// From good to bad. A cluster is as bad as its worst finding.

@@ -199,9 +199,9 @@ std::vector<std::string> from_the_same_question(std::string const& code)
         {"ALARM-MEMORY", {"ALARM-DISK"}},
         {"QUEUE-DOWN",
          {"QUEUE-CRITICAL", "QUEUE-UNDER-REPLICATED", "MIRROR-UNSYNCED", "QUEUE-BACKLOG", "QUEUE-NO-CONSUMER",
-          "LEADERS-SKEWED", "REPLICA-LAGGING", k_stream_one_replica}},
+          "LEADERS-SKEWED", "REPLICA-LAGGING", k_stream_one_replica, k_dead_letters}},
         {"QUEUE-CRITICAL", {k_stream_one_replica}}, // where streams do not report their members
-        {"QUEUE-BACKLOG", {"QUEUE-NO-CONSUMER"}},
+        {"QUEUE-BACKLOG", {"QUEUE-NO-CONSUMER", k_dead_letters}},
     };
     auto const found = k_codes.find(code);
     return found == k_codes.end() ? std::vector<std::string>{} : found->second;

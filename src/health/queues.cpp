@@ -108,6 +108,10 @@ void add_depths(std::vector<Queue>& queues, Snapshot const& snapshot, Answers co
             fill(queue.messages_ready, found->second->messages_ready);
             fill(queue.consumers, found->second->consumers);
         }
+        auto const letters = answers.cluster.dead_letters.find(key);
+        if (letters != answers.cluster.dead_letters.end() && value_of(letters->second) != nullptr) {
+            queue.dead_letters = *value_of(letters->second);
+        }
     }
 }
 

@@ -27,6 +27,7 @@ int points_of(std::string_view code)
         {"MIRROR-UNSYNCED", 5},
         {"QUEUE-BACKLOG", 3},
         {"QUEUE-NO-CONSUMER", 2},
+        {k_dead_letters, 5},
         {"VERSIONS-MIXED", 3},
         {"LEADERS-SKEWED", 2},
         {"LISTENER-MISSING", 15},

@@ -121,6 +121,7 @@ struct Queue : management::Queue {
     std::optional<int> wanted_replicas; ///< leader included: what its policy or arguments ask for
     std::map<std::string, std::uint64_t>
         lags{}; ///< by node: log entries its member is behind the leader, where asked and told
+    std::optional<management::DeadLetters> dead_letters{}; ///< nothing: it holds none back, or a gap says why not
 };
 
 /// A user's connections from one address.

@@ -71,6 +71,7 @@ Queue queue_of(json const& item)
     queue.synchronised_messages = number(item, "sync_messages");
     queue.messages = number(item, "messages");
     queue.messages_ready = number(item, "messages_ready");
+    queue.messages_unacknowledged = number(item, "messages_unacknowledged");
     queue.consumers = number(item, "consumers");
     if (json const* arguments = member(item, "arguments")) {
         queue.type = text(*arguments, "x-queue-type");

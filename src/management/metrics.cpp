@@ -199,6 +199,8 @@ Answer<QueueDepths> read_queue_depths(http::Result const& result)
             depth.messages = whole(sample.value);
         } else if (what == "messages_ready") {
             depth.messages_ready = whole(sample.value);
+        } else if (what == "messages_unacked") {
+            depth.messages_unacknowledged = whole(sample.value);
         } else if (what == "consumers") {
             depth.consumers = whole(sample.value);
         }

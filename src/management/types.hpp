@@ -122,9 +122,18 @@ struct Queue {
     std::vector<std::string> synchronised_mirrors;
     base::Told<std::uint64_t> synchronised_messages; ///< that went to its mirrors, while it synchronises them
     base::Told<int> group_size;                      ///< argument x-quorum-initial-group-size or x-initial-cluster-size
-    base::Told<std::uint64_t> messages;              ///< ready and unacknowledged
+    base::Told<std::uint64_t> messages;              ///< ready, unacknowledged, and what a quorum queue holds back
     base::Told<std::uint64_t> messages_ready;
     base::Told<std::uint64_t> consumers;
+    base::Told<std::uint64_t> messages_unacknowledged{};
+};
+
+/// Those that a quorum queue keeps until their target has confirmed them, and the limits that they count towards.
+struct DeadLetters {
+    std::uint64_t messages = 0;
+    base::Told<std::uint64_t> bytes{};
+    std::optional<std::uint64_t> max_length{}; ///< nothing: no limit
+    std::optional<std::uint64_t> max_length_bytes{};
 };
 
 /// A member of a quorum queue, as it says itself.
@@ -138,9 +147,10 @@ struct RaftMember {
 
 /// Messages and consumers of one queue, as the node that leads it counts them.
 struct QueueDepth {
-    std::uint64_t messages = 0; ///< ready and unacknowledged
+    std::uint64_t messages = 0; ///< see Queue
     std::uint64_t messages_ready = 0;
     base::Told<std::uint64_t> consumers;
+    base::Told<std::uint64_t> messages_unacknowledged{};
 };
 using QueueDepths = std::map<std::pair<std::string, std::string>, QueueDepth>; ///< by vhost and name
 

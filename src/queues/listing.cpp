@@ -29,7 +29,8 @@ health::Severity worst(Listed const& one)
 /// About its copies, not its depth or its consumers.
 bool is_about_copies(health::Finding const& finding)
 {
-    return finding.code != "QUEUE-BACKLOG" && finding.code != "QUEUE-NO-CONSUMER";
+    return finding.code != "QUEUE-BACKLOG" && finding.code != "QUEUE-NO-CONSUMER" &&
+           finding.code != health::k_dead_letters;
 }
 
 health::Finding unknown_members(health::Queue const& queue)
@@ -100,7 +101,10 @@ bool Listed::has(std::string_view code) const
 
 bool Listed::at_risk() const
 {
-    return std::ranges::any_of(findings, is_about_copies);
+    return std::ranges::any_of(findings, [](health::Finding const& finding) {
+        bool const rejects = finding.code == health::k_dead_letters && finding.severity == health::Severity::critical;
+        return rejects || is_about_copies(finding);
+    });
 }
 
 std::vector<Listed> listed(health::Snapshot&& snapshot, health::Rules const& rules)

@@ -302,6 +302,42 @@ TEST_CASE("messages that came a moment ago are counted before a queue is deleted
     }
 }
 
+TEST_CASE("a queue that is full of dead letters is critical until their target exists", "[live]")
+{
+    Queues queues;
+    if (!queues.streams) {
+        SUCCEED("RabbitMQ 3.8 keeps no dead letters");
+        return;
+    }
+    queues.declare(1, "stuck",
+                   {{"x-queue-type", "quorum"},
+                    {"x-dead-letter-exchange", ""},
+                    {"x-dead-letter-routing-key", "target"},
+                    {"x-dead-letter-strategy", "at-least-once"},
+                    {"x-overflow", "reject-publish"},
+                    {"x-message-ttl", 100},
+                    {"x-max-length", 4}});
+    queues.publish("stuck", 5); // one more than the limit is let in
+    base::Finished answer;
+    bool const found = queues.until([&] {
+        answer = queues.rmqha({"monitor", "check", "backlog"});
+        return answer.status == 2;
+    });
+    INFO(answer.output << answer.errors);
+    REQUIRE(found);
+    CHECK_THAT(answer.output, Contains("QUEUE-DEAD-LETTERS") && Contains("5 dead letters"));
+    CHECK(queues.until([&] {
+        auto const status = queues.rmqha({"queue", "status", "stuck"});
+        return status.status == 1 && Contains("QUEUE-DEAD-LETTERS").match(status.output);
+    }));
+    CHECK(queues.rmqha({"publish", "-r", "stuck", "refused", "--deadline", "2s"}).status != 0);
+
+    queues.declare(1, "target", k_quorum);
+    // The broker tries again by itself every three minutes, and at once when a policy changes.
+    REQUIRE(queues.rmqha({"policy", "set", "again", "^stuck$", "max-length=10", "--yes"}).status == 0);
+    CHECK(queues.until([&] { return queues.rmqha({"monitor", "check", "backlog"}).status == 0; }));
+}
+
 TEST_CASE("queues are deleted and purged as planned, and what cannot be is said", "[live][main]")
 {
     Queues queues;

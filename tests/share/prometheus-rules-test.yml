@@ -174,6 +174,7 @@ tests:
       - {series: 'rmqha_findings{cluster="a",code="MIRROR-UNSYNCED",severity="WARNING"}', values: 1x400}
       - {series: 'rmqha_findings{cluster="a",code="QUEUE-BACKLOG",severity="WARNING"}', values: 1x400}
       - {series: 'rmqha_findings{cluster="a",code="QUEUE-BACKLOG",severity="CRITICAL"}', values: 1x400}
+      - {series: 'rmqha_findings{cluster="a",code="QUEUE-DEAD-LETTERS",severity="CRITICAL"}', values: 1x400}
       - {series: 'rmqha_findings{cluster="a",code="QUEUE-NO-CONSUMER",severity="WARNING"}', values: 1x400}
       - {series: 'rmqha_findings{cluster="b",code="QUEUE-DOWN",severity="UNKNOWN"}', values: 1x400}
       - {series: 'rmqha_findings{cluster="b",code="PARTITION",severity="UNKNOWN"}', values: 1x400}
@@ -196,6 +197,7 @@ tests:
           - {labels: '{alertname="RabbitmqQueueUnderReplicated"}', value: 1}
           - {labels: '{alertname="RabbitmqMirrorsUnsynchronised"}', value: 1}
           - {labels: '{alertname="RabbitmqQueueBacklog"}', value: 1}
+          - {labels: '{alertname="RabbitmqDeadLettersStuck"}', value: 1}
           - {labels: '{alertname="RabbitmqQueueWithoutConsumer"}', value: 1}
       - {expr: 'ALERTS{cluster="b"}', eval_time: 5h, exp_samples: []}
 

@@ -65,7 +65,7 @@ TEST_CASE("every code that costs points belongs to a check")
                              "FDS-HIGH",          "QUEUE-DOWN",       "QUEUE-CRITICAL",    "QUEUE-UNDER-REPLICATED",
                              "MIRROR-UNSYNCED",   "QUEUE-BACKLOG",    "QUEUE-NO-CONSUMER", "VERSIONS-MIXED",
                              "LEADERS-SKEWED",    "LISTENER-MISSING", "VHOST-DOWN",        "SOCKETS-HIGH",
-                             "STREAM-ONE-REPLICA", "CLIENT-CONNECTIONS",
+                             "STREAM-ONE-REPLICA", "QUEUE-DEAD-LETTERS", "CLIENT-CONNECTIONS",
                              "CLIENT-CHANNELS", "CLIENT-CHURN", "CLIENT-REDELIVERIES", "CLIENT-UNROUTABLE"}) {
         CAPTURE(code);
         CHECK(points_of(code) > 0);
