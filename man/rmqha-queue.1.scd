@@ -169,7 +169,7 @@ for some seconds, and the stream does not count as healthy; *--wait* waits for t
 
 *--wait* _healthy_
 	@help. A queue of two members,
-	which cannot lose either, still counts as healthy here.
+	which cannot lose either, still counts as healthy here. A queue that is full of dead letters does not.
 
 ## delete
 

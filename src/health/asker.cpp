@@ -2,15 +2,13 @@
 
 #include <algorithm>
 #include <functional>
-#include <iterator>
+#include <span>
 #include <utility>
 
 namespace rmqha::health {
 namespace {
 
 using management::Problem;
-
-constexpr std::size_t k_streams = 100; ///< asked for at once
 
 http::Fault not_asked(bool any_node, Problem const& nobody)
 {
@@ -94,6 +92,18 @@ std::vector<http::Result> Asker::ask(std::vector<std::string> const& paths)
     return results;
 }
 
+void Asker::ask_each(std::vector<std::string> const& paths,
+                     std::function<void(std::size_t, http::Result const&)> const& take)
+{
+    constexpr std::size_t k_at_once = 100;
+    for (std::size_t next = 0; next < paths.size();) {
+        auto const batch = std::span(paths).subspan(next, std::min(k_at_once, paths.size() - next));
+        for (auto const& result : ask({batch.begin(), batch.end()})) {
+            take(next++, result);
+        }
+    }
+}
+
 management::Whoami const* Asker::who() const
 {
     return m_nodes.empty() ? nullptr : value_of(m_nodes.front()->whoami);
@@ -108,26 +118,21 @@ bool Asker::has_tag(char const* tag) const
 void add_stream_members(std::vector<management::Queue*> const& queues, Asker& asker)
 {
     std::vector<management::Queue*> open;
-    std::ranges::copy_if(queues, std::back_inserter(open), [](management::Queue const* queue) {
-        return queue->type == "stream" && queue->members.empty();
-    });
-    for (std::size_t begin = 0; begin < open.size(); begin += k_streams) {
-        auto const count = std::min(k_streams, open.size() - begin);
-        std::vector<std::string> paths;
-        for (std::size_t i = 0; i < count; ++i) {
-            auto const& queue = *open[begin + i];
+    std::vector<std::string> paths;
+    for (auto* const queue : queues) {
+        if (queue->type == "stream" && queue->members.empty()) {
+            open.push_back(queue);
             // With its statistics: those have them.
-            paths.push_back(management::path_of("/api/queues", queue.vhost, queue.name));
-        }
-        auto const results = asker.ask(paths);
-        for (std::size_t i = 0; i < count; ++i) {
-            auto const answer = management::read_queue(results[i]);
-            if (auto const* const told = management::value_of(answer)) {
-                open[begin + i]->members = told->members;
-                open[begin + i]->online = told->online;
-            }
+            paths.push_back(management::path_of("/api/queues", queue->vhost, queue->name));
         }
     }
+    asker.ask_each(paths, [&](std::size_t i, http::Result const& result) {
+        auto const answer = management::read_queue(result);
+        if (auto const* const reported = management::value_of(answer)) {
+            open[i]->members = reported->members;
+            open[i]->online = reported->online;
+        }
+    });
 }
 
 } // namespace rmqha::health

@@ -2,6 +2,7 @@
 
 #include "health/collect.hpp"
 
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -22,6 +23,9 @@ public:
 
     /// Results in the order of the paths; what has no answer is a Fault. Throws Interrupted.
     std::vector<http::Result> ask(std::vector<std::string> const& paths);
+    /// The same for a path per queue: asks for a hundred at a time, and hands each result to `take` with its index.
+    void ask_each(std::vector<std::string> const& paths,
+                  std::function<void(std::size_t, http::Result const&)> const& take);
 
     /// Whose tags count: all nodes know the same. Null when no node told.
     management::Whoami const* who() const;

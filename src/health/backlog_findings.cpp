@@ -11,13 +11,19 @@ namespace {
 constexpr auto* k_take_dead_letters =
     "check that the dead-letter target exists, is up and is not full; to find missing ones: rmqha policy lint";
 
+/// Null when it holds none back, or that is not known.
+management::DeadLetters const* dead_letters_of(Queue const& queue)
+{
+    return queue.dead_letters ? value_of(*queue.dead_letters) : nullptr;
+}
+
 /// A few are always on their way. With half of a limit they are not, and beyond it the queue rejects all publishers.
 std::optional<Finding> dead_letters(Queue const& queue)
 {
-    if (!queue.dead_letters) {
+    if (dead_letters_of(queue) == nullptr) {
         return std::nullopt;
     }
-    auto const& letters = *queue.dead_letters;
+    auto const& letters = *dead_letters_of(queue);
     auto const exceed = [&](std::uint64_t parts) -> std::string {
         if (letters.max_length && letters.messages > *letters.max_length / parts) {
             return "max-length " + base::format_count(*letters.max_length);
@@ -51,7 +57,8 @@ std::optional<Finding> backlog(Queue const& queue, Rules const& rules)
         return std::nullopt;
     }
     auto const ready = queue.messages_ready ? std::min(*queue.messages_ready, all) : all;
-    auto const dead = queue.dead_letters ? std::min(queue.dead_letters->messages, all - ready) : 0;
+    auto const* const letters = dead_letters_of(queue);
+    auto const dead = letters != nullptr ? std::min(letters->messages, all - ready) : 0;
     auto const held = all - ready - dead;
     auto parts = ready == all ? std::string()
                               : fmt::format(": {} ready, {} unacknowledged", base::format_count(ready),

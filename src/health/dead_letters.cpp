@@ -4,7 +4,6 @@
 #include "management/dead_letters.hpp"
 #include "management/queue_checks.hpp"
 
-#include <algorithm>
 #include <map>
 
 namespace rmqha::health {
@@ -46,25 +45,33 @@ HeldMessages held_messages(Answers const& answers)
 
 void ask_for_dead_letters(Answers& answers, Asker& asker)
 {
-    constexpr std::size_t k_at_once = 100;
-    auto const held = held_messages(answers);
-    auto& told = answers.cluster.dead_letters;
+    auto const* const queues = answers.cluster.queues ? value_of(*answers.cluster.queues) : nullptr;
+    if (queues == nullptr) {
+        return;
+    }
+    auto const held = held_messages(answers); // metrics also count queues that the user may not see
+    std::vector<HeldMessages::const_iterator> open;
+    std::vector<std::string> paths;
+    for (auto const& queue : *queues) {
+        if (auto const one = held.find({queue.vhost, queue.name}); one != held.end() && queue.type == "quorum") {
+            open.push_back(one);
+            paths.push_back(management::path_of("/api/queues", queue.vhost, queue.name));
+        }
+    }
+    auto& letters = answers.cluster.dead_letters;
     if (one_hangs(answers.nodes)) { // statistics come from every node
-        for (auto const& [key, count] : held) {
-            told.emplace(key, kept_waiting());
+        for (auto const& one : open) {
+            letters.emplace(one->first, kept_waiting());
         }
         return;
     }
-    for (auto next = held.begin(); next != held.end();) {
-        std::vector<std::string> paths;
-        for (auto one = next; one != held.end() && paths.size() < k_at_once; ++one) {
-            paths.push_back(management::path_of("/api/queues", one->first.first, one->first.second));
+    asker.ask_each(paths, [&](std::size_t i, http::Result const& result) {
+        auto answer = management::read_dead_letters(result, open[i]->second);
+        auto const* const problem = problem_of(answer);
+        if (problem == nullptr || problem->kind != management::Problem::Kind::not_supported) { // else just deleted
+            letters.emplace(open[i]->first, std::move(answer));
         }
-        for (auto const& result : asker.ask(paths)) {
-            told.emplace(next->first, management::read_dead_letters(result, next->second));
-            ++next;
-        }
-    }
+    });
 }
 
 } // namespace rmqha::health

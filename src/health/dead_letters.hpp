@@ -7,8 +7,8 @@
 /// Meanwhile it counts towards the queue's limits, and nobody can consume it.
 namespace rmqha::health {
 
-/// Asks about each queue that holds messages which are neither ready nor unacknowledged; mostly there is none.
-/// Throws Interrupted.
+/// Asks about each listed quorum queue that holds messages which are neither ready nor unacknowledged; usually there is
+/// none. Throws Interrupted.
 void ask_for_dead_letters(Answers& answers, Asker& asker);
 
 } // namespace rmqha::health

@@ -106,14 +106,10 @@ void add_depth_gap(Snapshot const& snapshot, Answers const& answers, std::vector
          statistics ? remedy_for(*statistics, answers) : "add these nodes with --node"});
 }
 
-/// Only of queues that are listed: metrics also tell of those that were just deleted, or that the user may not see.
 void add_dead_letter_gap(Snapshot const& snapshot, Answers const& answers, std::vector<Gap>& gaps)
 {
-    auto const& told = answers.cluster.dead_letters;
     for (Queue const& queue : *snapshot.queues) {
-        auto const letters = told.find({queue.vhost, queue.name});
-        auto const* const problem = letters == told.end() ? nullptr : problem_of(letters->second);
-        if (problem != nullptr && problem->kind != Problem::Kind::not_supported) { // else it is gone by now
+        if (auto const* const problem = queue.dead_letters ? problem_of(*queue.dead_letters) : nullptr) {
             gaps.push_back(
                 {k_dead_letters, "queues",
                  fmt::format("not known whether dead letters fill {}: {}", queue_label(queue), problem->reason),

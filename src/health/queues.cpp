@@ -109,8 +109,8 @@ void add_depths(std::vector<Queue>& queues, Snapshot const& snapshot, Answers co
             fill(queue.consumers, found->second->consumers);
         }
         auto const letters = answers.cluster.dead_letters.find(key);
-        if (letters != answers.cluster.dead_letters.end() && value_of(letters->second) != nullptr) {
-            queue.dead_letters = *value_of(letters->second);
+        if (letters != answers.cluster.dead_letters.end()) {
+            queue.dead_letters = letters->second;
         }
     }
 }

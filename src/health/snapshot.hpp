@@ -4,7 +4,7 @@
 #include "base/error.hpp"
 #include "base/remedy.hpp"
 #include "base/told.hpp"
-#include "management/types.hpp"
+#include "management/answer.hpp"
 
 #include <cstdint>
 #include <map>
@@ -121,7 +121,7 @@ struct Queue : management::Queue {
     std::optional<int> wanted_replicas; ///< leader included: what its policy or arguments ask for
     std::map<std::string, std::uint64_t>
         lags{}; ///< by node: log entries its member is behind the leader, where asked and told
-    std::optional<management::DeadLetters> dead_letters{}; ///< nothing: it holds none back, or a gap says why not
+    std::optional<management::Answer<management::DeadLetters>> dead_letters{}; ///< nothing: it holds none back
 };
 
 /// A user's connections from one address.

@@ -26,11 +26,13 @@ health::Severity worst(Listed const& one)
     return one.findings.empty() ? health::Severity::ok : one.findings.front().severity;
 }
 
-/// About its copies, not its depth or its consumers.
-bool is_about_copies(health::Finding const& finding)
+/// Its depth and its consumers are no risk, nor are dead letters while it is known to accept publishers.
+bool is_a_risk(health::Finding const& finding)
 {
-    return finding.code != "QUEUE-BACKLOG" && finding.code != "QUEUE-NO-CONSUMER" &&
-           finding.code != health::k_dead_letters;
+    if (finding.code == health::k_dead_letters) {
+        return finding.severity != health::Severity::warning;
+    }
+    return finding.code != "QUEUE-BACKLOG" && finding.code != "QUEUE-NO-CONSUMER";
 }
 
 health::Finding unknown_members(health::Queue const& queue)
@@ -71,6 +73,19 @@ health::Finding unknown_coordinator(health::Queue const& stream)
             .cause = "QUEUE-DOWN"};
 }
 
+void add_unknown_dead_letters(Listed& one)
+{
+    auto const& queue = one.queue;
+    if (auto const* const problem = queue.dead_letters ? problem_of(*queue.dead_letters) : nullptr) {
+        one.findings.push_back({.code = health::k_dead_letters,
+                                .severity = health::Severity::unknown,
+                                .object = health::queue_label(queue),
+                                .evidence = "not known whether dead letters fill it: " + problem->reason,
+                                .remedy = "rmqha monitor check backlog",
+                                .cause = health::k_dead_letters});
+    }
+}
+
 /// Below zero: `a` comes first.
 std::strong_ordering compare(Listed const& a, Listed const& b, SortBy by)
 {
@@ -101,10 +116,7 @@ bool Listed::has(std::string_view code) const
 
 bool Listed::at_risk() const
 {
-    return std::ranges::any_of(findings, [](health::Finding const& finding) {
-        bool const rejects = finding.code == health::k_dead_letters && finding.severity == health::Severity::critical;
-        return rejects || is_about_copies(finding);
-    });
+    return std::ranges::any_of(findings, is_a_risk);
 }
 
 std::vector<Listed> listed(health::Snapshot&& snapshot, health::Rules const& rules)
@@ -129,6 +141,7 @@ std::vector<Listed> listed(health::Snapshot&& snapshot, health::Rules const& rul
     if (!all_up) {
         add_unknown(list);
     }
+    std::ranges::for_each(list, add_unknown_dead_letters);
     return list;
 }
 
@@ -197,7 +210,9 @@ void correct_by_raft(Listed& one, std::vector<management::RaftMember> const& raf
     auto& queue = one.queue;
     auto const& online = quorum->online;
     queue.online = online;
-    std::erase_if(one.findings, [](auto const& finding) { return finding.severity == health::Severity::unknown; });
+    std::erase_if(one.findings, [](auto const& finding) {
+        return finding.severity == health::Severity::unknown && finding.code != health::k_dead_letters;
+    });
     auto const majority = queue.members.size() / 2 + 1;
     if ((!quorum->leader.empty() && online.size() >= majority) || one.has("QUEUE-DOWN")) {
         return;
@@ -253,7 +268,7 @@ bool is_whole(Listed const& one, std::set<std::string> const& running)
     bool const all_members_online = !one.queue.members.empty();
     return std::ranges::none_of(one.findings, [&](health::Finding const& finding) {
         bool const lacks_a_spare = finding.code == "QUEUE-CRITICAL" || finding.code == health::k_stream_one_replica;
-        return is_about_copies(finding) && !(all_members_online && lacks_a_spare);
+        return is_a_risk(finding) && !(all_members_online && lacks_a_spare);
     });
 }
 

@@ -330,6 +330,7 @@ TEST_CASE("a queue that is full of dead letters is critical until their target e
         auto const status = queues.rmqha({"queue", "status", "stuck"});
         return status.status == 1 && Contains("QUEUE-DEAD-LETTERS").match(status.output);
     }));
+    CHECK(queues.rmqha({"queue", "status", "stuck", "--wait", "healthy", "--deadline", "3s"}).status == 75);
     CHECK(queues.rmqha({"publish", "-r", "stuck", "refused", "--deadline", "2s"}).status != 0);
 
     queues.declare(1, "target", k_quorum);

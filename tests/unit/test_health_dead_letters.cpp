@@ -17,13 +17,15 @@ namespace {
 /// A cluster whose only queue holds `held` messages that are neither ready nor unacknowledged.
 class HoldingBroker {
 public:
-    explicit HoldingBroker(int held)
+    explicit HoldingBroker(int held, std::string const& type = "quorum")
     {
         namespace path = management::path;
         m_transport.answer(path::k_whoami, 200, R"({"name":"ops","tags":["administrator"]})");
         m_transport.answer(path::k_nodes, 200, R"([{"name":"r1@a","running":true},{"name":"r2@b","running":true}])");
-        m_transport.answer(path::k_queues, 200, R"([{"vhost":"/","name":"q","type":"quorum","leader":"r1@a",
-            "members":["r1@a"],"online":["r1@a"]}])");
+        m_transport.answer(path::k_queues, 200,
+                           fmt::format(R"([{{"vhost":"/","name":"q","type":"{}","leader":"r1@a",
+                               "members":["r1@a"],"online":["r1@a"]}}])",
+                                       type));
         m_transport.answer(path::k_queue_statistics, 200,
                            fmt::format(R"([{{"vhost":"/","name":"q","messages":{},"messages_ready":1,
                                "messages_unacknowledged":2,"consumers":1}}])",
@@ -56,6 +58,13 @@ TEST_CASE("a queue whose messages are all ready or unacknowledged is not asked f
 {
     HoldingBroker broker(0);
     CHECK(broker.found(R"("messages_dlx":31,"arguments":{"x-max-length":30})").empty());
+    CHECK_FALSE(broker.was_asked());
+}
+
+TEST_CASE("only quorum queues are asked for dead letters")
+{
+    HoldingBroker broker(31, "classic");
+    CHECK(broker.found(R"("arguments":{"x-max-length":30})").empty());
     CHECK_FALSE(broker.was_asked());
 }
 

@@ -137,3 +137,27 @@ TEST_CASE("a queue is whole when all its copies are of use, whether or not it ca
     queue.mirrors.emplace();
     CHECK_FALSE(is_whole());
 }
+
+TEST_CASE("a queue is not whole while dead letters fill it, or nobody knows whether they do")
+{
+    auto snapshot = test::healthy_snapshot();
+    auto& queue = snapshot.queues->front();
+    auto const look = [&] { return queues::listed(health::Snapshot(snapshot), {}).front(); };
+    queue.dead_letters = management::DeadLetters{.messages = 30, .max_length = 30};
+    REQUIRE(look().has(health::k_dead_letters));
+    CHECK(queues::is_whole(look(), snapshot.running));
+
+    queue.dead_letters = management::DeadLetters{.messages = 31, .max_length = 30};
+    CHECK_FALSE(queues::is_whole(look(), snapshot.running));
+
+    queue.dead_letters = management::Problem{management::Problem::Kind::silent, "no answer"};
+    auto one = look();
+    queues::correct_by_raft(one, {{.node = "r1@h1", .state = "leader"},
+                                  {.node = "r2@h2", .state = "follower"},
+                                  {.node = "r3@h3", .state = "follower"}});
+    REQUIRE(one.findings.size() == 1);
+    CHECK(one.findings.front().severity == health::Severity::unknown);
+    CHECK(one.findings.front().evidence == "not known whether dead letters fill it: no answer");
+    CHECK(one.at_risk());
+    CHECK_FALSE(queues::is_whole(one, snapshot.running));
+}
