@@ -131,6 +131,25 @@ Decision starting_step(FormFacts const& facts, Node const& node, recover::Tried 
     return recover::step_for_node(own, node.name, tried);
 }
 
+/// Starts a node that may have died as it joined the first member. That one restarts itself then, as a minority, and
+/// with Mnesia its boot does not go on until the joiner has reported how their last transaction ended.
+std::optional<Step> start_of_dead_joiner(FormFacts const& facts, Blueprint const& cluster, Cookie const& cookie,
+                                         recover::Tried const& tried)
+{
+    for (auto const& node : facts.nodes.nodes) {
+        bool const dead = node.process == ProcessState::stopped && !tried.started.contains(node.name);
+        bool const may_have_joined = node.outlived_by && node.members.size() <= 2;
+        if (dead && may_have_joined && !settings_step(facts, cluster, node, cookie)) {
+            return Step{.code = "start",
+                        .node = node.name,
+                        .reason = "not running, and another node may be waiting for it",
+                        .loss = {},
+                        .commands = {{node.name, Act::start}}};
+        }
+    }
+    return std::nullopt;
+}
+
 void expect_configured(FormFacts& facts, Blueprint const& cluster, Step const& step, std::string const& new_cookie)
 {
     auto& node = facts.nodes.node(step.node);
@@ -208,7 +227,10 @@ Decision prepare_step(FormFacts const& facts, Blueprint const& cluster, std::str
             return *step;
         }
         if (!node.serves) {
-            return starting_step(facts, node, tried);
+            auto const decision = starting_step(facts, node, tried);
+            bool const waits = std::holds_alternative<recover::Wait>(decision);
+            auto const start = waits ? start_of_dead_joiner(facts, cluster, cookie, tried) : std::nullopt;
+            return start ? *start : decision;
         }
         if (auto const step = plugins_step(facts, cluster, node)) {
             return *step;

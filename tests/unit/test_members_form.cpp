@@ -82,6 +82,36 @@ TEST_CASE("a half-done join is undone before anything else", "[members]")
     CHECK(planned(facts) == Lines{"undo rabbit@b"});
 }
 
+TEST_CASE("a joiner that died is started while the first node boots, which may wait for it", "[members]")
+{
+    auto facts = formed();
+    for (auto& node : facts.nodes.nodes) {
+        node.members = node.running = {node.name};
+    }
+    kill(facts.nodes, k_b);
+    auto& joiner = facts.nodes.node(k_b);
+    joiner.outlived_by = joiner.members = {k_b};
+    auto& first = facts.nodes.node(k_a);
+    first.serves = false;
+    first.life.state = recover::Life::State::boots;
+    CHECK(planned(facts) == Lines{"start rabbit@b"});
+
+    recover::Tried tried;
+    SECTION("but only once")
+    {
+        tried.add("start", k_b, {});
+    }
+    SECTION("but not before it is configured")
+    {
+        facts.settings.erase(k_b);
+    }
+    SECTION("but not a member of a larger cluster, which starts in order")
+    {
+        joiner.members = {k_b, k_c, "rabbit@d"};
+    }
+    CHECK(std::holds_alternative<recover::Wait>(members::prepare_step(facts, k_blueprint, "NEW", tried)));
+}
+
 TEST_CASE("a cluster gets one cookie, made new unless there is one already", "[members]")
 {
     auto facts = fresh_hosts();
