@@ -119,6 +119,17 @@ void add_dead_letter_gap(Snapshot const& snapshot, Answers const& answers, std::
     }
 }
 
+void add_coordinator_gap(Snapshot const& snapshot, std::vector<Gap>& gaps)
+{
+    auto const is_stream = [](Queue const& queue) { return queue.type == "stream"; };
+    if (!snapshot.lacking_stream_coordinator && std::ranges::any_of(*snapshot.queues, is_stream)) {
+        gaps.push_back({"QUEUE-DOWN", "queues",
+                        "this broker does not report whether the stream coordinator still has a majority",
+                        "bring back the nodes that are down"});
+        gaps.back().partial = true;
+    }
+}
+
 void add_list_gaps(Snapshot const& snapshot, Answers const& answers, std::vector<Gap>& gaps)
 {
     auto const& cluster = answers.cluster;
@@ -176,6 +187,7 @@ void add_list_gaps(Snapshot const& snapshot, Answers const& answers, std::vector
                         "rabbitmq-queues quorum_status NAME"});
         gaps.back().partial = true;
     }
+    add_coordinator_gap(snapshot, gaps);
     add_depth_gap(snapshot, answers, gaps);
     add_dead_letter_gap(snapshot, answers, gaps);
 }

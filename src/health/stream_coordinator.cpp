@@ -8,16 +8,21 @@
 namespace rmqha::health {
 namespace {
 
-bool tells(NodeAnswers const& node)
+/// Other releases do not report that a node runs without a coordinator, as one does that lost its data.
+bool reports_coordinator(std::optional<Release> const& release)
 {
-    auto const release = release_of(version_told(node));
-    return value_of(node.depths) != nullptr && release >= Release(4, 0) && release < Release(4, 3);
+    return release >= Release(4, 0) && release < Release(4, 3);
 }
 
-/// The node runs RabbitMQ 3, which does not report that a node that lost its data has no coordinator.
+bool tells(NodeAnswers const& node)
+{
+    return value_of(node.depths) != nullptr && reports_coordinator(release_of(version_told(node)));
+}
+
 bool is_silent_release(Node const& node)
 {
-    return release_of(node.version).value_or(Release(4, 0)) < Release(4, 0);
+    auto const release = release_of(node.version);
+    return release && !reports_coordinator(release);
 }
 
 } // namespace

@@ -729,7 +729,7 @@ TEST_CASE("streams are down while fewer than a majority of nodes run their coord
     CHECK(down().front().remedy == "bring back r2@h, r3@h");
 }
 
-TEST_CASE("on RabbitMQ 3 nobody knows whether streams have their coordinator while it needs every node that is left")
+TEST_CASE("on RabbitMQ 3 and 4.3 the stream coordinator is not known to work while it needs every node that is left")
 {
     auto snapshot = test::healthy_snapshot();
     auto const is_known = [&] { return lacking_stream_coordinator(snapshot, {}).has_value(); };
@@ -740,10 +740,27 @@ TEST_CASE("on RabbitMQ 3 nobody knows whether streams have their coordinator whi
     CHECK_FALSE(is_known());
     snapshot.nodes.front().version = "4.0.5";
     CHECK(is_known());
+    snapshot.nodes.front().version = "4.3.6";
+    CHECK_FALSE(is_known());
     snapshot.nodes.front().version = "3.12.14";
     snapshot.members = std::set<std::string>{"r1@h1", "r2@h2", "r3@h3", "r4@h4", "r5@h5"};
     snapshot.running = {"r1@h1", "r2@h2", "r4@h4", "r5@h5"};
     CHECK(is_known());
+}
+
+TEST_CASE("the check of queues is unknown while nobody knows whether streams have their coordinator")
+{
+    auto answers = three();
+    auto& queue = std::get<std::vector<management::Queue>>(*answers.cluster.queues).front();
+    queue.online = queue.members = {name(1)};
+    queue.group_size = 1;
+    answers.nodes[1] = refusing(2);
+    unsee(answers, 2);
+    std::get<management::Overview>(answers.nodes[0].overview).version = "4.3.6";
+    auto const state = [&] { return make_report(assemble(answers), chosen_checks({"queues"}), {}).state(); };
+    CHECK(state() == Severity::ok);
+    queue.type = "stream";
+    CHECK(state() == Severity::unknown);
 }
 
 TEST_CASE("queues that the user may not see leave every check of queues open")
