@@ -69,8 +69,8 @@ the second level of their threshold on.
 *QUEUE-DOWN* (queues)
 	Critical: the queue is unavailable: its majority, leader or node is missing. For a stream also: all its
 	replicas are on nodes in maintenance mode, or the stream coordinator has lost its majority. The
-	coordinator has a member on every node; only RabbitMQ 4.0 to 4.2 report a running node that lacks it.
-	On other versions, streams are UNKNOWN while that majority depends on every node that is left.
+	coordinator has a member on every node; only the metrics of RabbitMQ 4.0 to 4.2 report a running node
+	that lacks it. Without them, streams are UNKNOWN while that majority depends on every node that is left.
 
 *QUEUE-CRITICAL* (queues)
 	The queue would be unavailable after the loss of one more node.

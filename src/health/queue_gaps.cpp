@@ -124,7 +124,7 @@ void add_coordinator_gap(Snapshot const& snapshot, std::vector<Gap>& gaps)
     auto const is_stream = [](Queue const& queue) { return queue.type == "stream"; };
     if (!snapshot.lacking_stream_coordinator && std::ranges::any_of(*snapshot.queues, is_stream)) {
         gaps.push_back({"QUEUE-DOWN", "queues",
-                        "this broker does not report whether the stream coordinator still has a majority",
+                        "the nodes did not report whether the stream coordinator still has a majority",
                         "bring back the nodes that are down"});
         gaps.back().partial = true;
     }

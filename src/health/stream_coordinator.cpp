@@ -9,20 +9,10 @@ namespace rmqha::health {
 namespace {
 
 /// Other releases do not report that a node runs without a coordinator, as one does that lost its data.
-bool reports_coordinator(std::optional<Release> const& release)
+bool reports_coordinator(NodeAnswers const& node)
 {
-    return release >= Release(4, 0) && release < Release(4, 3);
-}
-
-bool tells(NodeAnswers const& node)
-{
-    return value_of(node.depths) != nullptr && reports_coordinator(release_of(version_told(node)));
-}
-
-bool is_silent_release(Node const& node)
-{
-    auto const release = release_of(node.version);
-    return release && !reports_coordinator(release);
+    auto const release = release_of(version_told(node));
+    return value_of(node.depths) != nullptr && release >= Release(4, 0) && release < Release(4, 3);
 }
 
 } // namespace
@@ -36,7 +26,7 @@ void ask_for_stream_coordinator(Answers& answers, CollectOptions const& options,
     }
     Questions questions(options.access);
     for (NodeAnswers& node : answers.nodes) {
-        if (tells(node)) {
+        if (reports_coordinator(node)) {
             questions.ask(node.node, management::path::k_raft_clusters, [&node](http::Result const& result) {
                 node.coordinates_streams = management::read_coordinates_streams(result);
             });
@@ -54,19 +44,17 @@ base::Told<std::set<std::string>> lacking_stream_coordinator(Snapshot const& sna
     }
     auto lacking = *snapshot.members;
     std::erase_if(lacking, [&](std::string const& name) { return snapshot.running.contains(name); });
+    std::set<std::string> with;
     std::set<std::string> without;
-    bool anywhere = false; // if not, the next client starts it, or this broker does not tell
     for (std::size_t i = 0; i < answers.nodes.size(); ++i) {
         auto const* const told = value_of(answers.nodes[i].coordinates_streams);
         auto const& name = snapshot.nodes[i].name;
         if (told != nullptr && snapshot.members->contains(name) && snapshot.running.contains(name)) {
-            anywhere = anywhere || *told;
-            if (!*told) {
-                without.insert(name);
-            }
+            (*told ? with : without).insert(name);
         }
     }
-    if (anywhere) {
+    bool const all_reported = lacking.size() + with.size() + without.size() == snapshot.members->size();
+    if (!with.empty()) { // where it runs nowhere, the next client starts it
         lacking.merge(without);
     }
     auto const left = snapshot.members->size() - lacking.size();
@@ -74,7 +62,7 @@ base::Told<std::set<std::string>> lacking_stream_coordinator(Snapshot const& sna
     if (left < majority) {
         return lacking;
     }
-    if (left == majority && !lacking.empty() && std::ranges::any_of(snapshot.nodes, is_silent_release)) {
+    if (left == majority && !lacking.empty() && !all_reported) {
         return std::nullopt;
     }
     return std::set<std::string>{};

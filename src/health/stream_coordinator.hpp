@@ -16,8 +16,8 @@ namespace rmqha::health {
 void ask_for_stream_coordinator(Answers& answers, CollectOptions const& options, http::Transport& transport,
                                 base::Stop const& stop);
 
-/// What Snapshot::lacking_stream_coordinator holds. RabbitMQ 3 and 4.3 do not report on which nodes it runs, which
-/// matters once every node that is left is needed for its majority. Pure.
+/// What Snapshot::lacking_stream_coordinator holds. Only the metrics of RabbitMQ 4.0 to 4.2 report where it runs.
+/// Without them it is unknown once every node that is left is needed for its majority. Pure.
 base::Told<std::set<std::string>> lacking_stream_coordinator(Snapshot const& snapshot, Answers const& answers);
 
 } // namespace rmqha::health

@@ -70,7 +70,7 @@ struct Copies {
 Copies copies_of(health::Queue const& queue, std::set<std::string> const& running);
 
 /// Whether every copy is of use, there are as many as asked for, and dead letters do not fill it. A queue of two
-/// members may be whole and at risk: it can miss neither of them.
+/// members may be whole and at risk: it cannot lose either.
 bool is_whole(Listed const& one, std::set<std::string> const& running);
 
 } // namespace rmqha::queues

@@ -710,7 +710,7 @@ TEST_CASE("streams are down while fewer than a majority of nodes run their coord
     for (NodeAnswers& node : answers.nodes) {
         node.coordinates_streams = false;
     }
-    CHECK(down().empty()); // the next client starts it, or this broker does not tell
+    CHECK(down().empty()); // the next client starts it
     answers.nodes[0].coordinates_streams = true;
     REQUIRE(down().size() == 1);
     CHECK(down().front().code == "QUEUE-DOWN");
@@ -729,20 +729,24 @@ TEST_CASE("streams are down while fewer than a majority of nodes run their coord
     CHECK(down().front().remedy == "bring back r2@h, r3@h");
 }
 
-TEST_CASE("on RabbitMQ 3 and 4.3 the stream coordinator is not known to work while it needs every node that is left")
+TEST_CASE("a stream coordinator that needs every node that is left is known to work only if each reports it")
 {
     auto snapshot = test::healthy_snapshot();
-    auto const is_known = [&] { return lacking_stream_coordinator(snapshot, {}).has_value(); };
+    auto answers = three();
+    auto const is_known = [&] { return lacking_stream_coordinator(snapshot, answers).has_value(); };
     snapshot.members = snapshot.running;
-    snapshot.nodes.front().version = "3.12.14";
+    for (auto& node : snapshot.nodes) {
+        node.version = "4.0.5"; // which reports it in its metrics only
+    }
     CHECK(is_known());
     test::take_down(snapshot, 3);
     CHECK_FALSE(is_known());
-    snapshot.nodes.front().version = "4.0.5";
-    CHECK(is_known());
-    snapshot.nodes.front().version = "4.3.6";
+    answers.nodes[0].coordinates_streams = true;
     CHECK_FALSE(is_known());
-    snapshot.nodes.front().version = "3.12.14";
+    answers.nodes[1].coordinates_streams = true;
+    CHECK(is_known());
+
+    answers = three();
     snapshot.members = std::set<std::string>{"r1@h1", "r2@h2", "r3@h3", "r4@h4", "r5@h5"};
     snapshot.running = {"r1@h1", "r2@h2", "r4@h4", "r5@h5"};
     CHECK(is_known());
@@ -756,7 +760,6 @@ TEST_CASE("the check of queues is unknown while nobody knows whether streams hav
     queue.group_size = 1;
     answers.nodes[1] = refusing(2);
     unsee(answers, 2);
-    std::get<management::Overview>(answers.nodes[0].overview).version = "4.3.6";
     auto const state = [&] { return make_report(assemble(answers), chosen_checks({"queues"}), {}).state(); };
     CHECK(state() == Severity::ok);
     queue.type = "stream";
