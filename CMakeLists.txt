@@ -111,7 +111,7 @@ set_source_files_properties(src/serve/http_server.cpp PROPERTIES COMPILE_DEFINIT
 if(NOT CMAKE_BUILD_TYPE STREQUAL "Debug") # whoever works on one file builds that
     set_source_files_properties(src/serve/http_server.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON) # g++ would warn of its types
     compile_together(rmqha_fast src/ "base|output|config|http" "amqp|cluster|management" messaging "bench|agents" logs)
-    compile_together(rmqha_lib src/ "queues|failover|drill|trial" "policy|audit" setup "session|health|alerts|moments|serve" "transfer|migration"
+    compile_together(rmqha_lib src/ "queues|failover|drill|trial" "policy|audit" setup topology "session|health|alerts|moments|serve" "transfer|migration"
         "provision|runner|procedure|recover|maintenance|members|deploy")
 endif()
 

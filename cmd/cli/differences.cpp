@@ -1,0 +1,127 @@
+#include "cmd/cli/differences.hpp"
+
+#include "output/table.hpp"
+#include "output/text.hpp"
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <map>
+#include <tuple>
+
+namespace rmqha::cmd {
+
+namespace {
+
+using topology::Difference;
+using topology::Impact;
+
+std::set<std::string> keys_of(std::vector<Difference> const& differences)
+{
+    std::set<std::string> keys;
+    for (auto const& one : differences) {
+        keys.insert(one.key);
+    }
+    return keys;
+}
+
+output::Cell impact_heading(Impact impact)
+{
+    switch (impact) {
+    case Impact::note:
+        return {"good to know"};
+    case Impact::change:
+        return {"would behave differently", output::Style::warning};
+    case Impact::loss:
+        return {"can lose messages", output::Style::bad};
+    case Impact::unknown:
+        break;
+    }
+    return {"not known", output::Style::warning};
+}
+
+std::string objects_text(std::vector<Difference const*> const& group, bool with_vhost)
+{
+    constexpr std::size_t k_shown = 5;
+    std::vector<std::string> names;
+    for (auto const* const one : std::span(group).first(std::min(group.size(), k_shown))) {
+        names.push_back(one->object.name);
+    }
+    auto const& first = *group.front();
+    return fmt::format("{}{} {}{}{}", to_string(first.object.kind), group.size() == 1 ? "" : "s",
+                       fmt::join(names, ", "),
+                       group.size() > k_shown ? fmt::format(" and {} more", group.size() - k_shown) : "",
+                       with_vhost ? fmt::format(" in vhost {}", first.vhost) : "");
+}
+
+std::string indented_lines(std::string const& text, int width)
+{
+    constexpr int k_narrowest = 20;
+    std::string lines;
+    for (auto const& line : output::wrap(output::escaped(text), std::max(width - 2, k_narrowest))) {
+        lines += "  " + line + "\n";
+    }
+    return lines;
+}
+
+} // namespace
+
+Option add_accept(Command command, Accepted& accepted)
+{
+    return command
+        .add_text("--accept", accepted.words, "KEY", "go ahead despite the objection with this key; repeat for more")
+        .delimiter(',');
+}
+
+std::string differences_page(std::vector<Difference> const& differences, std::vector<Difference> const& obstacles,
+                             output::Layout layout)
+{
+    constexpr std::size_t k_most_paragraphs = 20;
+    std::vector<std::vector<Difference const*>> groups;
+    std::map<std::tuple<Impact, topology::Kind, std::string_view, std::string_view>, std::size_t> places;
+    bool several_vhosts = false;
+    for (auto const& one : differences) {
+        auto const [place, is_new] =
+            places.try_emplace({one.impact, one.object.kind, one.vhost, one.text}, groups.size());
+        (is_new ? groups.emplace_back() : groups[place->second]).push_back(&one);
+        several_vhosts = several_vhosts || one.vhost != differences.front().vhost;
+    }
+    std::ranges::stable_sort(groups, std::greater(), [](auto const& group) { return group.front()->impact; });
+    auto const blocking = keys_of(obstacles);
+    std::string page;
+    for (auto const& group : std::span(groups).first(std::min(groups.size(), k_most_paragraphs))) {
+        auto const& first = *group.front();
+        auto const heading = impact_heading(first.impact);
+        page += fmt::format("\n{}: {}\n", output::styled(heading.text, heading.style, layout.color),
+                            output::escaped(objects_text(group, several_vhosts)));
+        page += indented_lines(first.text + (first.remedy.empty() ? "" : ". " + first.remedy), layout.width);
+        if (blocking.contains(first.key) && first.impact != Impact::note) {
+            page += indented_lines("To go ahead anyway: --accept " + first.key, layout.width);
+        }
+    }
+    if (groups.size() > k_most_paragraphs) {
+        page += fmt::format("\n{} more differences: --format json lists them all\n", groups.size() - k_most_paragraphs);
+    }
+    return page;
+}
+
+nlohmann::ordered_json differences_json(std::vector<Difference> const& differences,
+                                        std::vector<Difference> const& obstacles)
+{
+    auto const blocking = keys_of(obstacles);
+    auto list = nlohmann::ordered_json::array();
+    for (auto const& one : differences) {
+        list.push_back({{"impact", to_string(one.impact)},
+                        {"vhost", one.vhost},
+                        {"kind", to_string(one.object.kind)},
+                        {"name", one.object.name},
+                        {"key", one.key},
+                        {"text", one.text},
+                        {"remedy", one.remedy},
+                        {"needs_accept", blocking.contains(one.key) && one.impact != Impact::note}});
+    }
+    return list;
+}
+
+} // namespace rmqha::cmd

@@ -1,0 +1,35 @@
+#pragma once
+
+#include "cmd/cli/options.hpp"
+#include "topology/difference.hpp"
+
+#include "output/layout.hpp"
+
+#include <nlohmann/json_fwd.hpp>
+
+#include <set>
+#include <string>
+#include <vector>
+
+namespace rmqha::cmd {
+
+// How every command that changes what happens to messages reports it.
+
+/// The keys of --accept.
+struct Accepted {
+    std::vector<std::string> words;
+
+    std::set<std::string> keys() const { return {words.begin(), words.end()}; }
+};
+Option add_accept(Command command, Accepted& accepted);
+
+/// A paragraph for each difference, the gravest first; what several objects share is said once. Those among
+/// `obstacles` name their --accept key. Empty when there are none. Pure.
+std::string differences_page(std::vector<topology::Difference> const& differences,
+                             std::vector<topology::Difference> const& obstacles, output::Layout layout);
+
+/// The same as a JSON array, for the key "differences". Pure.
+nlohmann::ordered_json differences_json(std::vector<topology::Difference> const& differences,
+                                        std::vector<topology::Difference> const& obstacles);
+
+} // namespace rmqha::cmd

@@ -1,0 +1,135 @@
+#include "topology/collect.hpp"
+
+#include "session/management.hpp"
+
+#include "base/json.hpp"
+#include "management/fields.hpp"
+#include "management/problem.hpp"
+#include "management/request.hpp"
+#include "policy/requests.hpp"
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include <set>
+
+namespace rmqha::topology {
+
+namespace {
+
+using nlohmann::json;
+
+Arguments arguments_in(json const& item)
+{
+    Arguments arguments;
+    for (auto const& [name, value] : management::object_in(item, "arguments").items()) {
+        arguments[name] = base::json_text(value);
+    }
+    return arguments;
+}
+
+Queue queue_in(json const& item)
+{
+    auto type = management::text(item, "type");
+    if (type.empty()) {
+        type = management::text(management::object_in(item, "arguments"), "x-queue-type");
+    }
+    return {.name = management::text(item, "name"),
+            .type = type.empty() ? "classic" : type,
+            .durable = management::truth(item, "durable") != false,
+            .auto_delete = management::truth(item, "auto_delete") == true,
+            .exclusive = management::truth(item, "exclusive") == true,
+            .arguments = arguments_in(item)};
+}
+
+/// Null when there is no such queue.
+json queue_object(session::Management& api, std::string const& path, std::string const& name)
+{
+    auto const subject = fmt::format("queue \"{}\"", name);
+    auto const result = api.get(path);
+    if (auto const problem = management::problem_in(result)) {
+        if (problem->kind == management::Problem::Kind::not_supported) {
+            return nullptr;
+        }
+        api.fail(*problem, subject);
+    }
+    auto object = base::parsed_json<json>(std::get<http::Response>(result).body);
+    if (!management::has_name(object)) {
+        api.fail(management::unreadable("a queue"), subject);
+    }
+    return object;
+}
+
+} // namespace
+
+management::Answer<std::vector<Queue>> read_queues(http::Result const& result)
+{
+    auto answer = management::named_list_of<Queue>(result, queue_in);
+    if (auto* const queues = std::get_if<std::vector<Queue>>(&answer)) {
+        std::set<std::string> seen;
+        std::erase_if(*queues, [&](Queue const& one) { return !seen.insert(one.name).second; });
+    }
+    return answer;
+}
+
+management::Answer<std::vector<Exchange>> read_exchanges(http::Result const& result)
+{
+    return management::list_of<Exchange>(result, [](json const& item) {
+        return Exchange{.name = management::text(item, "name"),
+                        .type = management::text(item, "type"),
+                        .durable = management::truth(item, "durable") != false,
+                        .auto_delete = management::truth(item, "auto_delete") == true,
+                        .internal = management::truth(item, "internal") == true,
+                        .arguments = arguments_in(item)};
+    });
+}
+
+management::Answer<std::vector<Binding>> read_bindings(http::Result const& result)
+{
+    auto answer = management::list_of<Binding>(result, [](json const& item) {
+        auto const kind = management::text(item, "destination_type") == "exchange" ? Kind::exchange : Kind::queue;
+        return Binding{.source = management::text(item, "source"),
+                       .destination = {kind, management::text(item, "destination")},
+                       .routing_key = management::text(item, "routing_key"),
+                       .arguments = arguments_in(item),
+                       .properties_key = management::text(item, "properties_key")};
+    });
+    if (auto* const bindings = std::get_if<std::vector<Binding>>(&answer)) {
+        std::erase_if(*bindings, [](Binding const& one) { return one.source.empty(); });
+    }
+    return answer;
+}
+
+Topology get_topology(session::Management& api, std::string const& vhost)
+{
+    auto const path = [&](char const* kind) {
+        return fmt::format("/api/{}/{}?disable_stats=true", kind, management::percent_encoded(vhost));
+    };
+    Topology topology{.version = {}, .vhost = vhost};
+    topology.policies = policy::get_policies(api, vhost);
+    topology.version = api.get(management::path::k_overview, management::read_overview, "overview").version;
+    topology.queues = api.get(path("queues"), read_queues, "queues");
+    topology.exchanges = api.get(path("exchanges"), read_exchanges, "exchanges");
+    topology.bindings = api.get(path("bindings"), read_bindings, "bindings");
+    return topology;
+}
+
+std::optional<Queue> get_queue(session::Management& api, std::string const& vhost, std::string const& name)
+{
+    auto const object =
+        queue_object(api, management::path_of("/api/queues", vhost, name) + "?disable_stats=true", name);
+    return object.is_null() ? std::nullopt : std::optional(queue_in(object));
+}
+
+std::optional<Depth> get_depth(session::Management& api, std::string const& vhost, std::string const& name)
+{
+    auto const object = queue_object(
+        api, management::path_of("/api/queues", vhost, name) + "?disable_stats=true&enable_queue_totals=true", name);
+    if (object.is_null()) {
+        return std::nullopt;
+    }
+    return Depth{.ready = management::number(object, "messages_ready"),
+                 .unacknowledged = management::number(object, "messages_unacknowledged")};
+}
+
+} // namespace rmqha::topology

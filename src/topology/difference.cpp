@@ -1,0 +1,236 @@
+#include "topology/difference.hpp"
+
+#include "base/error.hpp"
+#include "base/units.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace rmqha::topology {
+
+namespace {
+
+using Limit = std::optional<std::int64_t>;
+
+std::string time_text(Limit limit)
+{
+    return limit ? base::format_duration(base::milliseconds(*limit)) : "none";
+}
+
+std::string count_text(Limit limit)
+{
+    return limit ? base::format_count(static_cast<std::uint64_t>(*limit)) : "none";
+}
+
+std::string name_text(std::optional<std::string> const& name)
+{
+    return name ? fmt::format("\"{}\"", *name) : "none";
+}
+
+bool is_tighter(Limit before, Limit after)
+{
+    return after && (!before || *after < *before);
+}
+
+/// Collects the differences between two behaviors of one queue.
+class QueueComparison {
+public:
+    QueueComparison(Object const& object, QueueBehavior const& before, QueueBehavior const& after)
+        : m_object(object), m_before(before), m_after(after)
+    {
+    }
+
+    std::vector<Difference> differences()
+    {
+        compare_times();
+        compare_length("max-length", m_before.max_length, m_after.max_length);
+        compare_length("max-length-bytes", m_before.max_length_bytes, m_after.max_length_bytes);
+        compare_overflow();
+        compare_dead_lettering();
+        compare_deliveries();
+        return std::move(m_found);
+    }
+
+private:
+    /// The two values as users read them.
+    struct Values {
+        std::string before;
+        std::string after;
+    };
+
+    void add(Impact impact, std::string const& key, Values const& values, std::string_view effect)
+    {
+        m_found.push_back({.impact = impact,
+                           .object = m_object,
+                           .key = key,
+                           .text = fmt::format("{} changes from {} to {}{}{}", key, values.before, values.after,
+                                               effect.empty() ? "" : ": ", effect)});
+    }
+
+    Impact impact_of_discarding() const { return m_after.dead_letter_exchange ? Impact::change : Impact::loss; }
+    char const* discarded() const { return m_after.dead_letter_exchange ? "dead-lettered" : "dropped"; }
+
+    void compare_times()
+    {
+        Values const ttl{time_text(m_before.message_ttl), time_text(m_after.message_ttl)};
+        if (is_tighter(m_before.message_ttl, m_after.message_ttl)) {
+            add(impact_of_discarding(), "message-ttl", ttl, fmt::format("older messages are {}", discarded()));
+        } else if (m_before.message_ttl != m_after.message_ttl) {
+            add(Impact::change, "message-ttl", ttl, m_after.message_ttl ? "messages expire later" : "nothing expires");
+        }
+        Values const expires{time_text(m_before.expires), time_text(m_after.expires)};
+        if (is_tighter(m_before.expires, m_after.expires)) {
+            add(Impact::loss, "expires", expires, "an unused queue is deleted with its messages");
+        } else if (m_before.expires != m_after.expires) {
+            add(Impact::change, "expires", expires, "");
+        }
+        if (m_before.max_age != m_after.max_age) {
+            add(m_after.max_age ? Impact::loss : Impact::change, "max-age",
+                {m_before.max_age.value_or("none"), m_after.max_age.value_or("none")},
+                m_after.max_age ? "older messages are dropped" : "");
+        }
+    }
+
+    void compare_length(std::string const& key, Limit before, Limit after)
+    {
+        Values const values{count_text(before), count_text(after)};
+        if (before == after) {
+            return;
+        }
+        if (!is_tighter(before, after)) {
+            add(Impact::change, key, values, "");
+        } else if (m_after.overflow == Overflow::drop_head) {
+            add(impact_of_discarding(), key, values, fmt::format("the oldest messages above it are {}", discarded()));
+        } else {
+            add(Impact::change, key, values, "new messages above it are refused");
+        }
+    }
+
+    void compare_overflow()
+    {
+        if (m_before.overflow == m_after.overflow || !m_before.has_length_limit() || !m_after.has_length_limit()) {
+            return;
+        }
+        Values const values{std::string(to_string(m_before.overflow)), std::string(to_string(m_after.overflow))};
+        if (m_after.overflow == Overflow::drop_head) {
+            add(impact_of_discarding(), "overflow", values,
+                fmt::format("when the queue is full, its oldest messages are {}", discarded()));
+        } else {
+            add(Impact::change, "overflow", values,
+                m_after.overflow == Overflow::reject_publish
+                    ? "when the queue is full, new messages are refused and not dead-lettered"
+                    : "when the queue is full, new messages are refused and dead-lettered");
+        }
+    }
+
+    void compare_dead_lettering()
+    {
+        if (m_before.dead_letter_exchange != m_after.dead_letter_exchange) {
+            bool const gone = !m_after.dead_letter_exchange;
+            add(gone ? Impact::loss : Impact::change, "dead-letter-exchange",
+                {name_text(m_before.dead_letter_exchange), name_text(m_after.dead_letter_exchange)},
+                gone ? "rejected and expired messages are dropped" : "");
+        } else if (m_before.dead_letter_routing_key != m_after.dead_letter_routing_key) {
+            add(Impact::change, "dead-letter-routing-key",
+                {name_text(m_before.dead_letter_routing_key), name_text(m_after.dead_letter_routing_key)}, "");
+        }
+        if (m_before.at_least_once && !m_after.at_least_once) {
+            add(Impact::loss, "dead-letter-strategy", {"at-least-once", "at-most-once"},
+                "dead letters that their target does not accept are dropped");
+        }
+    }
+
+    void compare_deliveries()
+    {
+        Values const limit{count_text(m_before.delivery_limit), count_text(m_after.delivery_limit)};
+        if (is_tighter(m_before.delivery_limit, m_after.delivery_limit)) {
+            add(impact_of_discarding(), "delivery-limit", limit,
+                fmt::format("messages that are requeued more often are {}", discarded()));
+        } else if (m_before.delivery_limit != m_after.delivery_limit) {
+            add(Impact::change, "delivery-limit", limit, "");
+        }
+        if (m_after.priorities < m_before.priorities) {
+            m_found.push_back({.object = m_object,
+                               .key = "max-priority",
+                               .text = fmt::format("the number of priority levels changes from {} to {}",
+                                                   m_before.priorities, m_after.priorities)});
+        }
+        if (m_before.single_active_consumer != m_after.single_active_consumer) {
+            add(Impact::change, "single-active-consumer",
+                {fmt::to_string(m_before.single_active_consumer), fmt::to_string(m_after.single_active_consumer)}, "");
+        }
+        if (m_before.federation != m_after.federation) {
+            add(Impact::change, "federation", {name_text(m_before.federation), name_text(m_after.federation)}, "");
+        }
+    }
+
+    Object const& m_object;
+    QueueBehavior const& m_before;
+    QueueBehavior const& m_after;
+    std::vector<Difference> m_found;
+};
+
+} // namespace
+
+std::string_view to_string(Impact impact)
+{
+    switch (impact) {
+    case Impact::note:
+        return "note";
+    case Impact::change:
+        return "change";
+    case Impact::loss:
+        return "loss";
+    case Impact::unknown:
+        break;
+    }
+    return "unknown";
+}
+
+std::vector<Difference> differences(Object const& object, QueueBehavior const& before, QueueBehavior const& after)
+{
+    return QueueComparison(object, before, after).differences();
+}
+
+std::vector<Difference> unknowns_of(Object const& object, std::vector<Unknown> const& unknown)
+{
+    std::vector<Difference> found;
+    found.reserve(unknown.size());
+    for (auto const& one : unknown) {
+        found.push_back({.impact = Impact::unknown, .object = object, .key = one.key, .text = one.text});
+    }
+    return found;
+}
+
+bool is_accepted(std::string const& key, std::set<std::string> const& accepted)
+{
+    return accepted.contains(key) || accepted.contains(key.starts_with("x-") ? key.substr(2) : "x-" + key);
+}
+
+std::vector<Difference> unaccepted(std::vector<Difference> differences, Impact least,
+                                   std::set<std::string> const& accepted)
+{
+    std::erase_if(differences,
+                  [&](Difference const& one) { return one.impact < least || is_accepted(one.key, accepted); });
+    return differences;
+}
+
+void refuse(std::vector<Difference> const& obstacles)
+{
+    if (obstacles.empty()) {
+        return;
+    }
+    std::set<std::string> keys;
+    for (auto const& one : obstacles) {
+        keys.insert(one.key);
+    }
+    auto const& first = *std::ranges::max_element(obstacles, {}, &Difference::impact);
+    throw base::Error(base::ExitCode::no,
+                      fmt::format("{}: {}{}", title_of(first.object), first.text,
+                                  obstacles.size() == 1 ? "" : fmt::format(" (and {} more)", obstacles.size() - 1)),
+                      fmt::format("Nothing was changed. {}{}To go ahead anyway, add --accept {}.", first.remedy,
+                                  first.remedy.empty() ? "" : " ", fmt::join(keys, " --accept ")));
+}
+
+} // namespace rmqha::topology

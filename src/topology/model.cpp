@@ -1,0 +1,192 @@
+#include "topology/model.hpp"
+
+#include <algorithm>
+#include <array>
+
+namespace rmqha::topology {
+
+namespace {
+
+Topology with_builtin_exchanges(Topology topology)
+{
+    constexpr std::array<std::pair<char const*, char const*>, 5> k_builtin{{{"amq.direct", "direct"},
+                                                                            {"amq.fanout", "fanout"},
+                                                                            {"amq.headers", "headers"},
+                                                                            {"amq.match", "headers"},
+                                                                            {"amq.topic", "topic"}}};
+    std::erase_if(topology.exchanges, [](Exchange const& one) { return one.name.empty(); });
+    std::erase_if(topology.bindings, [](Binding const& one) { return one.source.empty(); });
+    for (auto const& [name, type] : k_builtin) {
+        if (std::ranges::find(topology.exchanges, name, &Exchange::name) == topology.exchanges.end()) {
+            topology.exchanges.push_back({.name = name, .type = type});
+        }
+    }
+    return topology;
+}
+
+/// An empty key has no words.
+std::vector<std::string_view> words_in(std::string_view key)
+{
+    std::vector<std::string_view> words;
+    for (std::size_t at = 0; !key.empty() && at <= key.size();) {
+        auto const end = std::min(key.find('.', at), key.size());
+        words.push_back(key.substr(at, end - at));
+        at = end + 1;
+    }
+    return words;
+}
+
+/// The management API shows a void value, which only asks for the header to be present, as "undefined".
+bool headers_match(Arguments const& wanted, Arguments const& headers)
+{
+    auto const found = wanted.find("x-match");
+    auto const mode = found == wanted.end() ? "all" : string_in(found->second);
+    bool const any = mode.starts_with("any");
+    for (auto const& [name, value] : wanted) {
+        if (name == "x-match" || (name.starts_with("x-") && !mode.ends_with("-with-x"))) {
+            continue;
+        }
+        auto const header = headers.find(name);
+        bool const same =
+            header != headers.end() && (header->second == value || value == R"("undefined")" || value == "null");
+        if (same == any) {
+            return any;
+        }
+    }
+    return !any;
+}
+
+} // namespace
+
+bool topic_matches(std::string_view pattern, std::string_view routing_key)
+{
+    auto const words = words_in(routing_key);
+    std::vector<bool> matched(words.size() + 1); // whether the pattern so far matches the first i words
+    matched[0] = true;
+    for (auto const part : words_in(pattern)) {
+        std::vector<bool> next(matched.size());
+        for (std::size_t i = 0; i < next.size(); ++i) {
+            next[i] = part == "#" ? matched[i] || (i > 0 && next[i - 1])
+                                  : i > 0 && matched[i - 1] && (part == "*" || part == words[i - 1]);
+        }
+        matched = std::move(next);
+    }
+    return matched.back();
+}
+
+Model::Model(Topology topology)
+    : m_topology(with_builtin_exchanges(std::move(topology))),
+      m_policies(m_topology.version, m_topology.vhost, m_topology.policies)
+{
+    for (auto const& one : m_topology.queues) {
+        m_queues.emplace(one.name, &one);
+    }
+    for (auto const& one : m_topology.exchanges) {
+        m_exchanges.emplace(one.name, &one);
+    }
+    for (auto const& one : m_topology.bindings) {
+        auto& outgoing = m_outgoing[one.source];
+        outgoing.all.push_back(&one);
+        outgoing.by_key.emplace(one.routing_key, &one);
+        if (one.routing_key.find_first_of("*#") != std::string::npos) {
+            outgoing.wildcards.push_back(&one);
+        }
+        m_incoming[one.destination].push_back(&one);
+    }
+}
+
+Queue const* Model::queue(std::string const& name) const
+{
+    auto const found = m_queues.find(name);
+    return found == m_queues.end() ? nullptr : found->second;
+}
+
+Exchange const* Model::exchange(std::string const& name) const
+{
+    auto const found = m_exchanges.find(name);
+    return found == m_exchanges.end() ? nullptr : found->second;
+}
+
+std::span<Binding const* const> Model::bindings_to(Object const& destination) const
+{
+    auto const found = m_incoming.find(destination);
+    return found == m_incoming.end() ? std::span<Binding const* const>() : found->second;
+}
+
+std::span<Binding const* const> Model::bindings_from(std::string const& exchange) const
+{
+    auto const found = m_outgoing.find(exchange);
+    return found == m_outgoing.end() ? std::span<Binding const* const>() : found->second.all;
+}
+
+std::pair<std::vector<Binding const*>, bool> Model::matches(Exchange const& exchange, Message const& message) const
+{
+    auto const found = m_outgoing.find(exchange.name);
+    if (found == m_outgoing.end()) {
+        return {{}, false};
+    }
+    auto const& outgoing = found->second;
+    std::vector<Binding const*> matching;
+    if ((exchange.type == "direct" || exchange.type == "topic") && message.routing_key) {
+        for (auto [one, end] = outgoing.by_key.equal_range(*message.routing_key); one != end; ++one) {
+            matching.push_back(one->second);
+        }
+        if (exchange.type == "topic") {
+            std::ranges::copy_if(outgoing.wildcards, std::back_inserter(matching), [&](Binding const* one) {
+                return topic_matches(one->routing_key, *message.routing_key);
+            });
+        }
+    } else if (exchange.type == "headers" && message.headers) {
+        std::ranges::copy_if(outgoing.all, std::back_inserter(matching),
+                             [&](Binding const* one) { return headers_match(one->arguments, *message.headers); });
+    } else {
+        return {outgoing.all, exchange.type == "fanout" || (exchange.type == "topic" && outgoing.by_key.contains("#"))};
+    }
+    bool const sure = !matching.empty();
+    return {std::move(matching), sure};
+}
+
+Route Model::route(Message const& message) const
+{
+    Route result;
+    for (std::vector<std::string> open{message.exchange}; !open.empty();) {
+        auto const name = std::move(open.back());
+        open.pop_back();
+        if (name.empty()) {
+            if (message.routing_key && queue(*message.routing_key) != nullptr) {
+                result.queues.insert(*message.routing_key);
+            }
+            continue;
+        }
+        auto const* const current = exchange(name);
+        if (current == nullptr) {
+            result.missing.insert(name);
+        }
+        if (current == nullptr || !result.exchanges.insert(name).second) {
+            continue;
+        }
+        auto const [matching, sure] = matches(*current, message);
+        for (auto const* const binding : matching) {
+            if (binding->destination.kind == Kind::exchange) {
+                open.push_back(binding->destination.name);
+            } else if (queue(binding->destination.name) != nullptr) {
+                result.queues.insert(binding->destination.name);
+            }
+        }
+        if (auto const alternate = sure ? std::nullopt : behavior(*current).alternate_exchange) {
+            open.push_back(*alternate);
+        }
+    }
+    return result;
+}
+
+std::optional<Message> Model::dead_letters(Queue const& queue) const
+{
+    auto settings = behavior(queue);
+    if (!settings.dead_letter_exchange) {
+        return std::nullopt;
+    }
+    return Message{.exchange = *settings.dead_letter_exchange, .routing_key = settings.dead_letter_routing_key};
+}
+
+} // namespace rmqha::topology
