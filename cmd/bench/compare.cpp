@@ -211,7 +211,7 @@ void add_bench_compare(Command bench)
         {{"rmqha bench compare", "compare quorum queues, classic queues and streams"},
          {"rmqha bench compare -t quorum -w 1,100,1000 --rate 2000", "show how the confirm window affects latency"},
          {"rmqha bench compare --contexts old,new --report clusters.html", "compare two clusters"}});
-    command.set_action(compare, options);
+    command.set_action(Effect::changes, compare, options);
 }
 
 } // namespace rmqha::cmd

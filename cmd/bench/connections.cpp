@@ -211,7 +211,7 @@ void add_bench_connections(Command bench)
          {"rmqha bench connections -c 10000 --hold 5m",
           "restart a node meanwhile, and see how long reconnecting takes"},
          {"rmqha bench connections -c 500 --churn 100 --hold 1m", "simulate clients that connect for every message"}});
-    command.set_action(open_connections, options);
+    command.set_action(Effect::changes, open_connections, options);
 }
 
 } // namespace rmqha::cmd

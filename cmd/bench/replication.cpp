@@ -121,7 +121,7 @@ void add_bench_replication(Command bench)
     command.set_examples({{"rmqha bench replication", "copy 100,000 messages of 1 kB in a quorum queue, three times"},
                           {"rmqha bench replication --depth 1000000 --size 10kB --rounds 1",
                            "estimate the time for a large queue after replacing a node"}});
-    command.set_action(replicate, options);
+    command.set_action(Effect::changes, replicate, options);
 }
 
 } // namespace rmqha::cmd

@@ -177,7 +177,7 @@ void add_bench_run(Command bench)
                        "share the load among three hosts that each run: rmqha bench agent"},
                       {"rmqha bench run --format json > before.json; rmqha bench run --baseline before.json",
                        "compare before and after a change"}});
-    sub.set_action(run, options);
+    sub.set_action(Effect::changes, run, options);
 }
 
 } // namespace rmqha::cmd

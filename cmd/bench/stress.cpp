@@ -171,7 +171,7 @@ void add_bench_stress(Command bench)
     sub.set_examples({{"rmqha bench stress -x 4 -y 4 --rate 2000 -d 8h --growth-max 50%", "check for leaks overnight"},
                       {"rmqha bench stress --fault kill,pause,partition -d 1h --assert lost==0",
                        "break a node every minute, and check that no message is lost"}});
-    sub.set_action(stress, options);
+    sub.set_action(Effect::changes, stress, options);
 }
 
 } // namespace rmqha::cmd

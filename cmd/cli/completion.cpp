@@ -256,11 +256,10 @@ void add_completion(Command root)
         {{"source <(rmqha completion bash)", "complete in this bash; add the line to ~/.bashrc to keep it"},
          {"rmqha completion zsh > \"${fpath[1]}/_rmqha\"", "complete in every new zsh"},
          {"rmqha completion fish > ~/.config/fish/completions/rmqha.fish", "complete in fish"}});
-    command.set_action([script](Context& context) {
+    command.set_action(Effect::reads, [script](Context& context) {
         context.console.answer(*script);
         return base::ExitCode::ok;
     });
-    command.set_effect(Effect::reads);
 
     // Hidden: takes the words typed so far, whatever they are, the one at the cursor last.
     auto const helper = root.add_command(k_completion_helper, "");
@@ -269,8 +268,9 @@ void add_completion(Command root)
     words.set_help_flag();
     words.fallthrough(false);
     words.prefix_command();
-    helper.set_action(
-        [&words, &tree = root.app()](Context& context) { return complete(tree, words.remaining(), context); });
+    helper.set_action(Effect::reads, [&words, &tree = root.app()](Context& context) {
+        return complete(tree, words.remaining(), context);
+    });
     add_names_helper(root);
 }
 

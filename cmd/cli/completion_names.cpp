@@ -116,7 +116,8 @@ void add_names_helper(Command root)
     helper.app().group("");
     helper.add_text("kind", options->kind, "KIND", "").required();
     helper.add_text("prefix", options->prefix, "PREFIX", "");
-    helper.set_action([options](Context& context) { return print_names(context, options->kind, options->prefix); });
+    helper.set_action(Effect::reads,
+                      [options](Context& context) { return print_names(context, options->kind, options->prefix); });
 }
 
 } // namespace rmqha::cmd

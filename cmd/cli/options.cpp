@@ -87,19 +87,16 @@ Command Command::under(char const* heading) const
     return command;
 }
 
-void Command::set_action(Action action) const
+void Command::set_action(Effect effect, Action action) const
 {
-    (*m_behaviours)[m_app].action = std::move(action);
+    auto& behaviour = (*m_behaviours)[m_app];
+    behaviour.effect = effect;
+    behaviour.action = std::move(action);
 }
 
 void Command::set_failed(Failed failed) const
 {
     (*m_behaviours)[m_app].failed = std::move(failed);
-}
-
-void Command::set_effect(Effect effect) const
-{
-    (*m_behaviours)[m_app].effect = effect;
 }
 
 void Command::set_examples(std::vector<Example> const& examples) const

@@ -79,15 +79,15 @@ public:
     /// This command; what is added through it stands under that heading in --help. Takes a literal.
     Command under(char const* heading) const;
 
-    void set_action(Action action) const;
+    /// What the command does. The effect decides about --dry-run, and tests/live/test_dry_run.cpp holds it to that.
+    void set_action(Effect effect, Action action) const;
     /// The same for a function (Context&, Options const&) that gets what the options have put in `options`.
     template <typename Function, typename Options>
-    void set_action(Function function, std::shared_ptr<Options> const& options) const
+    void set_action(Effect effect, Function function, std::shared_ptr<Options> const& options) const
     {
-        set_action([function, options](Context& context) -> ExitStatus { return function(context, *options); });
+        set_action(effect, [function, options](Context& context) -> ExitStatus { return function(context, *options); });
     }
     void set_failed(Failed failed) const;
-    void set_effect(Effect effect) const;
     /// They end the command's --help.
     void set_examples(std::vector<Example> const& examples) const;
 

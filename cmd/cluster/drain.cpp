@@ -128,13 +128,13 @@ void add_cluster_drain(Command cluster)
     drain.add_duration("--wait", options->wait, "Longest wait until clients and leaders have left (default 2m)");
     drain.add_flag("--force", options->force, "Do it even if the cluster cannot spare the node now");
     drain.set_examples({{"rmqha cluster drain rabbit2", "exits 0 when it can be stopped without affecting clients"}});
-    drain.set_action(drain_node, options);
+    drain.set_action(Effect::changes, drain_node, options);
 
     auto const revive =
         cluster.add_command("revive", "End a node's maintenance mode, and wait until it accepts clients");
     revive.add_text("node", options->node, "NODE", k_node).required();
     revive.add_duration("--wait", options->wait, "Longest wait until it accepts clients (default 2m)");
-    revive.set_action(revive_node, options);
+    revive.set_action(Effect::changes, revive_node, options);
 }
 
 } // namespace rmqha::cmd

@@ -190,8 +190,7 @@ void add_cluster_form(Command cluster)
         {{"rmqha cluster form prod.toml --dry-run", "check the nodes, and show the steps"},
          {"rmqha cluster form prod.toml", "run them; the second time, there is nothing to do"},
          {"rmqha cluster form prod.toml --emit sh > form.sh", "the same steps, to read and run yourself"}});
-    form.set_effect(Effect::plans);
-    form.set_action(form_cluster, options);
+    form.set_action(Effect::plans, form_cluster, options);
 
     auto const ends = std::make_shared<FormOptions>();
     auto const dissolve = cluster.add_command("dissolve", "Dissolve a cluster and delete all its data; asks first");
@@ -199,8 +198,7 @@ void add_cluster_form(Command cluster)
     add_emit(dissolve, ends->emit);
     add_resume(dissolve, ends->resume);
     dissolve.set_examples({{"rmqha cluster dissolve prod.toml --dry-run", "what is lost, and the steps"}});
-    dissolve.set_effect(Effect::plans);
-    dissolve.set_action(dissolve_cluster, ends);
+    dissolve.set_action(Effect::plans, dissolve_cluster, ends);
 }
 
 } // namespace rmqha::cmd

@@ -219,8 +219,7 @@ struct Target {
     Target(Command init, std::string const& name, std::string const& help, InitRun run)
         : command(init.add_command(name, help)), options(std::make_shared<InitOptions>())
     {
-        command.set_action(run, options);
-        command.set_effect(Effect::plans);
+        command.set_action(Effect::plans, run, options);
         command.add_text("-o,--output", options->deployment.folder, "DIR",
                          "Folder for the files (default: the name of the cluster); - prints a single file");
         command.add_flag("--force", options->deployment.force,

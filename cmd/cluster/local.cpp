@@ -138,7 +138,7 @@ ExitCode list(Context& context, LocalOptions const& /*none*/)
 
 void add_up(LocalGroup const& group)
 {
-    auto const sub = group.add("up", "Start a real cluster on this machine", up);
+    auto const sub = group.add("up", "Start a real cluster on this machine", up, Effect::changes);
     auto& wanted = group.options->up;
     group.add_name(sub);
     sub.add_number("--nodes", wanted.nodes, {.low = 1, .high = 9}, "Number of nodes, 1 to 9 (default 3)");
@@ -163,7 +163,7 @@ void add_up(LocalGroup const& group)
 
 void add_down(LocalGroup const& group)
 {
-    auto const sub = group.add("down", "Stop a local cluster and delete all its data", down);
+    auto const sub = group.add("down", "Stop a local cluster and delete all its data", down, Effect::changes);
     auto const name = group.add_name(sub);
     sub.add_flag("--all", group.options->all, "All local clusters of this user").excludes(name);
 }
@@ -190,8 +190,7 @@ base::TimePoint deadline_of_local(Context& context)
 Command LocalGroup::add(std::string const& name, std::string const& help, Run run, Effect effect) const
 {
     auto const sub = cluster.add_command(name, help);
-    sub.set_action(run, options);
-    sub.set_effect(effect);
+    sub.set_action(effect, run, options);
     return sub;
 }
 

@@ -52,7 +52,7 @@ struct LocalGroup {
     Command cluster;
     std::shared_ptr<LocalOptions> options = std::make_shared<LocalOptions>();
 
-    Command add(std::string const& name, std::string const& help, Run run, Effect effect = Effect::changes) const;
+    Command add(std::string const& name, std::string const& help, Run run, Effect effect) const;
     Option add_name(Command sub) const;
     Option add_wait(Command sub) const;
 };

@@ -104,7 +104,7 @@ ExitCode ctl(Context& context, LocalOptions const& options)
 
 void add_on_nodes(LocalGroup const& group, std::string const& name, std::string const& help, LocalGroup::Run run)
 {
-    auto const sub = group.add(name, help, run);
+    auto const sub = group.add(name, help, run, Effect::changes);
     group.add_name(sub);
     sub.add_text("node", group.options->words, "NODE", "Node: 2, rabbit2 or rabbit2@localhost; repeat for more")
         .required();
@@ -116,7 +116,7 @@ void add_on_nodes(LocalGroup const& group, std::string const& name, std::string 
 
 void add_ctl(LocalGroup const& group)
 {
-    auto const sub = group.add("ctl", "Run rabbitmqctl or another RabbitMQ tool on a node", ctl);
+    auto const sub = group.add("ctl", "Run rabbitmqctl or another RabbitMQ tool on a node", ctl, Effect::changes);
     group.add_name(sub);
     // Two arguments, because CLI11 leaves the subcommand at "--" once its only argument has a value.
     sub.add_text("node", group.options->node, "[NODE]", "Node: 2, rabbit2 or rabbit2@localhost (default: the first)")

@@ -317,8 +317,7 @@ void add_cluster_rolling(Command cluster)
     restart.set_examples(
         {{"rmqha cluster rolling-restart --dry-run", "the plan, as commands to type"},
          {"rmqha cluster rolling-restart --yes", "without a question; if it stops, run it again to continue"}});
-    restart.set_action(roll, restarts);
-    restart.set_effect(Effect::plans);
+    restart.set_action(Effect::plans, roll, restarts);
 
     auto const upgrades = std::make_shared<RollingOptions>();
     auto const upgrade = cluster.add_command("rolling-upgrade",
@@ -336,8 +335,7 @@ void add_cluster_rolling(Command cluster)
     upgrade.set_examples({{"rmqha cluster rolling-upgrade --to 4.2.1 --hook 'ssh $RMQHA_NODE_HOST apt-get install -y "
                            "rabbitmq-server=4.2.1-1'",
                            "all nodes to 4.2.1"}});
-    upgrade.set_action(roll, upgrades);
-    upgrade.set_effect(Effect::plans);
+    upgrade.set_action(Effect::plans, roll, upgrades);
 }
 
 } // namespace rmqha::cmd

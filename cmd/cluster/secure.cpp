@@ -200,8 +200,7 @@ void add_cluster_secure(Command cluster)
     sub.add_flag("--check", options->check, "only report unsafe users, as monitor audit does");
     sub.set_examples({{"rmqha cluster secure --user guest", "on a fresh cluster; deletes guest last"},
                       {"rmqha cluster secure --check", "exits 0 if there is nothing to report"}});
-    sub.set_action(secure, options);
-    sub.set_effect(Effect::plans);
+    sub.set_action(Effect::plans, secure, options);
 }
 
 } // namespace rmqha::cmd

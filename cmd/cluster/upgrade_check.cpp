@@ -37,8 +37,7 @@ void add_cluster_upgrade_check(Command cluster)
                      "A node's rabbitmq.conf to check, if the nodes' hosts cannot be reached");
     command.set_examples({{"rmqha cluster upgrade-check --to 4.3",
                            "exits 0 if the next step can be taken now, 1 if not, 3 if not everything is known"}});
-    command.set_action(check_upgrade, options);
-    command.set_effect(Effect::reads);
+    command.set_action(Effect::reads, check_upgrade, options);
 }
 
 } // namespace rmqha::cmd

@@ -302,8 +302,7 @@ void add_connect(Command root)
          {"rmqha connect --pool 30 --hold 10m", "watch connections during maintenance"},
          {"u=$(rmqha connect --print uri); amqp-get --url=\"${u/@/:$PASS@}\" -q jobs",
           "pass a node that answers to another tool"}});
-    sub.set_action(connect, options);
-    sub.set_effect(Effect::reads);
+    sub.set_action(Effect::reads, connect, options);
 }
 
 } // namespace rmqha::cmd

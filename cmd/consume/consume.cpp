@@ -223,7 +223,7 @@ void add_consume(Command root)
                       {"rmqha consume jobs --idle-timeout 2s > drained.txt", "drain a queue into a file"},
                       {"rmqha consume jobs --parallel 4 --on-failure requeue -- ./work",
                        "run a worker for each message, four at a time"}});
-    sub.set_action(consume, options);
+    sub.set_action(Effect::changes, consume, options);
 }
 
 } // namespace rmqha::cmd

@@ -271,20 +271,17 @@ void add_context(Command root)
     auto const lister =
         context.add_command("list", "List all contexts, from the configuration files and local clusters");
     lister.set_examples({{"rmqha context list", "the current one is marked"}});
-    lister.set_action(list_contexts);
-    lister.set_effect(Effect::reads);
+    lister.set_action(Effect::reads, list_contexts);
 
     auto const shower = context.add_command("show", "Show the settings of a context; passwords are hidden");
     shower.add_text("name", options->name, "NAME", "context to show (default: the selected one)");
     shower.set_examples({{"rmqha context show prod --format json", "for scripts"}});
-    shower.set_action([options](Context& c) { return show(c, options->name); });
-    shower.set_effect(Effect::reads);
+    shower.set_action(Effect::reads, [options](Context& c) { return show(c, options->name); });
 
     auto const user = context.add_command("use", "Make a context the default");
     user.add_text("name", options->name, "NAME", "context to use").required();
     user.set_examples({{"rmqha context use prod", "from now on, commands use prod without --context"}});
-    user.set_action([options](Context& c) { return use(c, options->name); });
-    user.set_effect(Effect::plans);
+    user.set_action(Effect::plans, [options](Context& c) { return use(c, options->name); });
 
     auto const setter =
         context.add_command("set", "Add a context or change its settings; comments in the file are kept");
@@ -296,8 +293,7 @@ void add_context(Command root)
     setter.set_examples({{"rmqha context set prod node=rabbit1 node=rabbit2,weight=2 user=ops", "two nodes, one user"},
                          {"rmqha context set prod thresholds.memory_usage_max=70", "change a threshold"},
                          {"rmqha context set prod vhost=", "back to the default"}});
-    setter.set_action([options](Context& c) { return set(c, options->name, options->words); });
-    setter.set_effect(Effect::plans);
+    setter.set_action(Effect::plans, [options](Context& c) { return set(c, options->name, options->words); });
 }
 
 } // namespace rmqha::cmd

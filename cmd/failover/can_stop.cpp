@@ -183,8 +183,7 @@ void add_failover_can_stop(Command failover)
          {"rmqha failover can-stop", "each node on its own"},
          {"until rmqha failover can-stop b >/dev/null; do sleep 10; done",
           "wait before the next node of a rolling restart"}});
-    command.set_action(can_stop, options);
-    command.set_effect(Effect::reads);
+    command.set_action(Effect::reads, can_stop, options);
 }
 
 } // namespace rmqha::cmd

@@ -287,8 +287,7 @@ void add_failover_drill(Command failover)
           "--on "
           "rabbit-2",
           "break and repair the node with your own commands"}});
-    sub.set_action(drill, options);
-    sub.set_effect(Effect::plans);
+    sub.set_action(Effect::plans, drill, options);
 }
 
 } // namespace rmqha::cmd

@@ -142,8 +142,7 @@ void add_failover_recover(Command failover)
     sub.set_examples({{"rmqha failover recover rabbit2 --dry-run", "show the steps as commands that you can run"},
                       {"rmqha failover recover rabbit2 --yes", "do not ask, even before data is lost"},
                       {"rmqha failover recover --cluster", "after a power failure"}});
-    sub.set_action(recover_nodes, options);
-    sub.set_effect(Effect::plans);
+    sub.set_action(Effect::plans, recover_nodes, options);
 }
 
 } // namespace rmqha::cmd

@@ -82,8 +82,7 @@ void add_failover_run(Command failover)
         {{"rmqha failover run --dry-run", "show what it would do, until stopped"},
          {"rmqha failover run --haproxy /run/haproxy/admin.sock", "move traffic away from failed nodes"},
          {"rmqha failover run --interval 1s --down-after 2 --on-down ./page-me", "run a command for each failure"}});
-    sub.set_action(run, options);
-    sub.set_effect(Effect::plans);
+    sub.set_action(Effect::plans, run, options);
 }
 
 } // namespace rmqha::cmd

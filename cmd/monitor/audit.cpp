@@ -93,8 +93,7 @@ void add_monitor_audit(Command monitor)
          {"rmqha monitor audit --skip AUDIT-NODES-EVEN --skip AUDIT-LENGTH-LIMIT", "skip two rules"},
          {"rabbitmqctl environment --formatter json | rmqha monitor audit --environment -",
           "include settings that only a node's own tools report"}});
-    command.set_action(run, options);
-    command.set_effect(Effect::reads);
+    command.set_action(Effect::reads, run, options);
 }
 
 } // namespace rmqha::cmd

@@ -279,7 +279,7 @@ void add_monitor_check(Command monitor)
           "write metrics for Prometheus, from cron"},
          {"rmqha monitor check --state-file ~/.rmqha.json --for 3 --changes-only",
           "mail from cron: after three runs with a problem, and when it is resolved"}});
-    command.set_action([options](Context& context) { return check(context, *options); });
+    command.set_action(Effect::changes, [options](Context& context) { return check(context, *options); });
     command.set_failed(
         [options](output::Console& console, Error const& error) { return failed(console, error, *options); });
 }

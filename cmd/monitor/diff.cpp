@@ -120,8 +120,7 @@ void add_monitor_diff(Command monitor)
          {"rmqha monitor diff prod.ndjson --from 2h", "changes within the last two hours"},
          {"rmqha monitor diff drill.ndjson --from first --to last", "what a drill left changed"},
          {"rmqha monitor diff before.json after.json --format json", "compare two saved reports of monitor status"}});
-    command.set_action(diff, options);
-    command.set_effect(Effect::reads);
+    command.set_action(Effect::reads, diff, options);
 }
 
 } // namespace rmqha::cmd

@@ -99,7 +99,7 @@ void add_monitor_record(Command monitor)
                           {"rmqha monitor record --count 1 --output prod.ndjson", "record one snapshot, from cron"},
                           {"rmqha monitor record --interval 1s --duration 10m --output drill.ndjson",
                            "record ten minutes in detail; compare with rmqha monitor diff"}});
-    command.set_action(record, options);
+    command.set_action(Effect::changes, record, options);
 }
 
 } // namespace rmqha::cmd

@@ -225,7 +225,7 @@ void add_monitor_serve(Command monitor)
                           {"rmqha monitor serve --listen 0.0.0.0:15693 --tls-cert cert.pem --tls-key\n"
                            "      key.pem --bearer-token-file token",
                            "for a Prometheus on another machine"}});
-    command.set_action(serve_cluster, options);
+    command.set_action(Effect::changes, serve_cluster, options);
 }
 
 } // namespace rmqha::cmd

@@ -94,8 +94,7 @@ void add_monitor_status(Command monitor)
          {"rmqha monitor status --explain", "show how the score is calculated"},
          {"rmqha monitor status --format json | jq .score_value", "for scripts"},
          {"rmqha monitor status --replicas 3", "also report durable queues with fewer than 3 replicas"}});
-    command.set_action(status, options);
-    command.set_effect(Effect::reads);
+    command.set_action(Effect::reads, status, options);
 }
 
 } // namespace rmqha::cmd

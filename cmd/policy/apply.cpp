@@ -190,8 +190,7 @@ void add_policy_apply(Command policy)
     auto const planning = policy.add_command("plan", "Show what a file would change, and which queues");
     add_file_options(planning, options->file);
     planning.set_examples({{"rmqha policy plan policies.toml", "exits 1 if there is something to change"}});
-    planning.set_action(plan, options);
-    planning.set_effect(Effect::reads);
+    planning.set_action(Effect::reads, plan, options);
 
     auto const applying = policy.add_command("apply", "Apply policies from a file");
     add_file_options(applying, options->file);
@@ -201,8 +200,7 @@ void add_policy_apply(Command policy)
     applying.set_examples(
         {{"rmqha policy apply policies.toml --wait", "change only what differs"},
          {"rmqha policy apply policies.toml --prune --yes", "make the vhosts match the file exactly"}});
-    applying.set_action(apply, options);
-    applying.set_effect(Effect::plans);
+    applying.set_action(Effect::plans, apply, options);
 }
 
 } // namespace rmqha::cmd

@@ -102,14 +102,12 @@ void add_policy_explain(Command policy)
     explaining.add_text("queue", options->queue, "QUEUE", "name of the queue").required();
     explaining.set_examples(
         {{"rmqha policy explain orders", "every key with its source, and why each policy applies or not"}});
-    explaining.set_action(explain, options);
-    explaining.set_effect(Effect::reads);
+    explaining.set_action(Effect::reads, explain, options);
 
     auto const linting = policy.add_command("lint", "Find likely mistakes in policies");
     linting.add_flag("--all-vhosts", options->all_vhosts, "check all vhosts that the user may see");
     linting.set_examples({{"rmqha policy lint --all-vhosts", "exits 1 if there are findings"}});
-    linting.set_action(lint, options);
-    linting.set_effect(Effect::reads);
+    linting.set_action(Effect::reads, lint, options);
 }
 
 } // namespace rmqha::cmd

@@ -47,8 +47,7 @@ void add_policy_export(Command policy)
     exporting.add_flag("--all-vhosts", *all_vhosts, "export all vhosts that the user may see");
     exporting.set_examples({{"rmqha policy export --all-vhosts > policies.toml", "keep policies under version control"},
                             {"rmqha policy export --format json", "definitions that RabbitMQ can import"}});
-    exporting.set_action(write_out, all_vhosts);
-    exporting.set_effect(Effect::reads);
+    exporting.set_action(Effect::reads, write_out, all_vhosts);
 }
 
 } // namespace rmqha::cmd

@@ -151,8 +151,7 @@ void add_delete(Command policy)
     sub.add_flag("--operator", options->operators, "delete an operator policy");
     sub.set_examples({{"rmqha policy delete old --dry-run", "show which queues would change, and how"},
                       {"rmqha policy delete old --yes", "do not ask, for scripts"}});
-    sub.set_action(remove, options);
-    sub.set_effect(Effect::plans);
+    sub.set_action(Effect::plans, remove, options);
 }
 
 } // namespace
@@ -232,8 +231,7 @@ void add_policy_set(Command policy)
                        "show which queues would change, and how"},
                       {"rmqha policy set cap '' max-length-bytes=1000000000 --operator",
                        "limit all queues of the vhost to 1 GB, whatever their policies say"}});
-    sub.set_action(set, options);
-    sub.set_effect(Effect::plans);
+    sub.set_action(Effect::plans, set, options);
     add_delete(policy);
 }
 

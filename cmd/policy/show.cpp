@@ -112,15 +112,13 @@ void add_policy_show(Command policy)
     listing.set_examples(
         {{"rmqha policy list", "the policies of vhost / (see --vhost)"},
          {"rmqha policy list --all-vhosts --format ndjson", "all policies, one JSON object per line"}});
-    listing.set_action(list, options);
-    listing.set_effect(Effect::reads);
+    listing.set_action(Effect::reads, list, options);
 
     auto const showing = policy.add_command("show", "Show a policy in full");
     showing.add_text("name", options->name, "NAME", "name of the policy").required();
     showing.add_flag("--operator", options->operators, "show the operator policy, not the policy of the same name");
     showing.set_examples({{"rmqha policy show ha", "pattern, priority and every key of policy ha"}});
-    showing.set_action(show, options);
-    showing.set_effect(Effect::reads);
+    showing.set_action(Effect::reads, show, options);
 }
 
 } // namespace rmqha::cmd

@@ -233,7 +233,7 @@ void add_publish(Command root)
                        "publish a large file; run the same command again after a failure"},
                       {"rmqha publish -e events -r 'user.{country}' --lines < users.ndjson",
                        "take the routing key from each line's JSON"}});
-    sub.set_action(publish, options);
+    sub.set_action(Effect::changes, publish, options);
 }
 
 } // namespace rmqha::cmd

@@ -265,8 +265,7 @@ void add_queue_list(Command queue)
                       {"rmqha queue list --at-risk --all-vhosts", "the queues that need attention now"},
                       {"rmqha queue list '^orders\\.' --sort messages", "the longest queues first"},
                       {"rmqha queue list --on-node rabbit@b --format ndjson", "one JSON object per line"}});
-    sub.set_action(list, options);
-    sub.set_effect(Effect::reads);
+    sub.set_action(Effect::reads, list, options);
 }
 
 } // namespace rmqha::cmd

@@ -211,8 +211,7 @@ void add_queue_migrate(Command queue)
                       {"rmqha queue migrate --all --to-context new --prepare",
                        "declare the queues in the cluster new; then switch the clients"},
                       {"rmqha queue migrate --all --to-context new", "move the messages; run it again for the rest"}});
-    sub.set_action(migrate, options);
-    sub.set_effect(Effect::plans);
+    sub.set_action(Effect::plans, migrate, options);
 }
 
 } // namespace rmqha::cmd

@@ -103,8 +103,7 @@ void add_queue_move(Command queue)
          {"rmqha queue move dead --to-origin", "send dead letters back to where they came from"},
          {"rmqha queue move orders --to-context new --rate 500", "to the queue of the same name in another cluster"},
          {"rmqha queue move orders parked -c 100", "move only the first 100 messages"}});
-    move.set_action(run, moving);
-    move.set_effect(Effect::plans);
+    move.set_action(Effect::plans, run, moving);
 
     auto const copying = std::make_shared<MoveOptions>();
     copying->order.copy = true;
@@ -112,8 +111,7 @@ void add_queue_move(Command queue)
     add_options(copy, *copying);
     copy.set_examples({{"rmqha queue copy orders orders-test -c 1000", "copy the first 1000 messages"},
                        {"rmqha queue copy events jobs", "copy a stream into a queue"}});
-    copy.set_action(run, copying);
-    copy.set_effect(Effect::plans);
+    copy.set_action(Effect::plans, run, copying);
 }
 
 } // namespace rmqha::cmd

@@ -198,8 +198,7 @@ void add_queue_rebalance(Command queue)
         "rebalance", "Spread the leaders of replicated queues in all vhosts evenly over the nodes; asks first");
     sub.set_examples({{"rmqha queue rebalance --dry-run", "show the leaders of each node and how many would move"},
                       {"rmqha queue rebalance --yes", "after a node has come back"}});
-    sub.set_action(rebalance);
-    sub.set_effect(Effect::plans);
+    sub.set_action(Effect::plans, rebalance);
 }
 
 } // namespace rmqha::cmd

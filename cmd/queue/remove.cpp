@@ -295,8 +295,7 @@ void add_queue_remove(Command queue)
     sub.set_examples(
         {{"rmqha queue delete old --if-empty --if-unused", "delete a queue only if it is empty and unused"},
          {"rmqha queue delete --pattern '^test\\.' --dry-run", "show which queues would be deleted"}});
-    sub.set_action(remove, deleting);
-    sub.set_effect(Effect::plans);
+    sub.set_action(Effect::plans, remove, deleting);
 
     auto const purging = std::make_shared<RemoveOptions>();
     purging->purge = true;
@@ -304,8 +303,7 @@ void add_queue_remove(Command queue)
     add_queue_choice(purge, purging->choice, "");
     purge.set_examples({{"rmqha queue purge jobs", "ask first; unacknowledged messages stay"},
                         {"rmqha queue purge --pattern '^test\\.' --yes", "do not ask, for scripts"}});
-    purge.set_action(remove, purging);
-    purge.set_effect(Effect::plans);
+    purge.set_action(Effect::plans, remove, purging);
 }
 
 } // namespace rmqha::cmd

@@ -317,8 +317,7 @@ void add_queue_repair(Command queue)
     sub.add_number("--target", options->target, {.low = 1, .high = 99}, "number of members (default 3)");
     sub.set_examples({{"rmqha queue repair orders --dry-run", "show which members are missing"},
                       {"rmqha queue repair --all --target 3 --yes", "after replacing a node"}});
-    sub.set_action(repair, options);
-    sub.set_effect(Effect::plans);
+    sub.set_action(Effect::plans, repair, options);
 }
 
 } // namespace rmqha::cmd

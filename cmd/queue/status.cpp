@@ -258,8 +258,7 @@ void add_queue_status(Command queue)
     sub.set_examples({{"rmqha queue status orders", "exits 0 if healthy, 1 if at risk or missing a replica"},
                       {"rmqha queue status --pattern . --wait healthy --deadline 5m",
                        "after a node restart: wait until all queues of the vhost are healthy again"}});
-    sub.set_action(status, options);
-    sub.set_effect(Effect::reads);
+    sub.set_action(Effect::reads, status, options);
 }
 
 } // namespace rmqha::cmd

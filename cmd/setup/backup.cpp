@@ -135,8 +135,7 @@ void add_setup_backup(Command setup)
     saving.add_number("--keep", options->keep, {.low = 1, .high = 1'000'000},
                       "delete all but the newest N backups of this cluster (default: keep all)");
     saving.set_examples({{"rmqha setup backup --dir /var/backups/rabbitmq --keep 30", "prints the new file's name"}});
-    saving.set_action(backup, options);
-    saving.set_effect(Effect::reads);
+    saving.set_action(Effect::reads, backup, options);
 
     auto const restoring = std::make_shared<RestoreOptions>();
     auto const restored =
@@ -147,8 +146,7 @@ void add_setup_backup(Command setup)
     restored.set_examples(
         {{"rmqha setup restore backup.json --dry-run", "what would be created, and what a newer version changes"},
          {"rmqha setup restore backup.json --quorum", "move to RabbitMQ 4 with replicated queues"}});
-    restored.set_action(restore, restoring);
-    restored.set_effect(Effect::plans);
+    restored.set_action(Effect::plans, restore, restoring);
 }
 
 } // namespace rmqha::cmd

@@ -77,8 +77,7 @@ void add_setup_diff(Command setup)
     add_variable_options(diffing, options->source);
     diffing.set_examples({{"rmqha setup diff staging production", "exits 1 if the two clusters differ"},
                           {"rmqha setup diff yesterday.toml production", "what has changed since"}});
-    diffing.set_action(diff, options);
-    diffing.set_effect(Effect::reads);
+    diffing.set_action(Effect::reads, diff, options);
 }
 
 } // namespace rmqha::cmd

@@ -49,8 +49,7 @@ void add_setup_export(Command setup)
                        "new file, readable by its owner only: TOML (*.toml) or definitions (default: standard output)");
     exporting.set_examples({{"rmqha setup export shop.toml", "keep the set-up under version control"},
                             {"rmqha setup export --format json", "definitions that RabbitMQ can import"}});
-    exporting.set_action(write_out, options);
-    exporting.set_effect(Effect::reads);
+    exporting.set_action(Effect::reads, write_out, options);
 }
 
 } // namespace rmqha::cmd

@@ -108,16 +108,14 @@ void add_setup_plan(Command setup)
     add_plan_options(planning, *request);
     planning.set_examples({{"rmqha setup plan shop.toml", "exits 1 if there is something to change"},
                            {"rmqha setup plan shop.toml production.toml --set size=3", "two files, and a variable"}});
-    planning.set_action(plan, request);
-    planning.set_effect(Effect::reads);
+    planning.set_action(Effect::reads, plan, request);
 
     auto const applying = setup.add_command("apply", "Apply set-up files to the cluster");
     add_plan_options(applying, *request);
     applying.set_examples({{"rmqha setup apply shop.toml", "create what is missing, and change what differs"},
                            {"rmqha setup apply shop.toml --prune --dry-run", "also show what would be deleted"},
                            {"rmqha setup apply definitions.json", "import definitions, and report what does not fit"}});
-    applying.set_action(apply, request);
-    applying.set_effect(Effect::plans);
+    applying.set_action(Effect::plans, apply, request);
 }
 
 } // namespace rmqha::cmd

@@ -14,11 +14,10 @@ void add_setup_schema(Command setup)
     auto const schema = setup.add_command("schema", "Print the JSON schema of set-up files, for editors");
     schema.set_examples({{"rmqha setup schema > rmqha-setup.json",
                           "then begin shop.toml with \"#:schema ./rmqha-setup.json\", as Taplo and VS Code read it"}});
-    schema.set_action([](Context& context) -> ExitStatus {
+    schema.set_action(Effect::reads, [](Context& context) -> ExitStatus {
         context.console.answer(output::to_text(setup::schema()));
         return base::ExitCode::ok;
     });
-    schema.set_effect(Effect::reads);
 }
 
 } // namespace rmqha::cmd

@@ -204,7 +204,7 @@ void add_monitor_watch(Command monitor)
     add_rule_options(command, options->rules);
     command.set_examples({{"rmqha monitor watch", "press q to quit, ? for all keys"},
                           {"rmqha monitor watch --interval 10s --no-queues", "reduce the load on a busy cluster"}});
-    command.set_action(watch, options);
+    command.set_action(Effect::changes, watch, options);
 }
 
 } // namespace rmqha::cmd
