@@ -24,6 +24,8 @@ public:
     /// True when --yes was given, or the user says yes to "question? [y/N]" on a terminal. Without a terminal and
     /// without --yes: throws Error(usage) that says to give --yes.
     virtual bool confirmed(std::string const& question) = 0;
+    /// Whether confirmed() says yes without asking. Then nobody has agreed to the figures of a question.
+    virtual bool assumes_yes() const { return false; }
 
 protected:
     using Session::Session;

@@ -77,6 +77,7 @@ public:
     config::Configuration& configuration() override { return m_configuration; }
     output::Format format() const override { return m_options.format; }
     bool dry_run() const override { return m_options.dry_run; }
+    bool assumes_yes() const override { return m_options.yes; }
 
     base::Credentials const& credentials() override
     {
