@@ -3,7 +3,7 @@
 #include "cmd/bench/html.hpp"
 #include "cmd/bench/load.hpp"
 #include "cmd/cli/options.hpp"
-#include "cmd/cli/other_cluster.hpp"
+#include "session/other_cluster.hpp"
 
 #include "base/error.hpp"
 #include "base/file.hpp"
@@ -117,7 +117,7 @@ std::vector<Variant> variants_of(CompareOptions const& options)
 }
 
 /// The clusters of the configuration file that are compared, by name.
-using Clusters = std::map<std::string, OtherCluster>;
+using Clusters = std::map<std::string, session::OtherCluster>;
 
 trial::Target target_of(Context& context, Clusters& clusters, std::string const& name)
 {

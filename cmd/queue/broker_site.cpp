@@ -1,9 +1,10 @@
 #include "cmd/queue/broker_site.hpp"
 
-#include "cmd/cli/other_context.hpp"
+#include "cmd/queue/move_page.hpp"
 #include "migration/arguments.hpp"
 #include "migration/bindings.hpp"
 #include "session/connection.hpp"
+#include "session/other_session.hpp"
 #include "setup/steps.hpp"
 
 #include "amqp/channel.hpp"
@@ -20,7 +21,7 @@
 
 namespace rmqha::cmd {
 
-BrokerSite::BrokerSite(Context& context, MoveOrder moves)
+BrokerSite::BrokerSite(session::Session& context, transfer::MoveOrder moves)
     : m_context(context), m_api(context, base::milliseconds::max()), m_moves(std::move(moves))
 {
 }
@@ -161,20 +162,20 @@ void BrokerSite::bind_exchange(std::string const& name, migration::Binding const
 void BrokerSite::move(std::string const& from, std::string const& to)
 {
     base::Stop stop;
-    OtherContext same(m_context, {}, stop);
+    session::OtherSession same(m_context, {}, stop);
     auto order = m_moves;
     order.from = from;
     order.to = to;
     move_all(m_context, same, order);
 }
 
-std::uint64_t move_all(Context& here, Context& there, MoveOrder const& order)
+std::uint64_t move_all(session::Session& here, session::Session& there, transfer::MoveOrder const& order)
 {
-    Move move(here, there, order);
+    transfer::Move move(here, there, order);
     if (move.empty()) {
         return 0;
     }
-    move.run();
+    move.run(progress_line(here.console, order.window));
     auto const& report = move.report();
     if (report.tally.done > 0) {
         auto text = report_text(report, output::Format::table);

@@ -1,8 +1,8 @@
 #pragma once
 
-#include "cmd/queue/move_run.hpp"
 #include "migration/site.hpp"
 #include "session/management.hpp"
+#include "transfer/move.hpp"
 
 #include <string>
 
@@ -17,7 +17,7 @@ namespace rmqha::cmd {
 class BrokerSite final : public migration::Site {
 public:
     /// `moves`: how messages are moved; its queues do not matter.
-    explicit BrokerSite(Context& context, MoveOrder moves = {});
+    explicit BrokerSite(session::Session& context, transfer::MoveOrder moves = {});
 
     std::optional<migration::FoundQueue> find(std::string const& queue) override;
     void declare(std::string const& queue, management::PolicyDefinition const& arguments) override;
@@ -39,13 +39,13 @@ private:
     void write(management::Write const& wanted, std::string const& subject);
     amqp::QueueState declare_over_amqp(amqp::QueueSpec const& queue);
 
-    Context& m_context;
+    session::Session& m_context;
     session::Management m_api;
-    MoveOrder m_moves;
+    transfer::MoveOrder m_moves;
 };
 
 /// Moves all messages of order.from, and notes how many. Returns how many it holds afterwards: what has arrived since,
 /// or is kept for a single active consumer. Throws Error when some cannot be moved, or are not found afterwards.
-std::uint64_t move_all(Context& here, Context& there, MoveOrder const& order);
+std::uint64_t move_all(session::Session& here, session::Session& there, transfer::MoveOrder const& order);
 
 } // namespace rmqha::cmd

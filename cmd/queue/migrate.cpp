@@ -1,5 +1,4 @@
 #include "cmd/cli/options.hpp"
-#include "cmd/cli/other_context.hpp"
 #include "cmd/cli/procedures.hpp"
 #include "cmd/policy/commands.hpp"
 #include "cmd/queue/commands.hpp"
@@ -74,7 +73,7 @@ std::string version_there(Context& context, session::Management& api, MigrateOpt
     if (!options.version.empty() || options.way.target.context.empty()) {
         return options.version.empty() ? version_of(api) : options.version;
     }
-    OtherContext there(context, options.way.target, context.stop);
+    session::OtherSession there(context, options.way.target, context.stop);
     session::Management other(there, k_planning_time);
     return version_of(other);
 }

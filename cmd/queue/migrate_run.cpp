@@ -81,7 +81,7 @@ std::vector<std::string> steps_back(MigrationWay const& way)
 }
 
 /// Policies as the quorum queues need them. One of the same name that is there stays as it is.
-void add_policies(Context& there, migration::Plan const& plan)
+void add_policies(session::Session& there, migration::Plan const& plan)
 {
     auto wanted = plan.kept;
     for (auto const& split : plan.policies) {
@@ -165,11 +165,11 @@ private:
         }
     }
 
-    void move(Context& from, Context& to, std::string const& queue)
+    void move(session::Session& from, session::Session& to, std::string const& queue)
     {
         take(m_way.rollback ? "rollback" : "move", queue, [&] {
             base::Stop stop;
-            OtherContext target(to, {}, stop);
+            session::OtherSession target(to, {}, stop);
             if (move_all(from, target, {.from = queue, .to = queue, .verify = m_way.verify}) == 0) {
                 tell_outcome(m_context, queue, m_way.rollback ? "messages moved back" : "messages moved");
             } else {
@@ -181,8 +181,8 @@ private:
 
     void run_elsewhere(std::vector<std::string> const& queues)
     {
-        OtherContext there(m_context, m_way.target, m_context.stop);
-        if (same_place(m_context.settings(), there.settings())) {
+        session::OtherSession there(m_context, m_way.target, m_context.stop);
+        if (session::same_place(m_context.settings(), there.settings())) {
             throw base::Error(base::ExitCode::usage, "queue migrate: the target is the vhost where the queues are",
                               "Name another vhost or cluster, or use --in-place.");
         }
@@ -200,7 +200,7 @@ private:
         m_note("run the same command again after the last publisher was switched; then delete the classic queues");
     }
 
-    void prepare(Context& there, std::vector<std::string> const& queues)
+    void prepare(session::Session& there, std::vector<std::string> const& queues)
     {
         BrokerSite source(m_context);
         BrokerSite target(there);
@@ -215,7 +215,7 @@ private:
         }
     }
 
-    void move_back(Context& there, std::vector<std::string> const& queues)
+    void move_back(session::Session& there, std::vector<std::string> const& queues)
     {
         BrokerSite site(there);
         for (auto const& queue : queues) {

@@ -1,8 +1,8 @@
 #pragma once
 
-#include "cmd/cli/other_context.hpp"
 #include "cmd/queue/commands.hpp"
 #include "migration/plan.hpp"
+#include "session/other_session.hpp"
 
 #include <set>
 #include <string>
@@ -13,7 +13,7 @@ namespace rmqha::cmd {
 /// Where the quorum queues will be, and how far it goes.
 struct MigrationWay {
     bool in_place = false;
-    Elsewhere target;
+    session::Elsewhere target;
     bool prepare = false;
     bool rollback = false;
     bool verify = false;

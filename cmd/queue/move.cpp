@@ -1,7 +1,7 @@
 #include "cmd/cli/options.hpp"
-#include "cmd/cli/other_context.hpp"
 #include "cmd/queue/commands.hpp"
-#include "cmd/queue/move_run.hpp"
+#include "cmd/queue/move_page.hpp"
+#include "session/other_session.hpp"
 
 #include "base/stop.hpp"
 
@@ -14,8 +14,8 @@ namespace rmqha::cmd {
 namespace {
 
 struct MoveOptions {
-    MoveOrder order;
-    Elsewhere target;
+    transfer::MoveOrder order;
+    session::Elsewhere target;
     bool to_origin = false;
 };
 
@@ -33,20 +33,20 @@ base::ExitCode run(Context& context, MoveOptions const& options)
         order.to = order.from;
     }
     base::Stop stop_there;
-    OtherContext there(context, options.target, stop_there);
-    if (order.to == order.from && same_place(context.settings(), there.settings())) {
+    session::OtherSession there(context, options.target, stop_there);
+    if (order.to == order.from && session::same_place(context.settings(), there.settings())) {
         throw base::Error(base::ExitCode::usage,
                           fmt::format("queue {}: source and target are the same queue", order.verb()),
                           "Name another queue, or another vhost with --to-vhost.");
     }
-    Move move(context, there, order);
+    transfer::Move move(context, there, order);
     auto& console = context.console;
     if (context.dry_run()) {
         console.answer(preview_text(move.report(), move.messages(), context.format()));
         return base::ExitCode::ok;
     }
     try {
-        move.run();
+        move.run(progress_line(console, order.window));
     } catch (...) {
         console.answer(report_text(move.report(), context.format()));
         throw;

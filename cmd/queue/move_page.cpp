@@ -1,5 +1,7 @@
 #include "cmd/queue/move_page.hpp"
 
+#include "cmd/publish/progress.hpp"
+
 #include "base/units.hpp"
 #include "output/json.hpp"
 
@@ -9,6 +11,9 @@
 #include <algorithm>
 
 namespace rmqha::cmd {
+
+using transfer::MoveReport;
+using transfer::QueuePlace;
 
 namespace {
 
@@ -45,6 +50,15 @@ std::string title_of(QueuePlace const& place)
 {
     return fmt::format(R"(queue "{}" in vhost "{}"{})", place.queue, place.vhost,
                        place.context.empty() ? "" : " of " + place.context);
+}
+
+transfer::MoveProgress progress_line(output::Console& console, std::size_t window)
+{
+    return [&console, progress = PublishProgress(window)](messaging::Ledger const& ledger, std::size_t in_flight,
+                                                          std::string const& node,
+                                                          std::optional<std::uint64_t> total) mutable {
+        console.progress(progress.line({.ledger = ledger, .in_flight = in_flight, .node = node, .total = total}));
+    };
 }
 
 std::string report_text(MoveReport const& report, output::Format format)

@@ -1,5 +1,5 @@
 #include "cmd/cli/options.hpp"
-#include "cmd/cli/other_cluster.hpp"
+#include "session/other_cluster.hpp"
 #include "cmd/setup/commands.hpp"
 #include "cmd/setup/page.hpp"
 #include "cmd/setup/source.hpp"
@@ -40,7 +40,7 @@ setup::Desired read_side(Context& context, DiffOptions const& options, std::stri
         source.files = {name};
         return setup::expanded(read_setup(context, source), vhosts);
     }
-    OtherCluster cluster(context, name);
+    session::OtherCluster cluster(context, name);
     session::Management api(context, cluster.settings(), cluster.credentials(), context.deadline(k_setup_time));
     return get_setup(api).setup;
 }

@@ -1,13 +1,13 @@
-#include "cmd/queue/move_run.hpp"
+#include "transfer/move.hpp"
 
-#include "cmd/cli/other_context.hpp"
-#include "cmd/publish/progress.hpp"
 #include "session/connection.hpp"
 #include "session/management.hpp"
+#include "session/other_session.hpp"
 #include "transfer/check.hpp"
 
 #include "base/stop.hpp"
 #include "base/units.hpp"
+#include "output/console.hpp"
 #include "policy/in_force.hpp"
 
 #include <fmt/format.h>
@@ -16,7 +16,7 @@
 #include <limits>
 #include <utility>
 
-namespace rmqha::cmd {
+namespace rmqha::transfer {
 
 namespace {
 
@@ -46,18 +46,18 @@ QueueFacts facts_of(cluster::Connector& connector, std::string const& queue, std
 }
 
 /// Until when a queue has to answer.
-base::TimePoint time_to_ask(Context& context)
+base::TimePoint time_to_ask(session::Session& context)
 {
     constexpr base::milliseconds k_patience{20'000};
     return std::min(context.deadline(base::milliseconds::max()), context.clock.now() + k_patience);
 }
 
-transfer::PumpOptions pump_options(Context& here, Context& there, MoveOrder const& order)
+PumpOptions pump_options(session::Session& here, session::Session& there, MoveOrder const& order)
 {
     auto const& settings = here.settings();
     constexpr base::milliseconds k_patience_with_full_queue{60'000};
     auto const deadline = settings.deadline ? here.deadline(*settings.deadline) : base::k_never;
-    transfer::PumpOptions options;
+    PumpOptions options;
     options.source.queue = order.from;
     options.source.count = order.count;
     if (!order.follow) {
@@ -80,14 +80,14 @@ transfer::PumpOptions pump_options(Context& here, Context& there, MoveOrder cons
     options.passage.remember = order.verify;
     options.passage.most_failed = to_origin ? std::max<std::size_t>(order.window / 2, 1) : 1;
     if (!to_origin) {
-        options.passage.to = transfer::Address{.exchange = "", .routing_key = order.to};
+        options.passage.to = Address{.exchange = "", .routing_key = order.to};
     }
     return options;
 }
 
 } // namespace
 
-Move::Move(Context& here, Context& there, MoveOrder order)
+Move::Move(session::Session& here, session::Session& there, MoveOrder order)
     : m_here(here),
       m_there(there),
       m_order(std::move(order)),
@@ -110,7 +110,7 @@ Move::Move(Context& here, Context& there, MoveOrder order)
 
 /// Without the management API a queue counts as one with the broker's default limit, of which only quorum queues make
 /// something.
-Move::QueueKind Move::kind_of(Context& context, std::string const& queue, std::string const& version)
+Move::QueueKind Move::kind_of(session::Session& context, std::string const& queue, std::string const& version)
 {
     constexpr base::milliseconds k_patience{3'000};
     constexpr std::int64_t k_default_limit = 20; // from RabbitMQ 4.0 on
@@ -149,7 +149,7 @@ void Move::check_source(std::uint32_t consumers) const
     }
 }
 
-void Move::run()
+void Move::run(MoveProgress const& progress)
 {
     auto options = pump_options(m_here, m_there, m_order);
     if (m_order.to.empty() && !m_order.count && !m_order.follow) {
@@ -167,14 +167,14 @@ void Move::run()
         total = std::min(m_messages, m_order.count.value_or(m_messages));
     }
     auto& console = m_here.console;
-    PublishProgress progress(m_order.window);
-    transfer::Pump pump({m_source, m_here.stop}, {m_target, m_there.stop}, options,
-                        {.progress =
-                             [&](messaging::Ledger const& ledger, std::size_t in_flight, std::string const& node) {
-                                 console.progress(progress.line(
-                                     {.ledger = ledger, .in_flight = in_flight, .node = node, .total = total}));
-                             },
-                         .note = [&](std::string const& text) { console.note(text); }});
+    Pump pump({m_source, m_here.stop}, {m_target, m_there.stop}, options,
+              {.progress =
+                   [&](messaging::Ledger const& ledger, std::size_t in_flight, std::string const& node) {
+                       if (progress) {
+                           progress(ledger, in_flight, node, total);
+                       }
+                   },
+               .note = [&](std::string const& text) { console.note(text); }});
     auto const sum_up = [&] {
         console.clear_progress();
         m_report.tally = pump.tally();
@@ -201,7 +201,7 @@ void Move::run()
 /// The target's stop is used up, so its queue is read with the source's.
 void Move::verify(messaging::ConsumeOptions const& source, std::vector<std::uint64_t> const& published)
 {
-    OtherContext there(m_there, {}, m_here.stop);
+    session::OtherSession there(m_there, {}, m_here.stop);
     auto connector = make_connector(there, "queue verify");
     auto const& vhost = there.settings().vhost;
     if (published.empty()) { // reading is not free: it counts as a delivery
@@ -233,7 +233,7 @@ void Move::verify(messaging::ConsumeOptions const& source, std::vector<std::uint
         options.count = facts.state.messages; // with publishers, the queue is never idle
     }
     options.idle_timeout = m_order.idle_timeout;
-    m_report.lost = transfer::missing_in({connector, m_here.stop}, options, published);
+    m_report.lost = missing_in({connector, m_here.stop}, options, published);
 }
 
 std::uint64_t Move::remaining()
@@ -248,4 +248,4 @@ std::uint64_t Move::remaining()
     }
 }
 
-} // namespace rmqha::cmd
+} // namespace rmqha::transfer

@@ -6,15 +6,15 @@
 #include <string>
 #include <vector>
 
-namespace rmqha::cmd {
+namespace rmqha::session {
 
-class Context;
+class Session;
 
 /// A cluster of the configuration file besides the one that a command is about, and who logs in there.
 class OtherCluster {
 public:
     /// Throws Error(config) when there is no context of this name, or no password for it.
-    OtherCluster(Context& context, std::string const& name);
+    OtherCluster(Session& session, std::string const& name);
 
     config::Configuration& configuration() { return m_configuration; }
     config::Settings const& settings() { return m_configuration.settings(); }
@@ -26,4 +26,4 @@ private:
     base::Credentials m_credentials;
 };
 
-} // namespace rmqha::cmd
+} // namespace rmqha::session

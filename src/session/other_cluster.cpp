@@ -1,0 +1,27 @@
+#include "session/other_cluster.hpp"
+
+#include "session/session.hpp"
+
+#include "base/file.hpp"
+#include "config/credentials.hpp"
+#include "output/console.hpp"
+
+#include <fmt/format.h>
+
+namespace rmqha::session {
+
+OtherCluster::OtherCluster(Session& session, std::string const& name)
+    : m_configuration(session.configuration().in_context(name))
+{
+    constexpr auto k_time = std::chrono::seconds(60);
+    auto const until = session.clock.now() + k_time;
+    config::CredentialSources sources;
+    sources.variable = base::environment("RMQHA_PASSWORD").value_or("");
+    sources.warn = [&](std::string const& text) { session.console.warn(text); };
+    sources.ask = [&](std::string const& prompt) {
+        return config::ask_password(fmt::format("{}: {}", name, prompt), until, session.stop);
+    };
+    m_credentials = config::find_credentials(m_configuration.settings(), sources, until, session.stop);
+}
+
+} // namespace rmqha::session
