@@ -29,6 +29,9 @@ public:
     virtual void on_confirm(Confirm const& /*confirm*/) {}
     virtual void on_return(Returned&& /*returned*/) {}
     virtual void on_delivery(Delivery&& /*delivery*/) {}
+    /// Whether deliveries bring their properties as the bytes of the wire, not decoded: see property_list.hpp.
+    virtual bool wants_encoded_properties() const { return false; }
+    virtual void on_empty() {} ///< the answer to Channel::get when no message was ready
     /// The broker ended the consumer: its queue was deleted or its node is gone.
     virtual void on_cancel(std::string const& /*consumer_tag*/) {}
     virtual void on_queue(QueueState const& /*state*/) {} ///< the answer to Channel::ask_for_queue
@@ -46,6 +49,23 @@ struct QueueSpec {
     Table arguments;
 };
 
+struct ExchangeSpec {
+    std::string name;
+    std::string type = "direct";
+    bool passive = false;
+    bool durable = true;
+    bool auto_delete = false;
+    bool internal = false;
+    Table arguments{};
+};
+
+struct BindingSpec {
+    std::string source;      ///< an exchange
+    std::string destination; ///< a queue or an exchange
+    std::string routing_key{};
+    Table arguments{};
+};
+
 struct ConsumeOptions {
     bool no_ack = false;
     bool exclusive = false;
@@ -59,6 +79,8 @@ struct Wait {
     bool heed_stop = true;       ///< throw Interrupted on a stop; false while finishing after one
     /// False: send and keep the heartbeats, leave what arrives with the peer, who then has to wait.
     bool receive = true;
+    /// When there is nothing to do yet, sleep at least so long: more arrives for each wake-up, which saves CPU.
+    base::Duration linger{};
 };
 
 /// What pump() would wait for, for who waits for several channels at once.
@@ -84,6 +106,13 @@ public:
 
     virtual QueueState declare_queue(QueueSpec const& queue, base::TimePoint deadline) = 0;
     virtual std::uint32_t delete_queue(std::string const& name, base::TimePoint deadline) = 0; ///< messages deleted
+    virtual void declare_exchange(ExchangeSpec const& exchange, base::TimePoint deadline) = 0;
+    virtual void bind_queue(BindingSpec const& binding, base::TimePoint deadline) = 0;
+    virtual void bind_exchange(BindingSpec const& binding, base::TimePoint deadline) = 0;
+    /// These three also succeed when there is no such exchange or binding.
+    virtual void delete_exchange(std::string const& name, base::TimePoint deadline) = 0;
+    virtual void unbind_queue(BindingSpec const& binding, base::TimePoint deadline) = 0;
+    virtual void unbind_exchange(BindingSpec const& binding, base::TimePoint deadline) = 0;
     virtual void select_confirms(base::TimePoint deadline) = 0;
     virtual void set_prefetch(std::uint16_t count, base::TimePoint deadline) = 0;
     /// Returns the consumer tag.
@@ -94,6 +123,8 @@ public:
     /// Has the broker close the channel when there is no such queue, or else tell the listener how it is. A quorum
     /// queue that cannot say has neither messages nor consumers; a stream never has consumers.
     virtual void ask_for_queue(std::string const& name) = 0;
+    /// basic.get: asks for one message, to be acknowledged, without becoming a consumer of the queue.
+    virtual void get(std::string const& queue) = 0;
     /// publish throws Error(data), with nothing written, for properties that cannot be encoded.
     virtual void publish(Publication const& message) = 0;
     virtual void ack(std::uint64_t tag, bool multiple) = 0;

@@ -2,6 +2,7 @@
 
 #include "amqp/failure.hpp"
 #include "amqp/nesting.hpp"
+#include "amqp/property_list.hpp"
 
 #include <algorithm>
 #include <cstring>
@@ -117,13 +118,12 @@ void* Decoder::decode(amqp_method_number_t id, std::span<char const> arguments)
     return decoded;
 }
 
-Properties Decoder::properties(std::span<char const> payload)
+Properties Decoder::property_list(std::span<char const> list)
 {
     recycle_amqp_pool(&m_pool);
-    constexpr std::size_t k_before_flags = 12;
-    require_shallow_headers(payload.subspan(k_before_flags));
+    require_shallow_headers(list);
     void* decoded = nullptr;
-    auto const encoded = bytes_of({payload.data() + k_before_flags, payload.size() - k_before_flags});
+    auto const encoded = bytes_of({list.data(), list.size()});
     if (amqp_decode_properties(AMQP_BASIC_CLASS, &m_pool, encoded, &decoded) < 0) {
         not_amqp("message properties cannot be decoded");
     }
@@ -143,6 +143,7 @@ Properties Decoder::properties(std::span<char const> payload)
     take(AMQP_BASIC_TYPE_FLAG, wire.type, properties.type);
     take(AMQP_BASIC_USER_ID_FLAG, wire.user_id, properties.user_id);
     take(AMQP_BASIC_APP_ID_FLAG, wire.app_id, properties.app_id);
+    take(AMQP_BASIC_CLUSTER_ID_FLAG, wire.cluster_id, properties.cluster_id);
     if ((wire._flags & AMQP_BASIC_HEADERS_FLAG) != 0) {
         properties.headers = table_of(wire.headers);
     }
@@ -193,6 +194,7 @@ std::size_t encode_properties(Properties const& properties, std::span<char> to)
     give(AMQP_BASIC_TYPE_FLAG, properties.type, wire.type);
     give(AMQP_BASIC_USER_ID_FLAG, properties.user_id, wire.user_id);
     give(AMQP_BASIC_APP_ID_FLAG, properties.app_id, wire.app_id);
+    give(AMQP_BASIC_CLUSTER_ID_FLAG, properties.cluster_id, wire.cluster_id);
     std::optional<WireTable> headers;
     if (!properties.headers.empty()) {
         headers.emplace(properties.headers);
@@ -220,15 +222,22 @@ std::size_t encode_properties(Properties const& properties, std::span<char> to)
     return static_cast<std::size_t>(size);
 }
 
-} // namespace
-
-void append_content(Buffer& out, std::uint16_t channel, Properties const& properties, std::string_view body,
-                    std::uint32_t frame_max)
+std::size_t copy_properties(std::string_view encoded, std::span<char> to)
 {
-    constexpr std::size_t k_fixed = 12; // class, weight, body size
+    if (encoded.size() > to.size()) {
+        base::fail(base::ExitCode::data, "message properties of {} bytes do not fit in one frame", encoded.size());
+    }
+    return encoded.copy(to.data(), to.size());
+}
+
+/// `write_properties` fills the room it is given, and returns how much of it.
+void append_frames(Buffer& out, std::uint16_t channel, auto const& write_properties, std::string_view body,
+                   std::uint32_t frame_max)
+{
+    constexpr std::size_t k_fixed = k_before_properties;
     auto const room = out.reserve(frame_max);
     char* const payload = room.data() + k_envelope;
-    auto const size = encode_properties(properties, {payload + k_fixed, frame_max - k_frame_overhead - k_fixed});
+    auto const size = write_properties({payload + k_fixed, frame_max - k_frame_overhead - k_fixed});
     write32(payload, static_cast<std::uint32_t>(AMQP_BASIC_CLASS) << 16U);
     write32(payload + 4, static_cast<std::uint32_t>(static_cast<std::uint64_t>(body.size()) >> 32U));
     write32(payload + 8, static_cast<std::uint32_t>(body.size()));
@@ -244,6 +253,37 @@ void append_content(Buffer& out, std::uint16_t channel, Properties const& proper
         out.commit(part.size() + k_frame_overhead);
         body.remove_prefix(part.size());
     }
+}
+
+} // namespace
+
+void append_content(Buffer& out, std::uint16_t channel, Properties const& properties, std::string_view body,
+                    std::uint32_t frame_max)
+{
+    auto const encode = [&](std::span<char> to) { return encode_properties(properties, to); };
+    append_frames(out, channel, encode, body, frame_max);
+}
+
+void append_content(Buffer& out, std::uint16_t channel, Publication const& message, std::uint32_t frame_max)
+{
+    if (message.encoded_properties.empty()) {
+        return append_content(out, channel, message.properties, message.body, frame_max);
+    }
+    auto const copy = [&](std::span<char> to) { return copy_properties(message.encoded_properties, to); };
+    append_frames(out, channel, copy, message.body, frame_max);
+}
+
+std::string encoded(Properties const& properties)
+{
+    std::string list(k_frame_max, '\0');
+    list.resize(encode_properties(properties, list));
+    list.shrink_to_fit();
+    return list;
+}
+
+Properties decoded(std::string_view list)
+{
+    return Decoder().property_list(list);
 }
 
 void append_heartbeat(Buffer& out)

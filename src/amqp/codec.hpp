@@ -31,6 +31,7 @@ enum class FrameType : std::uint8_t {
 inline constexpr std::size_t k_frame_overhead = 8;   ///< type, channel, size, end octet
 inline constexpr std::uint32_t k_frame_max = 131072; ///< what we propose; RabbitMQ's own default (4.1 wants >= 8192)
 inline constexpr std::uint32_t k_smallest_frame_max = 4096; ///< AMQP 0-9-1, 2.3.5: no peer may agree on less
+inline constexpr std::size_t k_before_properties = 12;      ///< in a content header: class, weight, body size
 
 struct Frame {
     FrameType type{};
@@ -80,7 +81,9 @@ public:
         return *static_cast<Method const*>(decode(id, arguments));
     }
     /// `payload` is a content header frame's. Throws Failure(not_amqp).
-    Properties properties(std::span<char const> payload);
+    Properties properties(std::span<char const> payload) { return property_list(payload.subspan(k_before_properties)); }
+    /// The same of its property flags and values alone.
+    Properties property_list(std::span<char const> list);
 
 private:
     void* decode(amqp_method_number_t id, std::span<char const> arguments);
@@ -113,6 +116,8 @@ void append_method(Buffer& out, std::uint16_t channel, amqp_method_number_t id, 
 /// properties that cannot be encoded or do not fit a frame.
 void append_content(Buffer& out, std::uint16_t channel, Properties const& properties, std::string_view body,
                     std::uint32_t frame_max);
+/// The same with the encoded properties of `message`, if it has such.
+void append_content(Buffer& out, std::uint16_t channel, Publication const& message, std::uint32_t frame_max);
 void append_heartbeat(Buffer& out);
 
 } // namespace rmqha::amqp

@@ -127,6 +127,93 @@ std::uint32_t Connection::delete_queue(std::string const& name, base::TimePoint 
         .message_count;
 }
 
+void Connection::declare_exchange(ExchangeSpec const& exchange, base::TimePoint deadline)
+{
+    WireTable arguments(exchange.arguments);
+    m_impl->session.call<amqp_exchange_declare_ok_t>(
+        AMQP_EXCHANGE_DECLARE_METHOD,
+        amqp_exchange_declare_t{.ticket = 0,
+                                .exchange = short_text("exchange name", exchange.name),
+                                .type = short_text("exchange type", exchange.type),
+                                .passive = exchange.passive,
+                                .durable = exchange.durable,
+                                .auto_delete = exchange.auto_delete,
+                                .internal = exchange.internal,
+                                .nowait = 0,
+                                .arguments = arguments.get()},
+        AMQP_EXCHANGE_DECLARE_OK_METHOD, deadline);
+}
+
+void Connection::delete_exchange(std::string const& name, base::TimePoint deadline)
+{
+    m_impl->session.call<amqp_exchange_delete_ok_t>(
+        AMQP_EXCHANGE_DELETE_METHOD,
+        amqp_exchange_delete_t{.ticket = 0, .exchange = short_text("exchange name", name), .if_unused = 0, .nowait = 0},
+        AMQP_EXCHANGE_DELETE_OK_METHOD, deadline);
+}
+
+void Connection::bind_queue(BindingSpec const& binding, base::TimePoint deadline)
+{
+    WireTable arguments(binding.arguments);
+    m_impl->session.call<amqp_queue_bind_ok_t>(
+        AMQP_QUEUE_BIND_METHOD,
+        amqp_queue_bind_t{.ticket = 0,
+                          .queue = short_text("queue name", binding.destination),
+                          .exchange = short_text("exchange name", binding.source),
+                          .routing_key = short_text("routing key", binding.routing_key),
+                          .nowait = 0,
+                          .arguments = arguments.get()},
+        AMQP_QUEUE_BIND_OK_METHOD, deadline);
+}
+
+void Connection::bind_exchange(BindingSpec const& binding, base::TimePoint deadline)
+{
+    WireTable arguments(binding.arguments);
+    m_impl->session.call<amqp_exchange_bind_ok_t>(
+        AMQP_EXCHANGE_BIND_METHOD,
+        amqp_exchange_bind_t{.ticket = 0,
+                             .destination = short_text("exchange name", binding.destination),
+                             .source = short_text("exchange name", binding.source),
+                             .routing_key = short_text("routing key", binding.routing_key),
+                             .nowait = 0,
+                             .arguments = arguments.get()},
+        AMQP_EXCHANGE_BIND_OK_METHOD, deadline);
+}
+
+void Connection::unbind_queue(BindingSpec const& binding, base::TimePoint deadline)
+{
+    WireTable arguments(binding.arguments);
+    m_impl->session.call<amqp_queue_unbind_ok_t>(
+        AMQP_QUEUE_UNBIND_METHOD,
+        amqp_queue_unbind_t{.ticket = 0,
+                            .queue = short_text("queue name", binding.destination),
+                            .exchange = short_text("exchange name", binding.source),
+                            .routing_key = short_text("routing key", binding.routing_key),
+                            .arguments = arguments.get()},
+        AMQP_QUEUE_UNBIND_OK_METHOD, deadline);
+}
+
+void Connection::unbind_exchange(BindingSpec const& binding, base::TimePoint deadline)
+{
+    WireTable arguments(binding.arguments);
+    m_impl->session.call<amqp_exchange_unbind_ok_t>(
+        AMQP_EXCHANGE_UNBIND_METHOD,
+        amqp_exchange_unbind_t{.ticket = 0,
+                               .destination = short_text("exchange name", binding.destination),
+                               .source = short_text("exchange name", binding.source),
+                               .routing_key = short_text("routing key", binding.routing_key),
+                               .nowait = 0,
+                               .arguments = arguments.get()},
+        AMQP_EXCHANGE_UNBIND_OK_METHOD, deadline);
+}
+
+void Connection::get(std::string const& queue)
+{
+    m_impl->session.require_channel();
+    m_impl->session.send(AMQP_BASIC_GET_METHOD,
+                         amqp_basic_get_t{.ticket = 0, .queue = short_text("queue name", queue), .no_ack = 0});
+}
+
 void Connection::select_confirms(base::TimePoint deadline)
 {
     m_impl->session.call<amqp_confirm_select_ok_t>(AMQP_CONFIRM_SELECT_METHOD, amqp_confirm_select_t{.nowait = 0},
@@ -176,7 +263,7 @@ void Connection::publish(Publication const& message)
                                                   .routing_key = short_text("routing key", message.routing_key),
                                                   .mandatory = message.mandatory,
                                                   .immediate = 0});
-        append_content(link.out(), Session::k_channel, message.properties, message.body, link.frame_max());
+        append_content(link.out(), Session::k_channel, message, link.frame_max());
     } catch (base::Error const&) {
         link.out().truncate(before);
         throw;

@@ -66,6 +66,13 @@ public:
     QueueState declare_queue(QueueSpec const& queue, base::TimePoint deadline) override;
     void ask_for_queue(std::string const& name) override;
     std::uint32_t delete_queue(std::string const& name, base::TimePoint deadline) override;
+    void declare_exchange(ExchangeSpec const& exchange, base::TimePoint deadline) override;
+    void bind_queue(BindingSpec const& binding, base::TimePoint deadline) override;
+    void bind_exchange(BindingSpec const& binding, base::TimePoint deadline) override;
+    void delete_exchange(std::string const& name, base::TimePoint deadline) override;
+    void unbind_queue(BindingSpec const& binding, base::TimePoint deadline) override;
+    void unbind_exchange(BindingSpec const& binding, base::TimePoint deadline) override;
+    void get(std::string const& queue) override;
     void select_confirms(base::TimePoint deadline) override;
     void set_prefetch(std::uint16_t count, base::TimePoint deadline) override;
     std::string consume(std::string const& queue, ConsumeOptions const& options, base::TimePoint deadline) override;

@@ -40,7 +40,14 @@ void ContentAssembler::take(Frame const& frame, Decoder& decoder, Listener* list
         constexpr std::uint64_t k_trusted = 16U << 20U; // a size alone must not make us allocate more
         m_header_seen = true;
         m_missing = body_size(frame.payload);
-        (m_kind == Kind::delivery ? m_delivery.properties : m_returned.properties) = decoder.properties(frame.payload);
+        if (m_kind == Kind::returned) {
+            m_returned.properties = decoder.properties(frame.payload);
+        } else if (listener != nullptr && listener->wants_encoded_properties()) {
+            auto const list = frame.payload.subspan(k_before_properties);
+            m_delivery.encoded_properties.assign(list.data(), list.size());
+        } else {
+            m_delivery.properties = decoder.properties(frame.payload);
+        }
         body().reserve(static_cast<std::size_t>(std::min(m_missing, k_trusted)));
     } else {
         body().append(frame.payload.data(), frame.payload.size());

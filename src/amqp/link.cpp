@@ -3,6 +3,7 @@
 #include "base/units.hpp"
 
 #include <algorithm>
+#include <thread>
 #include <utility>
 
 namespace rmqha::amqp {
@@ -70,6 +71,9 @@ bool Link::pump(Wait const& wait)
     keep_heartbeat(now);
     if (given || sent || wait.deadline <= now) {
         return given;
+    }
+    if (wait.linger > base::Duration::zero()) {
+        std::this_thread::sleep_for(std::min(wait.linger, wait.deadline - now));
     }
     auto const own = readiness();
     auto const events = wait.receive ? own.events : own.events & POLLOUT;

@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <variant>
 #include <vector>
 
@@ -21,10 +22,27 @@ struct Timestamp {
     bool operator==(Timestamp const&) const = default;
 };
 
-/// A header or argument value. Every integer width of the wire is read into int64 (an unsigned 64-bit value above its
-/// range is clamped) and written as int64; decimals are read into double.
+/// The field type of a number on the wire.
+enum class NumberType : std::uint8_t {
+    widest, ///< int64 or double; also of values that are no numbers
+    int8,
+    uint8,
+    int16,
+    uint16,
+    int32,
+    uint32,
+    uint64, ///< held as the int64 of the same bits, which is how RabbitMQ reads it
+    float32,
+    decimal,
+};
+
+/// A header or argument value. Integers of every width are held as int64, floats and decimals as double; `type` says
+/// how they are written, so a value that was read is written as the same bytes.
 struct Value {
     std::variant<std::monostate, bool, std::int64_t, double, std::string, Binary, Timestamp, Array, Table> data;
+    NumberType type = NumberType::widest;
+    std::uint8_t scale = 0; ///< of a decimal: digits after the point
+
     bool operator==(Value const&) const = default;
 };
 
@@ -49,6 +67,7 @@ struct Properties {
     std::optional<std::string> type;
     std::optional<std::string> user_id;
     std::optional<std::string> app_id;
+    std::optional<std::string> cluster_id{};
 
     bool operator==(Properties const&) const = default;
 };
@@ -60,6 +79,7 @@ struct Publication {
     bool mandatory = false;         ///< have it returned rather than dropped when no queue takes it
     Properties const& properties;
     std::string const& body;
+    std::string_view encoded_properties = {}; ///< unless empty, sent as they are instead of `properties`
 };
 
 /// A message on its way in.
@@ -71,6 +91,7 @@ struct Delivery {
     std::string routing_key;
     Properties properties;
     std::string body;
+    std::string encoded_properties{}; ///< instead of `properties`: see Listener::wants_encoded_properties()
 };
 
 /// A mandatory message that no queue took; its confirm follows.

@@ -27,32 +27,6 @@ std::size_t take_number(Bytes& bytes, std::size_t width)
     return number;
 }
 
-std::size_t fixed_size(char kind)
-{
-    switch (kind) {
-    case 't':
-    case 'b':
-    case 'B':
-        return 1;
-    case 's':
-    case 'u':
-        return 2;
-    case 'i':
-    case 'I':
-    case 'f':
-        return 4;
-    case 'D':
-        return 5;
-    case 'l':
-    case 'L':
-    case 'd':
-    case 'T':
-        return 8;
-    default:
-        return 0;
-    }
-}
-
 void walk(Bytes content, bool keys, int depth)
 {
     if (depth > k_deepest) {
@@ -78,6 +52,32 @@ void walk(Bytes content, bool keys, int depth)
 }
 
 } // namespace
+
+std::size_t fixed_size(char kind)
+{
+    switch (kind) {
+    case 't':
+    case 'b':
+    case 'B':
+        return 1;
+    case 's':
+    case 'u':
+        return 2;
+    case 'i':
+    case 'I':
+    case 'f':
+        return 4;
+    case 'D':
+        return 5;
+    case 'l':
+    case 'L':
+    case 'd':
+    case 'T':
+        return 8;
+    default:
+        return 0;
+    }
+}
 
 void require_shallow_table(Bytes bytes)
 {

@@ -11,6 +11,9 @@ namespace rmqha::amqp {
 /// has room for enough levels to overflow the stack, and any publisher can send such headers.
 inline constexpr int k_deepest = 64;
 
+/// Bytes of a field value of this kind; 0 for those that tell their size, and for void.
+std::size_t fixed_size(char kind);
+
 /// Throws Failure(not_amqp) when the encoded table at the front of `bytes` is nested deeper than k_deepest. What is
 /// malformed otherwise passes: the decoder refuses it.
 void require_shallow_table(std::span<char const> bytes);

@@ -146,6 +146,19 @@ void Session::on_channel_method(amqp_method_number_t id, std::span<char const> a
                                  .body = {}});
         return;
     }
+    case AMQP_BASIC_GET_OK_METHOD: {
+        auto const& got = m_decoder.method<amqp_basic_get_ok_t>(id, arguments);
+        m_content.begin(Delivery{.delivery_tag = got.delivery_tag,
+                                 .redelivered = got.redelivered != 0,
+                                 .exchange = text(got.exchange),
+                                 .routing_key = text(got.routing_key)});
+        return;
+    }
+    case AMQP_BASIC_GET_EMPTY_METHOD:
+        if (listener != nullptr) {
+            listener->on_empty();
+        }
+        return;
     case AMQP_BASIC_RETURN_METHOD: {
         auto const& returned = m_decoder.method<amqp_basic_return_t>(id, arguments);
         m_content.begin(Returned{.reply_code = returned.reply_code,

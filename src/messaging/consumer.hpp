@@ -40,6 +40,12 @@ struct ConsumeOptions {
     /// our name, and then drops what it sends (queue_down_consumer_action in rabbit_channel; rabbitmq-server #11583).
     base::milliseconds look_after{30'000};
     base::TimePoint deadline = base::k_never; ///< when all must be done
+    /// Fetch with basic.get instead of subscribing: slower, but an auto-delete queue survives it. Not for streams.
+    bool poll = false;
+    bool encoded_properties = false; ///< see amqp::Listener::wants_encoded_properties()
+    /// In the end give back by basic.nack what has no verdict or was kept, instead of by closing the channel.
+    bool nack_rest = false;
+    base::Duration linger{}; ///< see amqp::Wait
 
     /// With a count always: else the broker sends, and forgets, as much as it can.
     bool acknowledges() const { return !auto_ack || count; }

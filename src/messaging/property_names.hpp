@@ -25,7 +25,8 @@ inline constexpr std::array k_text_properties{TextProperty{"content_type", &amqp
                                               TextProperty{"message_id", &amqp::Properties::message_id},
                                               TextProperty{"type", &amqp::Properties::type},
                                               TextProperty{"user_id", &amqp::Properties::user_id},
-                                              TextProperty{"app_id", &amqp::Properties::app_id}};
+                                              TextProperty{"app_id", &amqp::Properties::app_id},
+                                              TextProperty{"cluster_id", &amqp::Properties::cluster_id}};
 
 /// Null for what is no text property.
 inline TextProperty const* find_text_property(std::string_view name)

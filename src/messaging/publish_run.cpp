@@ -126,7 +126,9 @@ void PublishRun::turn(Source& source)
     }
     pollfd input{.fd = m_starving ? source.fd() : -1, .events = POLLIN, .revents = 0};
     auto const unsent = m_at.channel->unsent();
-    m_at.channel->pump({.deadline = more ? now : next_event(now), .also = {&input, m_starving ? 1U : 0U}});
+    m_at.channel->pump({.deadline = more ? now : next_event(now),
+                        .also = {&input, m_starving ? 1U : 0U},
+                        .linger = m_options.linger});
     if (unsent > k_enough_unsent && m_at.channel->unsent() < unsent) {
         m_leaving_at = SteadyClock::now(); // a large message on its way: it cannot be confirmed yet
     }
@@ -211,7 +213,8 @@ bool PublishRun::send(Slot slot, base::TimePoint now)
                                .routing_key = message.routing_key,
                                .mandatory = m_options.mandatory,
                                .properties = message.properties,
-                               .body = message.body});
+                               .body = message.body,
+                               .encoded_properties = message.encoded_properties});
     } catch (amqp::Failure const&) {
         m_unsent.push_front(slot);
         throw;

@@ -27,6 +27,7 @@ struct PublishOptions {
     base::TimePoint deadline = base::k_never; ///< when all must be done
     std::string run;                          ///< what the message ids begin with; empty: made up
     std::uint64_t before = 0; ///< messages of the source that earlier runs have done: numbers go on after them
+    base::Duration linger{};  ///< see amqp::Wait
 };
 
 /// How a message ended.

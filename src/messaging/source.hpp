@@ -18,6 +18,7 @@ struct Message {
     std::string routing_key;
     amqp::Properties properties;
     std::string body;
+    std::string encoded_properties{}; ///< unless empty, sent instead of `properties`; not with PublishOptions::identify
 };
 
 enum class Next {

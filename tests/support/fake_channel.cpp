@@ -1,5 +1,6 @@
 #include "support/fake_channel.hpp"
 
+#include "amqp/property_list.hpp"
 #include "base/stop.hpp"
 
 #include <algorithm>
@@ -62,8 +63,16 @@ void FakeChannel::deliver(std::uint64_t tag, std::string body, bool redelivered,
         delivery.redelivered = redelivered;
         delivery.body = body;
         delivery.properties.headers = headers;
+        if (m_listener->wants_encoded_properties()) {
+            delivery.encoded_properties = amqp::encoded(std::exchange(delivery.properties, {}));
+        }
         m_listener->on_delivery(std::move(delivery));
     });
+}
+
+void FakeChannel::tell_empty()
+{
+    m_events.push_back([this] { m_listener->on_empty(); });
 }
 
 void FakeChannel::end_consumer()
@@ -144,6 +153,41 @@ std::uint32_t FakeChannel::delete_queue(std::string const& name, base::TimePoint
     return 0;
 }
 
+void FakeChannel::declare_exchange(amqp::ExchangeSpec const& exchange, base::TimePoint /*deadline*/)
+{
+    call("declare exchange " + exchange.name);
+}
+
+void FakeChannel::delete_exchange(std::string const& name, base::TimePoint /*deadline*/)
+{
+    call("delete exchange " + name);
+}
+
+void FakeChannel::bind_queue(amqp::BindingSpec const& binding, base::TimePoint /*deadline*/)
+{
+    call("bind " + binding.source + " to " + binding.destination);
+}
+
+void FakeChannel::bind_exchange(amqp::BindingSpec const& binding, base::TimePoint /*deadline*/)
+{
+    call("bind " + binding.source + " to " + binding.destination);
+}
+
+void FakeChannel::unbind_queue(amqp::BindingSpec const& binding, base::TimePoint /*deadline*/)
+{
+    call("unbind " + binding.source + " from " + binding.destination);
+}
+
+void FakeChannel::unbind_exchange(amqp::BindingSpec const& binding, base::TimePoint /*deadline*/)
+{
+    call("unbind " + binding.source + " from " + binding.destination);
+}
+
+void FakeChannel::get(std::string const& queue)
+{
+    call("get " + queue);
+}
+
 void FakeChannel::select_confirms(base::TimePoint /*deadline*/)
 {
     call("confirms");
@@ -185,7 +229,8 @@ void FakeChannel::publish(amqp::Publication const& message)
                         .exchange = message.exchange,
                         .routing_key = message.routing_key,
                         .mandatory = message.mandatory,
-                        .properties = message.properties,
+                        .properties = message.encoded_properties.empty() ? message.properties
+                                                                         : amqp::decoded(message.encoded_properties),
                         .body = message.body});
     if (m_confirms) {
         m_in_flight.insert(m_unsent.back().tag);

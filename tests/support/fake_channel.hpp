@@ -31,7 +31,8 @@ struct FakeBroker {
     /// A message has arrived; ordinarily it is confirmed.
     std::function<void(FakeChannel&, Sent const&)> on_publish;
     /// Something is asked that has an answer ("consume orders", "consume orders offset", "prefetch 5", "confirms",
-    /// "declare q", "ask for q", "cancel tag", "delete q", "reopen"); may throw Failure.
+    /// "declare q", "ask for q", "cancel tag", "delete q", "reopen", "get q", "declare exchange x", "bind x to q",
+    /// "unbind x from q", "delete exchange x"); may throw Failure.
     std::function<void(FakeChannel&, std::string const&)> on_call;
     /// The client would wait now: the moment to make something happen. Called once per wait.
     std::function<void(FakeChannel&)> on_idle;
@@ -73,6 +74,7 @@ public:
     void confirm(std::uint64_t tag, bool multiple = false, bool positive = true);
     void give_back(Sent const& message); ///< basic.return, 312 NO_ROUTE
     void deliver(std::uint64_t tag, std::string body, bool redelivered = false, amqp::Table headers = {});
+    void tell_empty(); ///< basic.get-empty
     void end_consumer();
     void block(std::string reason);
     void unblock();
@@ -85,6 +87,13 @@ public:
     amqp::QueueState declare_queue(amqp::QueueSpec const& queue, base::TimePoint deadline) override;
     void ask_for_queue(std::string const& name) override;
     std::uint32_t delete_queue(std::string const& name, base::TimePoint deadline) override;
+    void declare_exchange(amqp::ExchangeSpec const& exchange, base::TimePoint deadline) override;
+    void bind_queue(amqp::BindingSpec const& binding, base::TimePoint deadline) override;
+    void bind_exchange(amqp::BindingSpec const& binding, base::TimePoint deadline) override;
+    void delete_exchange(std::string const& name, base::TimePoint deadline) override;
+    void unbind_queue(amqp::BindingSpec const& binding, base::TimePoint deadline) override;
+    void unbind_exchange(amqp::BindingSpec const& binding, base::TimePoint deadline) override;
+    void get(std::string const& queue) override;
     void select_confirms(base::TimePoint deadline) override;
     void set_prefetch(std::uint16_t count, base::TimePoint deadline) override;
     std::string consume(std::string const& queue, amqp::ConsumeOptions const& options,

@@ -1,6 +1,7 @@
 #include "amqp/codec.hpp"
 #include "amqp/content.hpp"
 #include "amqp/failure.hpp"
+#include "amqp/property_list.hpp"
 #include "support/amqp_frames.hpp"
 #include "support/catch.hpp"
 
@@ -157,7 +158,7 @@ TEST_CASE("headers of every kind, within each other, are read as they were writt
     CHECK(through_the_wire(properties) == properties);
 }
 
-TEST_CASE("numbers of every width of the wire are read")
+TEST_CASE("numbers of every width of the wire are read, and written as they were")
 {
     auto const field = [](char kind, std::string const& bytes) { return wire::short_string("") + kind + bytes; };
     auto const headers = field('b', wire::u8(0xff)) + field('B', wire::u8(0xff)) + field('s', wire::u16(0xffff)) +
@@ -172,17 +173,20 @@ TEST_CASE("numbers of every width of the wire are read")
     for (auto const& header : amqp::Decoder().properties(frame->payload).headers) {
         values.push_back(header.value);
     }
-    auto const whole = [](std::int64_t number) { return amqp::Value{number}; };
-    CHECK(values == std::vector<amqp::Value>{whole(-1),
-                                             whole(255),
-                                             whole(-1),
-                                             whole(65535),
-                                             whole(-1),
-                                             whole(0xffffffff),
-                                             whole(-1),
-                                             whole(std::numeric_limits<std::int64_t>::max()),
-                                             {1.5},
-                                             {1.5}});
+    using enum amqp::NumberType;
+    auto const whole = [](std::int64_t number, amqp::NumberType type) { return amqp::Value{number, type}; };
+    CHECK(values == std::vector<amqp::Value>{whole(-1, int8),
+                                             whole(255, uint8),
+                                             whole(-1, int16),
+                                             whole(65535, uint16),
+                                             whole(-1, int32),
+                                             whole(0xffffffff, uint32),
+                                             whole(-1, widest),
+                                             whole(-1, uint64),
+                                             {1.5, float32},
+                                             {1.5, decimal, 2}});
+    auto const list = wire::u16(0x2000) + wire::long_string(headers);
+    CHECK(amqp::encoded(amqp::decoded(list)) == list);
 }
 
 TEST_CASE("properties that fit no frame, and names and texts too long, are bad data and leave nothing behind")
