@@ -80,7 +80,7 @@ NewUser user_for(Context& context, std::vector<User> const& users, NewUser user)
     if (std::filesystem::exists(user.file)) {
         config::Settings where;
         where.password_file = user.file.string();
-        user.password = read_password(context, where, context.deadline(k_setup_time));
+        user.password = read_password(context, where, context.deadline(setup::k_setup_time));
     } else if (there == users.end()) {
         user.password = base::random_word(k_letters);
         user.is_new = true;
@@ -96,7 +96,7 @@ NewUser user_for(Context& context, std::vector<User> const& users, NewUser user)
 
 /// Both users as a set-up: the administrator may do everything in all vhosts. Who monitors may do nothing, but the
 /// broker lists queues only to those who have a permission, be it an empty one.
-setup::Desired users_wanted(std::vector<NewUser> const& users, ClusterState const& state)
+setup::Desired users_wanted(std::vector<NewUser> const& users, setup::ClusterState const& state)
 {
     nlohmann::json root{{"users", nlohmann::json::array()}};
     for (auto const& user : users) {
@@ -118,13 +118,13 @@ setup::Desired users_wanted(std::vector<NewUser> const& users, ClusterState cons
 void remove_guest(Context& context, NewUser const& admin)
 {
     base::Credentials const credentials{.user = admin.name, .password = admin.password};
-    session::Management api(context, context.settings(), credentials, context.deadline(k_setup_time));
+    session::Management api(context, context.settings(), credentials, context.deadline(setup::k_setup_time));
     api.get(management::path::k_whoami, management::read_whoami, fmt::format("login as \"{}\"", admin.name));
     auto const users = secured_users(api);
     if (std::ranges::find(users, "guest", &User::name) == users.end()) {
         return;
     }
-    auto const connections = get_usage(api).by_user;
+    auto const connections = setup::get_usage(api).by_user;
     auto const count = connections ? fmt::format("{}", connections->contains("guest") ? connections->at("guest") : 0)
                                    : "an unknown number of";
     if (!context.confirmed(fmt::format("delete user \"guest\", who has {} connections", count))) {
@@ -142,7 +142,7 @@ void remove_guest(Context& context, NewUser const& admin)
 
 ExitCode secure(Context& context, SecureOptions const& options)
 {
-    session::Management api(context, k_setup_time);
+    session::Management api(context, setup::k_setup_time);
     if (options.check) {
         return check_users(context, api);
     }
@@ -160,10 +160,10 @@ ExitCode secure(Context& context, SecureOptions const& options)
                     fmt::format("user \"{}\" exists, and {} does not", admin.name, admin.file.string()),
                     "Write its password into this file, or choose another name with --admin. Nothing was changed.");
     }
-    auto const state = get_setup(api);
+    auto const state = setup::get_setup(api);
     setup::PlanOptions const planning{.user =
                                           api.get(management::path::k_whoami, management::read_whoami, "login").name};
-    auto const compared = compare_setups(users_wanted(users, state), state, planning);
+    auto const compared = setup::compare_setups(users_wanted(users, state), state, planning);
     if (context.dry_run()) {
         answer_plan(context, compared, {"then, after a login as the new administrator, user \"guest\" is deleted"});
         return ExitCode::ok;
@@ -175,11 +175,11 @@ ExitCode secure(Context& context, SecureOptions const& options)
         }
     }
     if (!compared.empty()) {
-        answer_done(context, compared, carry_out(context, api, compared, state, planning));
+        answer_done(context, compared, setup::carry_out(context, api, compared, state, planning));
     }
     remove_guest(context, admin);
     base::Credentials const credentials{.user = admin.name, .password = admin.password};
-    session::Management checking(context, context.settings(), credentials, context.deadline(k_setup_time));
+    session::Management checking(context, context.settings(), credentials, context.deadline(setup::k_setup_time));
     return check_users(context, checking);
 }
 

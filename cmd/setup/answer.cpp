@@ -10,7 +10,7 @@ namespace rmqha::cmd {
 
 namespace {
 
-void answer_json(Context& context, nlohmann::ordered_json const& more, SetupComparison const& compared)
+void answer_json(Context& context, nlohmann::ordered_json const& more, setup::SetupComparison const& compared)
 {
     nlohmann::ordered_json json{{"schema_version", 1}};
     json.update(more);
@@ -27,7 +27,7 @@ void answer_notes(output::Console& console, std::vector<std::string> const& note
 
 } // namespace
 
-void answer_plan(Context& context, SetupComparison const& compared, std::vector<std::string> const& notes)
+void answer_plan(Context& context, setup::SetupComparison const& compared, std::vector<std::string> const& notes)
 {
     auto& console = context.console;
     if (!context.wants_table()) {
@@ -43,7 +43,7 @@ void answer_plan(Context& context, SetupComparison const& compared, std::vector<
     }
 }
 
-void answer_done(Context& context, SetupComparison const& compared, std::vector<Refusal> const& refusals,
+void answer_done(Context& context, setup::SetupComparison const& compared, std::vector<setup::Refusal> const& refusals,
                  std::vector<std::string> const& notes)
 {
     auto& console = context.console;

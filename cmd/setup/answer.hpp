@@ -1,17 +1,19 @@
 #pragma once
 
-#include "cmd/setup/changer.hpp"
+#include "setup/changer.hpp"
 
 #include <string>
 #include <vector>
 
 namespace rmqha::cmd {
 
+class Context;
+
 /// Shows what would be done, as a page or JSON; what a translation changed comes first.
-void answer_plan(Context& context, SetupComparison const& compared, std::vector<std::string> const& notes = {});
+void answer_plan(Context& context, setup::SetupComparison const& compared, std::vector<std::string> const& notes = {});
 
 /// Shows what was done. Throws Error(partial) when something was refused.
-void answer_done(Context& context, SetupComparison const& compared, std::vector<Refusal> const& refusals,
+void answer_done(Context& context, setup::SetupComparison const& compared, std::vector<setup::Refusal> const& refusals,
                  std::vector<std::string> const& notes = {});
 
 } // namespace rmqha::cmd

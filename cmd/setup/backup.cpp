@@ -50,9 +50,9 @@ void remove_surplus(Context& context, std::filesystem::path const& folder, std::
 ExitCode backup(Context& context, BackupOptions const& options)
 {
     auto const folder = options.folder.empty() ? base::state_home() / "backups" : std::filesystem::path(options.folder);
-    session::Management api(context, k_setup_time);
+    session::Management api(context, setup::k_setup_time);
     auto const cluster = api.get(management::path::k_overview, management::read_overview, "overview").cluster_name;
-    auto const state = get_setup(api);
+    auto const state = setup::get_setup(api);
     auto const path = folder / setup::backup_name(cluster, context.clock.wall());
     base::write_file(path, setup::to_backup(state.setup, state.version));
     context.console.answer_line(path.string());
@@ -63,7 +63,7 @@ ExitCode backup(Context& context, BackupOptions const& options)
 }
 
 /// What the cluster has besides the backup, or other than there, apart from what every new cluster has.
-void require_empty(SetupComparison const& compared)
+void require_empty(setup::SetupComparison const& compared)
 {
     auto const& others = compared.plan.not_in_files;
     auto const found = std::ranges::find_if(others, [](setup::Identity const& id) {
@@ -108,19 +108,19 @@ setup::Desired read_backup(Context& context, RestoreOptions const& options, std:
 
 ExitCode restore(Context& context, RestoreOptions const& options)
 {
-    session::Management api(context, k_setup_time);
+    session::Management api(context, setup::k_setup_time);
     setup::PlanOptions const planning{.user =
                                           api.get(management::path::k_whoami, management::read_whoami, "login").name};
-    auto actual = get_setup(api);
-    actual.abilities = get_abilities(api);
+    auto actual = setup::get_setup(api);
+    actual.abilities = setup::get_abilities(api);
     std::vector<std::string> notes;
     auto const compared =
-        compare_setups(read_backup(context, options, planning.user, actual.version, notes), actual, planning);
+        setup::compare_setups(read_backup(context, options, planning.user, actual.version, notes), actual, planning);
     require_empty(compared);
     if (context.dry_run() || compared.empty()) {
         answer_plan(context, compared, notes);
     } else {
-        answer_done(context, compared, carry_out(context, api, compared, actual, planning), notes);
+        answer_done(context, compared, setup::carry_out(context, api, compared, actual, planning), notes);
     }
     return compared.plan.obstacles.empty() ? ExitCode::ok : ExitCode::partial;
 }

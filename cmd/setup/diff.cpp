@@ -1,8 +1,8 @@
 #include "cmd/cli/options.hpp"
-#include "session/other_cluster.hpp"
 #include "cmd/setup/commands.hpp"
 #include "cmd/setup/page.hpp"
 #include "cmd/setup/source.hpp"
+#include "session/other_cluster.hpp"
 #include "setup/password.hpp"
 
 #include <fmt/format.h>
@@ -41,17 +41,18 @@ setup::Desired read_side(Context& context, DiffOptions const& options, std::stri
         return setup::expanded(read_setup(context, source), vhosts);
     }
     session::OtherCluster cluster(context, name);
-    session::Management api(context, cluster.settings(), cluster.credentials(), context.deadline(k_setup_time));
-    return get_setup(api).setup;
+    session::Management api(context, cluster.settings(), cluster.credentials(), context.deadline(setup::k_setup_time));
+    return setup::get_setup(api).setup;
 }
 
 /// The second as a plan for a cluster that is as the first.
 ExitCode diff(Context& context, DiffOptions const& options)
 {
-    ClusterState state{.setup = read_side(context, options, options.before, {}), .version = {}, .definitions = {}};
+    setup::ClusterState state{
+        .setup = read_side(context, options, options.before, {}), .version = {}, .definitions = {}};
     auto const after = read_side(context, options, options.after, setup::vhosts_of(state.setup));
     setup::settle_passwords(state.setup.objects, after.objects);
-    auto compared = compare_setups(after, state, {.prune_cluster = true, .replace = true});
+    auto compared = setup::compare_setups(after, state, {.prune_cluster = true, .replace = true});
     for (auto& change : compared.plan.changes) { // nobody is going to delete anything
         change.action = change.action == setup::Action::replace ? setup::Action::change : change.action;
     }

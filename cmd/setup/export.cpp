@@ -2,7 +2,7 @@
 
 #include "cmd/cli/options.hpp"
 #include "cmd/setup/commands.hpp"
-#include "cmd/setup/state.hpp"
+#include "setup/state.hpp"
 
 #include "base/file.hpp"
 #include "policy/desired_text.hpp"
@@ -22,8 +22,8 @@ base::ExitCode write_out(Context& context, ExportOptions const& options)
     if (!options.file.empty()) {
         base::require_writable(options.file);
     }
-    session::Management api(context, k_setup_time);
-    auto const state = get_setup(api);
+    session::Management api(context, setup::k_setup_time);
+    auto const state = setup::get_setup(api);
     bool const toml = options.file.empty() ? context.wants_table() : policy::is_toml(options.file);
     auto const exported = toml ? setup::to_toml(state.setup) : setup::to_definitions(state.setup);
     if (options.file.empty()) {

@@ -133,7 +133,7 @@ std::string usage_text(Change const& change)
     }
 }
 
-std::string setup_page(SetupComparison const& compared, output::Layout const& layout)
+std::string setup_page(setup::SetupComparison const& compared, output::Layout const& layout)
 {
     std::string page;
     Counts counts{};
@@ -152,12 +152,12 @@ std::string setup_page(SetupComparison const& compared, output::Layout const& la
     return page + summary_of(counts, k_formats, compared.plan.obstacles.size());
 }
 
-std::string setup_done_page(SetupComparison const& compared, std::vector<Refusal> const& refusals,
+std::string setup_done_page(setup::SetupComparison const& compared, std::vector<setup::Refusal> const& refusals,
                             output::Layout const& layout)
 {
     constexpr std::array k_words{"made", "changed", "replaced", "deleted"};
     std::set<std::string> refused;
-    std::ranges::transform(refusals, std::inserter(refused, refused.end()), &Refusal::object);
+    std::ranges::transform(refusals, std::inserter(refused, refused.end()), &setup::Refusal::object);
     std::string page;
     Counts counts{};
     auto const add = [&](std::string const& title, setup::Action action) {
@@ -177,7 +177,7 @@ std::string setup_done_page(SetupComparison const& compared, std::vector<Refusal
     return page + summary_of(counts, k_words, compared.plan.obstacles.size());
 }
 
-ordered_json setup_json(SetupComparison const& compared)
+ordered_json setup_json(setup::SetupComparison const& compared)
 {
     auto const or_null = [](std::optional<std::uint64_t> number) {
         return number ? ordered_json(*number) : ordered_json();

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "cmd/policy/page.hpp"
-#include "cmd/setup/changer.hpp"
+#include "setup/changer.hpp"
 
 #include "output/layout.hpp"
 
@@ -19,10 +19,10 @@ char const* action_word(setup::Action action);
 std::string usage_text(setup::Change const& change);
 
 /// What would be done, a line each, and how much of it there is.
-std::string setup_page(SetupComparison const& compared, output::Layout const& layout);
+std::string setup_page(setup::SetupComparison const& compared, output::Layout const& layout);
 /// The same of what was done, without what was refused.
-std::string setup_done_page(SetupComparison const& compared, std::vector<Refusal> const& refusals,
+std::string setup_done_page(setup::SetupComparison const& compared, std::vector<setup::Refusal> const& refusals,
                             output::Layout const& layout);
-nlohmann::ordered_json setup_json(SetupComparison const& compared);
+nlohmann::ordered_json setup_json(setup::SetupComparison const& compared);
 
 } // namespace rmqha::cmd

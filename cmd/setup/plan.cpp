@@ -30,16 +30,16 @@ setup::PlanOptions options_for(session::Management& api, PlanRequest const& requ
 ExitCode plan(Context& context, PlanRequest const& request)
 {
     auto const wanted = read_setup(context, request.source);
-    session::Management api(context, k_setup_time);
-    auto actual = get_setup(api);
-    actual.abilities = get_abilities(api);
-    auto const compared = compare_with_cluster(context, api, wanted, actual, options_for(api, request));
+    session::Management api(context, setup::k_setup_time);
+    auto actual = setup::get_setup(api);
+    actual.abilities = setup::get_abilities(api);
+    auto const compared = setup::compare_with_cluster(context, api, wanted, actual, options_for(api, request));
     answer_plan(context, compared);
     return !compared.plan.obstacles.empty() ? ExitCode::partial : compared.empty() ? ExitCode::ok : ExitCode::no;
 }
 
 /// "delete vhost "a" (12 messages, 1 connection), queue "b" in vhost "/" (...) and 30 more"; empty when nothing goes.
-std::string deletions_text(SetupComparison const& compared)
+std::string deletions_text(setup::SetupComparison const& compared)
 {
     constexpr std::size_t k_most = 5;
     std::vector<std::string> names;
@@ -66,11 +66,11 @@ std::string deletions_text(SetupComparison const& compared)
 ExitCode apply(Context& context, PlanRequest const& request)
 {
     auto const wanted = read_setup(context, request.source);
-    session::Management api(context, k_setup_time);
-    auto actual = get_setup(api);
-    actual.abilities = get_abilities(api);
+    session::Management api(context, setup::k_setup_time);
+    auto actual = setup::get_setup(api);
+    actual.abilities = setup::get_abilities(api);
     auto const options = options_for(api, request);
-    auto const compared = compare_with_cluster(context, api, wanted, actual, options);
+    auto const compared = setup::compare_with_cluster(context, api, wanted, actual, options);
     bool const complete = compared.plan.obstacles.empty();
     if (context.dry_run() || compared.empty()) {
         answer_plan(context, compared);
@@ -80,7 +80,7 @@ ExitCode apply(Context& context, PlanRequest const& request)
         context.console.note("nothing changed");
         return ExitCode::no;
     }
-    answer_done(context, compared, carry_out(context, api, compared, actual, options));
+    answer_done(context, compared, setup::carry_out(context, api, compared, actual, options));
     return complete ? ExitCode::ok : ExitCode::partial;
 }
 

@@ -1,38 +1,36 @@
-#include "cmd/setup/changer.hpp"
+#include "setup/changer.hpp"
 
-#include "cmd/cli/command.hpp"
-#include "cmd/policy/commands.hpp"
-#include "cmd/setup/commands.hpp"
 #include "setup/refusal.hpp"
 
 #include "base/units.hpp"
+#include "output/console.hpp"
+#include "policy/requests.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <string_view>
 
-namespace rmqha::cmd {
+namespace rmqha::setup {
 
 namespace {
 
 using base::Error;
 using base::ExitCode;
-using setup::Step;
 
 /// A hundred quorum queues take seconds on a busy cluster.
 constexpr base::milliseconds k_step_time = std::chrono::minutes(2);
 
 class Changer {
 public:
-    Changer(Context& context, session::Management& api, setup::QueueTypes const& types, std::size_t steps)
-        : m_context(context), m_api(api), m_types(types), m_steps(steps)
+    Changer(session::Session& session, session::Management& api, QueueTypes const& types, std::size_t steps)
+        : m_session(session), m_api(api), m_types(types), m_steps(steps)
     {
     }
 
     void take(Step const& step)
     {
-        m_api.allow(m_context, k_step_time);
+        m_api.allow(m_session, k_step_time);
         auto const result = write(step);
         if (auto const* const fault = std::get_if<http::Fault>(&result)) {
             stop(fmt::format("{}: {}", title_of(step.objects.front().id), fault->reason));
@@ -43,17 +41,17 @@ public:
             return;
         }
         if (step.objects.size() > 1) { // one of them is refused; the broker may have done the others before it
-            auto const [left, right] = setup::halves(step, m_types);
+            auto const [left, right] = halves(step, m_types);
             take(left);
             take(right);
             return;
         }
-        m_refusals.push_back({title_of(step.objects.front().id), setup::refusal_in_words(response)});
+        m_refusals.push_back({title_of(step.objects.front().id), refusal_in_words(response)});
     }
 
     void change(policy::Change const& change)
     {
-        m_api.allow(m_context, k_step_time);
+        m_api.allow(m_session, k_step_time);
         try {
             policy::carry_out(m_api, change);
         } catch (Error const& error) {
@@ -70,13 +68,13 @@ public:
     void count()
     {
         ++m_done;
-        m_context.console.progress(
+        m_session.console.progress(
             fmt::format("{} of {} steps", base::format_count(m_done), base::format_count(m_steps)));
     }
 
     std::vector<Refusal> finish()
     {
-        m_context.console.clear_progress();
+        m_session.console.clear_progress();
         return std::move(m_refusals);
     }
 
@@ -96,14 +94,14 @@ private:
 
     [[noreturn]] void stop(std::string const& reason) const
     {
-        m_context.console.clear_progress();
+        m_session.console.clear_progress();
         throw Error(ExitCode::partial, fmt::format("{}; {} of {} steps were taken", reason, m_done, m_steps),
                     "Run the same command again for the rest.");
     }
 
-    Context& m_context;
+    session::Session& m_session;
     session::Management& m_api;
-    setup::QueueTypes const& m_types;
+    QueueTypes const& m_types;
     std::size_t m_steps;
     std::size_t m_done = 0;
     std::vector<Refusal> m_refusals;
@@ -111,10 +109,10 @@ private:
 
 /// The user's own permissions, which deletions need more of, as they were: whatever kept the other steps from being
 /// taken. A vhost that was not made yet refuses them.
-void restore_permissions(Context& context, std::vector<Step> const& steps)
+void restore_permissions(session::Session& session, std::vector<Step> const& steps)
 {
     try {
-        auto api = session::Management::unstoppable(context, std::chrono::seconds(30));
+        auto api = session::Management::unstoppable(session, std::chrono::seconds(30));
         for (auto const& step : steps) {
             auto const result = api.write(step.write);
             if (auto const* const fault = std::get_if<http::Fault>(&result)) {
@@ -122,21 +120,21 @@ void restore_permissions(Context& context, std::vector<Step> const& steps)
             }
         }
     } catch (Error const& error) {
-        context.console.warn(fmt::format("{} may still allow everything, which deleting needs: {}",
+        session.console.warn(fmt::format("{} may still allow everything, which deleting needs: {}",
                                          title_of(steps.front().objects.front().id), error.what()));
     }
 }
 
 /// Once.
-std::vector<Refusal> take_steps(Context& context, session::Management& api, SetupComparison const& compared,
+std::vector<Refusal> take_steps(session::Session& session, session::Management& api, SetupComparison const& compared,
                                 ClusterState const& actual)
 {
     auto const user = api.get(management::path::k_whoami, management::read_whoami, "login").name;
     auto const steps =
-        setup::steps_of(compared.plan, compared.desired, actual.setup, get_binding_keys(api, compared.plan), user);
+        steps_of(compared.plan, compared.desired, actual.setup, get_binding_keys(api, compared.plan), user);
     auto const& policies = compared.policies.changes;
     auto const count = steps.first.size() + policies.size() + steps.second.size() + steps.last.size();
-    Changer changer(context, api, steps.types, count);
+    Changer changer(session, api, steps.types, count);
     auto const take = [&changer](std::vector<Step> const& part) {
         for (auto const& step : part) {
             changer.take(step);
@@ -153,7 +151,7 @@ std::vector<Refusal> take_steps(Context& context, session::Management& api, Setu
         take(steps.last);
     } catch (...) {
         if (!steps.last.empty()) {
-            restore_permissions(context, steps.last);
+            restore_permissions(session, steps.last);
         }
         throw;
     }
@@ -161,10 +159,10 @@ std::vector<Refusal> take_steps(Context& context, session::Management& api, Setu
 }
 
 /// What is still to be done, of what was compared before.
-SetupComparison rest_of(SetupComparison const& first, ClusterState const& now, setup::PlanOptions const& options)
+SetupComparison rest_of(SetupComparison const& first, ClusterState const& now, PlanOptions const& options)
 {
     auto left = compare_setups(first.desired, now, options);
-    left.plan = setup::rest_of(first.plan, std::move(left.plan), now.setup);
+    left.plan = rest_of(first.plan, std::move(left.plan), now.setup);
     std::erase_if(left.policies.changes, [&first](policy::Change const& change) {
         return std::ranges::none_of(first.policies.changes, [&change](policy::Change const& planned) {
             return policy::same_identity(policy::subject(planned), policy::subject(change));
@@ -189,16 +187,16 @@ void add_undone(SetupComparison const& left, std::vector<Refusal>& refusals)
 
 } // namespace
 
-std::vector<Refusal> carry_out(Context& context, session::Management& api, SetupComparison const& compared,
-                               ClusterState state, setup::PlanOptions const& options)
+std::vector<Refusal> carry_out(session::Session& session, session::Management& api, SetupComparison const& compared,
+                               ClusterState state, PlanOptions const& options)
 {
     // What a limit kept out fits in once other things are gone, and a node of RabbitMQ 4 may believe for a moment that
     // what was just deleted is still there.
     constexpr int k_passes = 4;
     auto next = compared;
     for (int pass = 1;; ++pass) {
-        auto refusals = take_steps(context, api, next, state);
-        api.allow(context, k_setup_time);
+        auto refusals = take_steps(session, api, next, state);
+        api.allow(session, k_setup_time);
         auto abilities = std::move(state.abilities);
         state = get_setup(api);
         state.abilities = std::move(abilities);
@@ -213,4 +211,4 @@ std::vector<Refusal> carry_out(Context& context, session::Management& api, Setup
     }
 }
 
-} // namespace rmqha::cmd
+} // namespace rmqha::setup

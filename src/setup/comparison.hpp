@@ -1,18 +1,16 @@
 #pragma once
 
-#include "cmd/setup/state.hpp"
 #include "setup/plan.hpp"
+#include "setup/state.hpp"
 
 #include "policy/plan.hpp"
 
-namespace rmqha::cmd {
-
-class Context;
+namespace rmqha::setup {
 
 /// Files against a cluster.
 struct SetupComparison {
-    setup::Desired desired;
-    setup::Plan plan;      ///< with obstacles of policies too
+    Desired desired;
+    Plan plan;             ///< with obstacles of policies too
     policy::Plan policies; ///< in the vhosts that the files cover
     std::size_t policies_not_in_files = 0;
 
@@ -20,10 +18,10 @@ struct SetupComparison {
 };
 
 /// What makes `actual` as it is wanted, as far as its version can; one without a version takes everything.
-SetupComparison compare_setups(setup::Desired wanted, ClusterState const& actual, setup::PlanOptions options);
+SetupComparison compare_setups(Desired wanted, ClusterState const& actual, PlanOptions options);
 
 /// The same with what it does to queues, their messages and clients.
-SetupComparison compare_with_cluster(Context& context, session::Management& api, setup::Setup const& wanted,
-                                     ClusterState const& actual, setup::PlanOptions const& options);
+SetupComparison compare_with_cluster(session::Session& session, session::Management& api, Setup const& wanted,
+                                     ClusterState const& actual, PlanOptions const& options);
 
-} // namespace rmqha::cmd
+} // namespace rmqha::setup

@@ -1,4 +1,4 @@
-#include "cmd/setup/state.hpp"
+#include "setup/state.hpp"
 
 #include "base/json.hpp"
 #include "management/fields.hpp"
@@ -8,12 +8,11 @@
 
 #include <set>
 
-namespace rmqha::cmd {
+namespace rmqha::setup {
 
 namespace {
 
 using nlohmann::json;
-using setup::Kind;
 
 constexpr char const* k_definitions = "/api/definitions";
 constexpr char const* k_vhosts = "/api/vhosts?columns=name,description,tags,default_queue_type";
@@ -38,7 +37,7 @@ std::string body_of(session::Management& api, std::string const& path, std::stri
 setup::Setup list_of(std::string const& version, char const* list, json items)
 {
     json const root{{"rabbitmq_version", version}, {list, std::move(items)}};
-    return setup::parse_setup(base::json_text(root), {.path = list});
+    return parse_setup(base::json_text(root), {.path = list});
 }
 
 /// Definitions leave them out.
@@ -56,9 +55,9 @@ setup::Setup internal_exchanges(session::Management& api, std::string const& ver
     return list_of(version, "exchanges", std::move(list));
 }
 
-bool has_descriptions(setup::Setup const& state)
+bool has_descriptions(Setup const& state)
 {
-    return std::ranges::any_of(state.objects, [](setup::Wanted const& wanted) {
+    return std::ranges::any_of(state.objects, [](Wanted const& wanted) {
         return wanted.object.id.kind == Kind::vhost && wanted.object.fields.contains("description");
     });
 }
@@ -70,13 +69,13 @@ ClusterState get_setup(session::Management& api)
     ClusterState state{.setup = {}, .version = {}, .definitions = body_of(api, k_definitions, "definitions")};
     auto const root = base::parsed_json<json>(state.definitions);
     state.version = management::text(root, "rabbitmq_version");
-    auto read = setup::parse_setup(state.definitions, {.path = "definitions of the cluster"});
+    auto read = parse_setup(state.definitions, {.path = "definitions of the cluster"});
     if (!has_descriptions(read)) {
         // Those of RabbitMQ 3 have only the names of vhosts.
-        setup::add(read, list_of(state.version, "vhosts", base::parsed_json<json>(body_of(api, k_vhosts, "vhosts"))));
+        add(read, list_of(state.version, "vhosts", base::parsed_json<json>(body_of(api, k_vhosts, "vhosts"))));
     }
-    setup::add(read, internal_exchanges(api, state.version));
-    state.setup = setup::without_plugins(setup::expanded(read, {}));
+    add(read, internal_exchanges(api, state.version));
+    state.setup = without_plugins(expanded(read, {}));
     for (auto& object : state.setup.objects) {
         if (object.id.kind == Kind::vhost) {
             object.fields.emplace("limits", "{}"); // only those that have some say so
@@ -88,7 +87,7 @@ ClusterState get_setup(session::Management& api)
 /// A node reports its plugins some seconds after its start, and exchange types at once.
 setup::Abilities get_abilities(session::Management& api)
 {
-    setup::Abilities abilities;
+    Abilities abilities;
     management::for_each_item(api.get(k_plugins, k_patience), [&abilities](json const& node) {
         if (auto const enabled = management::texts(node, "enabled_plugins")) {
             abilities.plugins.insert(enabled->begin(), enabled->end());
@@ -108,16 +107,16 @@ setup::Abilities get_abilities(session::Management& api)
 
 setup::Usage get_usage(session::Management& api)
 {
-    setup::Usage usage;
-    setup::Usage::Queues queues;
+    Usage usage;
+    Usage::Queues queues;
     if (!management::for_each_item(api.get(k_queues, k_patience), [&queues](json const& queue) {
             queues[{management::text(queue, "vhost"), management::text(queue, "name")}] = {
                 .messages = management::number(queue, "messages"), .consumers = management::number(queue, "consumers")};
         })) {
         usage.queues = std::move(queues);
     }
-    setup::Usage::Counts by_vhost;
-    setup::Usage::Counts by_user;
+    Usage::Counts by_vhost;
+    Usage::Counts by_user;
     if (!management::for_each_item(api.get(k_connections, k_patience), [&](json const& connection) {
             ++by_vhost[management::text(connection, "vhost")];
             ++by_user[management::text(connection, "user")];
@@ -128,16 +127,16 @@ setup::Usage get_usage(session::Management& api)
     return usage;
 }
 
-setup::BindingKeys get_binding_keys(session::Management& api, setup::Plan const& plan)
+setup::BindingKeys get_binding_keys(session::Management& api, Plan const& plan)
 {
     std::set<std::string> paths;
     for (auto const& change : plan.changes) {
         auto const& id = change.before.id;
-        if (change.action == setup::Action::remove && id.kind == Kind::binding && id.names.back() != "{}") {
-            paths.insert(setup::bindings_path(id));
+        if (change.action == Action::remove && id.kind == Kind::binding && id.names.back() != "{}") {
+            paths.insert(bindings_path(id));
         }
     }
-    setup::BindingKeys keys;
+    BindingKeys keys;
     for (auto const& path : paths) {
         auto const problem = management::for_each_item(api.get(path), [&](json const& binding) {
             auto const* const arguments = management::member(binding, "arguments");
@@ -145,7 +144,7 @@ setup::BindingKeys get_binding_keys(session::Management& api, setup::Plan const&
                   .vhost = management::text(binding, "vhost"),
                   .names = {management::text(binding, "source"), management::text(binding, "destination_type"),
                             management::text(binding, "destination"), management::text(binding, "routing_key"),
-                            arguments == nullptr ? "{}" : setup::canonical(*arguments)}}] =
+                            arguments == nullptr ? "{}" : canonical(*arguments)}}] =
                 management::text(binding, "properties_key");
         });
         // RabbitMQ fails here when a binding with arguments has a "~" in its key: then it stays, and is reported.
@@ -156,4 +155,4 @@ setup::BindingKeys get_binding_keys(session::Management& api, setup::Plan const&
     return keys;
 }
 
-} // namespace rmqha::cmd
+} // namespace rmqha::setup

@@ -7,14 +7,17 @@
 
 #include <string>
 
-namespace rmqha::cmd {
+namespace rmqha::setup {
+
+/// For a plan; what changes a cluster gets time of its own for each request.
+inline constexpr base::milliseconds k_setup_time = std::chrono::minutes(1);
 
 /// What a cluster is set up with.
 struct ClusterState {
-    setup::Desired setup;
+    Desired setup;
     std::string version;
-    std::string definitions;      ///< as the broker exported them
-    setup::Abilities abilities{}; ///< for plans only, see get_abilities()
+    std::string definitions; ///< as the broker exported them
+    Abilities abilities{};   ///< for plans only, see get_abilities()
 };
 
 /// Takes the tag administrator.
@@ -27,6 +30,6 @@ setup::Abilities get_abilities(session::Management& api);
 setup::Usage get_usage(session::Management& api);
 
 /// By what the broker deletes those bindings with arguments that the plan deletes.
-setup::BindingKeys get_binding_keys(session::Management& api, setup::Plan const& plan);
+setup::BindingKeys get_binding_keys(session::Management& api, Plan const& plan);
 
-} // namespace rmqha::cmd
+} // namespace rmqha::setup

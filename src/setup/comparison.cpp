@@ -1,22 +1,21 @@
-#include "cmd/setup/comparison.hpp"
+#include "setup/comparison.hpp"
 
-#include "cmd/policy/commands.hpp"
-#include "cmd/policy/losses.hpp"
 #include "setup/password.hpp"
 
 #include "policy/loss_figures.hpp"
+#include "policy/requests.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 
-namespace rmqha::cmd {
+namespace rmqha::setup {
 
 namespace {
 
 /// The changes of policies, without those that the broker would refuse.
 std::vector<policy::Change> policy_changes(SetupComparison& compared, ClusterState const& actual,
-                                           setup::PlanOptions const& options)
+                                           PlanOptions const& options)
 {
     auto const& there = actual.setup.policies.policies;
     bool const prune = options.prune || options.prune_cluster;
@@ -46,28 +45,28 @@ std::vector<policy::Change> policy_changes(SetupComparison& compared, ClusterSta
 
 } // namespace
 
-SetupComparison compare_setups(setup::Desired wanted, ClusterState const& actual, setup::PlanOptions options)
+SetupComparison compare_setups(Desired wanted, ClusterState const& actual, PlanOptions options)
 {
     SetupComparison compared{.desired = std::move(wanted)};
     options.version = actual.version;
-    setup::settle_passwords(compared.desired.objects, actual.setup.objects);
-    compared.plan = setup::plan_of(compared.desired, actual.setup, options);
+    settle_passwords(compared.desired.objects, actual.setup.objects);
+    compared.plan = plan_of(compared.desired, actual.setup, options);
     if (compared.desired.has_policies) {
         compared.policies.changes = policy_changes(compared, actual, options);
     }
-    setup::refuse_without_plugins(compared.plan, compared.policies.changes, actual.abilities);
+    refuse_without_plugins(compared.plan, compared.policies.changes, actual.abilities);
     return compared;
 }
 
-SetupComparison compare_with_cluster(Context& context, session::Management& api, setup::Setup const& wanted,
-                                     ClusterState const& actual, setup::PlanOptions const& options)
+SetupComparison compare_with_cluster(session::Session& session, session::Management& api, Setup const& wanted,
+                                     ClusterState const& actual, PlanOptions const& options)
 {
-    auto compared = compare_setups(setup::expanded(wanted, setup::vhosts_of(actual.setup)), actual, options);
+    auto compared = compare_setups(expanded(wanted, vhosts_of(actual.setup)), actual, options);
     auto const& changes = compared.plan.changes;
     if (std::ranges::any_of(changes, [](auto const& change) {
-            return change.action == setup::Action::remove || change.action == setup::Action::replace;
+            return change.action == Action::remove || change.action == Action::replace;
         })) {
-        setup::add_usage(compared.plan, get_usage(api));
+        add_usage(compared.plan, get_usage(api));
     }
     if (!compared.policies.empty()) {
         auto const& vhosts = compared.desired.policies.vhosts;
@@ -77,12 +76,12 @@ SetupComparison compare_with_cluster(Context& context, session::Management& api,
         std::erase_if(policies, elsewhere);
         std::erase_if(queues, elsewhere);
         auto const rules = policy::rules_of(actual.version);
-        policy::warn_of_unreadable(context, policies, compared.policies.changes);
+        policy::warn_of_unreadable(session, policies, compared.policies.changes);
         compared.policies = policy::plan_of(policies, std::move(compared.policies.changes), queues, rules,
-                                            policy::checkpoint_of(context, api));
-        policy::add_losses(context, api, compared.policies, rules);
+                                            policy::checkpoint_of(session, api));
+        policy::add_losses(session, api, compared.policies, rules);
     }
     return compared;
 }
 
-} // namespace rmqha::cmd
+} // namespace rmqha::setup
