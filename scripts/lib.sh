@@ -19,6 +19,10 @@ readonly -a RMQHA_BUILD_PACKAGES=("${RMQHA_PROGRAM_PACKAGES[@]}" scdoc ccache ca
 # shellcheck disable=SC2034
 readonly -a RMQHA_LIVE_PACKAGES=(haproxy prometheus prometheus-alertmanager openssh-server chromium nftables python3-yaml python3-pika)
 
+# What scripts/brokers can get, the oldest first.
+# shellcheck disable=SC2034
+readonly -a RMQHA_BROKER_VERSIONS=(3.8 3.10 3.12 3.13 4.0 4.1 4.2 4.3)
+
 say() { printf '%s: %s\n' "${0##*/}" "$*" >&2; }
 die() {
     say "error: $*"
@@ -34,6 +38,12 @@ as_root() {
     else
         die "\"$1\" needs root: run as root, or install sudo"
     fi
+}
+
+# Prints the path of micromamba, or nothing. sudo changes PATH: what runs through it is given RMQHA_MICROMAMBA.
+find_micromamba() {
+    local found=${RMQHA_MICROMAMBA:-$(type -P micromamba)}
+    [ -z "$found" ] || realpath --no-symlinks -- "$found"
 }
 
 package_installed() {

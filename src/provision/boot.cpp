@@ -11,6 +11,7 @@
 #include "provision/ports.hpp"
 #include "provision/probe.hpp"
 #include "provision/processes.hpp"
+#include "provision/server.hpp"
 
 #include <fmt/format.h>
 #include <sys/wait.h>
@@ -30,11 +31,6 @@ namespace {
 
 constexpr auto k_poll = 200ms;
 constexpr auto k_answer = 2s; // for one question to a booting node
-
-std::string search_path()
-{
-    return base::environment("PATH").value_or("/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin");
-}
 
 /// Starts a process of the cluster, which outlives this one. Should it end before, it is reaped at once: a drill kills
 /// what it has started.
@@ -157,7 +153,7 @@ void start_epmd(LocalCluster& cluster, World const& world)
     };
     auto const log = cluster.folder / "log/epmd.out";
     if (!running()) {
-        cluster.epmd_pid = start_process(epmd_command(cluster, search_path()), log);
+        cluster.epmd_pid = start_process(epmd_command(cluster, search_path(cluster.server)), log);
         save_manifest(cluster);
     }
     auto const deadline = world.clock.now() + 10s;
@@ -176,7 +172,8 @@ void start_epmd(LocalCluster& cluster, World const& world)
 void start_node(LocalCluster& cluster, LocalNode& node)
 {
     save_manifest(cluster); // throws when the cluster was taken down meanwhile: nothing more may start then
-    node.pid = start_process(node_command(cluster, node, search_path()), cluster.folder / output_file_of(node));
+    node.pid =
+        start_process(node_command(cluster, node, search_path(cluster.server)), cluster.folder / output_file_of(node));
     save_manifest(cluster);
 }
 

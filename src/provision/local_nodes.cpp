@@ -136,7 +136,7 @@ base::Command command_of_tool(LocalCluster const& cluster, LocalNode const& node
     }
     auto present = cluster;
     present.server = present_server(cluster.server);
-    return tool_command(present, node, argv, base::environment("PATH").value_or("/usr/bin:/bin"));
+    return tool_command(present, node, argv, search_path(present.server));
 }
 
 } // namespace rmqha::provision

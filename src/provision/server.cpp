@@ -1,6 +1,7 @@
 #include "provision/server.hpp"
 
 #include "base/error.hpp"
+#include "base/process.hpp"
 #include "base/spelling.hpp"
 
 #include <unistd.h>
@@ -74,6 +75,7 @@ std::vector<Found> servers_below(fs::path const& prefix)
 {
     std::vector<Found> found;
     look_in(prefix, found);
+    look_in(prefix / "lib/rabbitmq", found); // as conda lays it out
     for (auto const* const place : {"", "lib", "lib/rabbitmq/lib", "usr/lib/rabbitmq/lib"}) {
         for (auto const& entry : entries_of(prefix / place)) {
             if (entry.filename().string().starts_with("rabbitmq_server-")) {
@@ -160,6 +162,14 @@ Server present_server(Server const& known)
     }
     auto const newest = std::ranges::max_element(found, older);
     return {newest->home.string().substr(known.chroot.size()), newest->version, known.chroot};
+}
+
+std::string search_path(Server const& server)
+{
+    auto path = base::environment("PATH").value_or("/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin");
+    auto const erlang = (fs::path(server.home) / "../erlang/bin").lexically_normal();
+    bool const has_erlang = server.chroot.empty() && ::access((erlang / "erl").c_str(), X_OK) == 0;
+    return has_erlang ? erlang.string() + ":" + path : path;
 }
 
 void check_plugins(Server const& server, std::vector<std::string> const& plugins)

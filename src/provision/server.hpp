@@ -18,6 +18,10 @@ Server find_server(ServerChoice const& choice);
 /// Error(unavailable) when no server of that series (3.10, say) is there: the nodes' data is for that.
 Server present_server(Server const& known);
 
+/// The PATH of the server's nodes and tools: this process's own, after the Erlang that lies beside the server if there
+/// is one (lib/erlang beside lib/rabbitmq, as conda has them; /opt/erlang beside /opt/rabbitmq).
+std::string search_path(Server const& server);
+
 /// Throws Error(usage) naming the nearest one when the server has no plugin of that name.
 void check_plugins(Server const& server, std::vector<std::string> const& plugins);
 

@@ -67,8 +67,15 @@ base::Finished evaluate(provision::LocalCluster const& cluster, provision::Local
                         std::string const& expression, base::TimePoint deadline, base::Stop const& stop)
 {
     auto const cookie = base::read_file(cluster.folder / provision::cookie_file_of(node)).value();
+    // A system need not have an Erlang: the server has its own.
+    auto const& root = cluster.server.chroot;
+    std::vector<std::string> argv{"env", "PATH=" + provision::search_path(cluster.server) + ":/usr/sbin"};
+    if (!root.empty() && std::filesystem::exists(root + "/usr/bin/erl_call")) {
+        argv.insert(argv.end(), {"chroot", root});
+    }
     // By a name of its own: a node that has yet to notice the end of the last call refuses another of the same name.
-    auto result = base::run({.argv = {"erl_call", "-c", cookie, "-h", unique_name("call"), "-sname", node.name, "-e"},
+    argv.insert(argv.end(), {"erl_call", "-c", cookie, "-h", unique_name("call"), "-sname", node.name, "-e"});
+    auto result = base::run({.argv = std::move(argv),
                              .environment = {fmt::format("ERL_EPMD_PORT={}", provision::epmd_port(cluster.base_port))},
                              .input = expression + "\n"},
                             deadline, stop);

@@ -251,6 +251,20 @@ TEST_CASE("after a package's upgrade the server beside the old one is taken, if 
     CHECK(provision::present_server(old).home == old.home);
 }
 
+TEST_CASE("a server's tools run on the Erlang that lies beside it", "[provision]")
+{
+    test::TemporaryFolder const folder;
+    test::Variable const path("PATH", "/usr/bin");
+    make_server(folder / "lib/rabbitmq", "4.2.5");
+    auto cluster = sample();
+    cluster.server = provision::find_server({.path = folder.path().string(), .chroot = {}});
+    std::vector<std::string> const tool{"rabbitmqctl", "status"};
+    auto const words = [&] { return provision::command_of_tool(cluster, cluster.nodes.front(), tool).argv; };
+    CHECK_THAT(words(), Catch::Matchers::VectorContains(std::string("PATH=/usr/bin")));
+    base::write_file(folder / "lib/erlang/bin/erl", "#!/bin/sh\n", 0700);
+    CHECK_THAT(words(), Catch::Matchers::VectorContains("PATH=" + (folder / "lib/erlang/bin").string() + ":/usr/bin"));
+}
+
 TEST_CASE("without its server no node is stopped to be restarted", "[provision]")
 {
     test::TemporaryFolder const folder;
