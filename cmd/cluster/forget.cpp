@@ -22,6 +22,7 @@ using namespace std::chrono_literals;
 
 constexpr base::milliseconds k_forget_time = 30min; ///< when no --deadline says otherwise
 constexpr auto k_stop_facts_time = 20s;             ///< for the management API to list queues and their members
+constexpr auto k_startup_gaps_time = 10s;           ///< for nodes that have just started to report everything
 
 struct ForgetOptions {
     std::string node;
@@ -52,6 +53,22 @@ void add_queues(Context& context, members::ForgetFacts& facts)
     }
 }
 
+/// Nodes that have just started leave gaps in what the cluster reports: those are waited out until `settled`.
+void add_settled_queues(Context& context, members::ForgetFacts& facts, base::TimePoint settled)
+{
+    auto const has_gaps = [](members::ForgetFacts const& seen) {
+        return !seen.objections ||
+               std::ranges::count(*seen.objections, health::Severity::unknown, &failover::Objection::severity) > 0;
+    };
+    auto const without_queues = facts;
+    add_queues(context, facts);
+    while (has_gaps(facts) && facts.nodes.node(facts.leaver).serves && context.clock.now() < settled) {
+        context.clock.sleep_until(context.clock.now() + 1s, context.stop);
+        facts = without_queues;
+        add_queues(context, facts);
+    }
+}
+
 ExitCode forget_node(Context& context, ForgetOptions const& options)
 {
     auto const known = known_nodes(context);
@@ -71,6 +88,7 @@ ExitCode forget_node(Context& context, ForgetOptions const& options)
         throw nothing_to_resume();
     }
     auto& console = context.console;
+    std::optional<base::TimePoint> settled;
     auto const look = [&] {
         members::ForgetFacts facts{
             .nodes = recover::look_at_all(*runner, nodes, context.clock.now() + 1min, context.clock, context.stop),
@@ -83,7 +101,8 @@ ExitCode forget_node(Context& context, ForgetOptions const& options)
                                         .deadline = context.clock.now() + 1min},
                                        context.stop)
                                    .status == 0;
-        add_queues(context, facts);
+        settled = settled.value_or(context.clock.now() + (options.force ? 0s : k_startup_gaps_time));
+        add_settled_queues(context, facts, *settled);
         return facts;
     };
     auto const outcome = members::forget(

@@ -120,8 +120,12 @@ void check_series_refused(Words const& reach, test::OwnCluster const& own, provi
 void set_apart(test::OwnCluster const& own, std::string const& node, std::string const& install = "true")
 {
     own.isolate(node);
-    REQUIRE(test::run_rmqha({"--context", own.name(), "cluster", "forget", node, "--yes"}).status == 0);
-    REQUIRE(test::run_rmqha({"cluster", "stop", "--name", own.name(), node}).status == 0);
+    for (auto const& words : {Words{"--context", own.name(), "cluster", "forget", node, "--yes"},
+                              Words{"cluster", "stop", "--name", own.name(), node}}) {
+        auto const done = test::run_rmqha(words);
+        CAPTURE(words, done.output, done.errors);
+        REQUIRE(done.status == 0);
+    }
     own.wipe(node);
     base::Stop const never;
     REQUIRE(base::run({.argv = {"/bin/sh", "-c", install}}, std::chrono::steady_clock::now() + 1min, never).status ==
