@@ -88,7 +88,9 @@ Starts a real cluster on this machine, and waits until every node accepts client
 	are opened by the broker; with *--chroot*, inside that folder.
 
 *--server* _PATH_
-	@help.
+	@help. If a folder _erlang_ lies beside the
+	server's folder, as in a conda environment, the nodes and their tools use that Erlang. Otherwise they use
+	the one on the _PATH_.
 
 *--chroot* _DIR_
 	@help.
@@ -323,8 +325,11 @@ _FILE_
 
 Makes a fresh cluster safe. It creates an administrator with access to all vhosts, and a user for *rmqha
 monitor* who can change nothing. Then it logs in as the new administrator and, after a question, deletes the
-default user _guest_. Existing users stay as they are, so you can run it again, for example after adding a
-vhost. At the end, it checks all users.
+default user _guest_, unless *--admin* or *--monitor* names it. If the context logged in as _guest_, it is changed
+to log in as the administrator. At the end, it checks all users.
+
+Existing users keep their passwords, tags and permissions. If one of the two has its password in *--dir*, it gets
+a permission in each vhost where it has none, so you can run the command again after adding a vhost.
 
 TLS also needs certificates on the nodes: see *tls*.
 

@@ -1,4 +1,5 @@
 #include "audit/password.hpp"
+#include "cmd/cli/own_text.hpp"
 #include "cmd/cli/secret_files.hpp"
 #include "cmd/cluster/commands.hpp"
 #include "cmd/monitor/audit_page.hpp"
@@ -8,6 +9,9 @@
 #include "base/file.hpp"
 #include "base/json.hpp"
 #include "base/random.hpp"
+#include "base/shell.hpp"
+#include "config/configuration.hpp"
+#include "config/edit.hpp"
 #include "config/settings.hpp"
 
 #include <fmt/format.h>
@@ -16,6 +20,7 @@
 #include <algorithm>
 #include <array>
 #include <filesystem>
+#include <set>
 
 namespace rmqha::cmd {
 
@@ -72,6 +77,20 @@ ExitCode check_users(Context& context, session::Management& api)
     return wrong ? ExitCode::no : audit.findings.empty() ? ExitCode::ok : ExitCode::partial;
 }
 
+/// An existing user keeps its tags. Throws Error(config) when it cannot be the administrator without another.
+void check_tags(Context& context, User const& existing, NewUser const& wanted)
+{
+    auto const has = [&](std::string const& tag) { return std::ranges::count(existing.tags, tag) > 0; };
+    if (has(wanted.tag) || has("administrator")) {
+        return;
+    }
+    auto const problem = fmt::format("user \"{}\" exists, and does not have the tag {}", wanted.name, wanted.tag);
+    if (wanted.tag == "administrator") {
+        throw Error(ExitCode::config, problem, "Choose another name with --admin. Nothing was changed.");
+    }
+    context.console.warn(problem + "; it stays as it is");
+}
+
 /// With the password of its file, or a new one. Throws Error(config) when the user is there with another.
 NewUser user_for(Context& context, std::vector<User> const& users, NewUser user)
 {
@@ -91,11 +110,15 @@ NewUser user_for(Context& context, std::vector<User> const& users, NewUser user)
             fmt::format("user \"{}\" exists, and its password is not the one in {}", user.name, user.file.string()),
             "Correct the file, or choose another name. Nothing was changed.");
     }
+    if (there != users.end()) {
+        check_tags(context, *there, user);
+    }
     return user;
 }
 
 /// Both users as a set-up: the administrator may do everything in all vhosts. Who monitors may do nothing, but the
-/// broker lists queues only to those who have a permission, be it an empty one.
+/// broker lists queues only to those who have a permission, be it an empty one. What exists stays as it is,
+/// and a user whose password is not on file gets no permission either.
 setup::Desired users_wanted(std::vector<NewUser> const& users, setup::ClusterState const& state)
 {
     nlohmann::json root{{"users", nlohmann::json::array()}};
@@ -107,11 +130,55 @@ setup::Desired users_wanted(std::vector<NewUser> const& users, setup::ClusterSta
         root["users"].push_back(entry);
     }
     root["permissions"] = nlohmann::json::array();
-    for (auto const& [user, pattern] : {std::pair(users.front().name, ".*"), std::pair(users.back().name, "^$")}) {
-        root["permissions"].push_back(
-            {{"user", user}, {"vhost", "*"}, {"configure", pattern}, {"write", pattern}, {"read", pattern}});
+    for (auto const& [user, pattern] : {std::pair(users.front(), ".*"), std::pair(users.back(), "^$")}) {
+        if (!user.password.empty()) {
+            root["permissions"].push_back(
+                {{"user", user.name}, {"vhost", "*"}, {"configure", pattern}, {"write", pattern}, {"read", pattern}});
+        }
     }
-    return setup::expanded(setup::parse_setup(base::json_text(root), {.path = "users"}), setup::vhosts_of(state.setup));
+    auto wanted =
+        setup::expanded(setup::parse_setup(base::json_text(root), {.path = "users"}), setup::vhosts_of(state.setup));
+    std::set<setup::Identity> existing;
+    for (auto const& object : state.setup.objects) {
+        existing.insert(object.id);
+    }
+    std::erase_if(wanted.objects, [&](setup::Object const& object) { return existing.contains(object.id); });
+    return wanted;
+}
+
+/// Once guest is gone, a context that logged in as guest logs in as the administrator.
+void replace_guest_login(Context& context, NewUser const& admin)
+{
+    auto& configuration = context.configuration();
+    auto const* const entry = configuration.context();
+    auto const file = std::filesystem::absolute(admin.file).string();
+    if (entry == nullptr || entry->local) {
+        if (context.settings().user == "guest") {
+            context.console.note(fmt::format("from now on, log in with: --user {} --password-file {}",
+                                             base::shell_word(admin.name), base::shell_word(file)));
+        }
+        return;
+    }
+    if (config::resolve({entry->source}).user != "guest") {
+        return;
+    }
+    auto const by_hand = [&](std::string const& reason) {
+        context.console.warn(
+            fmt::format("context \"{}\" still logs in as guest: {}; give it user = \"{}\" and password_file = \"{}\"",
+                        entry->name, reason, admin.name, file));
+    };
+    if (entry->path != configuration.own_file().string()) {
+        by_hand("it is defined in " + entry->path);
+        return;
+    }
+    try {
+        OwnText const own(context);
+        config::Values const login{{"user", {admin.name}}, {"password_file", {file}}, {"password_command", {}}};
+        base::rewrite_file(own.path, config::with_context(own.text, entry->path, entry->name, login));
+        context.console.note(fmt::format("context \"{}\" now logs in as \"{}\"", entry->name, admin.name));
+    } catch (Error const& error) {
+        by_hand(error.what());
+    }
 }
 
 /// As the new administrator, so that nobody is locked out.
@@ -138,6 +205,7 @@ void remove_guest(Context& context, NewUser const& admin)
         api.fail(*problem, "user \"guest\"");
     }
     context.console.answer_line("user \"guest\": deleted");
+    replace_guest_login(context, admin);
 }
 
 ExitCode secure(Context& context, SecureOptions const& options)
@@ -146,6 +214,11 @@ ExitCode secure(Context& context, SecureOptions const& options)
     if (options.check) {
         return check_users(context, api);
     }
+    if (options.admin == options.monitor) {
+        throw Error(ExitCode::usage, fmt::format("--admin and --monitor both name \"{}\"", options.admin),
+                    "Give them different names.");
+    }
+    bool const keeps_guest = options.admin == "guest" || options.monitor == "guest";
     std::filesystem::path const folder =
         options.folder.empty() ? base::config_home() / "passwords" : std::filesystem::path(options.folder);
     auto const there = secured_users(api);
@@ -165,7 +238,11 @@ ExitCode secure(Context& context, SecureOptions const& options)
                                           api.get(management::path::k_whoami, management::read_whoami, "login").name};
     auto const compared = setup::compare_setups(users_wanted(users, state), state, planning);
     if (context.dry_run()) {
-        answer_plan(context, compared, {"then, after a login as the new administrator, user \"guest\" is deleted"});
+        std::vector<std::string> notes;
+        if (!keeps_guest && std::ranges::count(there, "guest", &User::name) > 0) {
+            notes.emplace_back("then, after a login as the new administrator, user \"guest\" is deleted");
+        }
+        answer_plan(context, compared, notes);
         return ExitCode::ok;
     }
     for (auto const& user : users) {
@@ -177,7 +254,11 @@ ExitCode secure(Context& context, SecureOptions const& options)
     if (!compared.empty()) {
         answer_done(context, compared, setup::carry_out(context, api, compared, state, planning));
     }
-    remove_guest(context, admin);
+    if (keeps_guest) {
+        context.console.note("user \"guest\" stays, because --admin or --monitor names it");
+    } else {
+        remove_guest(context, admin);
+    }
     base::Credentials const credentials{.user = admin.name, .password = admin.password};
     session::Management checking(context, context.settings(), credentials, context.deadline(setup::k_setup_time));
     return check_users(context, checking);

@@ -1,6 +1,7 @@
 #include "cmd/cli/command.hpp"
-#include "cmd/context/changes.hpp"
 #include "cmd/cli/options.hpp"
+#include "cmd/cli/own_text.hpp"
+#include "cmd/context/changes.hpp"
 
 #include "base/file.hpp"
 #include "config/configuration.hpp"
@@ -194,24 +195,6 @@ ExitCode write(Context& context, std::string const& text, std::string const& don
     }
     return ExitCode::ok;
 }
-
-/// The user's own file, which nobody else changes as long as this is there.
-struct OwnText {
-    explicit OwnText(Context& context) : path(context.configuration().own_file())
-    {
-        auto const folder = fs::absolute(path).parent_path();
-        if (!context.dry_run()) {
-            // Its folder, as the file itself is replaced.
-            base::make_folders(folder);
-            lock.emplace(folder, context.clock.now() + std::chrono::seconds(10));
-        }
-        text = base::read_file(path).value_or("");
-    }
-
-    fs::path path;
-    std::optional<base::FileLock> lock;
-    std::string text;
-};
 
 ExitCode use(Context& context, std::string const& name)
 {
