@@ -33,6 +33,16 @@ anything else that is not a number, the operator's value.
 *Patterns* are Perl-compatible regular expressions and may match any part of a name. Use *^* and *$* to match
 the whole name.
 
+*What happens to messages?* *set*, *set-ha*, *delete*, *plan* and *apply* compare how the queues and exchanges
+treat messages now, after each single change, and in the end. They show each difference: a limit that is
+lower, or a dead-letter exchange that is lost because another policy takes over. In JSON these are listed under
+_differences_. Where a command asks, the question names the losses.
+
+If rmqha cannot tell what would happen, nothing is changed unless you add *--accept* with the key that is
+shown. This is so for tied policies that treat a queue differently (_policy-tie_), for a pattern that rmqha
+cannot read (_policy-pattern_), and for a policy key that it does not know. *--allow-unknown* accepts the last
+two as well.
+
 # COMMANDS
 
 ## list
@@ -92,6 +102,9 @@ _KEY=VALUE_
 	@help. It also accepts patterns that rmqha
 	cannot read.
 
+*--accept* _KEY_
+	@help.
+
 ## set-ha
 
 Mirrors classic queues, up to RabbitMQ 3.13: creates a policy with the ha-\* keys, or replaces one as *set*
@@ -124,12 +137,18 @@ does. On a broker without mirrored queues it changes nothing, and shows how to r
 *--apply-to* _queues|classic\_queues|all_
 	@help.
 
+*--accept* _KEY_
+	@help.
+
 ## delete
 
 Deletes a policy; asks first. It shows which messages would be dropped because a policy with a lower limit
 takes over. Without a terminal it needs *--yes*.
 
 *--operator*
+	@help.
+
+*--accept* _KEY_
 	@help.
 
 ## explain
@@ -233,6 +252,9 @@ _FILE_
 	@help. It also accepts patterns that rmqha
 	cannot read.
 
+*--accept* _KEY_
+	@help.
+
 ## apply
 
 Applies the policies of a file. Policies that are already the same are not touched, so a second run changes
@@ -255,6 +277,9 @@ seconds, unless *--deadline* limits the total.
 *--allow-unknown*
 	@help. It also accepts patterns that rmqha
 	cannot read.
+
+*--accept* _KEY_
+	@help.
 
 *--wait*
 	@help. The broker needs up to 10
@@ -309,7 +334,8 @@ one. A policy that names its vhost overrides one that gets there by *vhosts*. Fi
 	Success, or nothing to do.
 
 *1*
-	No such policy, queue or vhost; *lint* has findings; *plan* has changes; or you declined.
+	No such policy, queue or vhost; *lint* has findings; *plan* has changes; a change needs *--accept*,
+	also with *--dry-run*; or you declined.
 
 *3*
 	*apply* made some changes, then one failed or was not answered; or the file names a vhost that does

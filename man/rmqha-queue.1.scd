@@ -175,8 +175,15 @@ for some seconds, and the stream does not count as healthy; *--wait* waits for t
 
 Deletes queues with all their messages; asks first.
 
-Before asking, *delete* and *purge* count the messages over AMQP, for up to 3 seconds. If this is not
-possible, as for streams, the question shows the count of the management API, which may be 5 seconds old.
+Before asking, *delete* and *purge* count the messages anew; for *delete*, this includes the unacknowledged ones.
+A quorum queue reports those only every 5 seconds, so rmqha may wait that long. Where the count may be older, as
+for streams and for quorum queues with consumers, the question says so. After your answer each queue is counted
+again, and left alone if it has more messages than you agreed to. *--yes* agrees to any number.
+
+*delete* also shows what happens to later messages: which routing keys no longer reach a queue, and whose dead
+letters are dropped. In JSON these are listed under _differences_. It needs *--accept* for a queue that belongs
+to a plugin, such as an MQTT session, and for a queue that is bound to an exchange of a type that rmqha does not
+know; without it, the exit code is 1, also with *--dry-run*.
 
 Both send a single request per queue, because a second one would also remove messages that have arrived since.
 If no answer comes, they report that the result is not known, and continue with the next queue.
@@ -191,6 +198,9 @@ rabbitmqctl(8) for those.
 
 *--if-unused*
 	@help. For classic queues only.
+
+*--accept* _KEY_
+	@help.
 
 ## purge
 

@@ -106,6 +106,14 @@ std::string differences_page(std::vector<Difference> const& differences, std::ve
     return page;
 }
 
+void note_differences(Context& context, std::vector<Difference> const& differences,
+                      std::vector<Difference> const& obstacles)
+{
+    if (auto const page = differences_page(differences, obstacles, {.width = context.console.width()}); !page.empty()) {
+        context.console.note(page.substr(1)); // without the empty line that it begins with
+    }
+}
+
 nlohmann::ordered_json differences_json(std::vector<Difference> const& differences,
                                         std::vector<Difference> const& obstacles)
 {

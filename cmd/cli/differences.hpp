@@ -28,7 +28,11 @@ Option add_accept(Command command, Accepted& accepted);
 std::string differences_page(std::vector<topology::Difference> const& differences,
                              std::vector<topology::Difference> const& obstacles, output::Layout layout);
 
-/// The same as a JSON array, for the key "differences". Pure.
+/// That page on stderr, before a question or a refusal; nothing when it is empty.
+void note_differences(Context& context, std::vector<topology::Difference> const& differences,
+                      std::vector<topology::Difference> const& obstacles);
+
+/// The page as a JSON array, for the key "differences". Pure.
 nlohmann::ordered_json differences_json(std::vector<topology::Difference> const& differences,
                                         std::vector<topology::Difference> const& obstacles);
 

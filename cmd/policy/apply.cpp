@@ -11,7 +11,6 @@
 #include "policy/changing.hpp"
 #include "policy/desired.hpp"
 #include "policy/export.hpp"
-#include "policy/loss_figures.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -114,7 +113,7 @@ void tell(Context& context, PolicyComparison const& compared, std::string const&
     auto& console = context.console;
     if (!context.wants_table()) {
         nlohmann::ordered_json json{{"schema_version", 1}, {"rollback", rollback}};
-        json.update(plan_json(compared.plan));
+        json.update(preview_json(compared.plan, compared.consequences));
         answer_json(context, json);
         return;
     }
@@ -147,9 +146,9 @@ ExitCode apply(Context& context, ApplyOptions const& options)
     auto const done = compared.desired.missing_vhosts.empty() ? ExitCode::ok : ExitCode::partial;
     if (context.dry_run() || compared.plan.empty()) {
         show_comparison(context, compared);
-        return done;
+        return compared.consequences.obstacles.empty() ? done : ExitCode::no;
     }
-    if (!is_agreed(context, deletions_text(compared.plan), compared.plan.losses)) {
+    if (!is_agreed(context, deletions_text(compared.plan), compared.consequences)) {
         context.console.note("nothing changed");
         return ExitCode::no;
     }
@@ -178,8 +177,9 @@ void add_file_options(Command sub, PolicyFileOptions& options)
         .required();
     sub.add_flag("--prune", options.prune,
                  "delete policies that are missing from the file, in the vhosts that it covers");
-    sub.add_flag("--allow-unknown", options.allow_unknown,
+    sub.add_flag("--allow-unknown", options.consent.allow_unknown,
                  "accept keys that rmqha does not know, such as those of plugins");
+    add_accept(sub, options.consent.accepted);
 }
 
 } // namespace

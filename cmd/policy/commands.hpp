@@ -11,6 +11,8 @@
 
 namespace rmqha::cmd {
 
+struct PolicyConsent;
+
 // What the subcommands of policy share.
 
 void add_policy_show(Command policy);
@@ -26,6 +28,7 @@ inline constexpr char const* k_unknown_key_hint = "Add --allow-unknown for keys 
 std::vector<std::string> set_command(policy::Policy const& policy);
 
 /// Makes the policy so, unless it is, and tells it, with what that replaced; with --dry-run shows what it would do.
-base::ExitCode put_policy(Context& context, session::Management& api, policy::Policy const& wanted);
+base::ExitCode put_policy(Context& context, session::Management& api, policy::Policy const& wanted,
+                          PolicyConsent const& consent);
 
 } // namespace rmqha::cmd

@@ -7,7 +7,6 @@
 #include "config/configuration.hpp"
 #include "policy/changing.hpp"
 #include "policy/export.hpp"
-#include "policy/loss_figures.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -88,7 +87,7 @@ policy::DesiredState read_policy_file(Context& context, PolicyFileOptions const&
     policy::ReadOptions const reading{.path = options.file,
                                       .default_vhost = vhost,
                                       .vhost_given = vhost != "/" || std::ranges::find(given, "--vhost") != given.end(),
-                                      .allow_unknown = options.allow_unknown};
+                                      .allow_unknown = options.consent.allow_unknown};
     try {
         return policy::parse_desired(text, reading);
     } catch (Error const& error) {
@@ -126,7 +125,7 @@ PolicyComparison compare_policies(Context& context, session::Management& api, Po
         std::erase_if(queues, out_of_scope);
         made.plan =
             policy::plan_of(made.actual, std::move(changes), queues, rules, policy::checkpoint_of(context, api));
-        policy::add_losses(context, api, made.plan, rules);
+        made.consequences = consequences_of(context, api, made.plan.changes, options.consent);
     }
     for (auto const& vhost : made.desired.missing_vhosts) {
         context.console.warn(fmt::format("no such vhost \"{}\": skipping its policies", vhost));
@@ -152,7 +151,7 @@ void show_comparison(Context& context, PolicyComparison const& compared)
     auto& console = context.console;
     if (!context.wants_table()) {
         nlohmann::ordered_json json{{"schema_version", 1}};
-        json.update(plan_json(compared.plan));
+        json.update(preview_json(compared.plan, compared.consequences));
         json["not_in_file"] = nlohmann::ordered_json::array();
         for (auto const& one : compared.not_in_file) {
             json["not_in_file"].push_back(policy_json(one));
@@ -161,7 +160,7 @@ void show_comparison(Context& context, PolicyComparison const& compared)
         answer_json(context, json);
         return;
     }
-    console.answer(plan_page(compared.plan, console.layout()));
+    console.answer(preview_page(compared.plan, compared.consequences, console.layout()));
     if (!compared.not_in_file.empty()) {
         console.note(fmt::format("{} polic{} not in the file; --prune deletes them", compared.not_in_file.size(),
                                  compared.not_in_file.size() == 1 ? "y is" : "ies are"));

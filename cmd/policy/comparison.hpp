@@ -1,6 +1,7 @@
 #pragma once
 
 #include "cmd/cli/command.hpp"
+#include "cmd/policy/losses.hpp"
 #include "session/management.hpp"
 
 #include "policy/desired.hpp"
@@ -15,7 +16,7 @@ namespace rmqha::cmd {
 struct PolicyFileOptions {
     std::string file;
     bool prune = false;
-    bool allow_unknown = false;
+    PolicyConsent consent;
 };
 
 /// A file against what is there.
@@ -25,6 +26,7 @@ struct PolicyComparison {
     policy::Plan plan;
     std::vector<policy::Policy> not_in_file;
     std::vector<policy::Policy> kept; ///< what the broker would take back, once the plan is carried out
+    PolicyConsequences consequences{};
 };
 
 /// Throws Error(data) for a file that cannot be read.

@@ -1,69 +1,114 @@
 #include "cmd/policy/losses.hpp"
 
 #include "cmd/cli/command.hpp"
-#include "cmd/policy/commands.hpp"
+#include "cmd/cli/differences.hpp"
+#include "cmd/policy/page.hpp"
+#include "topology/collect.hpp"
+#include "topology/policy_change.hpp"
 
+#include "policy/key.hpp"
 #include "policy/loss_figures.hpp"
+#include "policy/requests.hpp"
 
 #include <fmt/format.h>
+#include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <set>
 
 namespace rmqha::cmd {
 
 namespace {
 
-using base::Error;
-
-/// Whether any policy limits the length of queues: if none does, no change drops a message at once.
-bool limit_length(std::vector<policy::Policy> const& policies)
+/// --allow-unknown vouches for the keys and patterns that rmqha does not know.
+void accept_unknown_keys(std::set<std::string>& accepted, std::vector<policy::Policy> const& policies)
 {
-    return std::ranges::any_of(policies, [](policy::Policy const& one) {
-        return one.definition.contains("max-length") || one.definition.contains("max-length-bytes");
-    });
-}
-
-/// What this one change costs.
-std::vector<policy::Loss> losses_by(Context& context, session::Management& api, policy::Change const& change)
-{
-    auto const& vhost = policy::subject(change).vhost;
-    auto const policies = policy::get_policies(api, vhost);
-    if (!limit_length(policy::applied(policies, {change}))) {
-        return {};
+    accepted.insert("policy-pattern");
+    for (auto const& one : policies) {
+        for (auto const& [key, value] : one.definition) {
+            if (policy::find_key(key) == nullptr) {
+                accepted.insert(key);
+            }
+        }
     }
-    auto const rules = policy::get_rules(api);
-    auto plan =
-        policy::plan_of(policies, {change}, policy::get_queues(api, vhost), rules, policy::checkpoint_of(context, api));
-    policy::add_losses(context, api, plan, rules);
-    return plan.losses;
 }
 
-bool ask(Context& context, std::string const& action, std::string const& drops)
+/// What is asked: the action, the messages that go at once, and then the other losses. Empty when the first two are.
+std::string question_of(std::string const& action, PolicyConsequences const& consequences)
 {
-    auto const question = action + (action.empty() || drops.empty() ? "" : " and ") + drops;
-    return question.empty() || context.confirmed(question);
+    std::vector<std::string> parts{
+        action, consequences.known ? policy::losses_text(consequences.losses)
+                                   : "possibly drop messages, because the contents of the queues are not known"};
+    std::erase(parts, "");
+    std::set<std::pair<std::string, std::string>> counted;
+    for (auto const& loss : consequences.losses) {
+        if (loss.at_once) {
+            counted.emplace(loss.vhost, loss.queue);
+        }
+    }
+    auto others = consequences.differences;
+    std::erase_if(others, [&](topology::Difference const& one) {
+        return one.object.kind == topology::Kind::queue && counted.contains({one.vhost, one.object.name});
+    });
+    if (auto const risk = topology::risk_text(others); !parts.empty() && !risk.empty()) {
+        parts.push_back(risk);
+    }
+    return fmt::format("{}", fmt::join(parts, " and "));
 }
 
 } // namespace
 
-bool is_agreed(Context& context, std::string const& action, std::vector<policy::Loss> const& losses)
+PolicyConsequences consequences_of(Context& context, session::Management& api,
+                                   std::vector<policy::Change> const& changes, PolicyConsent const& consent)
 {
-    return ask(context, action, policy::losses_text(losses));
+    std::set<std::string> vhosts;
+    for (auto const& change : changes) {
+        vhosts.insert(policy::subject(change).vhost);
+    }
+    PolicyConsequences found;
+    auto accepted = consent.accepted.keys();
+    std::vector<policy::Loss> limits;
+    for (auto const& vhost : vhosts) {
+        api.allow(context, policy::k_policy_time);
+        auto const now = topology::get_topology(api, vhost);
+        auto effects = topology::effects_of(now, changes, policy::checkpoint_of(context, api));
+        std::ranges::move(effects.differences, std::back_inserter(found.differences));
+        std::ranges::move(effects.limits, std::back_inserter(limits));
+        if (consent.allow_unknown) {
+            accept_unknown_keys(accepted, now.policies);
+            accept_unknown_keys(accepted, policy::applied({}, changes));
+        }
+    }
+    found.obstacles = topology::unaccepted_unknowns(found.differences, accepted);
+    found.losses = policy::count_losses(context, api, std::move(limits));
+    return found;
 }
 
-bool is_agreed(Context& context, session::Management& api, policy::Change const& change, std::string const& action)
+std::string preview_page(policy::Plan plan, PolicyConsequences const& consequences, output::Layout const& layout)
 {
-    std::vector<policy::Loss> losses;
-    try {
-        losses = losses_by(context, api, change);
-    } catch (Error const& error) {
-        if (error.code() != base::ExitCode::timeout && error.code() != base::ExitCode::unavailable) {
-            throw;
-        }
-        context.console.warn(error.what());
-        return ask(context, action, "possibly drop messages, because the contents of the queues are not known");
-    }
-    return is_agreed(context, action, losses);
+    plan.losses = consequences.losses;
+    return plan_page(plan, layout) + differences_page(consequences.differences, consequences.obstacles, layout);
+}
+
+nlohmann::ordered_json preview_json(policy::Plan plan, PolicyConsequences const& consequences)
+{
+    plan.losses = consequences.losses;
+    auto json = plan_json(plan);
+    json["differences"] = differences_json(consequences.differences, consequences.obstacles);
+    return json;
+}
+
+bool is_agreed(Context& context, std::string const& action, PolicyConsequences const& consequences)
+{
+    note_differences(context, consequences.differences, consequences.obstacles);
+    topology::refuse(consequences.obstacles);
+    auto const question = question_of(action, consequences);
+    return question.empty() || context.confirmed(question);
+}
+
+bool is_agreed(Context& context, std::string const& action, std::vector<policy::Loss> const& losses)
+{
+    return is_agreed(context, action, PolicyConsequences{.losses = losses});
 }
 
 } // namespace rmqha::cmd

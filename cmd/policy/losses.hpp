@@ -1,5 +1,7 @@
 #pragma once
 
+#include "cmd/cli/differences.hpp"
+
 #include "policy/losses.hpp"
 
 #include <string>
@@ -11,13 +13,32 @@ class Management;
 
 namespace rmqha::cmd {
 
-class Context;
+// What changes of policies do to messages, and the question whether to go ahead.
 
-// What changes of policies cost in messages, and the question whether to pay it.
+/// What the user has accepted beforehand.
+struct PolicyConsent {
+    Accepted accepted;
+    bool allow_unknown = false;
+};
 
-/// Asks before `action` ("delete policy \"a\"", or nothing) if there is one, or messages are lost at once.
+struct PolicyConsequences {
+    std::vector<topology::Difference> differences{};
+    std::vector<topology::Difference> obstacles{}; ///< those that are unknown, and not accepted
+    std::vector<policy::Loss> losses{};            ///< of the messages that the queues hold now
+    bool known = true;                             ///< false: the broker did not say in time
+};
+
+/// Of these changes, made in this order. Throws what session::Management throws.
+PolicyConsequences consequences_of(Context& context, session::Management& api,
+                                   std::vector<policy::Change> const& changes, PolicyConsent const& consent);
+
+/// A plan with its consequences. Pure.
+std::string preview_page(policy::Plan plan, PolicyConsequences const& consequences, output::Layout const& layout);
+nlohmann::ordered_json preview_json(policy::Plan plan, PolicyConsequences const& consequences);
+
+/// Shows the differences, and throws Error(no) at obstacles. Then asks before `action` ("delete policy \"a\"", or
+/// nothing) if there is one, or messages may be lost at once.
+bool is_agreed(Context& context, std::string const& action, PolicyConsequences const& consequences);
 bool is_agreed(Context& context, std::string const& action, std::vector<policy::Loss> const& losses);
-/// The same of a single change, whose losses are looked up. Asks also when the broker does not say in time.
-bool is_agreed(Context& context, session::Management& api, policy::Change const& change, std::string const& action);
 
 } // namespace rmqha::cmd

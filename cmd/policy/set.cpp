@@ -30,7 +30,7 @@ struct SetOptions {
     std::string apply_to = "all";
     std::int64_t priority = 0;
     bool operators = false;
-    bool allow_unknown = false;
+    PolicyConsent consent;
 };
 
 void read_definition(std::string const& text, policy::PolicyDefinition& definition)
@@ -67,23 +67,24 @@ Policy wanted_policy(Context& context, SetOptions const& options)
         auto const key = word.substr(0, equals);
         wanted.definition[key] = policy::value_of(key, word.substr(equals + 1));
     }
-    auto const problems =
-        policy::problems_of(wanted.definition, {.kind = wanted.kind, .allow_unknown = options.allow_unknown});
+    bool const allow_unknown = options.consent.allow_unknown;
+    auto const problems = policy::problems_of(wanted.definition, {.kind = wanted.kind, .allow_unknown = allow_unknown});
     if (!problems.empty()) {
-        bool const unknown = !options.allow_unknown && policy::has_unknown_key(wanted.definition);
+        bool const unknown = !allow_unknown && policy::has_unknown_key(wanted.definition);
         throw Error(ExitCode::usage, fmt::format("{}: {}", policy::title_of(wanted), fmt::join(problems, "; ")),
                     wanted.definition.empty() ? "Add keys such as max-length=1000."
                     : unknown                 ? k_unknown_key_hint
                                               : "");
     }
-    if (!options.allow_unknown) { // then the broker may read more patterns than we do
+    if (!allow_unknown) { // then the broker may read more patterns than we do
         policy::Pattern const readable(wanted.pattern);
     }
     return wanted;
 }
 
 /// Tells what was done, or would be.
-void tell(Context& context, policy::Change const& change, char const* outcome)
+void tell(Context& context, policy::Change const& change, char const* outcome,
+          PolicyConsequences const& consequences = {})
 {
     auto const& one = policy::subject(change);
     if (context.wants_table()) {
@@ -92,20 +93,38 @@ void tell(Context& context, policy::Change const& change, char const* outcome)
     }
     nlohmann::ordered_json json{{"schema_version", 1}, {"outcome", outcome}};
     json.update(policy_json(one));
+    json["differences"] = differences_json(consequences.differences, consequences.obstacles);
     answer_json(context, json);
 }
 
-ExitCode show_preview(Context& context, session::Management& api, policy::Change const& change)
+ExitCode show_preview(Context& context, session::Management& api, policy::Change const& change,
+                      PolicyConsent const& consent)
 {
     auto const plan = policy::preview(context, api, change);
+    auto const consequences = consequences_of(context, api, plan.changes, consent);
     if (context.wants_table()) {
-        context.console.answer(plan_page(plan, context.console.layout()));
+        context.console.answer(preview_page(plan, consequences, context.console.layout()));
     } else {
         nlohmann::ordered_json json{{"schema_version", 1}};
-        json.update(plan_json(plan));
+        json.update(preview_json(plan, consequences));
         answer_json(context, json);
     }
-    return ExitCode::ok;
+    return consequences.obstacles.empty() ? ExitCode::ok : ExitCode::no;
+}
+
+/// One policy can be changed while a node hangs and queues cannot be listed: the question then says so.
+PolicyConsequences consequences_if_known(Context& context, session::Management& api, policy::Change const& change,
+                                         PolicyConsent const& consent)
+{
+    try {
+        return consequences_of(context, api, {change}, consent);
+    } catch (Error const& error) {
+        if (error.code() != ExitCode::timeout && error.code() != ExitCode::unavailable) {
+            throw;
+        }
+        context.console.warn(error.what());
+        return {.known = false};
+    }
 }
 
 ExitCode set(Context& context, SetOptions const& options)
@@ -115,7 +134,7 @@ ExitCode set(Context& context, SetOptions const& options)
         context.console.warn(pitfall.text);
     }
     session::Management api(context, policy::k_policy_time);
-    return put_policy(context, api, wanted);
+    return put_policy(context, api, wanted, options.consent);
 }
 
 ExitCode remove(Context& context, SetOptions const& options)
@@ -131,15 +150,16 @@ ExitCode remove(Context& context, SetOptions const& options)
     }
     policy::Change const change{.kind = ChangeKind::remove, .before = *there, .after = {}};
     if (context.dry_run()) {
-        return show_preview(context, *api, change);
+        return show_preview(context, *api, change, options.consent);
     }
-    if (!is_agreed(context, *api, change, fmt::format("delete {}", policy::title_of(*there)))) {
+    auto const consequences = consequences_if_known(context, *api, change, options.consent);
+    if (!is_agreed(context, fmt::format("delete {}", policy::title_of(*there)), consequences)) {
         context.console.note("nothing deleted");
         return ExitCode::no;
     }
     api.emplace(context, policy::k_policy_time); // the time the answer took does not count
     carry_out(*api, change);
-    tell(context, change, "deleted");
+    tell(context, change, "deleted", consequences);
     return ExitCode::ok;
 }
 
@@ -149,6 +169,7 @@ void add_delete(Command policy)
     auto const sub = policy.add_command("delete", "Delete a policy; asks first");
     sub.add_text("name", options->name, "NAME", "name of the policy").required();
     sub.add_flag("--operator", options->operators, "delete an operator policy");
+    add_accept(sub, options->consent.accepted);
     sub.set_examples({{"rmqha policy delete old --dry-run", "show which queues would change, and how"},
                       {"rmqha policy delete old --yes", "do not ask, for scripts"}});
     sub.set_action(Effect::plans, remove, options);
@@ -177,7 +198,7 @@ std::vector<std::string> set_command(Policy const& policy)
     return words;
 }
 
-ExitCode put_policy(Context& context, session::Management& api, Policy const& wanted)
+ExitCode put_policy(Context& context, session::Management& api, Policy const& wanted, PolicyConsent const& consent)
 {
     auto const there = policy::get_policy(api, wanted);
     policy::Change const change{
@@ -187,15 +208,16 @@ ExitCode put_policy(Context& context, session::Management& api, Policy const& wa
         return ExitCode::ok;
     }
     if (context.dry_run()) {
-        return show_preview(context, api, change);
+        return show_preview(context, api, change, consent);
     }
-    if (!is_agreed(context, api, change, "")) {
+    auto const consequences = consequences_if_known(context, api, change, consent);
+    if (!is_agreed(context, "", consequences)) {
         context.console.note("nothing changed");
         return ExitCode::no;
     }
     api.allow(context, policy::k_policy_time); // the time the answer took does not count
     carry_out(api, change);
-    tell(context, change, there ? "changed" : "made");
+    tell(context, change, there ? "changed" : "made", consequences);
     if (there) {
         auto undo = set_command(*there);
         auto const cluster = context.configuration().cluster_flags();
@@ -225,8 +247,9 @@ void add_policy_set(Command policy)
     sub.add_number("--priority", options->priority, {.low = -k_far, .high = k_far},
                    "priority; the highest of all matching policies applies (default 0)");
     sub.add_flag("--operator", options->operators, "create an operator policy: limits that no policy can exceed");
-    sub.add_flag("--allow-unknown", options->allow_unknown,
+    sub.add_flag("--allow-unknown", options->consent.allow_unknown,
                  "accept keys that rmqha does not know, such as those of plugins");
+    add_accept(sub, options->consent.accepted);
     sub.set_examples({{"rmqha policy set limit '^orders\\.' max-length=100000 overflow=reject-publish --dry-run",
                        "show which queues would change, and how"},
                       {"rmqha policy set cap '' max-length-bytes=1000000000 --operator",

@@ -1,5 +1,6 @@
 #include "cmd/cli/options.hpp"
 #include "cmd/policy/commands.hpp"
+#include "cmd/policy/losses.hpp"
 
 #include "config/configuration.hpp"
 #include "policy/mirroring.hpp"
@@ -20,6 +21,7 @@ using base::ExitCode;
 constexpr base::milliseconds k_names_time = std::chrono::seconds(3);
 
 struct SetHaOptions {
+    PolicyConsent consent;
     std::string name;
     std::string pattern;
     policy::Mirroring mirroring;
@@ -69,7 +71,7 @@ ExitCode set_ha(Context& context, SetHaOptions const& options)
     if (!options.mirroring.nodes.empty()) {
         warn_of_unknown_nodes(context, api, options.mirroring.nodes);
     }
-    return put_policy(context, api, wanted);
+    return put_policy(context, api, wanted, options.consent);
 }
 
 } // namespace
@@ -101,6 +103,7 @@ void add_policy_set_ha(Command policy)
                    "priority; the highest of all matching policies applies (default 0)");
     sub.add_choice("--apply-to", options->apply_to, {"queues", "classic_queues", "all"},
                    "what the policy applies to (default queues); classic_queues requires RabbitMQ 3.12");
+    add_accept(sub, options->consent.accepted);
     sub.set_examples({{"rmqha policy set-ha ha '^ha\\.' --mode exactly --params 2 --sync-mode automatic",
                        "keep two replicas of each queue whose name begins with ha."},
                       {"rmqha policy set-ha ha '' --mode all --dry-run", "show which queues would be mirrored"}});

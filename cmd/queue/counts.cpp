@@ -2,58 +2,114 @@
 
 #include "cmd/cli/command.hpp"
 #include "session/connection.hpp"
+#include "topology/collect.hpp"
 
 #include "amqp/failure.hpp"
+#include "management/request.hpp"
 
 #include <algorithm>
 
 namespace rmqha::cmd {
 namespace {
 
-constexpr base::milliseconds k_count_time{3'000};
-
-bool can_tell(queues::Listed const& one)
-{
-    return one.queue.type != "stream" && !one.has("QUEUE-DOWN");
-}
-
-/// A declare tells of messages that are ready; what consumers are at work on comes on top. A quorum queue that cannot
-/// say has none, so the larger count is taken.
-void take(management::Queue& queue, amqp::QueueState const& state)
-{
-    queue.messages = std::max<std::uint64_t>(state.messages, queue.messages.has_value() ? *queue.messages : 0);
-    queue.messages_ready = state.messages;
-    queue.consumers = state.consumers;
-}
+constexpr base::milliseconds k_count_time{3'000}; ///< for one question to the broker
+constexpr base::milliseconds k_tick_pause{250};
 
 } // namespace
 
-std::size_t count_anew(Context& context, std::vector<queues::Listed>& chosen)
+QueueCounter::QueueCounter(Context& context) : m_context(context), m_api(context, k_count_time) {}
+
+QueueCounter::~QueueCounter()
 {
-    auto const deadline = context.clock.now() + k_count_time;
-    std::size_t counted = 0;
     try {
-        auto connector = make_quiet_connector(context, "queue counts", context.stop, {});
-        auto attempt = connector.connect(deadline);
-        for (auto& one : chosen) {
-            if (!can_tell(one)) {
-                continue;
-            }
-            try {
-                take(one.queue, attempt.channel->declare_queue({.name = one.queue.name, .passive = true}, deadline));
-                ++counted;
-            } catch (amqp::Failure const& failure) {
-                if (failure.kind() != amqp::FailureKind::channel_closed) {
-                    throw;
-                }
-                attempt.channel->reopen(deadline); // it is another connection's own, or just gone
-            }
+        if (m_attempt && !m_amqp_failed) {
+            m_attempt->channel->close(m_context.clock.now() + k_count_time);
         }
-        attempt.channel->close(deadline);
-    } catch (base::Error const& error) { // the question is asked all the same
-        context.console.detail(error.what());
+    } catch (...) { // the counts stand
     }
-    return chosen.size() - counted;
+}
+
+/// Both counts. Only those of a classic queue are of this moment.
+bool QueueCounter::read_depth(management::Queue& queue)
+{
+    if (m_api_failed || !management::has_address(queue.name)) {
+        return false;
+    }
+    try {
+        m_api.allow(m_context, k_count_time);
+        auto const depth = topology::get_depth(m_api, queue.vhost, queue.name);
+        if (!depth || !depth->ready || !depth->unacknowledged) {
+            return false;
+        }
+        queue.messages_ready = depth->ready;
+        queue.messages_unacknowledged = depth->unacknowledged;
+        return true;
+    } catch (base::Error const& error) { // the question is asked all the same
+        m_context.console.detail(error.what());
+        m_api_failed = true;
+        return false;
+    }
+}
+
+std::optional<amqp::QueueState> QueueCounter::declare_passively(std::string const& name)
+{
+    auto const deadline = m_context.clock.now() + k_count_time;
+    try {
+        if (m_amqp_failed) {
+            return std::nullopt;
+        }
+        if (!m_attempt) {
+            m_attempt = make_quiet_connector(m_context, "queue counts", m_context.stop, {}).connect(deadline);
+        }
+        try {
+            return m_attempt->channel->declare_queue({.name = name, .passive = true}, deadline);
+        } catch (amqp::Failure const& failure) {
+            if (failure.kind() != amqp::FailureKind::channel_closed) {
+                throw;
+            }
+            m_attempt->channel->reopen(deadline); // it is another connection's own, or just gone
+        }
+    } catch (base::Error const& error) {
+        m_context.console.detail(error.what());
+        m_amqp_failed = true;
+    }
+    return std::nullopt;
+}
+
+QueueCounter::Current QueueCounter::count(management::Queue& queue, base::TimePoint tick_deadline)
+{
+    if (queue.type == "stream") {
+        return Current::none;
+    }
+    auto const number = [](base::Told<std::uint64_t> const& told) { return told ? *told : 0; };
+    auto const sum = [&] { return number(queue.messages_ready) + number(queue.messages_unacknowledged); };
+    auto const listed = number(queue.messages);
+    // Dead letters that a quorum queue holds back are neither ready nor unacknowledged.
+    auto const held_back = queue.type == "quorum" && queue.messages_ready ? listed - std::min(listed, sum()) : 0;
+    bool const classic = queue.type == "classic";
+    auto state = declare_passively(queue.name);
+    bool has_depth = read_depth(queue);
+    auto const is_behind = [&] { return !classic && state && has_depth && queue.messages_ready != state->messages; };
+    while (is_behind() && m_context.clock.now() < tick_deadline) {
+        m_context.clock.sleep_until(m_context.clock.now() + k_tick_pause, m_context.stop);
+        state = declare_passively(queue.name);
+        has_depth = read_depth(queue);
+    }
+    if (state) {
+        queue.consumers = state->consumers;
+    }
+    if (has_depth && (classic || (state && !is_behind() && state->consumers == 0))) {
+        queue.messages = sum() + held_back;
+        return Current::all;
+    }
+    if (!state) {
+        return Current::none;
+    }
+    // Messages may have been delivered or given back since the other counts were taken: the larger total counts.
+    auto const earlier = has_depth ? sum() + held_back : listed;
+    queue.messages_ready = state->messages;
+    queue.messages = std::max(earlier, sum() + held_back);
+    return Current::ready;
 }
 
 } // namespace rmqha::cmd

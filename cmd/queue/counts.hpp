@@ -1,17 +1,41 @@
 #pragma once
 
-#include "queues/listing.hpp"
+#include "session/management.hpp"
 
-#include <cstddef>
-#include <vector>
+#include "cluster/connector.hpp"
+#include "management/types.hpp"
+
+#include <optional>
 
 namespace rmqha::cmd {
 
 class Context;
 
-/// Counts the messages of these queues anew over AMQP, by a passive declare each: what the management API has of them
-/// is up to 5 s old. Returns of how many that stays all there is to know: streams and queues that are down are not
-/// asked, and nothing is where no login is taken or no time is left.
-std::size_t count_anew(Context& context, std::vector<queues::Listed>& chosen);
+/// Counts the messages of queues of the context's vhost anew: the queue list is up to 5 s old.
+class QueueCounter {
+public:
+    /// Connects when it first has to.
+    explicit QueueCounter(Context& context);
+    QueueCounter(QueueCounter const&) = delete;
+    QueueCounter& operator=(QueueCounter const&) = delete;
+    ~QueueCounter();
+
+    /// Which counts are those of this moment.
+    enum class Current { none, ready, all };
+
+    /// Updates the queue's figures as far as the broker tells them. A quorum queue reports its unacknowledged messages
+    /// only at its next tick: if its last one is out of date, that is waited for until `tick_deadline`.
+    Current count(management::Queue& queue, base::TimePoint tick_deadline = {});
+
+private:
+    bool read_depth(management::Queue& queue);
+    std::optional<amqp::QueueState> declare_passively(std::string const& name);
+
+    Context& m_context;
+    session::Management m_api;
+    std::optional<cluster::Attempt> m_attempt;
+    bool m_amqp_failed = false;
+    bool m_api_failed = false;
+};
 
 } // namespace rmqha::cmd

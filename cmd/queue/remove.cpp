@@ -1,14 +1,18 @@
+#include "cmd/cli/differences.hpp"
 #include "cmd/cli/options.hpp"
 #include "cmd/monitor/rules.hpp"
 #include "cmd/queue/commands.hpp"
 #include "cmd/queue/counts.hpp"
 #include "session/management.hpp"
+#include "topology/collect.hpp"
+#include "topology/deletion.hpp"
 
 #include "base/stop.hpp"
 #include "base/units.hpp"
 #include "health/snapshots.hpp"
 #include "health/unreached.hpp"
 #include "output/json.hpp"
+#include "output/or_null.hpp"
 #include "output/table.hpp"
 
 #include <fmt/format.h>
@@ -24,14 +28,24 @@ namespace {
 
 using queues::Listed;
 
-constexpr base::milliseconds k_remove_time = std::chrono::seconds(30); ///< for all of it, when no --deadline says otherwise
+constexpr base::milliseconds k_remove_time =
+    std::chrono::seconds(30); ///< for all of it, when no --deadline says otherwise
+
+constexpr base::milliseconds k_topology_time = std::chrono::seconds(10);
+constexpr base::milliseconds k_tick_time = std::chrono::seconds(6); ///< quorum queues report every 5 s by default
 
 struct RemoveOptions {
     queues::Choice choice;
     bool purge = false;
     bool if_empty = false;
     bool if_unused = false;
+    Accepted accepted;
 
+    /// The messages that go: a purge leaves the unacknowledged ones.
+    base::Told<std::uint64_t> doomed(management::Queue const& queue) const
+    {
+        return purge ? queue.messages_ready : queue.messages;
+    }
     char const* verb() const { return purge ? "purge" : "delete"; }
     char const* done() const { return purge ? "purged" : "deleted"; }
 };
@@ -48,7 +62,8 @@ queues::View read_removable(Context& context)
         session::Management api(context, k_remove_time);
         snapshot.queues.emplace();
         for (auto& queue :
-             api.get("/api/queues?columns=vhost,name,type,messages,consumers", management::read_queues, "queues")) {
+             api.get("/api/queues?columns=vhost,name,type,messages,messages_ready,messages_unacknowledged,consumers",
+                     management::read_queues, "queues")) {
             snapshot.queues->push_back({std::move(queue)});
         }
     }
@@ -62,7 +77,52 @@ struct Outcome {
     bool unknown = false;                       ///< whether it is done: no answer came
 };
 
-std::string plan_text(std::vector<Listed> const& chosen, output::Layout layout)
+/// What deleting does to the messages that come later.
+struct Consequences {
+    std::vector<topology::Difference> differences{};
+    std::vector<topology::Difference> obstacles{}; ///< those that are unknown, and not accepted
+    bool known = true;                             ///< false: the broker did not say in time
+};
+
+Consequences consequences_of(Context& context, std::vector<Listed> const& chosen, RemoveOptions const& options)
+{
+    if (options.purge) {
+        return {};
+    }
+    std::vector<std::string> names;
+    for (auto const& one : chosen) {
+        names.push_back(one.queue.name);
+    }
+    try {
+        session::Management api(context, k_remove_time);
+        api.allow(context, k_topology_time);
+        auto found = topology::differences_by_deleting(topology::get_topology(api, chosen.front().queue.vhost), names);
+        auto obstacles = topology::unaccepted_unknowns(found, options.accepted.keys());
+        return {.differences = std::move(found), .obstacles = std::move(obstacles)};
+    } catch (base::Error const& error) { // queues have to be deleted on a cluster in trouble, too
+        if (error.code() != base::ExitCode::timeout && error.code() != base::ExitCode::unavailable) {
+            throw;
+        }
+        context.console.warn(fmt::format("cannot tell which messages are routed to the queues: {}", error.what()));
+        return {.known = false};
+    }
+}
+
+/// Counts anew. Returns whether all counts are those of this moment.
+bool count_anew(Context& context, std::vector<Listed>& chosen, RemoveOptions const& options)
+{
+    bool const is_read = context.dry_run() || !context.assumes_yes();
+    auto const tick_deadline = context.clock.now() + (is_read && !options.purge ? k_tick_time : base::milliseconds(0));
+    auto const needed = options.purge ? QueueCounter::Current::ready : QueueCounter::Current::all;
+    QueueCounter counter(context);
+    bool current = true;
+    for (auto& one : chosen) {
+        current = !one.has("QUEUE-DOWN") && counter.count(one.queue, tick_deadline) >= needed && current;
+    }
+    return current;
+}
+
+std::string plan_text(std::vector<Listed> const& chosen, RemoveOptions const& options, output::Layout layout)
 {
     output::Table table({{"QUEUE", output::Align::left, true},
                          {"TYPE"},
@@ -70,30 +130,45 @@ std::string plan_text(std::vector<Listed> const& chosen, output::Layout layout)
                          {"CONSUMERS", output::Align::right}});
     auto const count = [](std::optional<std::uint64_t> const& n) { return n ? base::format_count(*n) : "-"; };
     for (auto const& one : chosen) {
-        table.add(
-            {queues::short_label(one.queue), one.queue.type, count(one.queue.messages), count(one.queue.consumers)});
+        table.add({queues::short_label(one.queue), one.queue.type, count(options.doomed(one.queue)),
+                   count(one.queue.consumers)});
     }
     return table.render(layout);
 }
 
-/// `old`: of how many queues the count is the management API's.
-std::string question(std::vector<Listed> const& chosen, std::size_t old, RemoveOptions const& options)
+std::string question(std::vector<Listed> const& chosen, bool current, RemoveOptions const& options)
 {
-    auto const* const age = old > 0 ? ", as of up to 5s ago" : "";
-    if (chosen.size() == 1) {
-        auto const& queue = chosen.front().queue;
-        return fmt::format("{} {}{}", options.verb(), health::queue_label(queue),
-                           !queue.messages ? " with an unknown number of messages"
-                           : *queue.messages > 0 || old > 0
-                               ? fmt::format(" with {} messages{}", base::format_count(*queue.messages), age)
-                               : "");
-    }
     std::uint64_t messages = 0;
+    std::uint64_t unacknowledged = 0;
+    std::size_t unknown = 0;
     for (auto const& one : chosen) {
-        messages += one.queue.messages > 0U ? *one.queue.messages : 0;
+        auto const count = options.doomed(one.queue);
+        auto const& held = one.queue.messages_unacknowledged;
+        messages += count ? *count : 0;
+        unacknowledged += held && !options.purge ? *held : 0;
+        unknown += count ? 0U : 1U;
     }
-    return fmt::format("{} these {} queues with {} messages{}", options.verb(), base::format_count(chosen.size()),
-                       base::format_count(messages), age);
+    auto const what =
+        fmt::format("{} {}", options.verb(),
+                    chosen.size() == 1 ? health::queue_label(chosen.front().queue)
+                                       : fmt::format("these {} queues", base::format_count(chosen.size())));
+    if (unknown == chosen.size()) {
+        return what + " with an unknown number of messages";
+    }
+    if (chosen.size() == 1 && messages == 0 && current) {
+        return what;
+    }
+    return fmt::format("{} with {}{}{}{}", what, unknown > 0 ? "at least " : "", base::counted(messages, "message"),
+                       unacknowledged > 0 ? fmt::format(" ({} unacknowledged)", base::format_count(unacknowledged))
+                                          : "",
+                       current ? "" : ", as of up to 5s ago");
+}
+
+std::string with_risk(std::string const& question, Consequences const& consequences)
+{
+    auto const risk = consequences.known ? topology::risk_text(consequences.differences)
+                                         : "risk losing messages that are routed there";
+    return risk.empty() ? question : fmt::format("{}, and {}", question, risk);
 }
 
 /// Why the broker cannot even be asked; empty when it can.
@@ -163,6 +238,25 @@ Outcome remove_one(session::Management& api, management::Queue const& queue, Rem
             .code = problem->kind == Kind::permission ? base::ExitCode::denied : base::ExitCode::data};
 }
 
+/// The same after a person has agreed to the queue's count: no more messages go than that.
+Outcome remove_agreed(session::Management& api, QueueCounter& counter, Listed const& agreed, RemoveOptions options)
+{
+    auto const most = options.doomed(agreed.queue);
+    if (!most || agreed.has("QUEUE-DOWN")) {
+        return remove_one(api, agreed.queue, options);
+    }
+    auto queue = agreed.queue;
+    counter.count(queue);
+    if (auto const now = options.doomed(queue); now > most) {
+        return {.queue = queue,
+                .problem = fmt::format("it now has {}, not {}; run the command again, or use --yes for any number",
+                                       base::counted(*now, "message"), base::format_count(*most)),
+                .code = base::ExitCode::no};
+    }
+    options.if_empty = options.if_empty || (*most == 0 && queue.type == "classic"); // the broker has the last look
+    return remove_one(api, queue, options);
+}
+
 /// What the broker would only find out halfway.
 void check(std::vector<Listed> const& chosen, RemoveOptions const& options)
 {
@@ -192,7 +286,8 @@ base::ExitCode code_of(std::vector<Outcome> const& outcomes)
                                                           : base::ExitCode::data;
 }
 
-base::ExitCode tell(Context& context, std::vector<Outcome> const& outcomes, RemoveOptions const& options)
+base::ExitCode tell(Context& context, std::vector<Outcome> const& outcomes, Consequences const& consequences,
+                    RemoveOptions const& options)
 {
     auto& console = context.console;
     auto const done = fmt::format("{}{}", context.dry_run() ? "would be " : "", options.done());
@@ -213,12 +308,14 @@ base::ExitCode tell(Context& context, std::vector<Outcome> const& outcomes, Remo
             }
             continue;
         }
-        nlohmann::ordered_json const json{{"vhost", one.queue.vhost},
-                                          {"name", one.queue.name},
-                                          {"outcome", one.problem.empty() ? done
-                                                      : one.unknown       ? "unknown"
-                                                                          : "failed"},
-                                          {"reason", one.problem}};
+        nlohmann::ordered_json const json{
+            {"vhost", one.queue.vhost},
+            {"name", one.queue.name},
+            {"outcome", one.problem.empty() ? done
+                        : one.unknown       ? "unknown"
+                                            : "failed"},
+            {"reason", one.problem},
+            {"messages", output::or_null<nlohmann::ordered_json>(options.doomed(one.queue))}};
         if (context.format() == output::Format::ndjson) {
             console.answer(output::to_text(json, false));
         } else {
@@ -226,9 +323,62 @@ base::ExitCode tell(Context& context, std::vector<Outcome> const& outcomes, Remo
         }
     }
     if (context.format() == output::Format::json) {
-        console.answer(output::to_text({{"schema_version", 1}, {"queues", list}}));
+        console.answer(
+            output::to_text({{"schema_version", 1},
+                             {"queues", list},
+                             {"differences", differences_json(consequences.differences, consequences.obstacles)}}));
+    } else if (context.format() == output::Format::ndjson && context.dry_run()) {
+        note_differences(context, consequences.differences, consequences.obstacles);
     }
     return code_of(outcomes);
+}
+
+base::ExitCode preview(Context& context, std::vector<Listed> const& chosen, Consequences const& consequences,
+                       RemoveOptions const& options)
+{
+    auto& console = context.console;
+    std::vector<Outcome> outcomes;
+    for (auto const& one : chosen) {
+        outcomes.push_back({.queue = one.queue, .problem = obstacle(one.queue, options)});
+    }
+    if (context.wants_table()) {
+        console.answer(
+            fmt::format("would {}:\n{}{}", options.verb(), plan_text(chosen, options, console.layout()),
+                        differences_page(consequences.differences, consequences.obstacles, console.layout())));
+        for (auto const& one : outcomes) {
+            if (!one.problem.empty()) {
+                console.warn(fmt::format("{}: {}", health::queue_label(one.queue), one.problem));
+            }
+        }
+    } else {
+        tell(context, outcomes, consequences, options);
+    }
+    return consequences.obstacles.empty() ? code_of(outcomes) : base::ExitCode::no;
+}
+
+base::ExitCode remove_all(Context& context, std::vector<Listed> const& chosen, Consequences const& consequences,
+                          RemoveOptions const& options)
+{
+    session::Management api(context, k_remove_time);
+    api.allow(context, k_remove_time); // the time that counting took does not count
+    QueueCounter counter(context);
+    std::vector<Outcome> outcomes;
+    try {
+        for (auto const& one : chosen) {
+            context.stop.throw_if_requested();
+            if (context.clock.now() >= api.deadline()) {
+                throw base::Error(base::ExitCode::timeout, "the deadline passed", "Allow more time with --deadline.");
+            }
+            outcomes.push_back(context.assumes_yes() ? remove_one(api, one.queue, options)
+                                                     : remove_agreed(api, counter, one, options));
+        }
+    } catch (...) { // what is done is told, whatever ends it
+        tell(context, outcomes, consequences, options);
+        context.console.note(
+            fmt::format("{} of {} queues were not finished", chosen.size() - outcomes.size(), chosen.size()));
+        throw;
+    }
+    return tell(context, outcomes, consequences, options);
 }
 
 base::ExitCode remove(Context& context, RemoveOptions const& options)
@@ -239,48 +389,28 @@ base::ExitCode remove(Context& context, RemoveOptions const& options)
     auto& console = context.console;
     if (chosen.empty()) {
         console.note("no queue matches: nothing to do");
-        return tell(context, {}, options);
+        return tell(context, {}, {}, options);
     }
     check(chosen, options);
-    auto const old = count_anew(context, chosen);
-    std::vector<Outcome> outcomes;
+    auto const consequences = consequences_of(context, chosen, options);
+    bool const current = count_anew(context, chosen, options);
     if (context.dry_run()) {
-        for (auto const& one : chosen) {
-            outcomes.push_back({.queue = one.queue, .problem = obstacle(one.queue, options)});
+        if (!current) {
+            console.note("some counts may be up to 5s old");
         }
-        if (!context.wants_table()) {
-            return tell(context, outcomes, options);
-        }
-        console.answer(fmt::format("would {}:\n{}", options.verb(), plan_text(chosen, console.layout())));
-        for (auto const& one : outcomes) {
-            if (!one.problem.empty()) {
-                console.warn(fmt::format("{}: {}", health::queue_label(one.queue), one.problem));
-            }
-        }
-        return code_of(outcomes);
+        return preview(context, chosen, consequences, options);
     }
     if (chosen.size() > 1) {
-        console.note(fmt::format("about to {}:\n{}", options.verb(), plan_text(chosen, {.width = console.width()})));
+        console.note(
+            fmt::format("about to {}:\n{}", options.verb(), plan_text(chosen, options, {.width = console.width()})));
     }
-    if (!context.confirmed(question(chosen, old, options))) {
+    note_differences(context, consequences.differences, consequences.obstacles);
+    topology::refuse(consequences.obstacles);
+    if (!context.confirmed(with_risk(question(chosen, current, options), consequences))) {
         console.note(fmt::format("nothing was {}", options.done()));
         return base::ExitCode::no;
     }
-    session::Management api(context, k_remove_time);
-    try {
-        for (auto const& one : chosen) {
-            context.stop.throw_if_requested();
-            if (context.clock.now() >= api.deadline()) {
-                throw base::Error(base::ExitCode::timeout, "the deadline passed", "Allow more time with --deadline.");
-            }
-            outcomes.push_back(remove_one(api, one.queue, options));
-        }
-    } catch (...) { // what is done is told, whatever ends it
-        tell(context, outcomes, options);
-        console.note(fmt::format("{} of {} queues were not finished", chosen.size() - outcomes.size(), chosen.size()));
-        throw;
-    }
-    return tell(context, outcomes, options);
+    return remove_all(context, chosen, consequences, options);
 }
 
 } // namespace
@@ -292,6 +422,7 @@ void add_queue_remove(Command queue)
     add_queue_choice(sub, deleting->choice, "");
     sub.add_flag("--if-empty", deleting->if_empty, "delete only if the queue has no ready messages");
     sub.add_flag("--if-unused", deleting->if_unused, "delete only if the queue has no consumers");
+    add_accept(sub, deleting->accepted);
     sub.set_examples(
         {{"rmqha queue delete old --if-empty --if-unused", "delete a queue only if it is empty and unused"},
          {"rmqha queue delete --pattern '^test\\.' --dry-run", "show which queues would be deleted"}});

@@ -75,17 +75,17 @@ void add_counted(session::Session& session, Contents& contents)
 
 } // namespace
 
-void add_losses(session::Session& session, session::Management& api, Plan& plan, Rules const& rules)
+std::vector<Loss> count_losses(session::Session& session, session::Management& api, std::vector<Loss> limits)
 {
     Contents contents;
-    for (auto const& name : endangered(plan, rules)) {
-        contents[name];
+    for (auto const& limit : limits) {
+        contents[{limit.vhost, limit.queue}];
     }
     if (!contents.empty()) {
         add_told(api, contents);
         add_counted(session, contents);
     }
-    plan.losses = losses_of(plan, contents, rules);
+    return losses_of(std::move(limits), contents);
 }
 
 } // namespace rmqha::policy

@@ -7,8 +7,8 @@
 
 namespace rmqha::policy {
 
-/// Fills in what the queues of the plan lose. Asks the management API, whose figures may be seconds old, and the queues
-/// themselves, a few seconds at most; what nobody said is not known.
-void add_losses(session::Session& session, session::Management& api, Plan& plan, Rules const& rules);
+/// What the queues lose by these limits: see losses_of(). Asks the management API, whose figures may be seconds old,
+/// and the queues themselves, a few seconds at most; what nobody said is not known.
+std::vector<Loss> count_losses(session::Session& session, session::Management& api, std::vector<Loss> limits);
 
 } // namespace rmqha::policy

@@ -18,12 +18,9 @@ struct Content {
 };
 using Contents = std::map<std::pair<std::string, std::string>, Content>; ///< by vhost and name
 
-/// The queues of the plan that lose messages by it if they hold enough, by vhost and name.
-std::vector<std::pair<std::string, std::string>> endangered(Plan const& plan, Rules const& rules);
-
-/// What they lose with these contents; of a queue that is not among them nobody knows. A queue that rejects what
-/// exceeds its limits loses nothing by them. Pure.
-std::vector<Loss> losses_of(Plan const& plan, Contents const& contents, Rules const& rules);
+/// Of the limits that would discard more than before (see topology::effects_of()), those that cost messages with these
+/// contents, and how many. Of a queue that is not among them nobody knows. Pure.
+std::vector<Loss> losses_of(std::vector<Loss> limits, Contents const& contents);
 
 /// In words, to be read after "This": "drops 900 messages of queue "orders" (max-length 100)". Empty when nothing is
 /// lost at once.

@@ -4,7 +4,6 @@
 #include "base/stop.hpp"
 #include "output/console.hpp"
 #include "policy/export.hpp"
-#include "policy/loss_figures.hpp"
 #include "policy/refusal.hpp"
 
 #include <fmt/format.h>
@@ -183,9 +182,7 @@ Plan preview(session::Session& session, session::Management& api, Change const& 
     auto const policies = get_policies(api, vhost);
     auto const queues = get_queues(api, vhost);
     warn_of_unreadable(session, policies, {change});
-    auto plan = plan_of(policies, {change}, queues, rules, checkpoint_of(session, api));
-    add_losses(session, api, plan, rules);
-    return plan;
+    return plan_of(policies, {change}, queues, rules, checkpoint_of(session, api));
 }
 
 void carry_out(session::Management& api, Change const& change)

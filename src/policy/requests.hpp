@@ -47,8 +47,8 @@ void refuse_untaken(std::vector<Change> const& changes, Rules const& rules);
 void warn_of_unreadable(session::Session& session, std::vector<Policy> const& policies,
                         std::vector<Change> const& changes);
 
-/// What the change would do to the queues of its vhost, with all that is there now. Throws Error(data) when the broker
-/// would refuse it.
+/// What the change would do to the queues of its vhost, with all that is there now; without its losses. Throws
+/// Error(data) when the broker would refuse it.
 Plan preview(session::Session& session, session::Management& api, Change const& change);
 
 /// Does it. Throws Error(data) with the broker's refusal in words.

@@ -1,6 +1,7 @@
 #include "setup/comparison.hpp"
 
 #include "setup/password.hpp"
+#include "topology/policy_change.hpp"
 
 #include "policy/loss_figures.hpp"
 #include "policy/requests.hpp"
@@ -79,7 +80,8 @@ SetupComparison compare_with_cluster(session::Session& session, session::Managem
         policy::warn_of_unreadable(session, policies, compared.policies.changes);
         compared.policies = policy::plan_of(policies, std::move(compared.policies.changes), queues, rules,
                                             policy::checkpoint_of(session, api));
-        policy::add_losses(session, api, compared.policies, rules);
+        compared.policies.losses =
+            policy::count_losses(session, api, topology::limits_of(compared.policies, policies, actual.version));
     }
     return compared;
 }

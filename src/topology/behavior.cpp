@@ -230,6 +230,16 @@ QueueBehavior Policies::behavior(Queue const& queue) const
     return result;
 }
 
+std::vector<QueueBehavior> Policies::possible_behaviors(Queue const& queue) const
+{
+    auto const seen = subject(queue);
+    std::vector<QueueBehavior> all;
+    for (auto const& outcome : policy::outcomes_of(m_evaluator.effective(seen))) {
+        all.push_back(behavior(seen, outcome.definition));
+    }
+    return all;
+}
+
 ExchangeBehavior Policies::behavior(Exchange const& exchange) const
 {
     auto const with = [&](Arguments const& definition) {

@@ -64,6 +64,8 @@ public:
     /// Source: args_policy_lookup() and its callers in RabbitMQ 3.8.9 to 4.3.6.
     QueueBehavior behavior(Queue const& queue) const;
     ExchangeBehavior behavior(Exchange const& exchange) const;
+    /// One for each of the tied policies that the broker may apply; without a tie, the only one.
+    std::vector<QueueBehavior> possible_behaviors(Queue const& queue) const;
 
     policy::Effective effective(Queue const& queue) const;
     /// The policies that may be in force: one, unless they are tied.

@@ -216,6 +216,25 @@ std::vector<Difference> unaccepted(std::vector<Difference> differences, Impact l
     return differences;
 }
 
+std::vector<Difference> unaccepted_unknowns(std::vector<Difference> differences, std::set<std::string> const& accepted)
+{
+    std::erase_if(differences, [](Difference const& one) { return one.impact != Impact::unknown; });
+    return unaccepted(std::move(differences), Impact::unknown, accepted);
+}
+
+std::string risk_text(std::vector<Difference> const& differences)
+{
+    std::set<std::pair<std::string, Object>> objects;
+    for (auto const& one : differences) {
+        if (one.impact == Impact::loss) {
+            objects.emplace(one.vhost, one.object);
+        }
+    }
+    return objects.empty() ? ""
+                           : fmt::format("risk losing messages of {}{}", title_of(objects.begin()->second),
+                                         objects.size() > 1 ? fmt::format(" and {} more", objects.size() - 1) : "");
+}
+
 void refuse(std::vector<Difference> const& obstacles)
 {
     if (obstacles.empty()) {

@@ -47,6 +47,12 @@ std::vector<Difference> unaccepted(std::vector<Difference> differences, Impact l
                                    std::set<std::string> const& accepted);
 bool is_accepted(std::string const& key, std::set<std::string> const& accepted);
 
+/// For commands whose losses are what the user asks for: only what is unknown has to be accepted.
+std::vector<Difference> unaccepted_unknowns(std::vector<Difference> differences, std::set<std::string> const& accepted);
+
+/// The losses as a part of a question: `risk losing messages of queue "a" and 2 more`. Empty when there are none.
+std::string risk_text(std::vector<Difference> const& differences);
+
 /// Throws Error(no) that names these differences and their keys, unless there are none.
 void refuse(std::vector<Difference> const& obstacles);
 

@@ -144,6 +144,37 @@ TEST_CASE("a lower limit drops nothing without a yes, and on quorum queues the p
     }
 }
 
+TEST_CASE("a change of policies tells what it does to messages, also in between, and stops at the unknown", "[live]")
+{
+    Policies policies;
+    policies.declare("orders", "classic");
+    REQUIRE(policies.run({"set", "dead", "^orders$", "dead-letter-exchange=amq.fanout"}).status == 0);
+    std::vector<std::string> const outrank{"set", "ttl", "^orders$", "message-ttl=60000", "--priority", "1"};
+    CHECK(policies.json(outrank)["differences"].size() == 2); // no question: nothing goes at once
+    CHECK_THAT(policies.run({"delete", "ttl", "--dry-run"}).output, Catch::Contains("nothing expires"));
+    REQUIRE(policies.run({"delete", "ttl", "--yes"}).status == 0);
+    CHECK_THAT(policies.run({"delete", "dead"}).errors, Catch::Contains("risk losing messages of queue \"orders\""));
+
+    std::vector<std::string> tie{"set", "tied", "^orders$", "max-length=10", "--yes"};
+    CHECK(policies.run(tie).status == 1);
+    CHECK(policies.stored().size() == 1);
+    tie.insert(tie.end(), {"--accept", "policy-tie"});
+    CHECK(policies.run(tie).status == 0);
+
+    policies.declare("bills", "classic");
+    REQUIRE(test::run_rmqha({"--context", policies.cluster.name(), "--vhost", policies.vhost.name(), "publish", "-r",
+                             "bills", "x", "--repeat", "30"})
+                .status == 0);
+    test::TemporaryFolder const folder;
+    auto const file = (folder.path() / "policies.json").string();
+    base::write_file(file, R"({"policies":[
+        {"name":"few","pattern":"^bills","priority":1,"definition":{"max-length":10}},
+        {"name":"many","pattern":"^bills$","priority":2,"definition":{"max-length":1000}}]})");
+    CHECK_THAT(policies.run({"plan", file}).output, Catch::Contains("while the policies are being applied"));
+    CHECK_THAT(policies.run({"apply", file}).errors, Catch::Contains("drop 20 messages of queue \"bills\""));
+    CHECK(policies.stored().size() == 2);
+}
+
 TEST_CASE("what the broker has against a policy is told in words", "[live]")
 {
     Policies policies;

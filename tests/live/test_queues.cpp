@@ -1,8 +1,10 @@
 #include "support/brokers.hpp"
 #include "support/catch.hpp"
+#include "support/live_connector.hpp"
 #include "support/running_rmqha.hpp"
 #include "support/scripted_server.hpp"
 #include "support/temporary_folder.hpp"
+#include "support/terminal.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -371,6 +373,61 @@ TEST_CASE("queues are deleted and purged as planned, and what cannot be is said"
         queues.declare(1, "s", {{"x-queue-type", "stream"}});
         CHECK_THAT(queues.rmqha({"queue", "purge", "s", "--yes"}).errors, Contains("cannot be purged"));
     }
+}
+
+TEST_CASE("a deletion counts what the queue holds now, and takes no more than was agreed to", "[live][main]")
+{
+    Queues queues;
+    queues.declare(1, "jobs", k_classic);
+    queues.publish("jobs", 20);
+    base::SystemClock clock;
+    base::Stop stop;
+    auto const deadline = clock.now() + 3min;
+    auto const worker =
+        test::make_live_connector(queues.cluster, clock, stop, {.vhost = queues.vhost.name()}).connect(deadline);
+    auto const ready = [&] { return worker.channel->declare_queue({.name = "jobs", .passive = true}, deadline).messages; };
+    worker.channel->set_prefetch(5, deadline);
+    worker.channel->consume("jobs", {}, deadline);
+    REQUIRE(queues.until([&] { return ready() == 15; }));
+
+    // At once: the broker's statistics do not have them yet.
+    CHECK_THAT(queues.rmqha({"queue", "delete", "jobs"}).errors, Contains("with 20 messages (5 unacknowledged):"));
+    CHECK_THAT(queues.rmqha({"queue", "delete", "jobs", "--dry-run"}).output, Contains(" 20 "));
+    CHECK_THAT(queues.rmqha({"queue", "purge", "jobs"}).errors, Contains("with 15 messages:"));
+    auto expected = 15U;
+    for (auto const* const verb : {"purge", "delete"}) {
+        test::Terminal terminal({test::rmqha_binary(), "--context", queues.cluster.name(), "--vhost", queues.vhost.name(),
+                                 "queue", verb, "jobs"},
+                                {.columns = 200});
+        REQUIRE(terminal.shows("[y/N]"));
+        queues.publish("jobs", 1);
+        terminal.type("y\n");
+        CHECK(terminal.wait(3min) == 1);
+        CHECK_THAT(terminal.page().text(), Contains("it now has"));
+        REQUIRE(ready() == ++expected);
+    }
+}
+
+TEST_CASE("a deletion tells whose messages no longer arrive, and leaves a plugin's queue unless accepted", "[live]")
+{
+    Queues queues;
+    queues.declare(1, "dead", k_classic);
+    queues.declare(1, "work", {{"x-dead-letter-exchange", ""}, {"x-dead-letter-routing-key", "dead"}});
+    CHECK_THAT(queues.rmqha({"queue", "delete", "dead", "--dry-run"}).output, Contains("dead letters no longer reach"));
+    CHECK_THAT(queues.rmqha({"queue", "delete", "dead"}).errors, Contains("risk losing messages of queue \"work\""));
+    auto const deleted = queues.rmqha({"queue", "delete", "dead", "--yes", "--format", "json"});
+    CHECK(deleted.status == 0);
+    CHECK(json::parse(deleted.output).at("differences").at(0).at("key") == "dead-letters");
+
+    std::string const session = "mqtt-subscription-sensorqos1";
+    auto const status = [&] {
+        return queues.cluster.manage(1, "GET", "/api/queues/" + queues.vhost.name() + "/" + session).status;
+    };
+    queues.declare(1, session, k_classic);
+    CHECK(queues.rmqha({"queue", "delete", session, "--yes"}).status == 1);
+    REQUIRE(status() == 200);
+    CHECK(queues.rmqha({"queue", "delete", session, "--yes", "--accept", "plugin-queue"}).status == 0);
+    CHECK(status() == 404);
 }
 
 TEST_CASE("who is told of no node still purges and deletes his own queues", "[live]")

@@ -1,0 +1,219 @@
+#include "topology/policy_change.hpp"
+
+#include "base/error.hpp"
+
+#include <algorithm>
+#include <array>
+#include <map>
+
+namespace rmqha::topology {
+
+namespace {
+
+/// A limit above which a queue discards messages.
+struct Threshold {
+    char const* key;
+    std::optional<std::int64_t> QueueBehavior::*value;
+    bool is_length; ///< else it is a time
+
+    std::optional<std::int64_t> of(QueueBehavior const& behavior) const
+    {
+        return !is_length || behavior.overflow == Overflow::drop_head ? behavior.*value : std::nullopt;
+    }
+};
+constexpr std::array<Threshold, 4> k_thresholds{{{"max-length", &QueueBehavior::max_length, true},
+                                                 {"max-length-bytes", &QueueBehavior::max_length_bytes, true},
+                                                 {"message-ttl", &QueueBehavior::message_ttl, false},
+                                                 {"expires", &QueueBehavior::expires, false}}};
+
+/// The queues and exchanges whose names match the policy before or after the change.
+std::set<Object> matched_by(policy::Change const& change, Topology const& topology)
+{
+    std::set<std::string> patterns{policy::subject(change).pattern};
+    if (change.kind == policy::ChangeKind::change) {
+        patterns.insert({change.before.pattern, change.after.pattern});
+    }
+    std::set<Object> matched;
+    for (auto const& text : patterns) {
+        std::optional<policy::Pattern> pattern;
+        try {
+            pattern.emplace(text);
+        } catch (base::Error const&) { // it may match anything
+        }
+        auto const add = [&](Kind kind, auto const& objects) {
+            for (auto const& one : objects) {
+                if (!pattern || pattern->matches(one.name)) {
+                    matched.insert({kind, one.name});
+                }
+            }
+        };
+        add(Kind::queue, topology.queues);
+        add(Kind::exchange, topology.exchanges);
+    }
+    return matched;
+}
+
+Topology with_policies(Topology topology, std::vector<management::Policy> policies)
+{
+    topology.policies = std::move(policies);
+    return topology;
+}
+
+/// Follows a vhost through the states that changes of its policies lead to.
+class PolicyWalk {
+public:
+    PolicyWalk(Topology const& topology, std::vector<policy::Change> const& changes,
+               policy::Checkpoint const& checkpoint)
+        : m_changes(changes),
+          m_checkpoint(checkpoint),
+          m_before(topology),
+          m_after(with_policies(topology, policy::applied(topology.policies, changes)))
+    {
+    }
+
+    PolicyEffects effects()
+    {
+        for (auto& one : differences(m_before, m_after)) {
+            add(std::move(one), "");
+        }
+        auto policies = m_before.topology().policies;
+        for (auto const& change : m_changes) {
+            policies = policy::applied(std::move(policies), {change});
+            pass(change, policies);
+        }
+        for (auto& [name, limit] : m_limits) {
+            m_effects.limits.push_back(std::move(limit));
+        }
+        return std::move(m_effects);
+    }
+
+private:
+    void add(Difference difference, char const* prefix)
+    {
+        if (m_reported.emplace(difference.object, difference.text).second) {
+            difference.text.insert(0, prefix);
+            m_effects.differences.push_back(std::move(difference));
+        }
+    }
+
+    /// Looks at the state that `change` leads to. A whole comparison for each state would take too long with thousands
+    /// of queues, so it is only made where the state can be more than a mix of the first and the last.
+    void pass(policy::Change const& change, std::vector<management::Policy> const& policies)
+    {
+        auto const& topology = m_before.topology();
+        Policies const state(topology.version, topology.vhost, policies);
+        std::set<Object> astray;
+        for (auto const& object : matched_by(change, topology)) {
+            m_checkpoint();
+            if (object.kind == Kind::queue ? pass(*m_before.queue(object.name), state)
+                                           : pass(*m_before.exchange(object.name), state)) {
+                astray.insert(object);
+            }
+        }
+        if (&change == &m_changes.back() || (astray.empty() && !m_reroutes)) {
+            return;
+        }
+        for (auto& one : differences(m_before, Model(with_policies(topology, policies)))) {
+            if (astray.contains(one.object) || one.key == "dead-letters" || one.key == "alternate-exchange") {
+                add(std::move(one), "while the policies are being applied, ");
+            }
+        }
+    }
+
+    /// Whether the queue may behave neither as before nor as in the end.
+    bool pass(Queue const& queue, Policies const& state)
+    {
+        auto const first = m_before.policies().possible_behaviors(queue);
+        auto const last = m_after.policies().possible_behaviors(queue);
+        auto const now = state.possible_behaviors(queue);
+        bool astray = false;
+        for (auto const& behavior : now) {
+            if (now != first) {
+                note_limits(queue, first, behavior);
+            }
+            astray = astray || std::ranges::count(first, behavior) + std::ranges::count(last, behavior) == 0;
+        }
+        return astray;
+    }
+
+    bool pass(Exchange const& exchange, Policies const& state) const
+    {
+        auto const routing = [&exchange](Policies const& policies) {
+            auto behavior = policies.behavior(exchange);
+            return std::pair(std::move(behavior.alternate_exchange), std::move(behavior.federation));
+        };
+        auto const now = routing(state);
+        return now != routing(m_before.policies()) && now != routing(m_after.policies());
+    }
+
+    /// Keeps the lowest of each limit. Of the policies that were tied before, the most generous may have applied.
+    void note_limits(Queue const& queue, std::vector<QueueBehavior> const& before, QueueBehavior const& now)
+    {
+        if (queue.type == "stream") { // it only cuts whole segments, when it begins a new one
+            return;
+        }
+        for (auto const& threshold : k_thresholds) {
+            auto const limit = threshold.of(now);
+            auto const was_higher = [&](QueueBehavior const& one) {
+                return !threshold.of(one) || threshold.of(one) > limit;
+            };
+            if (!limit || std::ranges::none_of(before, was_higher)) {
+                continue;
+            }
+            policy::Loss loss{.vhost = m_before.topology().vhost,
+                              .queue = queue.name,
+                              .key = threshold.key,
+                              .limit = std::to_string(*limit),
+                              .at_once = threshold.is_length};
+            auto& lowest = m_limits.try_emplace({queue.name, &threshold}, loss).first->second;
+            if (*limit < std::stoll(lowest.limit)) {
+                lowest = std::move(loss);
+            }
+        }
+    }
+
+    std::vector<policy::Change> const& m_changes;
+    policy::Checkpoint const& m_checkpoint;
+    Model const m_before;
+    Model const m_after;
+    /// An alternate exchange changes: then dead letters may go astray though each object is as before or as in the end.
+    bool const m_reroutes = std::ranges::any_of(m_changes, [](policy::Change const& one) {
+        return one.before.definition.contains("alternate-exchange") ||
+               one.after.definition.contains("alternate-exchange");
+    });
+    std::set<std::pair<Object, std::string>> m_reported;
+    std::map<std::pair<std::string, Threshold const*>, policy::Loss> m_limits;
+    PolicyEffects m_effects;
+};
+
+} // namespace
+
+PolicyEffects effects_of(Topology const& topology, std::vector<policy::Change> changes,
+                         policy::Checkpoint const& checkpoint)
+{
+    std::erase_if(changes, [&](policy::Change const& one) { return policy::subject(one).vhost != topology.vhost; });
+    return changes.empty() ? PolicyEffects{} : PolicyWalk(topology, changes, checkpoint).effects();
+}
+
+std::vector<policy::Loss> limits_of(policy::Plan const& plan, std::vector<management::Policy> const& policies,
+                                    std::string const& version)
+{
+    std::map<std::string, Topology> vhosts;
+    for (auto const& [queue, before, after] : plan.queues) {
+        vhosts.try_emplace(queue.vhost, Topology{.version = version, .vhost = queue.vhost})
+            .first->second.queues.push_back(
+                {.name = queue.name, .type = queue.type, .exclusive = queue.exclusive, .arguments = queue.arguments});
+    }
+    for (auto const& one : policies) {
+        if (auto const found = vhosts.find(one.vhost); found != vhosts.end()) {
+            found->second.policies.push_back(one);
+        }
+    }
+    std::vector<policy::Loss> limits;
+    for (auto const& [name, topology] : vhosts) {
+        std::ranges::move(effects_of(topology, plan.changes).limits, std::back_inserter(limits));
+    }
+    return limits;
+}
+
+} // namespace rmqha::topology

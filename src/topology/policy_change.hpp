@@ -1,0 +1,28 @@
+#pragma once
+
+#include "topology/difference.hpp"
+
+#include "policy/plan.hpp"
+
+#include <vector>
+
+namespace rmqha::topology {
+
+/// What changes of policies do to the messages of one vhost.
+struct PolicyEffects {
+    /// Between the policies as they are and as they end up; then those that only last while they are being applied.
+    std::vector<Difference> differences{};
+    /// The limits that would discard more than before in any of these states. Nothing is counted yet: see
+    /// policy::count_losses().
+    std::vector<policy::Loss> limits{};
+};
+
+/// The changes are made one by one, in this order; those of other vhosts are ignored. Pure.
+PolicyEffects effects_of(
+    Topology const& topology, std::vector<policy::Change> changes, policy::Checkpoint const& checkpoint = [] {});
+
+/// Only the limits, for the queues that a plan changes, in all its vhosts. `policies` are those before it. Pure.
+std::vector<policy::Loss> limits_of(policy::Plan const& plan, std::vector<management::Policy> const& policies,
+                                    std::string const& version);
+
+} // namespace rmqha::topology
