@@ -210,7 +210,10 @@ it can be repeated.
 ## Changes
 
 *--dry-run*
-	@help.
+	@help. Nothing is changed in the cluster, on its hosts or in files, apart
+	from rmqha's own state. *monitor check* and *monitor serve* send no alerts, and run no commands. Commands
+	that only read accept it. Those that cannot show their effect beforehand refuse it: *publish*, *consume*, the
+	benchmarks, *--end-to-end*, and the commands that start and stop local clusters.
 
 *-y*, *--yes*
 	@help.

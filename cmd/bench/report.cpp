@@ -43,6 +43,8 @@ ExitCode report(Context& context, ReportOptions const& options)
     auto const page = bench_html(candidates_in(options.files));
     if (options.output.empty()) {
         console.answer(page);
+    } else if (context.dry_run()) {
+        console.note("would write " + options.output);
     } else {
         base::write_file(options.output, page, 0644);
         console.note("wrote " + options.output);
@@ -63,7 +65,7 @@ void add_bench_report(Command bench)
     command.add_text("-o,--output", options->output, "FILE", "file to write (default: standard output)");
     command.set_examples({{"rmqha bench report -o run.html run.json", "report on one run"},
                           {"rmqha bench report before.json after.json >both.html", "compare two runs"}});
-    command.set_action(Effect::changes, report, options);
+    command.set_action(Effect::plans, report, options);
 }
 
 } // namespace rmqha::cmd

@@ -9,6 +9,7 @@
 #include "failover/stop_answer.hpp"
 #include "health/unreached.hpp"
 #include "output/or_null.hpp"
+#include "output/text.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -80,6 +81,29 @@ std::string drained_text(std::string const& node, Load const& load)
     return text + fmt::format("It accepts clients again after a restart, or after: rmqha cluster revive {}\n", node);
 }
 
+/// The one command that --dry-run does not run.
+struct MaintenanceStep {
+    std::string node;
+    char const* result; ///< its key in JSON: "drained"
+    std::string effect; ///< "would go into maintenance mode"
+    std::vector<std::string> argv;
+};
+
+ExitCode show_step(Context& context, BrokerAccess& access, MaintenanceStep const& step)
+{
+    auto const command = access.runner().describe(step.node, step.argv);
+    if (context.wants_table()) {
+        context.console.answer(output::escaped_lines(fmt::format("{} {}:\n  {}\n", step.node, step.effect, command)));
+    } else {
+        answer_json(context, {{"schema_version", 1},
+                              {"node", step.node},
+                              {step.result, false},
+                              {"dry_run", true},
+                              {"commands", nlohmann::ordered_json::array({command})}});
+    }
+    return ExitCode::ok;
+}
+
 ExitCode drain_node(Context& context, DrainOptions const& options)
 {
     auto const deadline = drain_deadline(context, options);
@@ -87,6 +111,13 @@ ExitCode drain_node(Context& context, DrainOptions const& options)
     auto const node = access.node_meant(options.node);
     if (!options.force) {
         require_stoppable(context, access, node);
+    }
+    if (context.dry_run()) {
+        return show_step(context, access,
+                         {.node = node,
+                          .result = "drained",
+                          .effect = "would go into maintenance mode, and disconnect its clients",
+                          .argv = maintenance::drain_command()});
     }
     auto& console = context.console;
     auto const load = maintenance::drain(node, access.drain_world(deadline));
@@ -97,6 +128,7 @@ ExitCode drain_node(Context& context, DrainOptions const& options)
         answer_json(context, {{"schema_version", 1},
                               {"node", node},
                               {"drained", load.gone()},
+                              {"dry_run", false},
                               {"connections", output::or_null<nlohmann::ordered_json>(load.connections)},
                               {"quorum_leaders", output::or_null<nlohmann::ordered_json>(load.leaders)},
                               {"other_leaders", load.late_leaders},
@@ -110,7 +142,17 @@ ExitCode revive_node(Context& context, DrainOptions const& options)
     auto const deadline = drain_deadline(context, options);
     BrokerAccess access(context);
     auto const node = access.node_meant(options.node);
+    if (context.dry_run()) {
+        return show_step(context, access,
+                         {.node = node,
+                          .result = "revived",
+                          .effect = "would leave maintenance mode, and accept clients again",
+                          .argv = maintenance::revive_command()});
+    }
     maintenance::revive(node, access.drain_world(deadline));
+    if (!context.wants_table()) {
+        answer_json(context, {{"schema_version", 1}, {"node", node}, {"revived", true}, {"dry_run", false}});
+    }
     context.console.note(
         fmt::format("{} accepts clients again; to give it leaders again: rmqha queue rebalance", node));
     return ExitCode::ok;
@@ -128,13 +170,13 @@ void add_cluster_drain(Command cluster)
     drain.add_duration("--wait", options->wait, "Longest wait until clients and leaders have left (default 2m)");
     drain.add_flag("--force", options->force, "Do it even if the cluster cannot spare the node now");
     drain.set_examples({{"rmqha cluster drain rabbit2", "exits 0 when it can be stopped without affecting clients"}});
-    drain.set_action(Effect::changes, drain_node, options);
+    drain.set_action(Effect::plans, drain_node, options);
 
     auto const revive =
         cluster.add_command("revive", "End a node's maintenance mode, and wait until it accepts clients");
     revive.add_text("node", options->node, "NODE", k_node).required();
     revive.add_duration("--wait", options->wait, "Longest wait until it accepts clients (default 2m)");
-    revive.set_action(Effect::changes, revive_node, options);
+    revive.set_action(Effect::plans, revive_node, options);
 }
 
 } // namespace rmqha::cmd

@@ -86,7 +86,7 @@ void add_failover_detect(Command failover)
          {"rmqha failover detect --explain", "show the evidence"},
          {"rmqha failover detect --format json | jq -r '.nodes[] | select(.failed).name'",
           "list the failed nodes, for scripts"}});
-    command.set_action(Effect::changes, detect, options);
+    command.set_action(Effect::reads, detect, options);
 }
 
 } // namespace rmqha::cmd

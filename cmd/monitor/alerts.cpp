@@ -7,6 +7,8 @@
 
 #include <fmt/format.h>
 
+#include <utility>
+
 namespace rmqha::cmd {
 void add_alert_options(Command command, alerts::Receivers& options)
 {
@@ -23,6 +25,16 @@ void add_alert_options(Command command, alerts::Receivers& options)
                     "standard input; repeat for more");
     alerts.add_duration("--exec-timeout", options.commands_time,
                         "time limit for all commands of one run together (default 2s)");
+}
+
+void withhold_alerts(alerts::Receivers& options, output::Console& console)
+{
+    for (auto const& url : std::exchange(options.alertmanagers, {})) {
+        console.note(fmt::format("would send alerts to {}", config::redacted(url)));
+    }
+    if (!std::exchange(options.commands, {}).empty()) {
+        console.note("would run the commands of --exec for each new and each resolved finding");
+    }
 }
 
 void check_receivers(alerts::Receivers const& options, output::Console& console)

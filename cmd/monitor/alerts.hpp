@@ -16,4 +16,7 @@ void add_alert_options(Command command, alerts::Receivers& options);
 /// Throws Error(usage) for what cannot be. Warns of a token that others may read.
 void check_receivers(alerts::Receivers const& options, output::Console& console);
 
+/// For --dry-run: says who would be notified, and takes them out of `options`.
+void withhold_alerts(alerts::Receivers& options, output::Console& console);
+
 } // namespace rmqha::cmd

@@ -121,7 +121,8 @@ Memory judge(Context& context, CheckOptions const& options, std::vector<health::
     judging.codes.insert({"UNREACHABLE", "NOT-CHECKED"});
     auto const key = state_key(context.settings().nodes, options);
     try {
-        health::CheckStateFile file(options.state_file);
+        health::CheckStateFile file(options.state_file, context.dry_run() ? health::CheckStateFile::Access::read_only
+                                                                          : health::CheckStateFile::Access::read_write);
         auto judgement = file.judge(key, findings, report.snapshot ? &*report.snapshot : nullptr, judging,
                                     context.deadline(k_check_time));
         report.findings = std::move(judgement.counting);
@@ -156,8 +157,7 @@ bool has_own_trouble(Report const& report, Memory const& memory)
 void keep_untold(Context& context, CheckOptions const& options, std::string const& key, Report& report)
 {
     try {
-        health::CheckStateFile(options.state_file)
-            .keep_untold(key, report.untold, context.deadline(k_check_time));
+        health::CheckStateFile(options.state_file).keep_untold(key, report.untold, context.deadline(k_check_time));
     } catch (Error const& error) {
         auto const trouble = state_file_trouble(error);
         if (std::ranges::find(report.findings, trouble.code, &health::Finding::code) == report.findings.end()) {
@@ -205,6 +205,17 @@ void write_textfile(CheckOptions const& options, Report& report)
     }
 }
 
+/// What --dry-run leaves out.
+void note_withheld(output::Console& console, CheckOptions options)
+{
+    withhold_alerts(options.alerts, console);
+    for (auto const& file : {options.state_file, options.textfile}) {
+        if (!file.empty()) {
+            console.note("would write " + file);
+        }
+    }
+}
+
 ExitStatus check(Context& context, CheckOptions const& options)
 {
     auto const start = context.clock.now();
@@ -218,6 +229,7 @@ ExitStatus check(Context& context, CheckOptions const& options)
     }
     Report report;
     report.checks = checks_of(options.checks, options.rules);
+    refuse_end_to_end_in_dry_run(context, health::codes_of(report.checks).contains("END-TO-END"));
     report.time = context.clock.wall();
     report.runs_wanted = options.runs;
     Memory memory;
@@ -233,9 +245,13 @@ ExitStatus check(Context& context, CheckOptions const& options)
         report.findings = {health::not_checked(error, report.checks)};
         report.begun = report.findings;
     }
-    tell(context, options, memory.key, report, deadline);
+    if (context.dry_run()) {
+        note_withheld(context.console, options);
+    } else {
+        tell(context, options, memory.key, report, deadline);
+    }
     report.took = context.clock.now() - start;
-    if (!options.textfile.empty()) {
+    if (!options.textfile.empty() && !context.dry_run()) {
         write_textfile(options, report);
     }
     if (!options.changes_only || memory.changed || has_own_trouble(report, memory) || !report.notes.empty()) {
@@ -279,7 +295,7 @@ void add_monitor_check(Command monitor)
           "write metrics for Prometheus, from cron"},
          {"rmqha monitor check --state-file ~/.rmqha.json --for 3 --changes-only",
           "mail from cron: after three runs with a problem, and when it is resolved"}});
-    command.set_action(Effect::changes, [options](Context& context) { return check(context, *options); });
+    command.set_action(Effect::plans, [options](Context& context) { return check(context, *options); });
     command.set_failed(
         [options](output::Console& console, Error const& error) { return failed(console, error, *options); });
 }

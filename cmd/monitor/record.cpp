@@ -77,9 +77,13 @@ private:
     std::string m_reason; ///< why nobody answered the last time
 };
 
-ExitCode record(Context& context, RecordOptions const& options)
+ExitCode record(Context& context, RecordOptions options)
 {
     check_interval(options.interval, std::chrono::milliseconds(100));
+    if (context.dry_run() && !options.output.empty()) {
+        context.console.note(fmt::format("would append to {}:", options.output));
+        options.output.clear();
+    }
     Recorder(context, options).run();
     return ExitCode::ok;
 }
@@ -99,7 +103,7 @@ void add_monitor_record(Command monitor)
                           {"rmqha monitor record --count 1 --output prod.ndjson", "record one snapshot, from cron"},
                           {"rmqha monitor record --interval 1s --duration 10m --output drill.ndjson",
                            "record ten minutes in detail; compare with rmqha monitor diff"}});
-    command.set_action(Effect::changes, record, options);
+    command.set_action(Effect::plans, record, options);
 }
 
 } // namespace rmqha::cmd

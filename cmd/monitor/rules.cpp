@@ -37,13 +37,22 @@ void add_rule_options(Command command, RuleOptions& options)
                           "most channels on one connection (default 200)");
     thresholds.add_number("--connection-churn-max", clients.opened, {0, INT64_MAX},
                           "most new connections per second, of all clients together (default 100)");
-    thresholds.add_number("--redelivery-max", clients.redelivered, {1, 100},
-                          "percentage of deliveries that may be repeats (default 50); under 10 per second are always fine");
+    thresholds.add_number(
+        "--redelivery-max", clients.redelivered, {1, 100},
+        "percentage of deliveries that may be repeats (default 50); under 10 per second are always fine");
     thresholds.add_number("--unroutable-max", clients.unroutable, {0, INT64_MAX},
                           "most messages per second that reach no queue (default: not checked)");
     thresholds.add_number(
         "--leader-skew-max", defaults.leaders_skew_max, {0, 1'000'000},
         "percentage by which a node may exceed its share of leaders (default 50); up to 9 extra are always fine");
+}
+
+void refuse_end_to_end_in_dry_run(Context const& context, bool end_to_end)
+{
+    if (context.dry_run() && end_to_end) {
+        throw base::Error(base::ExitCode::usage, "--dry-run: --end-to-end only works by sending messages",
+                          "Run it without --dry-run (RMQHA_DRY_RUN) to send a test message through every node.");
+    }
 }
 
 health::Rules rules_of(config::Settings const& settings, RuleOptions const& options)

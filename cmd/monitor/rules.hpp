@@ -7,6 +7,7 @@
 namespace rmqha::cmd {
 
 class Command;
+class Context;
 
 /// What a monitor command's own options say of when a figure is worth a finding.
 struct RuleOptions {
@@ -24,6 +25,9 @@ inline constexpr auto* k_thresholds_heading = "Thresholds (override the context)
 
 /// `options` must live as long as the option tree.
 void add_rule_options(Command command, RuleOptions& options);
+
+/// Throws Error(usage) when a test message is asked for together with --dry-run.
+void refuse_end_to_end_in_dry_run(Context const& context, bool end_to_end);
 
 /// The options over the context's thresholds over the defaults.
 health::Rules rules_of(config::Settings const& settings, RuleOptions const& options);

@@ -169,10 +169,14 @@ void warn_of_strangers(output::Console& console, serve::Listener const& http, bo
     }
 }
 
-base::ExitCode serve_cluster(Context& context, ServeOptions const& options)
+base::ExitCode serve_cluster(Context& context, ServeOptions options)
 {
     check(options);
     check_receivers(options.alerts, context.console);
+    refuse_end_to_end_in_dry_run(context, options.rules.end_to_end);
+    if (context.dry_run()) {
+        withhold_alerts(options.alerts, context.console);
+    }
     auto const& settings = context.settings();
     auto const secrets = read_secrets(options, context.console);
     auto http_port = serve::listen_at(serve::parse_endpoint("--listen", options.listen));
@@ -225,7 +229,7 @@ void add_monitor_serve(Command monitor)
                           {"rmqha monitor serve --listen 0.0.0.0:15693 --tls-cert cert.pem --tls-key\n"
                            "      key.pem --bearer-token-file token",
                            "for a Prometheus on another machine"}});
-    command.set_action(Effect::changes, serve_cluster, options);
+    command.set_action(Effect::plans, serve_cluster, options);
 }
 
 } // namespace rmqha::cmd

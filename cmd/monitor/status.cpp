@@ -46,10 +46,7 @@ std::string text_of(Context& context, StatusOptions const& options, Status const
 
 base::ExitCode status(Context& context, StatusOptions const& options)
 {
-    if (context.dry_run() && options.rules.end_to_end) {
-        throw base::Error(base::ExitCode::usage, "--dry-run: --end-to-end only works by sending messages",
-                          "Run it without --dry-run (RMQHA_DRY_RUN) to send a test message through every node.");
-    }
+    refuse_end_to_end_in_dry_run(context, options.rules.end_to_end);
     Status status;
     status.snapshot = health::take_snapshot(context, {.extends = true,
                                                       .queues = !options.no_queues,

@@ -48,7 +48,10 @@ Judgement CheckStateFile::judge(std::string const& cluster, std::vector<Finding>
                                 JudgeOptions const& options, base::TimePoint deadline)
 {
     require_regular();
-    base::FileLock const lock(m_path.string() + ".lock", deadline);
+    std::optional<base::FileLock> lock;
+    if (m_access == Access::read_write) {
+        lock.emplace(m_path.string() + ".lock", deadline);
+    }
     auto states = read();
     CheckState& state = state_of_runs(states, cluster);
     // Told once: a check that is not about restarts leaves them to one that is.
@@ -60,7 +63,9 @@ Judgement CheckStateFile::judge(std::string const& cluster, std::vector<Finding>
         remember_names(state.names, *snapshot);
     }
     auto judgement = health::judge(state, findings, options);
-    base::rewrite_file(m_path, to_text(states, options.now));
+    if (lock) {
+        base::rewrite_file(m_path, to_text(states, options.now));
+    }
     return judgement;
 }
 

@@ -15,7 +15,13 @@ namespace rmqha::health {
 /// One without a state goes on from the latest that is for the same and has a node in common.
 class CheckStateFile {
 public:
-    explicit CheckStateFile(std::filesystem::path path) : m_path(std::move(path)) {}
+    /// With read_only, judge() keeps nothing.
+    enum class Access { read_write, read_only };
+
+    explicit CheckStateFile(std::filesystem::path path, Access access = Access::read_write)
+        : m_path(std::move(path)), m_access(access)
+    {
+    }
 
     /// judge() with the file's state of `cluster`, restarts of the nodes of `snapshot` added unless it is null or they
     /// are not looked for, and keeps the new one, with the names of these nodes. A damaged file counts as empty and
@@ -37,6 +43,7 @@ private:
     CheckStates read();
 
     std::filesystem::path m_path;
+    Access m_access;
     std::vector<std::string> m_notes;
 };
 

@@ -80,9 +80,19 @@ std::string text_of(Load const& load)
     return parts.empty() ? "nothing" : fmt::format("{}", fmt::join(parts, ", "));
 }
 
+std::vector<std::string> drain_command()
+{
+    return {"rabbitmq-upgrade", "drain"};
+}
+
+std::vector<std::string> revive_command()
+{
+    return {"rabbitmq-upgrade", "revive"};
+}
+
 Load drain(std::string const& node, DrainWorld const& world)
 {
-    run_tool(node, {"rabbitmq-upgrade", "drain"}, world);
+    run_tool(node, drain_command(), world);
     for (;;) {
         auto const status = status_of(node, world);
         if (management::truth(status, "is_under_maintenance") == false) { // of RabbitMQ 4.3 it ends well in any case
@@ -105,7 +115,7 @@ Load drain(std::string const& node, DrainWorld const& world)
 
 void revive(std::string const& node, DrainWorld const& world)
 {
-    run_tool(node, {"rabbitmq-upgrade", "revive"}, world);
+    run_tool(node, revive_command(), world);
     for (;;) {
         auto const snapshot = world.look();
         auto const found = std::ranges::find(snapshot.nodes, node, &health::Node::name);

@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <functional>
 #include <string>
+#include <vector>
 
 namespace rmqha::maintenance {
 
@@ -35,6 +36,10 @@ struct DrainWorld {
     std::function<health::Snapshot()> look;      ///< what the other nodes see
     std::function<void(Load const&)> waits = {}; ///< for this to be gone; several times
 };
+
+/// What drain() and revive() run on the node.
+std::vector<std::string> drain_command();
+std::vector<std::string> revive_command();
 
 /// Puts the node into maintenance mode, and waits until gone(), or the deadline. Returns what is left. Throws Error
 /// when it could not be put there, and Interrupted.

@@ -50,8 +50,7 @@ public:
         }
         auto const& places = m_node.places;
         m_node.life = life_of(text_of(places.log, k_log_size, &m_node.no_log).value_or(""));
-        m_node.cookie = text_of(places.cookie, k_small_file).value_or("");
-        m_node.cookie.erase(m_node.cookie.find_last_not_of("\r\n") + 1); // an editor's, or echo's: Erlang ignores it
+        read_cookie();
         read_mnesia();
         if (m_node.process == ProcessState::stopped && !places.output.empty()) {
             m_node.last_words = text_of(places.output, k_last_words).value_or("");
@@ -94,6 +93,16 @@ private:
         }
     }
 
+    void read_cookie()
+    {
+        try {
+            m_node.cookie = read(m_node.places.cookie, k_small_file);
+        } catch (base::Error const& error) {
+            m_lacks_cookie = error.code() == base::ExitCode::data; // there is no such file
+        }
+        m_node.cookie.erase(m_node.cookie.find_last_not_of("\r\n") + 1); // an editor's, or echo's: Erlang ignores it
+    }
+
     /// What Mnesia goes by when the node starts. While it starts, for some seconds, the list lacks the node itself; so
     /// does what is left of it with Khepri.
     void read_mnesia()
@@ -124,15 +133,17 @@ private:
     /// Nobody knows of a process: one that was started in another way than is known here may serve all the same.
     void look_behind(Life::State state)
     {
-        if (state == Life::State::serves || state == Life::State::unknown) {
-            ask();
-            m_node.process = m_node.serves ? ProcessState::running : ProcessState::stopped;
-        }
         try {
             base::Finished const found = m_runner.run(
                 m_node.name, {.argv = {"test", "-d", m_node.places.data}, .input = {}, .deadline = m_deadline}, m_stop);
             m_node.has_data = found.status == 0;
         } catch (base::Error const&) { // then it is started first, and says itself what it has
+        }
+        // No node runs on a wiped host, and the broker's tools would leave a new Erlang cookie there.
+        bool const wiped = m_lacks_cookie && !m_node.has_data;
+        if (!wiped && (state == Life::State::serves || state == Life::State::unknown)) {
+            ask();
+            m_node.process = m_node.serves ? ProcessState::running : ProcessState::stopped;
         }
     }
 
@@ -207,6 +218,7 @@ private:
     base::TimePoint m_deadline;
     base::Stop const& m_stop;
     Node m_node;
+    bool m_lacks_cookie = false;
 };
 
 } // namespace

@@ -1,2 +1,2 @@
 3
-monitor check --dry-run
+monitor check --end-to-end --dry-run

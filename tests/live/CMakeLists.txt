@@ -1,5 +1,5 @@
 # Tests against real brokers: for each version a cluster of three nodes, started and stopped by a fixture.
-set(RMQHA_LIVE_VERSIONS "3.10;4.3" CACHE STRING "RabbitMQ versions of the live tests (of those scripts/brokers knows)")
+set(RMQHA_LIVE_VERSIONS "3.13;4.3" CACHE STRING "RabbitMQ versions of the live tests (of those scripts/brokers knows)")
 set(RMQHA_LIVE_CHOICE all CACHE STRING
     "Live tests to run: main (a command's main promise), all")
 set(RMQHA_LIVE_STATE ${CMAKE_BINARY_DIR}/live-state)
@@ -56,3 +56,10 @@ foreach(version IN LISTS RMQHA_LIVE_VERSIONS)
         PROPERTIES LABELS cluster TIMEOUT 1800 COST 10 ENVIRONMENT RMQHA_TEST_CLUSTER=test-${version}-live
                    FIXTURES_REQUIRED cluster-${version}-live)
 endforeach()
+
+# On the oldest version, where mirrors give the most commands something to change.
+list(GET RMQHA_LIVE_VERSIONS 0 oldest)
+add_test(NAME ${oldest}/dry-run
+    COMMAND ${PROJECT_SOURCE_DIR}/tests/dry_run/walk $<TARGET_FILE:rmqha> ${RMQHA_LIVE_STATE} test-${oldest}-live)
+set_tests_properties(${oldest}/dry-run PROPERTIES LABELS live TIMEOUT 1800 COST 25
+    FIXTURES_REQUIRED cluster-${oldest}-live RESOURCE_LOCK cluster-${oldest}-live)

@@ -253,7 +253,9 @@ TEST_CASE("a rolling restart ends when something is in doubt, and goes on from t
         auto const refused = cluster.run({"cluster", "drain", "rabbit3"});
         CHECK(refused.status == 1);
         CHECK_THAT(refused.errors, Contains("must not go into maintenance now"));
-        CHECK(cluster.run({"cluster", "revive", "rabbit2"}).status == 0);
+        auto const revived = cluster.run({"cluster", "revive", "rabbit2", "--format", "json"});
+        CHECK(revived.status == 0);
+        CHECK_THAT(revived.output, Contains(R"("revived": true)"));
     }
 }
 

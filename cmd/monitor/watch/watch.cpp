@@ -178,6 +178,7 @@ void run_page(Context& context, output::Screen& screen, Handover& handover, Watc
 ExitCode watch(Context& context, WatchOptions const& options)
 {
     check_interval(options.interval, k_shortest_interval);
+    refuse_end_to_end_in_dry_run(context, options.rules.end_to_end);
     if (auto const why = output::Screen::why_none({})) {
         throw Error(ExitCode::usage, "monitor watch: " + *why,
                     "It needs a terminal. For scripts, use monitor status --format ndjson, or monitor record.");
@@ -204,7 +205,7 @@ void add_monitor_watch(Command monitor)
     add_rule_options(command, options->rules);
     command.set_examples({{"rmqha monitor watch", "press q to quit, ? for all keys"},
                           {"rmqha monitor watch --interval 10s --no-queues", "reduce the load on a busy cluster"}});
-    command.set_action(Effect::changes, watch, options);
+    command.set_action(Effect::reads, watch, options);
 }
 
 } // namespace rmqha::cmd

@@ -1,2 +1,0 @@
-64
-failover detect --dry-run --node 127.0.0.1:1

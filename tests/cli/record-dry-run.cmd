@@ -1,2 +1,0 @@
-64
-monitor record --dry-run
