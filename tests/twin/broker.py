@@ -165,9 +165,9 @@ class Vhost:
         self._client = self._client or Client(self)
         return self._client
 
-    def create(self):
+    def create(self, default_queue_type=None):
         self.delete()
-        self.cluster.api("PUT", f"vhosts/{self.name}", {})
+        self.cluster.api("PUT", f"vhosts/{self.name}", {"default_queue_type": default_queue_type} if default_queue_type else {})
         self.permit()
 
     def permit(self):

@@ -92,6 +92,7 @@ def replace(trial):
     kind = "exchanges" if trial.topology.exchanges and trial.chance(0.35) else "queues"
     name = (trial.random.choice(trial.topology.exchanges) if kind == "exchanges" else _declared_queue(trial)).name
     trial.kind = "setup apply --replace"
+    trial.expectation.passing = ("route", "alternate-exchange", "dead-letters", "auto-delete")  # the file keeps every route
     limit = trial.random.choice((10**8, 10**8, 10**8, -1))  # the broker refuses the last
     trial.log(f'the file changes "{name}" of the {kind}')
 

@@ -7,7 +7,7 @@ from broker import CONFIRMED, REFUSED
 _DEAD_LETTERING = ("dead-letters", "dead-letter-exchange", "dead-letter-routing-key")
 _DISCARDING = ("message-ttl", "max-length")
 _BY_PROBE = {"overflow": ("overflow",), "requeued": ("delivery-limit",)}
-_ROUTING = ("route", "alternate-exchange", "auto-delete", "x-consistent-hash", "consistent-hash")
+_ROUTING = ("route", "alternate-exchange", "auto-delete", "x-consistent-hash")
 
 
 @dataclass
@@ -26,6 +26,7 @@ class Difference:
 class Expectation:
     """What the commands that ran were meant to do."""
     named: set = field(default_factory=set)  # like Difference.causes; "deleted" and "replaced" are the user's own wish
+    passing: tuple = ()  # keys that can only be about the time of the command, and allow nothing in a probe
     duplicates: bool = False
     ordered: bool = True
     emptied: dict = field(default_factory=dict)  # places that no backlog may be left in -> deliveries until then
@@ -41,7 +42,7 @@ class Expectation:
         return any((key.removeprefix("x-"), name) in self.named for key, name in difference.causes)
 
 
-def _causes(message, deliveries):
+def _causes(message, deliveries, expectation):
     """The changes that can send a message another way, given the ways that it took in both twins."""
     flow = message.flow
     causes = {(key, name) for key in _ROUTING for name in (flow.exchange, *flow.via)}
@@ -49,13 +50,15 @@ def _causes(message, deliveries):
     held = passed | {flow.queue} | {one.queue for one in deliveries}
     causes |= {(key, name) for key in _DISCARDING + _BY_PROBE.get(message.phase, ()) for name in held}
     causes |= {(key, name) for key in _DEAD_LETTERING for name in passed}
-    causes |= {(key, name) for key in ("deleted", "binding") for name in passed | {flow.queue}}
-    if not message.is_probe:
-        causes |= {(key, name) for key in ("deleted", "replaced") for name in held}
-        if passed:  # the way of a dead letter is closed while its target is replaced
-            causes |= {("dead-letters", name) for name in held}
-        if message.phase == "live" and not flow.exchange:
-            causes.add(("default-exchange", flow.queue))
+    causes |= {(key, name) for key in ("deleted", "binding", "binding-arguments") for name in passed | {flow.queue}}
+    if message.is_probe:
+        return {cause for cause in causes if cause[0] not in expectation.passing}
+    causes |= {(key, name) for key in ("deleted", "replaced") for name in held}
+    if passed:  # the way of a dead letter is closed while its target is replaced
+        causes |= {("dead-letters", name) for name in held}
+    if message.phase == "live":
+        causes |= {("replace", name) for name in (flow.exchange, *flow.via, *held)}
+        causes |= set() if flow.exchange else {("default-exchange", flow.queue)}
     return causes
 
 
@@ -67,9 +70,9 @@ def _way(delivery):
     return "".join(f"{queue} ({reason}) -> " for queue, reason, _ in reversed(delivery.deaths)) + delivery.queue
 
 
-def _content(message, expected, got):
+def _content(message, expected, got, expectation):
     where = f'{_title(message)} in "{got.queue}"'
-    causes = _causes(message, [expected, got]) if expected.deaths or got.deaths else set()
+    causes = _causes(message, [expected, got], expectation) if expected.deaths or got.deaths else set()
     if expected.key != got.key:
         yield Difference("routing key", f'{where}: "{expected.key}" became "{got.key}"', causes | {("routing-key", got.queue)})
     if expected.body != got.body:
@@ -101,7 +104,7 @@ def _as_returned(expected, got, expectation):
 
 
 def _of_message(message, expected, got, expectation):
-    causes = _causes(message, expected + got)
+    causes = _causes(message, expected + got, expectation)
     if message.outcomes["subject"] == REFUSED or message.phase == "overflow" and message.outcomes["control"] == REFUSED:
         return
     if message.outcomes["subject"] != CONFIRMED and not message.is_probe:
@@ -122,7 +125,7 @@ def _of_message(message, expected, got, expectation):
         elif len(found[queue]) > len(ones) and (message.is_probe or not expectation.duplicates):
             yield Difference("duplicated", f'{_title(message)} is {len(found[queue])} times in "{queue}"', causes)
         for one in found[queue]:
-            yield from min((list(_content(message, original, one)) for original in ones), key=len)
+            yield from min((list(_content(message, original, one, expectation)) for original in ones), key=len)
     for queue, ones in found.items():
         if ones and queue not in wanted and not starts & absent:
             if not (expectation.duplicates and queue == expectation.returned):
@@ -135,7 +138,7 @@ def _of_copies(message, expected, copies, expectation, queue):
         yield Difference("not copied", _title(message), {(key, queue) for key in _DISCARDING})
     for one in copies:
         if originals and one.queue == queue:
-            yield from _content(message, originals[0], one)
+            yield from _content(message, originals[0], one, expectation)
 
 
 def _of_order(messages, control, subject, expectation):

@@ -9,17 +9,18 @@ from comparison import Difference
 from user import INCOMPLETE, KILLED, REFUSED
 
 
-def _second_vhost(trial):
+def _second_vhost(trial, default_queue_type=None):
     """A new, empty vhost of the subject, and the options that name it."""
     cluster = trial.options.target or trial.options.source
     vhost = trial.vhost("target", cluster)
-    vhost.create()
+    vhost.create(default_queue_type)
+    trial.log(f"default queue type of {vhost}: {default_queue_type}")
     trial.subject.vhosts.append(vhost)
     return vhost, ["--to-context", cluster.context] * bool(trial.options.target) + ["--to-vhost", vhost.name]
 
 
 def _finish(trial, words, result, preview="--dry-run", make_room=()):
-    """Runs a command again after a kill, or after it has stopped: without the worker, and with room in full queues."""
+    """Runs a command again after a kill. After one that has stopped, also without publishers, and with room in full queues."""
     for _ in range(3):
         if result.status not in (KILLED, INCOMPLETE):
             break
@@ -27,8 +28,10 @@ def _finish(trial, words, result, preview="--dry-run", make_room=()):
         trial.expectation.duplicates |= result.status == KILLED
         trial.expectation.ordered = False
         trial.dismiss_worker()
-        for vhost, name in make_room if result.status == INCOMPLETE else ():
-            trial.subject.consume((vhost, name))
+        if result.status == INCOMPLETE:
+            trial.calm_down()
+            for place in make_room:
+                trial.subject.consume(place)
         result = trial.user.change(words, preview)
     if result.status in (INCOMPLETE, REFUSED) and not trial.user.refusals:
         trial.user.refusals.append("(incomplete)")
@@ -146,6 +149,8 @@ def _migrate(trial, queues, words, target):
             trial.found.append(Difference("left behind", f'queue "{name}" in {target}'))
         elif queue.role == "session" and kind != "classic":
             trial.found.append(Difference("plugin", f'"{name}" belongs to the MQTT plugin, and was migrated unasked'))
+    if "killed" not in trial.kind:
+        trial.found += [Difference("left behind", line) for line in trial.definitions() if '"name": "rmqha' in line]
     for queue in [] if rollback else queues:
         if types.get(queue.name) != "quorum":
             trial.found.append(Difference("not migrated", f'"{queue.name}" is {types.get(queue.name, "missing")} in {target}'))
@@ -175,7 +180,7 @@ def migrate_in_place(trial):
         trial.user.routine.add("default-exchange")
     else:
         trial.ordinary = False
-    trial.expectation.duplicates = True
+    trial.expectation.duplicates, trial.expectation.passing = True, ("dead-letters",)
     _set_policies(trial, words)
     trial.fill()
     with trial.in_use(queues, paused=lambda flow: flow in paused, worker=0.35):
@@ -184,7 +189,7 @@ def migrate_in_place(trial):
 
 def migrate_elsewhere(trial):
     trial.kind = "migrate --to-context" if trial.options.target else "migrate --to-vhost"
-    target, target_words = _second_vhost(trial)
+    target, target_words = _second_vhost(trial, trial.random.choice((None, None, "classic", "quorum")))
     queues, words = _choose(trial, target.cluster)
     words += target_words
     trial.fill()

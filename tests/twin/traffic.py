@@ -119,6 +119,9 @@ class Publisher(threading.Thread):
         return self
 
     def __exit__(self, *_):
+        self.stop()
+
+    def stop(self):
         self.stopped.set()
         self.join()
         if self.error:

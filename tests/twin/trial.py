@@ -12,7 +12,7 @@ from broker import DEADLINE, Vhost, poll
 from comparison import Difference, Expectation, differences
 from probes import probe
 from traffic import Publisher, Traffic, Twin, Worker
-from user import User
+from user import NoEnd, User
 
 
 @dataclass
@@ -39,7 +39,7 @@ class Trial:
         self.expectation, self.user = Expectation(), User(self)
         self.kind, self.ordinary = "none", False
         self.touched = self.topology.queues  # those worth probing
-        self.worker = self.directory = None
+        self.worker = self.publisher = self.directory = None
 
     def log(self, text):
         self.lines.append(text)
@@ -86,7 +86,7 @@ class Trial:
             self.expectation.ordered = False
             timer.start()
         try:
-            with Publisher(self.traffic, flows + 2 * [flow for flow in flows if flow.queue in names], most):
+            with Publisher(self.traffic, flows + 2 * [flow for flow in flows if flow.queue in names], most) as self.publisher:
                 yield
         finally:
             timer.cancel()
@@ -95,6 +95,11 @@ class Trial:
     def dismiss_worker(self):
         if self.worker:
             self.worker.leave()
+
+    def calm_down(self):
+        """Publishers stop, and what can expire does, so that no more messages come."""
+        self.publisher.stop()
+        self._wait_for_expiry([(self.subject, place) for place in self.subject.places() if self._expires(self.subject, place[1])])
 
     def has_worker(self):
         return bool(self.worker and self.worker.clients)
@@ -112,6 +117,10 @@ class Trial:
             (key, queue.name) in self.expectation.named for key in ("message-ttl", "replaced"))
         return queue and queue.role == "delay" and not changed
 
+    @staticmethod
+    def _wait_for_expiry(places):
+        return poll(lambda: not any(vhost.client.ready(name) for _, (vhost, name) in places), DEADLINE / 2)
+
     def _unexplained(self):
         return [one for one in differences(self.traffic, self.expectation) if not self.expectation.allows(one)]
 
@@ -121,12 +130,9 @@ class Trial:
         waiting = [(twin, place) for twin, place in places if self._expires(twin, place[1])]
         last_arrival = time.monotonic()
 
-        def expired():
-            return poll(lambda: not any(vhost.client.ready(name) for _, (vhost, name) in waiting), DEADLINE / 2)
-
         def agree():
             nonlocal last_arrival, waiting
-            if not expired():
+            if not self._wait_for_expiry(waiting):
                 waiting = []
             if [twin for twin, place in places if (twin, place) not in waiting and twin.consume(place)]:
                 last_arrival = time.monotonic()
@@ -142,14 +148,18 @@ class Trial:
         allowed = 0
         try:
             with tempfile.TemporaryDirectory() as self.directory:
+                default_queue_type = self.random.choice((None, None, "classic"))
+                self.log(f"default queue type: {default_queue_type}")
                 for twin in self.traffic.twins:
-                    twin.home.create()
+                    twin.home.create(default_queue_type)
                     twin.home.build(self.topology)
                 scenario(self)
             known = self.settle()
             probed = probe(self.traffic, self.touched, self.random)
             self.found += self.settle(known) + probed
             allowed = sum(map(self.expectation.allows, [*differences(self.traffic, self.expectation), *self.found]))
+        except NoEnd as error:
+            self.found.append(Difference("no end", str(error)))
         except Exception:  # a fault of the test or the broker is reported with the seed, too
             self.found.append(Difference("error of the twin", traceback.format_exc()))
         finally:

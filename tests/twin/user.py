@@ -12,6 +12,10 @@ from comparison import Difference
 REFUSED, INCOMPLETE, KILLED = 1, 3, -9
 
 
+class NoEnd(Exception):
+    """A command ran out of time, and was killed."""
+
+
 @dataclass
 class Result:
     status: int
@@ -21,14 +25,15 @@ class Result:
 
 
 def named_in(plan):
-    """(key, name of the queue or exchange) for each difference in the JSON of a plan or a dry run."""
+    """(key, name of the queue or exchange) for each difference in the JSON of a plan or a dry run. A note promises that
+    no message is treated worse, and so allows nothing."""
     for line in [plan, *plan.splitlines()]:
         try:
             document = json.loads(line)
         except ValueError:
             continue
         if isinstance(document, dict):
-            yield from ((one["key"], one["name"]) for one in document.get("differences", ()))
+            yield from ((one["key"], one["name"]) for one in document.get("differences", ()) if one["impact"] != "note")
             yield from ((reason["key"], queue["name"]) for queue in document.get("queues", ())
                         if isinstance(queue, dict) for reason in queue.get("reasons", ()))
 
@@ -72,7 +77,7 @@ class User:
         result = Result(process.returncode, "".join(out), "".join(err), with_worker)
         trial.log(f"$ rmqha {shlex.join(words)}\n{_compact(result.out)}{result.err}[exit {result.status}]")
         if ended.is_set():
-            trial.found.append(Difference("no end", f"still running after {trial.options.timeout} s"))
+            raise NoEnd(f"still running after {trial.options.timeout} s")
         return result
 
     def must(self, words):
@@ -103,11 +108,16 @@ class User:
     def _preview(self, words, preview):
         words = [word for word in words if word not in ("--prepare", "--verify", "--rollback")]
         self.plan = self.run([*words, *self.options, preview, "--format", "json"]).out
+        # What has been accepted may not be listed again.
         self._named = {one for one in self._named if one[0] in self.options} | set(named_in(self.plan))
 
     def _overcome(self, refusal):
         """Adds options against the objections; False if the operator gives up."""
-        keys = re.findall(r"--accept\s+([a-z][\w-]*)", refusal.out + refusal.err) or _objections(self.plan)
+        objections = _objections(self.plan)
+        if final := [reason["key"] for reason in objections if not reason.get("acceptable", True)]:
+            self.refusals += final
+            return False
+        keys = re.findall(r"--accept\s+([a-z][\w-]*)", refusal.out + refusal.err) + [reason["key"] for reason in objections]
         keys = sorted(set(keys) - set(self.options))
         if advised := [key for key in keys if key.removeprefix("x-") in self.advice]:
             self.options += self.advice.pop(advised[0].removeprefix("x-"))
@@ -123,7 +133,7 @@ class User:
 def _objections(plan):
     try:
         queues = json.loads(plan)["queues"]
-        return [reason["key"] for queue in queues for reason in queue["reasons"]
+        return [reason for queue in queues for reason in queue["reasons"]
                 if reason["verdict"] not in ("ready", "done", "stays_classic")]
     except (ValueError, KeyError, TypeError):
         return []
