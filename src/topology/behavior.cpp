@@ -34,12 +34,15 @@ bool is_one_of(auto const& list, std::string_view word)
     return std::ranges::find(list, word) != list.end();
 }
 
-int quorum_priorities(std::string const& version)
+bool is_at_least(std::string const& version, maintenance::Series series)
 {
     auto const parsed = maintenance::parse_version(version);
-    return !parsed || parsed->series >= maintenance::Series{4, 3} ? 32
-           : parsed->series >= maintenance::Series{4, 0}          ? 2
-                                                                  : 1;
+    return !parsed || parsed->series >= series;
+}
+
+int quorum_priorities(std::string const& version)
+{
+    return is_at_least(version, {4, 3}) ? 32 : is_at_least(version, {4, 0}) ? 2 : 1;
 }
 
 std::vector<Policy> exchange_policies(std::vector<Policy> policies)
@@ -119,7 +122,8 @@ Policies::Policies(std::string const& version, std::string vhost, std::vector<Po
     : m_vhost(std::move(vhost)),
       m_evaluator(policies, policy::rules_of(version)),
       m_exchange_evaluator(exchange_policies(std::move(policies)), {}),
-      m_quorum_priorities(quorum_priorities(version))
+      m_quorum_priorities(quorum_priorities(version)),
+      m_quorum_counts_properties(is_at_least(version, {4, 3}))
 {
     for (auto const kind : {PolicyKind::policy, PolicyKind::operator_policy}) {
         for (auto const& verdict : m_evaluator.verdicts(subject({}), kind)) {
@@ -148,6 +152,16 @@ policy::Effective Policies::effective(Queue const& queue) const
 std::vector<Policy const*> Policies::best(Queue const& queue, PolicyKind kind) const
 {
     return m_evaluator.best(subject(queue), kind);
+}
+
+std::vector<Policy const*> Policies::candidates(Queue const& queue, PolicyKind kind) const
+{
+    std::vector<Policy const*> all;
+    m_evaluator.for_each_candidate(subject(queue), kind, [&](Policy const& one) {
+        all.push_back(&one);
+        return true;
+    });
+    return all;
 }
 
 std::vector<Policy const*> Policies::best(Exchange const& exchange) const
@@ -196,6 +210,7 @@ QueueBehavior Policies::behavior(management::PolicyQueue const& queue, Arguments
         return result;
     }
     result.priorities = m_quorum_priorities;
+    result.counts_properties = m_quorum_counts_properties && result.max_length_bytes;
     result.at_least_once = text_in(value("dead-letter-strategy")) == "at-least-once" && result.dead_letter_exchange &&
                            result.overflow == Overflow::reject_publish;
     auto const limit = value("delivery-limit");
@@ -255,7 +270,11 @@ ExchangeBehavior Policies::behavior(Exchange const& exchange) const
                             [&](policy::Outcome const& one) { return with(one.definition) != result; })) {
         result.unknown.push_back(tie_of(in_force.tied));
     }
-    if (!is_one_of(k_exchange_types, exchange.type)) {
+    if (exchange.type == "x-consistent-hash" || exchange.type == "x-modulus-hash") {
+        result.unknown.push_back(
+            {exchange.type, "the hash of a key selects a queue by the order of the bindings, which the broker does not "
+                            "report: keys may go to other queues than before"});
+    } else if (!is_one_of(k_exchange_types, exchange.type)) {
         result.unknown.push_back(
             {exchange.type, fmt::format("rmqha does not know how an exchange of type {} routes", exchange.type)});
     } else {

@@ -31,6 +31,7 @@ struct QueueBehavior {
     std::optional<std::int64_t> expires{};     ///< in milliseconds
     std::optional<std::int64_t> max_length{};
     std::optional<std::int64_t> max_length_bytes{};
+    bool counts_properties = false; ///< max_length_bytes is about whole messages, not only their bodies
     std::optional<std::int64_t> delivery_limit{};
     Overflow overflow = Overflow::drop_head; ///< what the queue really does, which may not be what it was told
     std::optional<std::string> dead_letter_exchange{};
@@ -71,6 +72,8 @@ public:
     /// The policies that may be in force: one, unless they are tied.
     std::vector<management::Policy const*> best(Queue const& queue, management::PolicyKind kind) const;
     std::vector<management::Policy const*> best(Exchange const& exchange) const;
+    /// All that apply to the queue, outranked or not.
+    std::vector<management::Policy const*> candidates(Queue const& queue, management::PolicyKind kind) const;
     policy::Rules const& rules() const noexcept { return m_evaluator.rules(); }
 
 private:
@@ -81,6 +84,7 @@ private:
     policy::Evaluator m_evaluator;
     policy::Evaluator m_exchange_evaluator; ///< the policies for exchanges, made to look like policies for queues
     int m_quorum_priorities;
+    bool m_quorum_counts_properties;
     std::vector<Unknown> m_unreadable; ///< patterns that could match anything
 };
 

@@ -129,7 +129,8 @@ std::optional<Depth> get_depth(session::Management& api, std::string const& vhos
         return std::nullopt;
     }
     return Depth{.ready = management::number(object, "messages_ready"),
-                 .unacknowledged = management::number(object, "messages_unacknowledged")};
+                 .unacknowledged = management::number(object, "messages_unacknowledged"),
+                 .total = management::number(object, "messages")};
 }
 
 } // namespace rmqha::topology

@@ -26,6 +26,7 @@ std::optional<Queue> get_queue(session::Management& api, std::string const& vhos
 struct Depth {
     base::Told<std::uint64_t> ready;
     base::Told<std::uint64_t> unacknowledged;
+    base::Told<std::uint64_t> total{}; ///< both, and the dead letters that a quorum queue holds back
 };
 /// Of a classic queue the figures are those of this moment. Those of a quorum queue are as old as its last tick: up to
 /// 5 s by default. Nothing when there is no such queue.

@@ -46,6 +46,7 @@ public:
         compare_times();
         compare_length("max-length", m_before.max_length, m_after.max_length);
         compare_length("max-length-bytes", m_before.max_length_bytes, m_after.max_length_bytes);
+        compare_sizes();
         compare_overflow();
         compare_dead_lettering();
         compare_deliveries();
@@ -104,6 +105,17 @@ private:
             add(impact_of_discarding(), key, values, fmt::format("the oldest messages above it are {}", discarded()));
         } else {
             add(Impact::change, key, values, "new messages above it are refused");
+        }
+    }
+
+    void compare_sizes()
+    {
+        if (m_after.counts_properties && !m_before.counts_properties && m_before.max_length_bytes) {
+            m_found.push_back(
+                {.impact = m_after.overflow == Overflow::drop_head ? impact_of_discarding() : Impact::change,
+                 .object = m_object,
+                 .key = "max-length-bytes",
+                 .text = "max-length-bytes would also count properties and headers, so the queue is full sooner"});
         }
     }
 

@@ -13,7 +13,7 @@ namespace rmqha::topology {
 
 std::string_view to_string(Kind kind)
 {
-    return kind == Kind::queue ? "queue" : "exchange";
+    return kind == Kind::queue ? "queue" : kind == Kind::exchange ? "exchange" : "vhost";
 }
 
 std::string title_of(Object const& object)

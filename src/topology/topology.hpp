@@ -34,10 +34,10 @@ struct Exchange {
     bool operator==(Exchange const&) const = default;
 };
 
-enum class Kind { queue, exchange };
+enum class Kind { queue, exchange, vhost };
 std::string_view to_string(Kind kind);
 
-/// A queue or an exchange, by name.
+/// By name. Only a difference can be about a whole vhost.
 struct Object {
     Kind kind = Kind::queue;
     std::string name;
