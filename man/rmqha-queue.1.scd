@@ -319,57 +319,56 @@ RabbitMQ 4.0 on). *copy* stops before a message comes within three deliveries of
 ## migrate
 
 Replaces classic queues, mirrored or not, by quorum queues. RabbitMQ 4.0 removed mirrored queues, and a classic queue
-there lives on a single node. See *FROM MIRRORED TO QUORUM QUEUES* for the whole way.
+there lives on a single node. See *FROM MIRRORED TO QUORUM QUEUES* for the full procedure.
+
+*migrate* first compares what happens to a message now with what would happen afterwards: limits, TTLs, overflow,
+dead-lettering and routes, from arguments, policies, operator policies and the broker's defaults. It starts only if
+every difference is accepted, and if nothing is involved that rmqha does not know, such as a plugin's argument or
+exchange type. Messages are moved as by *move*, which lists what a consumer can tell apart.
 
 *--all*
-	@help.
+	@help. Those that have to stay classic are skipped.
 
 *--plan*
-	@help. The exit code is 0 if all are ready. Verdicts:
+	@help. Add the options that the migration will have. The exit code is 0 if it can start. Verdicts:
 
 	*ready*: can be migrated now.++
-*ready after a setting*: programs that declare the queue as a classic one would be refused. RabbitMQ 3.11.16 and
-	later accept them with one line in rabbitmq.conf, which is shown.++
-*not known*: the broker did not answer a question, for example about consumers.++
+*ready after a setting*: the brokers need a setting, or the vhost a policy; the plan shows it.++
+*not known*: the broker did not answer a question, or rmqha does not know an argument or a policy key.++
 *clients must change*: the programs concerned are listed by user, address and connection name.++
 *would behave differently*: for example, quorum queues have other priorities before RabbitMQ 4.3.++
-*stays classic*: the queue is exclusive, auto-delete, transient, or named by the broker.
+*stays classic*: the queue is exclusive, auto-delete, transient or named by the broker, or it belongs to MQTT, STOMP
+	or a federation link.
 
-	A policy with a key that quorum queues do not accept, such as ha-mode, would not apply to them at all: its limits
-	and dead-letter exchange would be lost, too. The commands for the policies to
-	set instead are shown; *--to-vhost* and *--to-context* add them to the target. *--in-place* refuses until
-	you have set them, or add *--accept* policy.
+	A queue whose node is down is skipped, and the others are migrated; the exit code is then 3.
 
 *--to-version* _VERSION_
-	Plan for a cluster with this RabbitMQ version. Default: the version of this cluster, or of *--to-context*.
+	With *--plan*: plan for a cluster with this RabbitMQ version. Without *--in-place*, *--to-vhost* or *--to-context*,
+	that is a new, empty cluster. Default: the version of this cluster, or of *--to-context*.
 
 *--delivery-limit* _N|unlimited_
 	@help. RabbitMQ 4 drops a message that
 	was requeued more than 20 times, so a queue is not ready without this option, a limit by policy, a dead-letter
-	exchange, or *--accept* x-delivery-limit. The limit becomes the argument x-delivery-limit (-1 for unlimited),
-	which clients that declare a quorum queue must repeat. On RabbitMQ 3, unlimited is the default and adds no
+	exchange that leads to a queue, or *--accept* x-delivery-limit. The limit becomes the argument x-delivery-limit (-1 for
+	unlimited), which clients that declare a quorum queue must repeat. On RabbitMQ 3, unlimited is the default and adds no
 	argument: set a limit by policy before you upgrade.
 
 *--relaxed*
 	All nodes already accept declares with other arguments
-	(quorum_queue.property_equivalence.relaxed_checks_on_redeclaration).
+	(quorum_queue.property_equivalence.relaxed_checks_on_redeclaration, from RabbitMQ 3.11.16 on). This helps programs
+	that declare with x-queue-type classic. It helps those that declare without a type only if classic is the default
+	queue type: that is so on RabbitMQ 4, and has to be set for the vhost on RabbitMQ 3. For another vhost or cluster,
+	refused declares are named but are no objection, as the clients have to be changed anyway.
 
 *--accept* _KEY_
 	@help. The plan shows the keys.
 
 *--in-place*
-	Replace each queue under its name. Its consumers must be stopped; publishers to exchanges can continue. The
-	messages go to a spare queue, _QUEUE_.rmqha, and back. Bindings overlap, so that no message is lost, but
-	some can arrive twice, and newer ones before older ones. The classic queue is deleted only when the broker finds
-	it empty and unused. Messages sent through the default exchange, dead letters included, cannot be redirected: those sent at the
-	moment of the replacement are lost. The command refuses queues without bindings, which get all messages that way,
-	until you pause their publishers and add *--accept* default-exchange. It also refuses if a policy would drop
-	messages from the spare queue that the classic queue keeps.
+	Replace each queue under its name: see *In place*.
 
 *--to-vhost* _VHOST_, *--to-context* _CONTEXT_
-	Declare quorum queues of the same names in another vhost, which must exist, or in another cluster, with their
-	policies, exchanges and bindings; then move the messages there. The classic queues stay, with their bindings.
-	Exchanges that are bound to these exchanges are copied, too. Users, permissions and other queues are not.
+	Declare quorum queues of the same names in another vhost, which must exist, or in another cluster, and move the
+	messages there: see *In another vhost or cluster*.
 
 *--prepare*
 	@help.
@@ -380,16 +379,46 @@ there lives on a single node. See *FROM MIRRORED TO QUORUM QUEUES* for the whole
 *--rollback*
 	@help. With *--in-place*, this is for a migration that was interrupted:
 	a classic queue that is deleted already is declared again, with its arguments and bindings. Stop consumers
-	first, and publishers that use the default exchange.
+	first, and publishers that use the default exchange. A complete migration in place cannot be rolled back.
 
 *--resume*
 	@help.
 
-If a migration is interrupted, run the same command again: it reads from the broker how far it came. Each step is
+If a migration is interrupted, run the same command again: it reads from the broker where it stopped. Each step is
 recorded in *rmqha failover history*. A user can run one migration per vhost at a time.
 
-RabbitMQ 4.3.6 cannot list a binding that has both arguments and a "~" in its routing key. The migration of such a
-queue stops with HTTP status 500, before any of its messages are moved.
+*Policies.* A policy with a key that quorum queues do not accept, such as ha-mode, does not apply to them at all. They
+would lose its limits and its dead-letter exchange, and a policy that it outranked would take over. The plan shows
+the policies that prevent both. One that only has to outrank another has the key max-in-memory-length, which has no
+effect. *--to-vhost* and *--to-context* add these policies to the target; *--in-place* refuses until you have set them.
+
+*Bindings* are copied with the exact types of their arguments. A queue with a binding that cannot be reproduced is not
+migrated. Behind a consistent-hash exchange, keys may go to other queues afterwards, because the broker does not report
+the order of the bindings. RabbitMQ cannot list a binding that has both arguments and a "~" in its routing key: in such a
+vhost *migrate* stops with HTTP status 500, before anything is changed.
+
+*In place.* The messages go to a spare queue, _QUEUE_.rmqha, and back. Publishers to exchanges can continue: bindings
+overlap, so that no message is lost, but a few can arrive twice or out of order.
+
+- Consumers must be stopped. *migrate* waits 15 seconds for unacknowledged messages, then refuses and names the clients that
+  hold some. A queue is deleted only when it has no messages, acknowledged or not.
+- Messages sent through the default exchange cannot be redirected, and those sent at the moment of the replacement are
+  lost. Unless the broker's statistics show that nobody in the vhost has used the default exchange, pause those
+  publishers and add *--accept* default-exchange. The key for dead letters that arrive that way is dead-letters.
+- The spare queue has no limits. Where a policy would give it some, a policy rmqha-spare-_QUEUE_ overrides it for the
+  time; that needs the tag policymaker. A message whose own expiration ends there is dead-lettered as the old queue
+  would have done, and its x-death header names the spare queue.
+- If the old queue cannot be emptied, it is put back into service. If the new queue is full and refuses messages, the
+  rest waits in the spare queue, and the exit code is 3: start the consumers, and run the command again.
+
+*In another vhost or cluster.* The classic queues stay, with their bindings.
+
+- All that a message can reach from the queues and their exchanges comes along: other exchanges, alternate and
+  dead-letter exchanges, bindings and policies. Quorum queues and streams on the way are declared without their
+  messages. A classic queue on the way that is not migrated is an objection. What the target has already stays as it is.
+- Users, permissions, shovels and federation upstreams are not copied; the plan names the last two.
+- A run moves what each queue holds when its turn comes, and no more than the target has room for. The exit code is 3
+  while messages remain, unacknowledged ones included.
 
 # FROM MIRRORED TO QUORUM QUEUES
 
@@ -410,13 +439,13 @@ $ rmqha --context old queue migrate --all --to-context new --delivery-limit unli
 
 *3. Switch* the consumers to the new cluster, then the publishers.
 
-*4. Move the messages.* Repeat this until no publisher is left in the old cluster and nothing moves any more:
+*4. Move the messages.* Repeat this until no publisher is left in the old cluster, and it exits with 0:
 
 ```
 $ rmqha --context old queue migrate --all --to-context new --delivery-limit unlimited
 ```
 
-*5. Check* the new cluster, also for dead-letter exchanges that do not exist there:
+*5. Check* the new cluster:
 
 ```
 $ rmqha --context new queue list
@@ -443,6 +472,7 @@ if their declares are accepted.
 
 *3*
 	Some queues failed or are incomplete; each is reported. *rebalance*: the leaders are still not balanced.
+	*migrate*: some messages remain, or a queue was skipped.
 	*move*, *copy*: some messages could not be delivered, or the source queue is not empty at the end.
 
 *64*

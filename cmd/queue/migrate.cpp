@@ -1,23 +1,19 @@
+#include "cmd/cli/differences.hpp"
 #include "cmd/cli/options.hpp"
 #include "cmd/cli/procedures.hpp"
-#include "cmd/policy/commands.hpp"
 #include "cmd/queue/commands.hpp"
-#include "cmd/queue/migrate_page.hpp"
-#include "cmd/queue/migrate_run.hpp"
-#include "maintenance/releases.hpp"
+#include "cmd/queue/migrate_dialogue.hpp"
+#include "migration/collect.hpp"
+#include "migration/in_place.hpp"
 
-#include "base/shell.hpp"
 #include "base/spelling.hpp"
-#include "base/stop.hpp"
 #include "base/units.hpp"
-#include "config/configuration.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <limits>
 #include <memory>
-#include <set>
 
 namespace rmqha::cmd {
 
@@ -30,10 +26,8 @@ struct MigrateOptions {
     MigrationWay way;
     std::string version;
     std::string delivery_limit;
-    std::vector<std::string> accepted;
+    Accepted accepted;
 };
-
-constexpr base::milliseconds k_planning_time = std::chrono::seconds(30);
 
 void check(MigrateOptions const& options)
 {
@@ -62,110 +56,78 @@ std::optional<std::int64_t> delivery_limit_of(std::string const& text)
     return limit;
 }
 
-std::string version_of(session::Management& api)
+/// `target` is null unless the quorum queues will be in another vhost or cluster.
+migration::Facts facts_for(Context& context, session::Session* target, MigrateOptions const& options)
 {
-    return api.get(management::path::k_overview, management::read_overview, "overview").version;
-}
-
-/// Of the cluster where the quorum queues will be.
-std::string version_there(Context& context, session::Management& api, MigrateOptions const& options)
-{
-    if (!options.version.empty() || options.way.target.context.empty()) {
-        return options.version.empty() ? version_of(api) : options.version;
+    using migration::Mode;
+    auto const delivery_limit = delivery_limit_of(options.delivery_limit);
+    bool const unnamed_cluster = !options.way.in_place && target == nullptr && !options.version.empty();
+    auto facts = migration::get_facts(context, options.way.in_place                   ? Mode::in_place
+                                               : target != nullptr || unnamed_cluster ? Mode::elsewhere
+                                                                                      : Mode::undecided);
+    if (unnamed_cluster) {
+        facts.target = {.version = {}, .vhost = facts.source.vhost};
+        facts.default_queue_type.clear();
+    } else if (target != nullptr && !migration::get_target(*target, facts) && !options.plan) {
+        throw base::Error(base::ExitCode::no, fmt::format("the target has no vhost \"{}\"", facts.target.vhost),
+                          "Create it, and give this user permissions in it: see `rmqha setup apply`.");
     }
-    session::OtherSession there(context, options.way.target, context.stop);
-    session::Management other(there, k_planning_time);
-    return version_of(other);
-}
-
-migration::Facts collect(Context& context, session::Management& api, MigrateOptions const& options)
-{
-    auto const& vhost = context.settings().vhost;
-    auto const within = [&](std::string path) {
-        return path.insert(path.find('?'), "/" + management::percent_encoded(vhost));
-    };
-    migration::Facts facts;
-    facts.policies = policy::get_policies(api, vhost);
-    facts.version = version_there(context, api, options);
-    facts.queues = api.value(migration::read_queues(api.get(within(management::path::k_queues)),
-                                                    api.get(within(management::path::k_queue_statistics))),
-                             "queues");
-    facts.subscribers =
-        migration::read_subscribers(api.get(migration::k_subscribers), api.get(management::path::k_channels),
-                                    api.get(management::path::k_connections));
-    facts.quorum_vhosts = migration::read_quorum_vhosts(api.get(management::path::k_vhosts));
+    if (options.plan && !options.version.empty()) {
+        facts.target.version = options.version;
+    }
     facts.relaxed = options.relaxed;
+    facts.delivery_limit = delivery_limit;
     return facts;
 }
 
-/// Leaves the queues that are meant. `known`: others that may be named.
-void choose(Context& context, queues::Choice const& choice, std::vector<std::string> known,
-            std::vector<migration::QueueFacts>& queues)
+/// Fills in Facts::queues, and returns the queues among those meant whose replacement in place was interrupted.
+std::vector<std::string> choose(Context& context, queues::Choice const& choice, migration::Facts& facts)
 {
-    for (auto const& one : queues) {
-        known.push_back(one.queue.name);
+    auto const test = meant_by(context, choice);
+    auto const meant = [&](std::string const& name) { return test({.vhost = facts.source.vhost, .name = name}); };
+    auto begun =
+        facts.mode == migration::Mode::in_place ? migration::begun_queues(facts.source) : std::vector<std::string>{};
+    std::erase_if(begun, std::not_fn(meant));
+    auto known = begun;
+    for (auto const& queue : facts.source.queues) {
+        known.push_back(queue.name);
+        if (meant(queue.name) && (queue.type == "classic" || !choice.names.empty())) {
+            facts.queues.push_back(queue.name);
+        }
     }
     for (auto const& name : choice.names) {
         if (std::ranges::find(known, name) == known.end()) {
-            throw base::Error(base::ExitCode::no,
-                              fmt::format(R"(queue "{}" in vhost "{}": no such queue)", name, context.settings().vhost),
-                              "See `rmqha queue list`, or choose the vhost with --vhost." +
-                                  base::did_you_mean(name, known));
+            throw base::Error(
+                base::ExitCode::no, fmt::format(R"(queue "{}" in vhost "{}": no such queue)", name, facts.source.vhost),
+                "See `rmqha queue list`, or choose the vhost with --vhost." + base::did_you_mean(name, known));
         }
     }
-    auto const meant = meant_by(context, choice);
-    std::erase_if(queues, [&](migration::QueueFacts const& one) {
-        management::Queue queue;
-        queue.vhost = one.queue.vhost;
-        queue.name = one.queue.name;
-        return !meant(queue) || (choice.names.empty() && one.queue.type != "classic");
-    });
-}
-
-void show_plan(Context& context, std::string const& version, migration::Plan plan, MigrationWay const& way)
-{
-    MigrationReport report{
-        .version = version, .plan = std::move(plan), .policy_commands = {}, .sets_policies = way.elsewhere()};
-    auto const cluster = way.elsewhere() ? std::vector<std::string>{} : context.configuration().cluster_flags();
-    for (auto const& split : report.plan.policies) {
-        if (!split.after.definition.empty()) {
-            auto words = set_command(split.after);
-            words.insert(words.end(), cluster.begin(), cluster.end());
-            report.policy_commands.push_back(base::shell_line(words));
-        }
-    }
-    auto& console = context.console;
-    if (!context.wants_table()) {
-        console.answer(migration_json(report, context.format() == output::Format::json));
-    } else if (!report.plan.queues.empty()) {
-        console.answer(migration_page(report, console.layout()));
-    }
+    return begun;
 }
 
 base::ExitCode migrate(Context& context, MigrateOptions const& options)
 {
     check(options);
-    auto const delivery_limit = delivery_limit_of(options.delivery_limit);
-    session::Management api(context, k_planning_time);
-    auto facts = collect(context, api, options);
-    facts.delivery_limit = delivery_limit;
-    auto const begun = options.way.in_place ? begun_queues(facts.queues, meant_by(context, options.choice))
-                                            : std::vector<std::string>{};
-    choose(context, options.choice, begun, facts.queues);
-    if (facts.queues.empty() && begun.empty()) {
+    std::optional<session::OtherSession> other;
+    if (options.way.elsewhere()) {
+        other.emplace(context, options.way.target, context.stop);
+        if (session::same_place(context.settings(), other->settings())) {
+            throw base::Error(base::ExitCode::usage, "queue migrate: the target is the vhost where the queues are",
+                              "Name another vhost or cluster, or use --in-place.");
+        }
+    }
+    auto* const target = other ? &*other : nullptr;
+    auto facts = facts_for(context, target, options);
+    auto const begun = choose(context, options.choice, facts);
+    if (facts.queues.empty() && begun.empty() && !options.way.rollback) {
         context.console.note("no classic queue matches: nothing to migrate");
     }
-    std::set<std::string> accepted(options.accepted.begin(), options.accepted.end());
-    if (options.way.elsewhere()) {
-        accepted.insert("declare"); // clients change the vhost or cluster, and so what they declare
-    }
-    auto plan = plan_of(facts, {.accepted = accepted});
+    auto const plan = plan_of(facts, {.accepted = options.accepted.keys(), .named = !options.choice.names.empty()});
     if (!options.plan) {
-        return carry_out(context, plan, options.way, begun, accepted);
+        return run_migration(context, {.plan = plan, .way = options.way, .target = target, .begun = begun});
     }
-    bool const ready = plan.ready();
-    show_plan(context, facts.version, std::move(plan), options.way);
-    return ready ? base::ExitCode::ok : base::ExitCode::no;
+    show_migration_plan(context, facts, plan);
+    return plan.ready ? base::ExitCode::ok : base::ExitCode::no;
 }
 
 } // namespace
@@ -203,7 +165,7 @@ void add_queue_migrate(Command queue)
                  "plan for a cluster with this RabbitMQ version (default: this cluster's)");
     sub.add_flag("--relaxed", options->relaxed,
                  "all nodes already accept declares with other arguments (relaxed_checks_on_redeclaration)");
-    sub.add_text("--accept", options->accepted, "KEY", "migrate despite this objection of the plan; repeat for more");
+    add_accept(sub, options->accepted);
     sub.set_examples({{"rmqha queue migrate --all --plan", "exits 0 if all classic queues of the vhost are ready"},
                       {"rmqha queue migrate --all --plan --to-version 4.3", "plan the move to a new cluster"},
                       {"rmqha queue migrate jobs --in-place --dry-run", "show the steps"},

@@ -1,5 +1,7 @@
 #include "cmd/queue/migrate_page.hpp"
 
+#include "cmd/cli/differences.hpp"
+
 #include "base/json.hpp"
 #include "base/units.hpp"
 #include "output/json.hpp"
@@ -64,7 +66,7 @@ std::vector<SharedReason> shared_reasons(migration::Plan const& plan)
             } else {
                 found->reason.clients.insert(found->reason.clients.end(), reason.clients.begin(), reason.clients.end());
             }
-            found->queues.push_back(queue.facts->queue.name);
+            found->queues.push_back(queue.name);
         }
     }
     std::ranges::stable_sort(all, std::greater(), [](SharedReason const& one) { return one.reason.verdict; });
@@ -99,7 +101,7 @@ std::string reason_text(SharedReason const& shared, output::Layout layout)
     if (!reason.clients.empty()) {
         text += paragraph("Clients: " + some_of(reason.clients), 2, layout.width);
     }
-    if (reason.verdict != Verdict::ready && reason.verdict != Verdict::stays_classic) {
+    if (reason.verdict != Verdict::ready && reason.acceptable) {
         text += paragraph(fmt::format("To migrate anyway: --accept {}", reason.key), 2, layout.width);
     }
     return text;
@@ -121,7 +123,7 @@ std::vector<std::string> settings_of(migration::Plan const& plan)
 
 constexpr std::array k_notices{"Consumers are cancelled once, and must subscribe again.",
                                "Some messages can arrive twice, and moved messages after newer ones.",
-                               "Delivery counts and message TTLs of moved messages start again."};
+                               "Moved messages show another exchange; their delivery counts and TTLs start again."};
 
 } // namespace
 
@@ -130,32 +132,31 @@ std::string migration_page(MigrationReport const& report, output::Layout layout)
     auto const& plan = report.plan;
     output::Table table({{"QUEUE", output::Align::left, true}, {"MESSAGES", output::Align::right}, {"VERDICT"}});
     for (auto const& one : plan.queues) {
-        auto const& messages = one.facts->messages;
-        table.add({one.facts->queue.name, messages ? base::format_count(*messages) : "-", verdict_cell(one.verdict)});
+        table.add({one.name, one.messages ? base::format_count(*one.messages) : "-", verdict_cell(one.verdict)});
     }
     auto text = table.render(layout);
     for (auto const& shared : shared_reasons(plan)) {
         text += reason_text(shared, layout);
     }
+    text += differences_page(plan.differences, plan.obstacles, layout);
     for (auto const& setting : settings_of(plan)) {
-        text += fmt::format("\nFirst add this to rabbitmq.conf on every node, and restart them one by one:\n"
-                            "  {}\n",
-                            setting);
+        text += "\n" +
+                paragraph("The relaxed check is this line in rabbitmq.conf of every node; restart them one by one:", 0,
+                          layout.width);
+        text += fmt::format("  {}\n", setting);
     }
     if (!report.policy_commands.empty()) {
-        text += "\n" + paragraph(report.sets_policies
-                                     ? "Policies whose keys quorum queues do not accept would not apply. The migration "
-                                       "adds these to the target:"
-                                     : "Policies whose keys quorum queues do not accept would no longer apply. Set "
-                                       "these before the migration:",
-                                 0, layout.width);
+        text +=
+            "\n" + paragraph(report.sets_policies
+                                 ? "So that queues and exchanges keep their settings, the migration adds these "
+                                   "policies to the target:"
+                                 : "So that the queues keep their settings, set these policies before the migration:",
+                             0, layout.width);
         for (auto const& command : report.policy_commands) {
             text += "  " + output::escaped(command) + "\n";
         }
     }
-    bool const any = std::ranges::any_of(plan.queues, [](auto const& one) {
-        return one.verdict != Verdict::done && one.verdict != Verdict::stays_classic;
-    });
+    bool const any = std::ranges::any_of(plan.queues, &migration::QueueVerdict::is_candidate);
     if (any) {
         if (plan.messages > 0) {
             text += fmt::format("\n{}{} messages to move: about {} at 1,000 per second\n",
@@ -181,11 +182,12 @@ std::string migration_json(MigrationReport const& report, bool indented)
                                {"key", reason.key},
                                {"text", reason.text},
                                {"remedy", reason.remedy},
-                               {"clients", reason.clients}});
+                               {"clients", reason.clients},
+                               {"acceptable", reason.acceptable}});
         }
-        queues.push_back({{"vhost", one.facts->queue.vhost},
-                          {"name", one.facts->queue.name},
-                          {"messages", output::or_null<Json>(one.facts->messages)},
+        queues.push_back({{"vhost", plan.vhost},
+                          {"name", one.name},
+                          {"messages", output::or_null<Json>(one.messages)},
                           {"verdict", to_string(one.verdict)},
                           {"reasons", reasons}});
     }
@@ -195,9 +197,10 @@ std::string migration_json(MigrationReport const& report, bool indented)
         for (auto const& [key, value] : split.after.definition) {
             definition[key] = base::required_json<Json>(value);
         }
-        policies.push_back({{"vhost", split.before.vhost},
+        policies.push_back({{"vhost", plan.vhost},
                             {"instead_of", split.before.name},
                             {"name", split.after.name},
+                            {"operator", split.after.kind == management::PolicyKind::operator_policy},
                             {"pattern", split.after.pattern},
                             {"apply_to", split.after.apply_to},
                             {"priority", split.after.priority},
@@ -206,8 +209,9 @@ std::string migration_json(MigrationReport const& report, bool indented)
     }
     return output::to_text({{"schema_version", 1},
                             {"version", report.version},
-                            {"ready", plan.ready()},
+                            {"ready", plan.ready},
                             {"queues", queues},
+                            {"differences", differences_json(plan.differences, plan.obstacles)},
                             {"policies", policies},
                             {"settings", settings_of(plan)},
                             {"messages", plan.messages},

@@ -12,7 +12,7 @@ namespace rmqha::cmd {
 /// Everything `queue migrate --plan` reports; text and JSON are made of the same value.
 struct MigrationReport {
     std::string version; ///< of the cluster where the quorum queues will be
-    migration::Plan plan;
+    migration::Plan const& plan;
     std::vector<std::string> policy_commands; ///< one for each policy to be set
     bool sets_policies = false;               ///< the migration itself does it
 };

@@ -1,75 +1,228 @@
 #include "migration/beside.hpp"
 
 #include "migration/arguments.hpp"
-
-#include "base/error.hpp"
+#include "topology/binding_arguments.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
+#include <tuple>
 
 namespace rmqha::migration {
+
+using topology::Difference;
+using topology::Impact;
+using topology::Kind;
+
 namespace {
 
-/// Declares the exchanges of these bindings, and all exchanges that route to them. They may form circles.
-void copy_sources(Site& here, Site& there, std::vector<Binding> open)
+/// Whether its clients declare the queue wherever they connect, as it does not outlast them or a restart.
+bool is_temporary(topology::Queue const& queue)
 {
-    std::map<std::string, std::vector<Binding>> incoming;
-    while (!open.empty()) {
-        auto const exchange = open.back().exchange;
-        open.pop_back();
-        if (incoming.contains(exchange)) {
-            continue;
+    return owner_of(queue) != topology::Owner::nobody || queue.auto_delete || !queue.durable;
+}
+
+/// The queues that dead letters and unroutable messages end in.
+std::set<std::string> catching_queues(std::vector<Successor> const& queues, Reach const& reach,
+                                      topology::Model const& model)
+{
+    std::set<std::pair<std::string, std::optional<std::string>>> ways;
+    for (auto const& queue : queues) {
+        if (auto const dead = model.dead_letters(*queue.before)) {
+            ways.emplace(dead->exchange, dead->routing_key);
         }
-        if (auto const definition = here.exchange(exchange); !definition.empty()) {
-            there.declare_exchange(exchange, definition);
-        }
-        auto const& bindings = incoming[exchange] = here.exchange_bindings(exchange);
-        open.insert(open.end(), bindings.begin(), bindings.end());
     }
-    for (auto const& [exchange, bindings] : incoming) {
-        for (auto const& binding : bindings) {
-            there.bind_exchange(exchange, binding);
+    for (auto const* const exchange : reach.exchanges) {
+        if (auto const alternate = model.behavior(*exchange).alternate_exchange) {
+            ways.emplace(*alternate, std::nullopt);
         }
+    }
+    std::set<std::string> names;
+    for (auto const& [exchange, key] : ways) {
+        names.merge(model.route({exchange, key}).queues);
+    }
+    return names;
+}
+
+/// The part of the source that has to work in the target. Temporary queues that are no part of it get a note.
+topology::Topology part_of(std::vector<Successor> const& queues, Reach const& reach, Models const& models,
+                           std::vector<Difference>& notes)
+{
+    auto const& source = models.before.topology();
+    topology::Topology part{.version = source.version, .vhost = source.vhost, .policies = source.policies};
+    for (auto const& queue : queues) {
+        part.queues.push_back(*queue.before);
+    }
+    for (auto const* const exchange : reach.exchanges) {
+        part.exchanges.push_back(*exchange);
+    }
+    for (auto const* const binding : reach.bindings) {
+        part.bindings.push_back(*binding);
+    }
+    auto const catching = catching_queues(queues, reach, models.before);
+    for (auto const* const queue : reach.left_behind) {
+        topology::Object const object{Kind::queue, queue->name};
+        if (!is_temporary(*queue) || (catching.contains(queue->name) && owner_of(*queue) == topology::Owner::nobody)) {
+            part.queues.push_back(*queue);
+            for (auto const* const binding : models.before.bindings_to(object)) {
+                part.bindings.push_back(*binding);
+            }
+        } else if (models.after.queue(queue->name) == nullptr) {
+            notes.push_back(
+                {.impact = Impact::note,
+                 .object = object,
+                 .key = "temporary",
+                 .text = "not declared in the target, and gets no messages there until its client does that"});
+        }
+    }
+    return part;
+}
+
+void add_exchange_differences(Reach const& reach, Models const& models, std::vector<Difference>& found)
+{
+    for (auto const* const exchange : reach.exchanges) {
+        topology::Object const object{Kind::exchange, exchange->name};
+        auto const* const next = models.after.exchange(exchange->name);
+        if (next == nullptr || *next == *exchange) {
+            std::ranges::move(unknowns_of(object, models.before.behavior(*exchange).unknown),
+                              std::back_inserter(found));
+        } else {
+            found.push_back({.object = object,
+                             .key = "exchange",
+                             .text = "the target has it with another type or other settings, so programs that declare "
+                                     "it as before would be refused"});
+        }
+    }
+    for (auto const* const binding : reach.bindings) {
+        auto const* const queue = models.before.queue(binding->destination.name);
+        bool const judged = binding->destination.kind == Kind::queue && queue != nullptr && queue->type == "classic";
+        if (!judged && !topology::exact_arguments(*binding)) {
+            found.push_back({.impact = Impact::loss,
+                             .object = binding->destination,
+                             .key = "binding",
+                             .text = fmt::format("its binding to exchange \"{}\" is not copied, because rmqha cannot "
+                                                 "reproduce its arguments exactly",
+                                                 binding->source)});
+        }
+    }
+}
+
+void add_notes(Reach const& reach, Facts const& facts, std::vector<Difference>& found)
+{
+    for (auto const* const queue : reach.companions) {
+        found.push_back(
+            {.impact = Impact::note,
+             .object = {Kind::queue, queue->name},
+             .key = "companion",
+             .text = "not a classic queue: it is declared in the target as it is, and its messages stay here",
+             .remedy = queue->type == "stream" ? "Copy them with `rmqha queue copy`."
+                                               : "Move them with `rmqha queue move`."});
+    }
+    std::vector<std::string> missing;
+    auto const* const links = management::value_of(facts.links);
+    if (links != nullptr) {
+        std::ranges::set_difference(links->names, facts.target_links, std::back_inserter(missing));
+    }
+    if (links == nullptr || !missing.empty()) {
+        found.push_back({.impact = Impact::note,
+                         .object = {Kind::vhost, facts.source.vhost},
+                         .key = "links",
+                         .text = links == nullptr
+                                     ? "shovels and federation upstreams are not copied, and this user cannot list them"
+                                     : fmt::format("not copied to the target: {}", fmt::join(missing, ", ")),
+                         .remedy = "Create those that the target needs with `rmqha setup apply`."});
     }
 }
 
 } // namespace
 
-void prepare_beside(Site& here, Site& there, Replacement const& wanted, Note const& note)
+Declarations declarations_of(topology::Topology const& target, std::vector<Successor> const& queues, Reach const& reach)
 {
-    auto const& queue = wanted.queue;
-    auto const old = here.find(queue);
-    if (!old) {
-        throw base::Error(base::ExitCode::no, fmt::format("queue \"{}\": no such queue", queue),
-                          "See `rmqha queue list`.");
+    topology::Model const model(target);
+    Declarations missing;
+    for (auto const* const exchange : reach.exchanges) {
+        if (model.exchange(exchange->name) == nullptr && !exchange->name.starts_with("amq.")) {
+            missing.exchanges.push_back(*exchange);
+        }
     }
-    if (auto const existing = there.find(queue); !existing) {
-        there.declare(queue, quorum_arguments(old->arguments, wanted.added_arguments));
-        note(fmt::format("{}: declared a quorum queue", queue));
-    } else if (existing->type != "quorum") {
-        throw base::Error(base::ExitCode::data,
-                          fmt::format("queue \"{}\": the target has a {} queue", queue, existing->type),
-                          "Delete that queue first, or choose another vhost.");
-    } else if (!std::ranges::includes(existing->arguments, wanted.added_arguments)) {
-        throw base::Error(
-            base::ExitCode::data,
-            fmt::format("queue \"{}\": the target has a quorum queue without the arguments {}", queue,
-                        json_text(wanted.added_arguments)),
-            "Arguments cannot be changed. Use the same options as with --prepare, or delete that queue first.");
+    for (auto const& queue : queues) {
+        if (model.queue(queue.after.name) == nullptr) {
+            missing.queues.push_back(queue.after);
+        }
     }
-    auto const bindings = here.bindings(queue);
-    copy_sources(here, there, bindings);
-    for (auto const& binding : bindings) {
-        there.bind(queue, binding);
+    auto const identity = [](topology::Binding const& one) {
+        return std::tie(one.source, one.destination, one.routing_key, one.arguments, one.properties_key);
+    };
+    std::set<decltype(identity(target.bindings.front()))> present;
+    for (auto const& binding : target.bindings) {
+        present.insert(identity(binding));
     }
+    for (auto const* const binding : reach.bindings) {
+        if (!present.contains(identity(*binding)) && topology::exact_arguments(*binding)) {
+            missing.bindings.push_back(*binding);
+        }
+    }
+    std::ranges::sort(missing.bindings, {}, identity);
+    return missing;
+}
+
+topology::Topology with(topology::Topology target, Declarations const& declarations)
+{
+    std::ranges::copy(declarations.policies, std::back_inserter(target.policies));
+    std::ranges::copy(declarations.exchanges, std::back_inserter(target.exchanges));
+    std::ranges::copy(declarations.queues, std::back_inserter(target.queues));
+    std::ranges::copy(declarations.bindings, std::back_inserter(target.bindings));
+    return target;
+}
+
+std::vector<Difference> differences_beside(std::vector<Successor> const& queues, Reach const& reach, Facts const& facts,
+                                           Models const& models)
+{
+    std::vector<Difference> found;
+    topology::Model const part(part_of(queues, reach, models, found));
+    std::set<topology::Object> ours;
+    for (auto const& queue : queues) {
+        ours.insert({Kind::queue, queue.after.name});
+    }
+    for (auto const* const exchange : reach.exchanges) {
+        ours.insert({Kind::exchange, exchange->name});
+    }
+    for (auto& one : topology::differences(part, models.after)) {
+        if (one.key == "route" || one.key == "dead-letters" || one.key == "alternate-exchange") {
+            one.remedy = "Migrate these queues in the same run, or declare and bind them in the target first.";
+        } else if (one.key == "delivery-limit") {
+            one.remedy = "Set a delivery limit and a dead-letter exchange for it by policy first.";
+        }
+        if (ours.contains(one.object)) {
+            found.push_back(std::move(one));
+        }
+    }
+    add_exchange_differences(reach, models, found);
+    add_notes(reach, facts, found);
+    return found;
+}
+
+std::optional<Reason> target_objection(topology::Queue const& existing, topology::Arguments const& added)
+{
+    Reason reason{.verdict = Verdict::meaning, .key = "target", .acceptable = false};
+    if (existing.type != "quorum") {
+        reason.text = fmt::format("the target has a {} queue of this name", existing.type);
+        reason.remedy = "Delete that queue first, or choose another vhost.";
+    } else if (!std::ranges::includes(existing.arguments, added)) {
+        reason.text =
+            fmt::format("the target has a quorum queue of this name without the arguments {}", json_text(added));
+        reason.remedy =
+            "Arguments cannot be changed. Use the same options as with --prepare, or delete that queue first.";
+    } else {
+        return std::nullopt;
+    }
+    return reason;
 }
 
 std::vector<std::string> steps_beside(std::string const& queue)
 {
     return {fmt::format("declare the quorum queue \"{}\" there, with the policies that it needs", queue),
-            "declare the exchanges that route to it, with their bindings",
+            "declare the exchanges that route to it or from it, with their bindings",
             "move all messages; the classic queue stays, with its bindings"};
 }
 

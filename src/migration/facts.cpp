@@ -1,10 +1,14 @@
 #include "migration/facts.hpp"
 
+#include "base/json.hpp"
 #include "management/fields.hpp"
+#include "management/problem.hpp"
+#include "management/users.hpp"
 
+#include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
-#include <map>
+#include <algorithm>
 
 namespace rmqha::migration {
 
@@ -28,40 +32,39 @@ Subscriber subscriber_of(json const& item)
             .prefetch = management::number(item, "prefetch_count")};
 }
 
+/// Null unless the answer is a JSON object.
+json object_of(http::Result const& result)
+{
+    if (management::problem_in(result)) {
+        return nullptr;
+    }
+    auto object = base::parsed_json<json>(std::get<http::Response>(result).body);
+    return object.is_object() ? object : nullptr;
+}
+
 } // namespace
 
-Answer<std::vector<QueueFacts>> read_queues(http::Result const& queues, http::Result const& statistics)
+std::string name_of(Subscriber const& subscriber)
 {
-    auto answer = management::read_policy_queues(queues);
-    auto const states = management::read_queues(queues);
-    if (auto const* const problem = management::problem_of(answer)) {
-        return *problem;
-    }
-    if (auto const* const problem = management::problem_of(states)) {
-        return *problem;
-    }
-    using Name = std::pair<std::string, std::string>;
-    std::map<Name, management::Queue const*> by_name;
-    for (auto const& state : *management::value_of(states)) {
-        by_name[{state.vhost, state.name}] = &state;
-    }
-    std::map<Name, base::Told<std::uint64_t>> messages;
-    auto const counted = management::read_queues(statistics);
-    if (auto const* const list = management::value_of(counted)) {
-        for (auto const& queue : *list) {
-            messages[{queue.vhost, queue.name}] = queue.messages;
+    auto const address = subscriber.channel.substr(0, subscriber.channel.find(" -> "));
+    return fmt::format("{}@{}{}", subscriber.user, address,
+                       subscriber.client.empty() ? "" : " (" + subscriber.client + ")");
+}
+
+Answer<std::map<std::string, std::uint64_t>> read_messages(http::Result const& queues)
+{
+    std::map<std::string, std::uint64_t> messages;
+    auto const problem = management::for_each_item(queues, [&](json const& queue) {
+        auto const state = management::text(queue, "state");
+        auto const count = management::number(queue, "messages");
+        if (count && state != "down" && state != "crashed" && state != "stopped") {
+            messages[management::text(queue, "name")] = *count;
         }
+    });
+    if (problem) {
+        return *problem;
     }
-    std::vector<QueueFacts> facts;
-    for (auto& queue : std::get<std::vector<management::PolicyQueue>>(answer)) {
-        Name const name{queue.vhost, queue.name};
-        auto const* const state = by_name.at(name);
-        facts.push_back({.queue = std::move(queue),
-                         .durable = state->durable,
-                         .auto_delete = state->auto_delete,
-                         .messages = messages[name]});
-    }
-    return facts;
+    return messages;
 }
 
 Answer<std::vector<Subscriber>> read_subscribers(http::Result const& consumers, http::Result const& channels,
@@ -95,15 +98,77 @@ Answer<std::vector<Subscriber>> read_subscribers(http::Result const& consumers, 
     return answer;
 }
 
-std::set<std::string> read_quorum_vhosts(http::Result const& vhosts)
+Answer<Links> read_links(http::Result const& shovels, http::Result const& upstreams)
 {
-    std::set<std::string> found;
-    management::for_each_item(vhosts, [&](json const& vhost) {
-        if (management::text(vhost, "default_queue_type") == "quorum") {
-            found.insert(management::text(vhost, "name"));
+    Links links;
+    auto const of_shovels = management::for_each_item(shovels, [&](json const& shovel) {
+        auto const name = management::text(shovel, "name");
+        links.names.insert(fmt::format("shovel \"{}\"", name));
+        for (auto const* const key : {"src-queue", "dest-queue"}) {
+            if (auto const queue = management::text(management::object_in(shovel, "value"), key); !queue.empty()) {
+                links.shovel_queues.emplace(queue, name);
+            }
         }
     });
-    return found;
+    auto const of_upstreams = management::for_each_item(upstreams, [&](json const& upstream) {
+        links.names.insert(fmt::format("federation upstream \"{}\"", management::text(upstream, "name")));
+    });
+    for (auto const& problem : {of_shovels, of_upstreams}) {
+        if (problem && problem->kind != management::Problem::Kind::not_supported) {
+            return *problem;
+        }
+    }
+    return links;
+}
+
+std::string read_default_queue_type(http::Result const& vhosts, http::Result const& overview, std::string const& vhost)
+{
+    std::string type;
+    management::for_each_item(vhosts, [&](json const& one) {
+        if (management::text(one, "name") == vhost) {
+            type = management::text(one, "default_queue_type");
+        }
+    });
+    if (!type.empty() && type != "undefined") {
+        return type;
+    }
+    auto const node = object_of(overview);
+    return node.is_null() ? "" : management::text(node, "default_queue_type");
+}
+
+base::Told<bool> read_default_exchange_use(http::Result const& exchange, http::Result const& overview,
+                                           http::Result const& connections)
+{
+    auto const statistics = object_of(exchange);
+    auto const node = object_of(overview);
+    if (statistics.is_null() || node.is_null()) {
+        return std::nullopt;
+    }
+    if (management::number(management::object_in(statistics, "message_stats"), "publish_in") > std::uint64_t{0}) {
+        return true;
+    }
+    auto const mode = management::text(node, "rates_mode");
+    auto const clients = management::read_connections(connections);
+    if ((mode != "basic" && mode != "detailed") || management::truth(node, "disable_stats") == true ||
+        management::value_of(clients) == nullptr ||
+        std::ranges::any_of(*management::value_of(clients), [](management::ClientConnection const& one) {
+            return one.protocol.ends_with("AMQP 1-0") || one.protocol.ends_with("AMQP 1.0");
+        })) {
+        return std::nullopt;
+    }
+    return false;
+}
+
+std::vector<std::string> read_holders(http::Result const& channels)
+{
+    std::set<std::string> holders;
+    management::for_each_item(channels, [&](json const& channel) {
+        if (management::number(channel, "messages_unacknowledged") > std::uint64_t{0}) {
+            holders.insert(
+                name_of({.user = management::text(channel, "user"), .channel = management::text(channel, "name")}));
+        }
+    });
+    return {holders.begin(), holders.end()};
 }
 
 } // namespace rmqha::migration

@@ -1,8 +1,10 @@
 #pragma once
 
-#include "management/answer.hpp"
-#include "management/users.hpp"
+#include "topology/topology.hpp"
 
+#include "management/answer.hpp"
+
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -24,40 +26,61 @@ struct Subscriber {
     bool global_prefetch = false; ///< its channel has a limit for all consumers together
 };
 
-/// A queue with what decides whether it can be a quorum queue.
-struct QueueFacts {
-    management::PolicyQueue queue;
-    bool durable = true;
-    bool auto_delete = false;
-    base::Told<std::uint64_t> messages;
+/// The shovels and federation upstreams of a vhost.
+struct Links {
+    std::set<std::string> names{};                      ///< `shovel "a"`, `federation upstream "b"`
+    std::map<std::string, std::string> shovel_queues{}; ///< the queues that shovels name, each with its shovel
+};
+
+/// Where the quorum queues will be.
+enum class Mode {
+    undecided, ///< a plan for this vhost, without the checks that only a replacement in place needs
+    in_place,
+    elsewhere, ///< in another vhost or cluster
 };
 
 inline constexpr std::int64_t k_unlimited = -1;
 
 struct Facts {
-    std::string version; ///< of the cluster where the quorum queues will be
-    std::vector<QueueFacts> queues;
-    std::vector<management::Policy> policies; ///< of both kinds
-    management::Answer<std::vector<Subscriber>> subscribers;
-    std::set<std::string> quorum_vhosts; ///< in which a queue declared without a type is a quorum queue
-    bool relaxed = false;                ///< brokers accept declares with other arguments: see k_relaxed_setting
+    Mode mode = Mode::undecided;
+    topology::Topology source;
+    topology::Topology target;       ///< the vhost of the quorum queues; unless that is elsewhere, the source again
+    std::vector<std::string> queues; ///< of the source: those to migrate
+    /// Ready and unacknowledged, by queue. A classic queue without an entry does not answer: its node is down.
+    std::map<std::string, std::uint64_t> messages{};
+    management::Answer<std::vector<Subscriber>> subscribers{};
+    management::Answer<Links> links{};
+    std::set<std::string> target_links{};
+    /// What the target makes of a declare without x-queue-type; empty: it leaves it so, as RabbitMQ 3 does by default.
+    std::string default_queue_type{};
+    base::Told<bool> default_exchange_used{}; ///< in the source, by anybody, since the statistics began
+    bool may_set_policies = true;
+    bool relaxed = false; ///< brokers accept declares with other arguments: see k_relaxed_setting
     std::optional<std::int64_t> delivery_limit{}; ///< chosen for the quorum queues; k_unlimited: none
 };
 
 /// What lets clients go on that declare their queue as the classic one it was.
 inline constexpr auto k_relaxed_setting = "quorum_queue.property_equivalence.relaxed_checks_on_redeclaration = true";
 
-/// What to ask besides the queues and policies.
-inline constexpr auto k_subscribers =
-    "/api/consumers?columns=queue.name,queue.vhost,prefetch_count,exclusive,arguments,channel_details.name,"
-    "channel_details.user";
+/// "app@10.0.0.5:44934 (billing)".
+std::string name_of(Subscriber const& subscriber);
 
-/// Queues from one answer, with their messages from another, where that is known.
-management::Answer<std::vector<QueueFacts>> read_queues(http::Result const& queues, http::Result const& statistics);
+// Answers of the management API. Pure.
+
+/// Facts::messages, from /api/queues with totals.
+management::Answer<std::map<std::string, std::uint64_t>> read_messages(http::Result const& queues);
 /// Consumers with what their channels and connections say; a problem where one of the three has no answer.
 management::Answer<std::vector<Subscriber>>
 read_subscribers(http::Result const& consumers, http::Result const& channels, http::Result const& connections);
-/// Of /api/vhosts: Facts::quorum_vhosts.
-std::set<std::string> read_quorum_vhosts(http::Result const& vhosts);
+/// From /api/parameters/shovel and /api/parameters/federation-upstream. A broker without the plugin has none.
+management::Answer<Links> read_links(http::Result const& shovels, http::Result const& upstreams);
+/// Facts::default_queue_type, from /api/vhosts and /api/overview.
+std::string read_default_queue_type(http::Result const& vhosts, http::Result const& overview, std::string const& vhost);
+/// Facts::default_exchange_used, from the default exchange's statistics. Nothing when the broker keeps none, or has
+/// AMQP 1.0 clients, which they leave out.
+base::Told<bool> read_default_exchange_use(http::Result const& exchange, http::Result const& overview,
+                                           http::Result const& connections);
+/// The clients that hold unacknowledged messages, from the /channels of a vhost; empty when that is not known.
+std::vector<std::string> read_holders(http::Result const& channels);
 
 } // namespace rmqha::migration

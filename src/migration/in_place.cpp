@@ -1,149 +1,201 @@
 #include "migration/in_place.hpp"
 
-#include "migration/arguments.hpp"
-
 #include "base/error.hpp"
-#include "base/json.hpp"
 
 #include <fmt/format.h>
-#include <nlohmann/json.hpp>
+
+#include <set>
 
 namespace rmqha::migration {
 
 namespace {
 
-// The spare queue's arguments that say what the new queue is to be declared with, and what the old one was: once that
-// is deleted, nothing else does. Brokers keep arguments that they do not know.
-constexpr auto k_wanted = "x-rmqha-arguments";
-constexpr auto k_classic = "x-rmqha-classic";
+enum class Handover { done, target_full, source_in_use };
 
-/// Never a moment without a route: a message in between may arrive twice.
-void hand_bindings_over(Site& site, std::string const& from, std::string const& to)
+/// While `from` still takes what is published, so that the order is kept: a length limit drops by it.
+bool move_backlog(VhostClient& vhost, std::string const& from, std::string const& to)
 {
-    auto const bindings = site.bindings(from);
-    for (auto const& binding : bindings) {
-        site.bind(to, binding);
-    }
-    for (auto const& binding : bindings) {
-        site.unbind(from, binding);
-    }
-}
-
-/// The spare queue has no limits of its own: nothing in it may expire or be dropped.
-void declare_spare(Site& site, Replacement const& wanted, FoundQueue const& old)
-{
-    auto const noted = [](management::PolicyDefinition const& arguments) {
-        return base::json_text(nlohmann::json(json_text(arguments)));
-    };
-    auto classic = old.arguments;
-    classic["x-queue-type"] = R"("classic")"; // whatever type the vhost gives queues without it
-    site.declare(spare_name(wanted.queue), {{"x-queue-type", R"("quorum")"},
-                                            {k_wanted, noted(quorum_arguments(old.arguments, wanted.added_arguments))},
-                                            {k_classic, noted(classic)}});
-}
-
-management::PolicyDefinition noted_arguments(FoundQueue const& spare, char const* key)
-{
-    management::PolicyDefinition arguments;
-    auto const found = spare.arguments.find(key);
-    auto const text =
-        found == spare.arguments.end() ? nlohmann::json() : base::parsed_json<nlohmann::json>(found->second);
-    auto const json = text.is_string() ? base::parsed_json<nlohmann::json>(text.get<std::string>()) : nlohmann::json();
-    if (!json.is_object()) {
-        throw base::Error(base::ExitCode::data, "the spare queue was not made by this command",
-                          "Move its messages with `rmqha queue move`, delete it, and run the command again.");
-    }
-    for (auto const& [name, value] : json.items()) {
-        arguments[name] = base::json_text(value);
-    }
-    return arguments;
-}
-
-void empty_and_remove(Site& site, std::string const& from, std::string const& to)
-{
-    constexpr int k_most_rounds = 10;
-    for (int round = 0; round < k_most_rounds; ++round) {
-        site.move(from, to);
-        if (site.remove_unused(from)) {
-            return;
+    constexpr int k_most_passes = 5;
+    constexpr std::uint64_t k_few = 100;
+    for (int pass = 0; pass < k_most_passes; ++pass) {
+        auto const result = vhost.move(from, to);
+        if (result.target_full || result.moved < k_few) {
+            return !result.target_full;
         }
     }
-    throw base::Error(base::ExitCode::unavailable,
-                      fmt::format("queue \"{}\" still receives messages, or has consumers", from),
-                      "Messages sent through the default exchange cannot be redirected. Stop these publishers and all "
-                      "consumers, then run the same command again.");
+    return true;
+}
+
+/// Never a moment without a route: a message in between may arrive twice.
+void hand_bindings_over(VhostClient& vhost, std::string const& from, std::string const& to)
+{
+    auto const bindings = vhost.bindings(from);
+    auto copies = bindings;
+    for (auto& binding : copies) {
+        binding.destination.name = to;
+    }
+    vhost.bind(copies);
+    vhost.unbind(bindings);
+}
+
+/// Gives `to` the messages and the bindings of `from`, and deletes `from`.
+Handover hand_over(VhostClient& vhost, std::string const& from, std::string const& to)
+{
+    constexpr int k_most_rounds = 5;
+    bool const fits = move_backlog(vhost, from, to);
+    hand_bindings_over(vhost, from, to);
+    for (int round = 0; fits && round < k_most_rounds; ++round) {
+        if (vhost.move(from, to).target_full) {
+            return Handover::target_full;
+        }
+        if (vhost.remove_unused(from)) {
+            return Handover::done;
+        }
+    }
+    return fits ? Handover::source_in_use : Handover::target_full;
+}
+
+base::Error not_emptied(std::string const& queue, Handover reason, std::string const& state)
+{
+    if (reason == Handover::target_full) {
+        return {base::ExitCode::unavailable, fmt::format("queue \"{}\" is full", spare_name(queue)),
+                fmt::format("{} A policy limits the spare queue: run the same command again when the queue is shorter.",
+                            state)};
+    }
+    return {base::ExitCode::unavailable, fmt::format("queue \"{}\" still receives messages, or has consumers", queue),
+            fmt::format("{} Messages sent through the default exchange cannot be redirected. Stop these publishers and "
+                        "all consumers, then run the same command again.",
+                        state)};
+}
+
+Progress leave_spare(VhostClient& vhost, std::string const& queue)
+{
+    auto const spare = spare_name(queue);
+    auto const result = hand_over(vhost, spare, queue);
+    if (result == Handover::source_in_use) {
+        throw base::Error(base::ExitCode::unavailable, fmt::format("queue \"{}\" is still in use", spare),
+                          "Nothing is lost. Stop the clients that use it, then run the same command again.");
+    }
+    if (result == Handover::target_full) {
+        return Progress::queue_full;
+    }
+    vhost.remove_policy(shield_name(queue));
+    return Progress::complete;
 }
 
 } // namespace
 
-std::string spare_name(std::string const& queue)
+std::vector<std::string> begun_queues(topology::Topology const& vhost)
 {
-    return queue + ".rmqha";
+    std::set<std::string> names;
+    for (auto const& queue : vhost.queues) {
+        if (auto original = original_of(queue)) {
+            names.insert(std::move(*original));
+        }
+    }
+    auto const prefix = shield_name("");
+    for (auto const& policy : vhost.policies) {
+        if (policy.name.starts_with(prefix)) {
+            names.insert(policy.name.substr(prefix.size()));
+        }
+    }
+    return {names.begin(), names.end()};
 }
 
-void replace_queue(Site& site, Replacement const& wanted, Note const& note)
+Progress replace_queue(VhostClient& vhost, std::string const& queue, Spare const& spare, Note const& note)
 {
-    auto const& queue = wanted.queue;
-    auto const spare = spare_name(queue);
-    auto const now = site.find(queue);
-    auto aside = site.find(spare);
-    if (!now && !aside) {
+    auto const aside = spare_name(queue);
+    auto const now = vhost.find(queue);
+    auto existing = vhost.find(aside);
+    if (!now && !existing) {
+        vhost.remove_policy(shield_name(queue));
         throw base::Error(base::ExitCode::no, fmt::format("queue \"{}\": no such queue", queue),
                           "See `rmqha queue list`.");
     }
-    if (now && now->type == "classic") {
-        if (!aside) {
-            declare_spare(site, wanted, *now);
-            aside = site.find(spare);
+    bool const classic = now && now->type == "classic";
+    if (!classic && !existing) { // all but this was done
+        vhost.remove_policy(shield_name(queue));
+        return Progress::complete;
+    }
+    if (classic && spare.shield) {
+        vhost.set_policy(*spare.shield);
+    }
+    if (!existing) {
+        vhost.declare(aside, spare.arguments);
+        existing = {.name = aside, .arguments = spare.arguments};
+    }
+    auto const arguments = successor_arguments(*existing);
+    if (classic) {
+        note(fmt::format("{}: moving messages to {}", queue, aside));
+        if (auto const result = hand_over(vhost, queue, aside); result != Handover::done) {
+            note(fmt::format("{}: cannot be emptied; moving messages back", queue));
+            throw not_emptied(queue, result,
+                              leave_spare(vhost, queue) == Progress::complete
+                                  ? "It is a classic queue with all its messages, as before."
+                                  : fmt::format("It is a classic queue; some messages wait in \"{}\".", aside));
         }
-        note(fmt::format("{}: moving messages to {}", queue, spare));
-        hand_bindings_over(site, queue, spare);
-        empty_and_remove(site, queue, spare);
     }
-    if (!aside) {
-        return; // it is done
-    }
-    if (!now || now->type == "classic") {
-        site.declare(queue, noted_arguments(*aside, k_wanted)); // at once: publishers may use the default exchange
+    if (!now || classic) {
+        vhost.declare(queue, arguments); // at once: publishers may use the default exchange
     }
     note(fmt::format("{}: is a quorum queue now; moving messages back", queue));
-    hand_bindings_over(site, spare, queue);
-    empty_and_remove(site, spare, queue);
+    return leave_spare(vhost, queue);
 }
 
-void restore_queue(Site& site, std::string const& queue, Note const& note)
+Progress restore_queue(VhostClient& vhost, std::string const& queue, Note const& note)
 {
-    auto const spare = spare_name(queue);
-    auto const now = site.find(queue);
-    auto const aside = site.find(spare);
-    if (!aside) {
-        note(fmt::format("{}: nothing to roll back", queue));
-        return;
+    auto const aside = spare_name(queue);
+    auto const now = vhost.find(queue);
+    auto const existing = vhost.find(aside);
+    if (!existing) {
+        vhost.remove_policy(shield_name(queue));
+        if (now && now->type != "classic") {
+            throw too_late_to_restore(queue);
+        }
+        return Progress::complete;
     }
     if (!now || now->type != "classic") {
-        auto const classic = noted_arguments(*aside, k_classic);
+        auto const classic = classic_arguments(*existing);
         if (now) {
-            note(fmt::format("{}: moving messages to {}", queue, spare));
-            site.move(spare, queue); // what is left there is older
-            hand_bindings_over(site, queue, spare);
-            empty_and_remove(site, queue, spare);
+            note(fmt::format("{}: moving messages to {}", queue, aside));
+            if (!vhost.bindings(aside).empty()) {
+                move_backlog(vhost, aside, queue); // the queue has the older messages, and they stay in front
+            }
+            if (auto const result = hand_over(vhost, queue, aside); result != Handover::done) {
+                hand_bindings_over(vhost, aside, queue);
+                throw not_emptied(queue, result,
+                                  fmt::format("It is a quorum queue; some messages wait in \"{}\".", aside));
+            }
         }
-        site.declare(queue, classic);
+        vhost.declare(queue, classic);
     }
-    note(fmt::format("{}: is a classic queue; moving messages back from {}", queue, spare));
-    hand_bindings_over(site, spare, queue);
-    empty_and_remove(site, spare, queue);
+    note(fmt::format("{}: is a classic queue; moving messages back from {}", queue, aside));
+    return leave_spare(vhost, queue);
 }
 
-std::vector<std::string> steps_to_replace(std::string const& queue)
+base::Error too_late_to_restore(std::string const& queue)
 {
-    auto const spare = spare_name(queue);
-    return {fmt::format("declare the quorum queue \"{}\"", spare),
-            fmt::format(R"(bind it like "{}", then remove the bindings of "{}")", queue, queue),
-            fmt::format("move all messages to \"{}\"", spare),
-            fmt::format(R"(delete "{}" if it is empty and unused, and declare it as a quorum queue)", queue),
-            fmt::format("bind it again, then remove the bindings of \"{}\"", spare),
-            fmt::format("move all messages back, and delete \"{}\"", spare)};
+    return {base::ExitCode::no,
+            fmt::format("queue \"{}\" is not a classic queue, and no migration of it is unfinished", queue),
+            "A migration in place can only be rolled back until it is complete."};
+}
+
+std::vector<std::string> steps_to_replace(std::string const& queue, Spare const& spare)
+{
+    auto const aside = spare_name(queue);
+    std::vector<std::string> steps{
+        fmt::format("declare the quorum queue \"{}\"", aside),
+        fmt::format("move all messages to \"{}\"", aside),
+        fmt::format(R"(bind it like "{}", remove the bindings of "{}", and move the rest)", queue, queue),
+        fmt::format(R"(delete "{}" if it is empty and unused, and declare it as a quorum queue)", queue),
+        "move all messages back",
+        fmt::format(R"(bind it again, remove the bindings of "{}", move the rest, and delete "{}")", aside, aside)};
+    if (spare.shield) {
+        steps.insert(steps.begin(), fmt::format(R"(set the policy "{}", which keeps other policies off "{}")",
+                                                spare.shield->name, aside));
+        steps.push_back(fmt::format("delete the policy \"{}\"", spare.shield->name));
+    }
+    return steps;
 }
 
 } // namespace rmqha::migration

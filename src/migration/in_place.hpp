@@ -1,6 +1,9 @@
 #pragma once
 
-#include "migration/site.hpp"
+#include "migration/spare.hpp"
+#include "migration/vhost_client.hpp"
+
+#include "base/error.hpp"
 
 #include <functional>
 #include <string>
@@ -8,29 +11,32 @@
 
 namespace rmqha::migration {
 
-/// Where the messages are while the queue is replaced: "orders.rmqha".
-std::string spare_name(std::string const& queue);
-
-/// Tells each step before it is taken.
+/// Reports each step before it is taken.
 using Note = std::function<void(std::string const&)>;
 
-/// The quorum queue that is to replace the classic queue of the same name.
-struct Replacement {
-    std::string queue;
-    management::PolicyDefinition added_arguments{}; ///< see Plan
+/// How far a replacement, or its rollback, has come.
+enum class Progress {
+    complete,
+    queue_full, ///< the queue is in service, and the messages that it has no room for wait in the spare queue
 };
 
-/// Makes a quorum queue of a classic one, under the same name. What is published over an exchange meanwhile goes to a
-/// spare queue, and both exchange's routes overlap: nothing is lost, and a few messages may arrive twice. Everything is
-/// read from the broker: after an interruption at any point the same call goes on. Throws Error(unavailable) when
-/// messages keep arriving at the old queue, or it gets consumers; nothing is lost by that either.
-void replace_queue(Site& site, Replacement const& wanted, Note const& note);
+/// The queues that an interrupted replacement has left with a spare queue, or with the policy for one. Pure.
+std::vector<std::string> begun_queues(topology::Topology const& vhost);
+
+/// Makes a quorum queue of a classic one, under the same name. What is published over an exchange meanwhile goes to the
+/// spare queue, and the routes overlap: nothing is lost, and a few messages may arrive twice. Everything is read from
+/// the broker: after an interruption at any point the same call goes on. When the classic queue cannot be emptied, it
+/// is put back into service, and this throws Error(unavailable).
+Progress replace_queue(VhostClient& vhost, std::string const& queue, Spare const& spare, Note const& note);
 
 /// Undoes a replace_queue() that was interrupted anywhere, in the same way: a classic queue that was deleted is
-/// declared again as it was. May be interrupted itself, and go on, in either direction.
-void restore_queue(Site& site, std::string const& queue, Note const& note);
+/// declared again as it was. May be interrupted itself, and go on, in either direction. Throws too_late_to_restore()
+/// when the replacement was complete.
+Progress restore_queue(VhostClient& vhost, std::string const& queue, Note const& note);
+
+base::Error too_late_to_restore(std::string const& queue);
 
 /// The steps of replace_queue(), in words.
-std::vector<std::string> steps_to_replace(std::string const& queue);
+std::vector<std::string> steps_to_replace(std::string const& queue, Spare const& spare);
 
 } // namespace rmqha::migration

@@ -1,147 +1,260 @@
 #include "migration/plan.hpp"
 
+#include "migration/arguments.hpp"
+#include "migration/beside.hpp"
+#include "migration/gap.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <map>
-#include <set>
 #include <tuple>
 
 namespace rmqha::migration {
 
 namespace {
 
-using management::Policy;
-using management::PolicyKind;
+using topology::Difference;
+using topology::Kind;
 
-/// Names of queues that the default exchange brings the dead letters of others to.
-std::set<std::pair<std::string, std::string>> dead_letter_queues(Facts const& facts, policy::Evaluator const& evaluator)
+/// The arguments that every quorum queue is declared with.
+topology::Arguments added_arguments(Facts const& facts)
 {
-    std::set<std::pair<std::string, std::string>> found;
-    for (auto const& one : facts.queues) {
-        auto keys = evaluator.effective(one.queue).definition;
-        for (auto const& [name, value] : one.queue.arguments) {
-            if (name.starts_with("x-")) {
-                keys[name.substr(2)] = value;
+    // RabbitMQ 3 has no limit by default, and with -1 drops a message when it is first requeued.
+    if (facts.delivery_limit &&
+        (facts.delivery_limit != k_unlimited || policy::rules_of(facts.target.version).unlimited_deliveries)) {
+        return {{"x-delivery-limit", std::to_string(*facts.delivery_limit)}};
+    }
+    return {};
+}
+
+class Planner {
+public:
+    Planner(Facts const& facts, PlanOptions const& options)
+        : m_facts(facts), m_options(options), m_source(facts.source), m_added(added_arguments(facts))
+    {
+    }
+
+    Plan plan()
+    {
+        m_plan.vhost = m_facts.source.vhost;
+        sort_out_queues();
+        m_facts.mode == Mode::elsewhere ? plan_elsewhere() : plan_here();
+        conclude();
+        put_in_order();
+        return std::move(m_plan);
+    }
+
+private:
+    std::vector<Reason>& reasons(std::string const& queue) { return m_plan.queues[m_places.at(queue)].reasons; }
+
+    void sort_out_queues()
+    {
+        for (auto const& name : m_facts.queues) {
+            auto const& queue = *m_source.queue(name);
+            auto& one = m_plan.queues.emplace_back(QueueVerdict{.name = name, .messages = {}});
+            if (auto const found = m_facts.messages.find(name); found != m_facts.messages.end()) {
+                one.messages = found->second;
             }
-        }
-        if (auto const key = keys.find("dead-letter-routing-key"); key != keys.end() && key->second.size() > 2) {
-            found.emplace(one.queue.vhost, key->second.substr(1, key->second.size() - 2));
-        }
-    }
-    return found;
-}
-
-std::string escaped(std::string const& name)
-{
-    std::string text;
-    for (char const letter : name) {
-        text += std::string_view("\\^$.|?*+()[]{}").find(letter) == std::string_view::npos ? "" : "\\";
-        text += letter;
-    }
-    return text;
-}
-
-/// What of a policy quorum queues take.
-management::PolicyDefinition for_quorum(Policy const& policy, policy::Rules const& rules)
-{
-    auto definition = policy.definition;
-    auto const idle = policy::unused_keys(definition, "quorum", rules);
-    std::erase_if(definition, [&](auto const& entry) {
-        return rules.refuses("quorum", entry.first) || idle.contains(entry.first) ||
-               rules.unknown.contains(entry.first);
-    });
-    if (auto const found = definition.find("overflow");
-        found != definition.end() && found->second == R"("reject-publish-dlx")") {
-        found->second = R"("reject-publish")";
-    }
-    return definition;
-}
-
-/// Before RabbitMQ 3.12 a policy cannot be for quorum queues alone: then it is for these queues by name, and outranks
-/// the one that has their mirrors.
-Policy split_of(Policy const& before, std::vector<std::string> const& queues, policy::Rules const& rules)
-{
-    Policy after = before;
-    after.name += "-quorum";
-    after.definition = for_quorum(before, rules);
-    if (rules.applies_to_types) {
-        after.apply_to = "quorum_queues";
-        return after;
-    }
-    std::vector<std::string> names;
-    std::ranges::transform(queues, std::back_inserter(names), escaped);
-    after.pattern = fmt::format("^({})$", fmt::join(names, "|"));
-    after.apply_to = "queues";
-    after.priority += 1;
-    return after;
-}
-
-void add_policies(Plan& plan, policy::Evaluator const& evaluator)
-{
-    std::map<Policy const*, std::vector<std::string>> lost;
-    std::set<Policy const*> kept;
-    for (auto const& one : plan.queues) {
-        if (one.verdict == Verdict::done || one.verdict == Verdict::stays_classic) {
-            continue;
-        }
-        auto quorum = one.facts->queue;
-        quorum.type = "quorum";
-        for (auto const kind : {PolicyKind::policy, PolicyKind::operator_policy}) {
-            auto const before = evaluator.best(one.facts->queue, kind);
-            auto const after = evaluator.best(quorum, kind);
-            if (!before.empty() && std::ranges::find(after, before.front()) == after.end()) {
-                lost[before.front()].push_back(quorum.name);
+            if (queue.type != "classic") {
+                one.verdict = Verdict::done;
+                continue;
             }
-            if (!after.empty()) {
-                kept.insert(after.front());
+            one.reasons = reasons_to_stay(queue, m_facts, m_options.accepted);
+            if (!one.reasons.empty()) {
+                continue;
+            }
+            if (!one.messages) {
+                one.reasons.push_back({.verdict = Verdict::unknown,
+                                       .key = k_queue_down,
+                                       .text = "the queue does not answer, and is skipped",
+                                       .remedy = "Start its node, then run the same command again.",
+                                       .acceptable = false});
+            }
+            m_places[name] = m_plan.queues.size() - 1;
+            m_successors.push_back(
+                {&queue, {.name = name, .type = "quorum", .arguments = quorum_arguments(queue.arguments, m_added)}});
+        }
+    }
+
+    void add(std::vector<Difference> differences)
+    {
+        for (auto& one : differences) {
+            if (one.object.kind != Kind::queue || !m_places.contains(one.object.name)) {
+                one.vhost = m_facts.source.vhost;
+                if (one.key == "x-consistent-hash") { // each message still reaches one of the queues
+                    one.impact = topology::Impact::note;
+                }
+                m_plan.differences.push_back(std::move(one));
+            } else if (auto reason = reason_of(one, m_facts)) {
+                reasons(one.object.name).push_back(std::move(*reason));
             }
         }
     }
-    for (auto& [policy, names] : lost) {
-        std::ranges::sort(names);
-        plan.policies.push_back(
-            {.before = *policy, .after = split_of(*policy, names, evaluator.rules()), .queues = names});
+
+    void judge(Models const& models)
+    {
+        for (auto const& queue : m_successors) {
+            if (m_places.contains(queue.after.name)) {
+                std::ranges::move(reasons_of(queue, m_facts, models), std::back_inserter(reasons(queue.after.name)));
+            }
+        }
     }
-    std::ranges::sort(plan.policies, {},
-                      [](PolicySplit const& one) { return std::tie(one.before.vhost, one.before.name); });
-    for (auto const* const policy : kept) {
-        plan.kept.push_back(*policy);
+
+    void plan_elsewhere()
+    {
+        std::vector<std::string> names;
+        for (auto const& [name, place] : m_places) {
+            names.push_back(name);
+        }
+        auto const reach = reach_of(m_source, names);
+        for (auto const* const queue : reach.companions) {
+            m_successors.push_back({queue, *queue});
+        }
+        topology::Model const target(m_facts.target);
+        for (auto& queue : m_successors) {
+            auto const* const existing = target.queue(queue.after.name);
+            if (existing == nullptr) {
+                continue;
+            }
+            auto objection = m_places.contains(existing->name) ? target_objection(*existing, m_added) : std::nullopt;
+            if (objection) {
+                reasons(existing->name).push_back(std::move(*objection));
+            }
+            queue.after = *existing;
+        }
+        auto needed = needed_policies(m_source, m_facts.target, m_successors, reach.exchanges);
+        m_plan.declarations = declarations_of(m_facts.target, m_successors, reach);
+        m_plan.declarations.policies = needed.all();
+        m_plan.policies = std::move(needed.splits);
+        topology::Model const after(with(m_facts.target, m_plan.declarations));
+        add(differences_beside(m_successors, reach, m_facts, {m_source, after}));
+        judge({m_source, after});
     }
-}
+
+    void plan_here()
+    {
+        auto needed = needed_policies(m_source, m_facts.target, m_successors, {});
+        auto vhost = with(m_facts.target, {.policies = needed.all()});
+        std::map<std::string_view, topology::Queue const*> replacements;
+        for (auto const& queue : m_successors) {
+            replacements[queue.after.name] = &queue.after;
+        }
+        for (auto& queue : vhost.queues) {
+            if (auto const found = replacements.find(queue.name); found != replacements.end()) {
+                queue = *found->second;
+            }
+        }
+        m_plan.policies = std::move(needed.splits);
+        topology::Model const after(std::move(vhost));
+        add(topology::differences(m_source, after));
+        judge({m_source, after});
+        ask_for_policies(after);
+        if (m_facts.mode == Mode::in_place) {
+            plan_replacements();
+        }
+    }
+
+    /// In its own vhost a migration sets no lasting policies: their owner does.
+    void ask_for_policies(topology::Model const& after)
+    {
+        std::set<std::string> waiting;
+        for (auto const& split : m_plan.policies) {
+            waiting.insert(split.queues.begin(), split.queues.end());
+        }
+        topology::Policies const today(m_facts.target.version, m_facts.target.vhost, m_facts.target.policies);
+        for (auto const& name : waiting) {
+            auto const& queue = *after.queue(name);
+            std::vector<std::string> texts;
+            for (auto& one : topology::differences({Kind::queue, name}, after.behavior(queue), today.behavior(queue))) {
+                texts.push_back(one.text.substr(0, one.text.find(": ")));
+            }
+            reasons(name).push_back({.verdict = Verdict::configuration,
+                                     .key = "policy",
+                                     .text = fmt::format("the quorum queue would not get the same policy keys{}{}",
+                                                         texts.empty() ? "" : ": ", fmt::join(texts, "; ")),
+                                     .remedy = "Set the policies that --plan shows."});
+        }
+    }
+
+    void plan_replacements()
+    {
+        Gap const gap(m_source, m_facts);
+        std::set<std::string> exchanges;
+        for (auto const& queue : m_successors) {
+            auto const& name = queue.after.name;
+            auto& spare = m_plan.queues[m_places.at(name)].spare;
+            spare = spare_for(m_source, *queue.before,
+                              {.successor = queue.after.arguments, .may_set_policies = m_facts.may_set_policies});
+            add(spare.problems);
+            std::ranges::move(gap.reasons(name), std::back_inserter(reasons(name)));
+            for (auto const* const binding : m_source.bindings_to({Kind::queue, name})) {
+                exchanges.insert(binding->source);
+            }
+        }
+        for (auto const& name : exchanges) { // their bindings are removed and made again
+            if (auto const* const exchange = m_source.exchange(name)) {
+                auto unknown = m_source.behavior(*exchange).unknown;
+                std::erase_if(unknown, [&](topology::Unknown const& one) { return one.key != exchange->type; });
+                add(unknowns_of({Kind::exchange, name}, unknown));
+            }
+        }
+    }
+
+    void conclude()
+    {
+        for (auto& one : m_plan.queues) {
+            for (auto& reason : one.reasons) {
+                if (reason.acceptable && topology::is_accepted(reason.key, m_options.accepted)) {
+                    reason.verdict = Verdict::ready;
+                }
+                one.verdict = std::max(one.verdict, reason.verdict);
+            }
+            std::ranges::stable_sort(one.reasons, std::greater(), &Reason::verdict);
+            if (one.is_candidate()) {
+                m_plan.messages += one.messages ? *one.messages : 0;
+                m_plan.messages_known = m_plan.messages_known && one.messages.has_value();
+            }
+            m_plan.ready = m_plan.ready && (one.verdict <= Verdict::ready || (!one.is_candidate() && !m_options.named));
+        }
+        m_plan.obstacles = unaccepted(m_plan.differences, topology::Impact::change, m_options.accepted);
+        m_plan.ready = m_plan.ready && m_plan.obstacles.empty();
+        m_plan.time_to_move =
+            std::chrono::seconds(static_cast<std::int64_t>(static_cast<double>(m_plan.messages) / m_options.rate));
+    }
+
+    void put_in_order()
+    {
+        std::set<std::string> catching; // queues that are named as the place for dead letters
+        for (auto const& queue : m_successors) {
+            if (auto const dead = m_source.dead_letters(*queue.before); dead && dead->routing_key) {
+                catching.insert(*dead->routing_key);
+            }
+        }
+        std::ranges::stable_sort(m_plan.queues, {}, [&](QueueVerdict const& one) {
+            return std::tuple(!catching.contains(one.name), one.messages.known(), std::string_view(one.name));
+        });
+    }
+
+    Facts const& m_facts;
+    PlanOptions const& m_options;
+    topology::Model const m_source;
+    topology::Arguments const m_added;
+    std::vector<Successor> m_successors;
+    std::map<std::string, std::size_t> m_places; ///< of the queues that are migrated, in m_plan.queues
+    Plan m_plan;
+};
 
 } // namespace
 
-bool Plan::ready() const
+bool QueueVerdict::is_down() const
 {
-    return std::ranges::all_of(queues, [](QueueVerdict const& one) { return one.verdict <= Verdict::ready; });
+    return std::ranges::find(reasons, k_queue_down, &Reason::key) != reasons.end();
 }
 
 Plan plan_of(Facts const& facts, PlanOptions const& options)
 {
-    policy::Evaluator const evaluator(facts.policies, policy::rules_of(facts.version));
-    auto const dead_letters = dead_letter_queues(facts, evaluator);
-    Plan plan;
-    for (auto const& queue : facts.queues) {
-        auto const& one = plan.queues.emplace_back(verdict_of(queue, facts, evaluator, options.accepted));
-        if (one.verdict != Verdict::done && one.verdict != Verdict::stays_classic) {
-            plan.messages += queue.messages ? *queue.messages : 0;
-            plan.messages_known = plan.messages_known && queue.messages.has_value();
-        }
-    }
-    std::ranges::stable_sort(plan.queues, {}, [&](QueueVerdict const& one) {
-        auto const& queue = one.facts->queue;
-        return std::tuple(!dead_letters.contains({queue.vhost, queue.name}), one.facts->messages.known(), queue.vhost,
-                          queue.name);
-    });
-    add_policies(plan, evaluator);
-    // RabbitMQ 3 has no limit by default, and with -1 drops a message when it is first requeued.
-    if (facts.delivery_limit && (facts.delivery_limit != k_unlimited || evaluator.rules().unlimited_deliveries)) {
-        plan.added_arguments["x-delivery-limit"] = std::to_string(*facts.delivery_limit);
-    }
-    plan.time_to_move =
-        std::chrono::seconds(static_cast<std::int64_t>(static_cast<double>(plan.messages) / options.rate));
-    return plan;
+    return Planner(facts, options).plan();
 }
 
 } // namespace rmqha::migration

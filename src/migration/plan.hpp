@@ -1,5 +1,6 @@
 #pragma once
 
+#include "migration/spare.hpp"
 #include "migration/verdict.hpp"
 
 #include <chrono>
@@ -10,32 +11,46 @@
 
 namespace rmqha::migration {
 
-/// A policy that would no longer apply to some queues, since it has keys that quorum queues do not take.
-struct PolicySplit {
-    management::Policy before;
-    management::Policy after;        ///< to be set besides it; no keys in its definition: there is no need for one
-    std::vector<std::string> queues; ///< that need it, sorted
+struct PlanOptions {
+    std::set<std::string> accepted{}; ///< keys of reasons and differences that are no obstacle
+    bool named = true;                ///< the user named the queues, so one that stays classic is an obstacle
+    double rate = 1000;               ///< messages moved per second
 };
 
-struct PlanOptions {
-    std::set<std::string> accepted; ///< Reason::key of what is no obstacle
-    double rate = 1000;             ///< messages moved per second
+struct QueueVerdict {
+    std::string name;
+    base::Told<std::uint64_t> messages;
+    Verdict verdict = Verdict::ready;
+    std::vector<Reason> reasons{}; ///< the gravest first
+    Spare spare{};                 ///< for a replacement in place
+
+    /// Whether it is a classic queue that need not stay one.
+    bool is_candidate() const { return verdict != Verdict::done && verdict != Verdict::stays_classic; }
+    bool is_down() const;
+};
+
+/// What another vhost lacks.
+struct Declarations {
+    std::vector<management::Policy> policies{};
+    std::vector<topology::Exchange> exchanges{};
+    std::vector<topology::Queue> queues{};
+    std::vector<topology::Binding> bindings{};
 };
 
 struct Plan {
+    std::string vhost;
     std::vector<QueueVerdict> queues; ///< in the order to migrate them: where dead letters go first, then small ones
     std::vector<PolicySplit> policies;
-    std::vector<management::Policy> kept; ///< policies that quorum queues take as they are
-    std::uint64_t messages = 0;           ///< of queues that are classic and need not stay so
-    bool messages_known = true;           ///< of all of them
+    std::vector<topology::Difference> differences; ///< those that are not about one of `queues`
+    std::vector<topology::Difference> obstacles;   ///< those of them that have to be accepted first
+    Declarations declarations;                     ///< of a migration to another vhost or cluster
+    std::uint64_t messages = 0;                    ///< of queues that are classic and need not stay so
+    bool messages_known = true;                    ///< of all of them
     std::chrono::seconds time_to_move{0};
-    management::PolicyDefinition added_arguments; ///< that every quorum queue is declared with
-
-    /// Whether every queue can be migrated now, or is no classic queue.
-    bool ready() const;
+    bool ready = true; ///< nothing stands in the way of the migration
 };
 
-/// What it takes to make quorum queues of these queues. Points into `facts`. Pure.
+/// What it takes to make quorum queues of Facts::queues, and what would be different afterwards. Pure.
 Plan plan_of(Facts const& facts, PlanOptions const& options);
 
 } // namespace rmqha::migration

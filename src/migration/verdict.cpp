@@ -1,8 +1,7 @@
 #include "migration/verdict.hpp"
 
-#include "maintenance/releases.hpp"
-
-#include "policy/in_force.hpp"
+#include "migration/declares.hpp"
+#include "topology/binding_arguments.hpp"
 
 #include <fmt/format.h>
 
@@ -12,39 +11,26 @@ namespace rmqha::migration {
 
 namespace {
 
-using maintenance::Version;
-
-Version version_of(Facts const& facts)
-{
-    constexpr maintenance::Series k_newest{99, 0};
-    return maintenance::parse_version(facts.version).value_or(Version{k_newest, std::nullopt});
-}
-
-std::string name_of(Subscriber const& one)
-{
-    auto const address = one.channel.substr(0, one.channel.find(" -> "));
-    return fmt::format("{}@{}{}", one.user, address, one.client.empty() ? "" : " (" + one.client + ")");
-}
-
 /// What the rules look at, and where they put what they find.
 class Judge {
 public:
-    Judge(QueueFacts const& queue, Facts const& facts, policy::Evaluator const& evaluator)
-        : m_queue(queue), m_facts(facts), m_evaluator(evaluator), m_version(version_of(facts))
+    Judge(Successor const& queue, Facts const& facts, Models const& models)
+        : m_queue(queue),
+          m_facts(facts),
+          m_models(models),
+          m_behavior(models.after.behavior(queue.after)),
+          m_version(target_version(facts))
     {
     }
 
     std::vector<Reason> reasons()
     {
-        judge_kind();
-        if (!m_reasons.empty()) {
-            return std::move(m_reasons);
-        }
         judge_priorities();
-        judge_overflow();
         judge_expiry();
         judge_deliveries();
         judge_declares();
+        judge_bindings();
+        judge_shovels();
         judge_consumers();
         return std::move(m_reasons);
     }
@@ -53,67 +39,25 @@ private:
     using Test = bool (*)(Subscriber const&);
 
     void add(Reason reason) { m_reasons.push_back(std::move(reason)); }
-    void stays(char const* key, char const* why) { add({.verdict = Verdict::stays_classic, .key = key, .text = why}); }
-
-    void judge_kind()
-    {
-        auto const& queue = m_queue.queue;
-        if (queue.exclusive) {
-            stays("exclusive", "exclusive: it belongs to one connection, and no quorum queue can");
-        } else if (queue.name.starts_with("amq.")) {
-            stays("server-named", "its name was made by the broker, which makes none for quorum queues");
-        } else if (m_queue.auto_delete) {
-            stays("auto-delete",
-                  "auto-delete: no quorum queue is deleted with its last consumer; x-expires is similar");
-        } else if (!m_queue.durable) {
-            stays("transient", "transient: a quorum queue is always durable");
-        }
-        for (std::string const key : {"expires", "message-ttl", "overflow"}) {
-            if (queue.arguments.contains("x-" + key) && m_evaluator.rules().refuses("quorum", key)) {
-                add({.verdict = Verdict::stays_classic,
-                     .key = "x-" + key,
-                     .text = fmt::format("quorum queues of RabbitMQ {} do not support x-{}", m_facts.version, key),
-                     .remedy = "Upgrade first, or migrate to a newer cluster."});
-            }
-        }
-    }
 
     void judge_priorities()
     {
-        if (!m_queue.queue.arguments.contains("x-max-priority") || m_version.series >= maintenance::Series{4, 3}) {
-            return;
-        }
-        bool const two = m_version.series >= maintenance::Series{4, 0};
-        add({.verdict = Verdict::meaning,
-             .key = "x-max-priority",
-             .text = two ? "quorum queues have only two priorities before RabbitMQ 4.3: up to 4, and 5 or higher"
-                         : "quorum queues ignore priorities before RabbitMQ 4.0"});
-    }
-
-    std::optional<std::string> value_at(char const* key, char const* type) const
-    {
-        auto queue = m_queue.queue;
-        queue.type = type;
-        return policy::value_at(queue, m_evaluator.effective(queue).definition, key, m_evaluator.rules());
-    }
-
-    /// What the classic queue has from a policy is carried over: see PolicySplit.
-    bool will_have(char const* key) const { return value_at(key, "quorum") || value_at(key, "classic"); }
-
-    void judge_overflow()
-    {
-        if (value_at("overflow", "classic") == R"("reject-publish-dlx")") {
+        if (!m_queue.before->arguments.contains("x-max-priority")) {
+            if (m_behavior.priorities > 1) {
+                add({.key = "priority", .text = "messages with a higher priority property will be delivered first"});
+            }
+        } else if (m_version.series < maintenance::Series{4, 3}) {
             add({.verdict = Verdict::meaning,
-                 .key = "x-overflow",
-                 .text = "reject-publish-dlx becomes reject-publish: messages above the limit are refused, and no "
-                         "longer dead-lettered",
-                 .remedy = "Publishers must handle refused messages (basic.nack)."});
+                 .key = "x-max-priority",
+                 .text = m_behavior.priorities > 1
+                             ? "quorum queues have only two priorities before RabbitMQ 4.3: up to 4, and 5 or higher"
+                             : "quorum queues ignore priorities before RabbitMQ 4.0"});
         }
     }
 
     void judge_expiry()
     {
-        if (will_have("expires")) {
+        if (m_behavior.expires) {
             add({.verdict = Verdict::meaning,
                  .key = "x-expires",
                  .text =
@@ -123,38 +67,68 @@ private:
         }
     }
 
+    /// A limit that somebody chose is no objection, nor is the default one where it drops nothing.
     void judge_deliveries()
     {
-        bool const limited =
-            m_version.series >= maintenance::Series{4, 0} && !m_facts.delivery_limit && !will_have("delivery-limit");
-        if (limited && !will_have("dead-letter-exchange")) {
-            add({.verdict = Verdict::meaning,
-                 .key = "x-delivery-limit",
-                 .text = "messages that are requeued more than 20 times would be dropped",
-                 .remedy = "Add --delivery-limit unlimited, or set a dead-letter exchange by policy first."});
+        if (!m_behavior.delivery_limit) {
+            return;
         }
+        auto const& model = m_models.after;
+        auto const dead = model.dead_letters(m_queue.after);
+        bool const kept = dead && !model.route(*dead).queues.empty();
+        bool const chosen = m_queue.after.arguments.contains("x-delivery-limit") ||
+                            model.policies().effective(m_queue.after).definition.contains("delivery-limit");
+        add({.verdict = kept || chosen ? Verdict::ready : Verdict::meaning,
+             .key = "x-delivery-limit",
+             .text = fmt::format("messages that are requeued more than {} times would be {}",
+                                 *m_behavior.delivery_limit, kept ? "dead-lettered" : "dropped"),
+             .remedy = kept || chosen
+                           ? ""
+                           : "Add --delivery-limit unlimited, or set a dead-letter exchange by policy first."});
     }
 
     /// Programs that declare the queue do so as the classic one that it was.
     void judge_declares()
     {
-        bool const modern = m_version.series >= maintenance::Series{4, 0};
-        if (m_facts.relaxed || (modern && m_facts.quorum_vhosts.contains(m_queue.queue.vhost))) {
+        auto reason = declare_objection(m_queue, m_facts);
+        if (!reason) {
             return;
         }
-        constexpr Version k_first_relaxed{{3, 11}, 16};
-        if (m_version >= k_first_relaxed) {
-            add({.verdict = Verdict::configuration,
-                 .key = "declare",
-                 .text = "programs that declare it as a classic queue would be refused",
-                 .remedy = "Set the relaxed check on all nodes.",
-                 .setting = k_relaxed_setting});
-            return;
+        if (reason->verdict == Verdict::clients) {
+            reason->clients = names_of([](Subscriber const&) { return true; });
         }
-        add({.verdict = Verdict::clients,
-             .key = "declare",
-             .text = "programs that declare it must do so with x-queue-type quorum, or passively",
-             .clients = names_of([](Subscriber const&) { return true; })});
+        if (m_facts.mode == Mode::elsewhere) { // clients change the vhost or cluster, and so can change their declares
+            reason->verdict = Verdict::ready;
+        }
+        add(std::move(*reason));
+    }
+
+    void judge_bindings()
+    {
+        for (auto const* const binding : m_models.before.bindings_to({topology::Kind::queue, m_queue.after.name})) {
+            if (!topology::exact_arguments(*binding)) {
+                add({.verdict = Verdict::unknown,
+                     .key = "binding",
+                     .text =
+                         fmt::format("its binding to exchange \"{}\" has arguments that rmqha cannot reproduce exactly",
+                                     binding->source),
+                     .remedy = "Remove the binding, migrate the queue, and let its client bind it again.",
+                     .acceptable = false});
+                return;
+            }
+        }
+    }
+
+    void judge_shovels()
+    {
+        auto const* const links = management::value_of(m_facts.links);
+        if (links != nullptr && links->shovel_queues.contains(m_queue.after.name)) {
+            add({.verdict = Verdict::clients,
+                 .key = "shovel",
+                 .text = fmt::format("shovel \"{}\" uses a queue of this name, and may declare it as a classic queue",
+                                     links->shovel_queues.at(m_queue.after.name)),
+                 .remedy = "Delete the shovel, and create it again after the migration."});
+        }
     }
 
     void judge_consumers()
@@ -170,7 +144,7 @@ private:
         judge_consumers_that([](Subscriber const& one) { return one.global_prefetch; },
                              {.verdict = per_consumer ? Verdict::ready : Verdict::clients,
                               .key = "global-prefetch",
-                              .text = per_consumer ? "the prefetch limit of a channel becomes one of each consumer"
+                              .text = per_consumer ? "the channel's prefetch limit will apply per consumer"
                                                    : "consumers with a prefetch limit for the whole channel (basic.qos "
                                                      "global) would lose their connection",
                               .remedy = per_consumer ? "" : "Set the prefetch for each consumer."});
@@ -197,7 +171,7 @@ private:
         std::vector<std::string> names;
         auto const* const all = management::value_of(m_facts.subscribers);
         for (auto const& one : all == nullptr ? std::vector<Subscriber>{} : *all) {
-            if (one.vhost == m_queue.queue.vhost && one.queue == m_queue.queue.name && test(one)) {
+            if (one.vhost == m_facts.source.vhost && one.queue == m_queue.after.name && test(one)) {
                 names.push_back(name_of(one));
             }
         }
@@ -214,10 +188,11 @@ private:
         }
     }
 
-    QueueFacts const& m_queue;
+    Successor const& m_queue;
     Facts const& m_facts;
-    policy::Evaluator const& m_evaluator;
-    Version const m_version;
+    Models const& m_models;
+    topology::QueueBehavior const m_behavior; ///< of the quorum queue
+    maintenance::Version const m_version;
     std::vector<Reason> m_reasons;
 };
 
@@ -244,20 +219,66 @@ std::string_view to_string(Verdict verdict)
     return "unknown";
 }
 
-QueueVerdict verdict_of(QueueFacts const& queue, Facts const& facts, policy::Evaluator const& evaluator,
-                        std::set<std::string> const& accepted)
+maintenance::Version target_version(Facts const& facts)
 {
-    if (queue.queue.type != "classic") {
-        return {.facts = &queue, .verdict = Verdict::done, .reasons = {}};
+    constexpr maintenance::Series k_newest{99, 0};
+    return maintenance::parse_version(facts.target.version).value_or(maintenance::Version{k_newest, std::nullopt});
+}
+
+std::vector<Reason> reasons_to_stay(topology::Queue const& queue, Facts const& facts,
+                                    std::set<std::string> const& accepted)
+{
+    std::vector<Reason> reasons;
+    auto const stays = [&](std::string key, std::string text, std::string remedy = {}) {
+        reasons.push_back({.verdict = Verdict::stays_classic,
+                           .key = std::move(key),
+                           .text = std::move(text),
+                           .remedy = std::move(remedy),
+                           .acceptable = false});
+    };
+    if (queue.exclusive) {
+        stays("exclusive", "quorum queues cannot be exclusive");
+    } else if (queue.name.starts_with("amq.")) {
+        stays("server-named", "quorum queues cannot be named by the broker");
+    } else if (queue.auto_delete) {
+        stays("auto-delete", "quorum queues cannot be auto-delete; x-expires is similar");
+    } else if (!queue.durable) {
+        stays("transient", "quorum queues cannot be transient");
+    } else if (auto const owner = owner_of(queue);
+               owner != topology::Owner::nobody && !accepted.contains("plugin-queue")) {
+        stays("plugin-queue", fmt::format("it belongs to {}, which may depend on it as it is", to_string(owner)),
+              "To migrate it anyway, add --accept plugin-queue.");
     }
-    QueueVerdict result{.facts = &queue, .reasons = Judge(queue, facts, evaluator).reasons()};
-    for (auto& reason : result.reasons) {
-        bool const agreed = reason.verdict != Verdict::stays_classic && accepted.contains(reason.key);
-        reason.verdict = agreed ? Verdict::ready : reason.verdict;
-        result.verdict = std::max(result.verdict, reason.verdict);
+    for (std::string const key : {"expires", "message-ttl", "overflow"}) {
+        if (queue.arguments.contains("x-" + key) && policy::rules_of(facts.target.version).refuses("quorum", key)) {
+            stays("x-" + key,
+                  fmt::format("quorum queues of RabbitMQ {} do not support x-{}", facts.target.version, key),
+                  "Upgrade first, or migrate to a newer cluster.");
+        }
     }
-    std::ranges::stable_sort(result.reasons, std::greater(), &Reason::verdict);
-    return result;
+    return reasons;
+}
+
+std::vector<Reason> reasons_of(Successor const& queue, Facts const& facts, Models const& models)
+{
+    return Judge(queue, facts, models).reasons();
+}
+
+std::optional<Reason> reason_of(topology::Difference const& difference, Facts const& facts)
+{
+    using topology::Impact;
+    auto const& key = difference.key;
+    if (key == "delivery-limit" ||
+        (key == "max-priority" && target_version(facts).series < maintenance::Series{4, 3})) {
+        return std::nullopt;
+    }
+    bool const by_argument = key == "overflow" || key == "max-priority" || key == "expires";
+    return Reason{.verdict = difference.impact == Impact::note      ? Verdict::ready
+                             : difference.impact == Impact::unknown ? Verdict::unknown
+                                                                    : Verdict::meaning,
+                  .key = by_argument ? "x-" + key : key,
+                  .text = difference.text,
+                  .remedy = difference.remedy};
 }
 
 } // namespace rmqha::migration

@@ -1,8 +1,9 @@
 #pragma once
 
+#include "maintenance/releases.hpp"
 #include "migration/facts.hpp"
-
-#include "policy/effective.hpp"
+#include "migration/policies.hpp"
+#include "topology/difference.hpp"
 
 #include <set>
 #include <string>
@@ -15,8 +16,8 @@ namespace rmqha::migration {
 enum class Verdict {
     done, ///< it is no classic queue
     ready,
-    configuration, ///< after a setting of the brokers: k_relaxed_setting
-    unknown,       ///< what decides could not be asked
+    configuration, ///< after a setting of the brokers, or a policy
+    unknown,       ///< what decides could not be asked, or is not understood
     clients,       ///< some programs must be changed first
     meaning,       ///< it would behave differently, which somebody has to accept
     stays_classic, ///< no quorum queue can do what it does
@@ -28,22 +29,35 @@ std::string_view to_string(Verdict verdict);
 struct Reason {
     Verdict verdict = Verdict::ready;
     std::string key; ///< "x-max-priority", "global-prefetch": what --accept names
-    std::string text;
+    std::string text{};
     std::string remedy{};               ///< a full sentence, or empty
     std::vector<std::string> clients{}; ///< which programs, by user, address and name
     std::string setting{};              ///< line of rabbitmq.conf that helps, on every node
+    bool acceptable = true;             ///< --accept overrides it
 };
 
-struct QueueVerdict {
-    QueueFacts const* facts = nullptr; ///< of the Facts that were judged
-    Verdict verdict = Verdict::ready;
-    std::vector<Reason> reasons; ///< the gravest first
+/// The key of a queue that does not answer. Such a queue is skipped, and does not hold up the others.
+inline constexpr auto k_queue_down = "down";
+
+/// Of the brokers where the quorum queues will be; an unreadable one counts as the newest.
+maintenance::Version target_version(Facts const& facts);
+
+/// Why a classic queue cannot be a quorum queue at all; empty when it can. A queue of a plugin can only when
+/// "plugin-queue" is accepted. Pure.
+std::vector<Reason> reasons_to_stay(topology::Queue const& queue, Facts const& facts,
+                                    std::set<std::string> const& accepted);
+
+/// The vhost of a queue before the migration, and the vhost of its successor afterwards.
+struct Models {
+    topology::Model const& before;
+    topology::Model const& after;
 };
 
-/// Judges one queue. `evaluator` has the policies, and the rules of Facts::version. What is in `accepted` is
-/// no obstacle, unless the queue has to stay classic. Pure. Source: what quorum queues of 3.10.8, 4.0.5 and 4.3.6
-/// answer to declares and consumers.
-QueueVerdict verdict_of(QueueFacts const& queue, Facts const& facts, policy::Evaluator const& evaluator,
-                        std::set<std::string> const& accepted);
+/// What stands against replacing the queue, or is good to know, besides the differences that the model finds. Pure.
+/// Source: what quorum queues of 3.10.8, 4.0.5 and 4.3.6 answer to declares and consumers.
+std::vector<Reason> reasons_of(Successor const& queue, Facts const& facts, Models const& models);
+
+/// A difference of the model as a reason; nothing for those that reasons_of() judges itself.
+std::optional<Reason> reason_of(topology::Difference const& difference, Facts const& facts);
 
 } // namespace rmqha::migration

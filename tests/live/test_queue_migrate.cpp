@@ -1,3 +1,5 @@
+#include "live/migration_scene.hpp"
+
 #include "amqp/failure.hpp"
 #include "base/file.hpp"
 #include "messaging/envelope_value.hpp"
@@ -22,62 +24,9 @@ using namespace rmqha;
 using namespace std::chrono_literals;
 using Catch::Contains;
 using nlohmann::json;
-
-namespace {
-
-constexpr auto k_no_limit = "--delivery-limit=unlimited";
-
-json classic_queue(json arguments = json::object())
-{
-    return {{"durable", true}, {"arguments", std::move(arguments)}};
-}
-
-/// A vhost of classic queues, and an empty one.
-struct Migration {
-    test::LiveCluster cluster;
-    test::TemporaryVhost from{cluster};
-    test::TemporaryVhost to{cluster};
-    test::TemporaryFolder folder;
-
-    std::vector<std::string> words(std::vector<std::string> arguments) const
-    {
-        arguments.insert(arguments.begin(), {"--context", cluster.name(), "--vhost", from.name()});
-        return arguments;
-    }
-    base::Finished rmqha(std::vector<std::string> const& arguments) const { return test::run_rmqha(words(arguments)); }
-
-    int declare(std::string const& vhost, std::string const& name, json const& queue)
-    {
-        return cluster.manage(1, "PUT", "/api/queues/" + vhost + "/" + name, queue.dump()).status;
-    }
-    json queue(std::string const& vhost, std::string const& name)
-    {
-        auto const answer = cluster.manage(1, "GET", "/api/queues/" + vhost + "/" + name);
-        return answer.status == 200 ? json::parse(answer.body) : json();
-    }
-
-    std::string numbered_lines(int count) const
-    {
-        std::string lines;
-        for (int i = 0; i < count; ++i) {
-            lines += std::to_string(i) + "\n";
-        }
-        base::write_file(folder / "lines", lines, 0600);
-        return folder / "lines";
-    }
-    /// Takes all messages out of the queue.
-    std::size_t different_lines(std::string const& queue) const
-    {
-        std::istringstream output(rmqha({"consume", queue, "--idle-timeout", "5s"}).output);
-        std::set<std::string> lines;
-        for (std::string line; std::getline(output, line);) {
-            lines.insert(line);
-        }
-        return lines.size();
-    }
-};
-
-} // namespace
+using test::classic_queue;
+using test::k_no_limit;
+using test::Migration;
 
 TEST_CASE("a classic queue is replaced in place under a publisher, and no message is lost", "[live][main]")
 {
@@ -220,34 +169,39 @@ TEST_CASE("a publisher to the default exchange learns of every message that a re
     CHECK(migration.different_lines("jobs") == k_messages);
 }
 
-TEST_CASE("old clients can declare a migrated queue with the setting that the plan names", "[live]")
+TEST_CASE("a plan objects to declares exactly when the broker refuses one of their forms afterwards", "[live]")
 {
     Migration migration;
     auto const& vhost = migration.from.name();
     auto& cluster = migration.cluster;
-    REQUIRE(migration.declare(vhost, "jobs", classic_queue()) == 201);
-    auto const plan = migration.rmqha({"queue", "migrate", "jobs", k_no_limit, "--in-place", "--plan"}).output;
-    bool const has_setting = !cluster.version().starts_with("3.");
-    CAPTURE(plan);
-    CHECK((plan.find("relaxed_checks_on_redeclaration") != std::string::npos) == has_setting);
-    REQUIRE(migration
-                .rmqha({"queue", "migrate", "jobs", k_no_limit, "--in-place", "--accept", "declare", "--accept",
-                        "default-exchange", "--yes"})
-                .status == 0);
-
-    auto const accepted = [&] {
-        std::vector<json> const clients{json::object(), {{"x-queue-type", "classic"}}, {{"x-queue-mode", "lazy"}}};
-        return std::ranges::count_if(clients, [&](json const& arguments) {
-            return migration.declare(vhost, "jobs", classic_queue(arguments)) == 204;
-        });
-    };
     auto const relax = [&](bool on) {
-        cluster.tool(1, {"rabbitmqctl", "eval",
-                         fmt::format("application:set_env(rabbit, quorum_relaxed_checks_on_redeclaration, {}).", on)});
+        for (int node = 1; node <= static_cast<int>(cluster.nodes().size()); ++node) {
+            cluster.tool(node,
+                         {"rabbitmqctl", "eval",
+                          fmt::format("application:set_env(rabbit, quorum_relaxed_checks_on_redeclaration, {}).", on)});
+        }
     };
-    CHECK(accepted() == 0);
+    auto const compare = [&](std::string const& queue, std::vector<std::string> options) {
+        REQUIRE(migration.declare(vhost, queue, classic_queue({{"x-queue-type", "classic"}})) == 201);
+        options.insert(options.begin(),
+                       {"queue", "migrate", queue, "--in-place", "--delivery-limit=9", "--accept", "default-exchange"});
+        auto plan = options;
+        plan.emplace_back("--plan");
+        auto const planned = migration.rmqha(plan);
+        options.insert(options.end(), {"--accept", "declare", "--yes"});
+        REQUIRE(migration.rmqha(options).status == 0);
+        bool const accepted = migration.declare(vhost, queue, classic_queue()) == 204 &&
+                              migration.declare(vhost, queue, classic_queue({{"x-queue-type", "classic"}})) == 204;
+        CAPTURE(queue, planned.output);
+        CHECK((planned.status == 0) == accepted);
+    };
+    compare("strict", {});
     relax(true);
-    CHECK(accepted() == (has_setting ? 3 : 0));
+    compare("relaxed", {"--relaxed"});
+    for (std::string const type : {"classic", "quorum"}) {
+        cluster.manage(1, "PUT", "/api/vhosts/" + vhost, json{{"default_queue_type", type}}.dump());
+        compare(type + "-by-default", {"--relaxed"});
+    }
     relax(false);
 }
 
@@ -261,8 +215,8 @@ TEST_CASE("a replacement in place that was killed while the queue had no binding
     REQUIRE(migration.cluster.manage(1, "POST", path, "{}").status == 201);
     REQUIRE(migration.rmqha({"publish", "-r", "jobs", "--lines", "-f", migration.numbered_lines(k_messages)}).status ==
             0);
-    std::vector<std::string> const start{"queue",      "migrate",  "jobs",    k_no_limit,
-                                         "--in-place", "--accept", "declare", "--yes"};
+    std::vector<std::string> const start{
+        "queue", "migrate", "jobs", k_no_limit, "--in-place", "--accept", "declare,default-exchange", "--yes"};
     auto resume = start;
     resume.emplace_back("--resume");
     CHECK_THAT(migration.rmqha(resume).errors, Contains("no interrupted run"));

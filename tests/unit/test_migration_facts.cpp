@@ -1,4 +1,3 @@
-#include "migration/bindings.hpp"
 #include "migration/facts.hpp"
 
 #include "support/catch.hpp"
@@ -50,40 +49,33 @@ TEST_CASE("consumers without their channels are not known")
     CHECK(management::problem_of(read) != nullptr);
 }
 
-TEST_CASE("queues are known without statistics, but not how many messages they hold")
+TEST_CASE("a queue that is down has no count of messages")
 {
-    auto const queues = answer(R"([{"name":"jobs","vhost":"/","type":"classic","durable":true,"auto_delete":true,
-                                   "exclusive":false,"arguments":{"x-max-length":5}}])");
-    auto const known = migration::read_queues(queues, answer(R"([{"name":"jobs","vhost":"/","messages":7}])"));
-    CHECK(management::value_of(known)->front().messages == std::uint64_t{7});
-    auto const unknown = migration::read_queues(queues, refused());
-    auto const& one = management::value_of(unknown)->front();
-    CHECK_FALSE(one.messages);
-    CHECK(one.auto_delete);
-    CHECK(one.queue.arguments.at("x-max-length") == "5");
+    auto const read = migration::read_messages(answer(
+        R"([{"name":"jobs","state":"running","messages":7},{"name":"gone","state":"down","messages":0},{"name":"mute"}])"));
+    CHECK(*management::value_of(read) == std::map<std::string, std::uint64_t>{{"jobs", 7}});
 }
 
-TEST_CASE("bindings are copied with their arguments, but for the default exchange's")
+TEST_CASE("the default exchange is only known to be unused where the broker counts all publishers")
 {
-    auto const read =
-        migration::read_bindings(answer(R"([{"source":"","routing_key":"jobs","arguments":{},"properties_key":"jobs"},
-                   {"source":"events","routing_key":"a.*","arguments":{"k":1},"properties_key":"a.%2A~x"}])"));
-    auto const* const all = management::value_of(read);
-    REQUIRE(all->size() == 1);
-    CHECK(all->front() == migration::Binding{"events", "a.*", R"({"k":1})", "a.%2A~x"});
-    CHECK(migration::body_of(all->front()) == R"({"arguments":{"k":1},"routing_key":"a.*"})");
-}
-
-TEST_CASE("publishes through the default exchange show in a queue's statistics, where there are any")
-{
-    auto const from = [](std::string const& exchange, double rate) {
-        return answer(fmt::format(
-            R"({{"incoming":[{{"exchange":{{"name":"{}"}},"stats":{{"publish_details":{{"rate":{}}}}}}}]}})", exchange,
-            rate));
+    auto const used = [](char const* exchange, char const* overview, char const* protocol) {
+        return migration::read_default_exchange_use(
+            answer(exchange), answer(overview), answer(fmt::format(R"([{{"name":"c","protocol":"{}"}}])", protocol)));
     };
-    CHECK(migration::read_direct_publishes(from("", 2.5)) == true);
-    CHECK(migration::read_direct_publishes(from("", 0)) == false);
-    CHECK(migration::read_direct_publishes(from("events", 2.5)) == false);
-    CHECK_FALSE(migration::read_direct_publishes(answer("{}")));
-    CHECK_FALSE(migration::read_direct_publishes(answer(R"({"incoming":[]})")));
+    constexpr auto* k_counting = R"({"rates_mode":"basic","disable_stats":false})";
+    CHECK(used("{}", k_counting, "AMQP 0-9-1") == false);
+    CHECK(used(R"({"message_stats":{"publish_in":1}})", k_counting, "AMQP 0-9-1") == true);
+    CHECK_FALSE(used("{}", k_counting, "AMQP 1-0").has_value());
+    CHECK_FALSE(used("{}", R"({"rates_mode":"none"})", "AMQP 0-9-1").has_value());
+    CHECK_FALSE(used("{}", R"({"rates_mode":"basic","disable_stats":true})", "AMQP 0-9-1").has_value());
+}
+
+TEST_CASE("shovels are known with their queues, and not at all when they cannot be listed")
+{
+    auto const shovels = answer(R"([{"name":"out","value":{"src-queue":"jobs","dest-exchange":"x"}}])");
+    auto const links = migration::read_links(shovels, answer(R"([{"name":"old"}])"));
+    CHECK(management::value_of(links)->names ==
+          std::set<std::string>{R"(federation upstream "old")", R"(shovel "out")"});
+    CHECK(management::value_of(links)->shovel_queues.at("jobs") == "out");
+    CHECK(management::problem_of(migration::read_links(shovels, refused())) != nullptr);
 }

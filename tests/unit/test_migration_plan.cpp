@@ -1,40 +1,91 @@
-#include "migration/in_place_policies.hpp"
-#include "migration/plan.hpp"
+#include "migration/beside.hpp"
+#include "migration/run.hpp"
 
 #include "support/catch.hpp"
 
+#include <algorithm>
+
 using namespace rmqha;
+using migration::Mode;
 using migration::Verdict;
+using topology::Kind;
 
 namespace {
 
-management::PolicyQueue classic(std::string name, management::PolicyDefinition arguments = {})
-{
-    management::PolicyQueue queue;
-    queue.vhost = "/";
-    queue.name = std::move(name);
-    queue.type = "classic";
-    queue.arguments = std::move(arguments);
-    return queue;
-}
+using Strings = std::vector<std::string>;
 
-migration::Facts facts_with(migration::QueueFacts queue, std::string version)
-{
-    migration::Facts facts{.version = std::move(version), .subscribers = std::vector<migration::Subscriber>{}};
-    facts.relaxed = true;
-    facts.delivery_limit = migration::k_unlimited;
-    facts.queues.push_back(std::move(queue));
-    return facts;
-}
+/// A vhost whose classic queues are to be migrated, with nothing in their way.
+struct Scene {
+    migration::Facts facts{.source = {.version = "3.13.7", .vhost = "/"},
+                           .target = {.version = "4.2.5", .vhost = "/"},
+                           .subscribers = std::vector<migration::Subscriber>{},
+                           .default_queue_type = "classic",
+                           .default_exchange_used = false,
+                           .relaxed = true,
+                           .delivery_limit = migration::k_unlimited};
+    migration::PlanOptions options{};
 
-/// "meaning x-max-priority": the verdict and what decided it.
-std::string judged(migration::Facts const& facts, std::set<std::string> accepted = {})
-{
-    auto const plan = plan_of(facts, {.accepted = std::move(accepted)});
-    auto const& one = plan.queues.front();
-    auto text = std::string(to_string(one.verdict));
-    return one.reasons.empty() || one.verdict == Verdict::ready ? text : text + " " + one.reasons.front().key;
-}
+    /// With the queue "jobs", which is bound to the exchange "work".
+    explicit Scene(std::string const& version, topology::Arguments arguments = {}, Mode mode = Mode::undecided)
+    {
+        facts.mode = mode;
+        facts.target.version = version;
+        facts.source.version = mode == Mode::elsewhere ? "3.13.7" : version;
+        facts.source.exchanges.push_back({.name = "work"});
+        add({.name = "jobs", .arguments = std::move(arguments)}, "work");
+    }
+
+    topology::Queue& jobs() { return facts.source.queues.front(); }
+
+    void add(topology::Queue queue, std::string const& exchange, std::uint64_t messages = 0)
+    {
+        facts.source.bindings.push_back(
+            {.source = exchange, .destination = {Kind::queue, queue.name}, .routing_key = queue.name});
+        facts.messages[queue.name] = messages;
+        if (queue.type == "classic") {
+            facts.queues.push_back(queue.name);
+        }
+        facts.source.queues.push_back(std::move(queue));
+    }
+
+    management::Policy& set(std::string name, double priority, management::PolicyDefinition definition)
+    {
+        return facts.source.policies.emplace_back(management::Policy{.vhost = "/",
+                                                                     .name = std::move(name),
+                                                                     .pattern = "^j",
+                                                                     .priority = priority,
+                                                                     .definition = std::move(definition)});
+    }
+
+    migration::Plan plan()
+    {
+        if (facts.mode != Mode::elsewhere) {
+            facts.target = facts.source;
+        }
+        return plan_of(facts, options);
+    }
+
+    migration::QueueVerdict verdict()
+    {
+        auto const all = plan().queues;
+        return *std::ranges::find(all, jobs().name, &migration::QueueVerdict::name);
+    }
+
+    /// "meaning x-max-priority": the verdict and what decided it.
+    std::string judged()
+    {
+        auto const one = verdict();
+        auto text = std::string(to_string(one.verdict));
+        return one.reasons.empty() || one.verdict == Verdict::ready ? text : text + " " + one.reasons.front().key;
+    }
+
+    /// What the queue "jobs" does in the target when all that the plan needs is declared there.
+    topology::QueueBehavior behavior_in_target()
+    {
+        topology::Model const model(with(facts.target, plan().declarations));
+        return model.behavior(*model.queue("jobs"));
+    }
+};
 
 migration::Subscriber subscriber()
 {
@@ -46,88 +97,122 @@ migration::Subscriber subscriber()
             .prefetch = 10};
 }
 
-management::Policy policy_named(std::string name, management::PolicyDefinition definition)
+Strings names_in(auto const& objects)
 {
-    return {.vhost = "/", .name = std::move(name), .pattern = "^j", .definition = std::move(definition)};
+    Strings names;
+    for (auto const& one : objects) {
+        names.push_back(one.name);
+    }
+    return names;
+}
+
+Strings keys_in(std::vector<topology::Difference> const& differences)
+{
+    Strings keys;
+    std::ranges::transform(differences, std::back_inserter(keys), &topology::Difference::key);
+    return keys;
 }
 
 } // namespace
 
-TEST_CASE("what no quorum queue can be stays classic")
+TEST_CASE("what no quorum queue can be stays classic", "[migration]")
 {
-    migration::QueueFacts queue{.queue = classic("jobs")};
-    CHECK(judged(facts_with(queue, "4.3.6")) == "ready");
-    queue.durable = false;
-    CHECK(judged(facts_with(queue, "4.3.6")) == "stays-classic transient");
-    queue.auto_delete = true;
-    CHECK(judged(facts_with(queue, "4.3.6")) == "stays-classic auto-delete");
-    queue.queue.exclusive = true;
-    CHECK(judged(facts_with(queue, "4.3.6")) == "stays-classic exclusive");
-    CHECK(judged(facts_with({.queue = classic("amq.gen-x")}, "4.3.6")) == "stays-classic server-named");
-    queue.queue.type = "quorum";
-    CHECK(judged(facts_with(queue, "4.3.6")) == "done");
+    Scene scene("4.3.6");
+    CHECK(scene.judged() == "ready");
+    scene.jobs().durable = false;
+    CHECK(scene.judged() == "stays-classic transient");
+    scene.jobs().auto_delete = true;
+    CHECK(scene.judged() == "stays-classic auto-delete");
+    scene.jobs().exclusive = true;
+    CHECK(scene.judged() == "stays-classic exclusive");
+    CHECK_FALSE(scene.plan().ready);
+    scene.options.named = false; // --all skips it
+    CHECK(scene.plan().ready);
+    scene.jobs().type = "quorum";
+    CHECK(scene.judged() == "done");
 }
 
-TEST_CASE("priorities change their meaning before RabbitMQ 4.3, unless that is accepted")
+TEST_CASE("queues of plugins are not migrated unasked", "[migration]")
 {
-    migration::QueueFacts const queue{.queue = classic("jobs", {{"x-max-priority", "10"}})};
-    CHECK(judged(facts_with(queue, "3.13.7")) == "meaning x-max-priority");
-    CHECK(judged(facts_with(queue, "4.0.5")) == "meaning x-max-priority");
-    CHECK(judged(facts_with(queue, "4.0.5"), {"x-max-priority"}) == "ready");
-    CHECK(judged(facts_with(queue, "4.3.6")) == "ready");
+    Scene scene("3.13.7");
+    scene.facts.links = migration::Links{.shovel_queues = {{"jobs", "out"}}};
+    CHECK(scene.judged() == "clients shovel");
+    scene.facts.messages["mqtt-subscription-dev1qos1"] = 0;
+    scene.facts.queues = {scene.jobs().name = "mqtt-subscription-dev1qos1"};
+    CHECK(scene.judged() == "stays-classic plugin-queue");
+    scene.options.accepted = {"plugin-queue"};
+    CHECK(scene.judged() == "ready");
 }
 
-TEST_CASE("reject-publish-dlx changes its meaning, be it by argument or by policy")
+TEST_CASE("priorities change their meaning before RabbitMQ 4.3, unless that is accepted", "[migration]")
 {
-    CHECK(judged(facts_with({.queue = classic("jobs", {{"x-overflow", R"("reject-publish-dlx")"}})}, "4.3.6")) ==
+    topology::Arguments const arguments{{"x-max-priority", "10"}};
+    CHECK(Scene("3.13.7", arguments).judged() == "meaning x-max-priority");
+    Scene scene("4.0.5", arguments);
+    CHECK(scene.judged() == "meaning x-max-priority");
+    scene.options.accepted = {"x-max-priority"};
+    CHECK(scene.judged() == "ready");
+    CHECK(Scene("4.3.6", arguments).judged() == "ready");
+    CHECK(Scene("4.3.6", {{"x-max-priority", "100"}}).judged() == "meaning x-max-priority");
+}
+
+TEST_CASE("reject-publish-dlx changes its meaning, and never becomes drop-head", "[migration]")
+{
+    CHECK(Scene("4.3.6", {{"x-overflow", R"("reject-publish-dlx")"}, {"x-max-length", "9"}}).judged() ==
           "meaning x-overflow");
-    auto facts = facts_with({.queue = classic("jobs")}, "4.3.6");
-    facts.policies = {policy_named("limits", {{"overflow", R"("reject-publish-dlx")"}, {"max-length", "10"}})};
-    CHECK(judged(facts) == "meaning x-overflow");
+    Scene scene("4.2.5", {}, Mode::elsewhere);
+    scene.set("limits", 0, {{"overflow", R"("reject-publish-dlx")"}, {"max-length", "10"}});
+    CHECK(scene.judged() == "meaning x-overflow");
+    CHECK(scene.behavior_in_target().overflow == topology::Overflow::reject_publish);
+    CHECK(scene.behavior_in_target().unknown.empty());
 }
 
-TEST_CASE("limits that quorum queues of old brokers lack keep a queue classic")
+TEST_CASE("limits that quorum queues of old brokers lack keep a queue classic", "[migration]")
 {
-    migration::QueueFacts const ttl{.queue = classic("jobs", {{"x-message-ttl", "60000"}})};
-    CHECK(judged(facts_with(ttl, "3.8.9")) == "stays-classic x-message-ttl");
-    CHECK(judged(facts_with(ttl, "3.9.0")) == "stays-classic x-message-ttl");
-    CHECK(judged(facts_with(ttl, "3.10.8")) == "ready");
-    migration::QueueFacts const overflow{.queue = classic("jobs", {{"x-overflow", R"("reject-publish")"}})};
-    CHECK(judged(facts_with(overflow, "3.8.9")) == "stays-classic x-overflow");
-    CHECK(judged(facts_with(overflow, "3.9.0")) == "ready");
+    topology::Arguments const ttl{{"x-message-ttl", "60000"}};
+    CHECK(Scene("3.8.9", ttl).judged() == "stays-classic x-message-ttl");
+    CHECK(Scene("3.9.0", ttl).judged() == "stays-classic x-message-ttl");
+    CHECK(Scene("3.10.8", ttl).judged() == "clients declare");
+    CHECK(Scene("3.8.9", {{"x-overflow", R"("reject-publish")"}}).judged() == "stays-classic x-overflow");
 }
 
-TEST_CASE("a queue that expires without use could be deleted while its consumers are switched")
+TEST_CASE("a queue that expires without use could be deleted while its consumers are switched", "[migration]")
 {
-    migration::QueueFacts const queue{.queue = classic("jobs", {{"x-expires", "60000"}})};
-    CHECK(judged(facts_with(queue, "4.3.6")) == "meaning x-expires");
-    CHECK(judged(facts_with(queue, "4.3.6"), {"x-expires"}) == "ready");
+    Scene scene("4.3.6", {{"x-expires", "60000"}});
+    CHECK(scene.judged() == "meaning x-expires");
+    scene.options.accepted = {"x-expires"};
+    CHECK(scene.judged() == "ready");
 }
 
-TEST_CASE("programs that declare the queue need a setting, where there is one, or a change")
+TEST_CASE("a queue is only ready when both forms of its old declare are accepted", "[migration]")
 {
-    auto facts = facts_with({.queue = classic("jobs")}, "3.10.8");
-    facts.relaxed = false;
-    facts.subscribers = std::vector{subscriber()};
-    CHECK(judged(facts) == "clients declare");
-    CHECK(plan_of(facts, {}).queues.front().reasons.front().clients ==
-          std::vector<std::string>{"app@10.0.0.5:44934 (billing)"});
-    facts.version = "3.11.15";
-    CHECK(judged(facts) == "clients declare");
-    facts.version = "3.11.16";
-    CHECK(judged(facts) == "configuration declare");
-    facts.quorum_vhosts = {"/"};
-    CHECK(judged(facts) == "configuration declare");
-    facts.version = "4.0.5";
-    CHECK(judged(facts) == "ready");
+    auto const judged = [](std::string const& version, std::string const& default_type, bool relaxed) {
+        Scene scene(version);
+        scene.facts.default_queue_type = default_type;
+        scene.facts.relaxed = relaxed;
+        scene.facts.delivery_limit = 5;
+        return scene.judged();
+    };
+    CHECK(judged("3.11.15", "classic", true) == "clients declare");
+    CHECK(judged("3.11.16", "classic", false) == "configuration declare");
+    CHECK(judged("3.13.7", "classic", true) == "ready");
+    CHECK(judged("3.13.7", "", true) == "configuration declare"); // the relaxed check needs a type
+    CHECK(judged("4.0.5", "", true) == "ready");
+    CHECK(judged("4.2.5", "quorum", true) == "configuration declare"); // the delivery limit is compared
+
+    Scene scene("3.13.7");
+    scene.facts.default_queue_type = "quorum";
+    CHECK(scene.judged() == "ready");
+    scene.facts.relaxed = false;
+    CHECK_THAT(scene.verdict().reasons.front().text, Catch::Contains("with x-queue-type classic"));
 }
 
-TEST_CASE("consumers that a quorum queue would not serve as before have to change")
+TEST_CASE("consumers that a quorum queue would not serve as before have to change", "[migration]")
 {
-    auto const with = [](migration::Subscriber one, std::string version) {
-        auto facts = facts_with({.queue = classic("jobs")}, std::move(version));
-        facts.subscribers = std::vector{std::move(one)};
-        return judged(facts);
+    auto const with = [](migration::Subscriber one, std::string const& version) {
+        Scene scene(version);
+        scene.facts.subscribers = std::vector{std::move(one)};
+        return scene.judged();
     };
     auto one = subscriber();
     CHECK(with(one, "4.0.5") == "ready");
@@ -142,98 +227,218 @@ TEST_CASE("consumers that a quorum queue would not serve as before have to chang
     CHECK(with(one, "4.0.5") == "ready");
     one.exclusive = true;
     CHECK(with(one, "4.3.6") == "clients exclusive-consumer");
+
+    Scene old("3.10.8");
+    old.facts.subscribers = std::vector{subscriber()};
+    CHECK(old.verdict().reasons.front().clients == Strings{"app@10.0.0.5:44934 (billing)"});
 }
 
-TEST_CASE("without an answer on consumers nothing is called ready")
+TEST_CASE("what is not known is never ready", "[migration]")
 {
-    auto facts = facts_with({.queue = classic("jobs")}, "4.3.6");
-    facts.subscribers = management::Problem{management::Problem::Kind::permission, "user lacks the tag monitoring"};
-    CHECK(judged(facts) == "unknown consumers");
-    CHECK_FALSE(plan_of(facts, {}).ready());
+    Scene scene("4.3.6");
+    scene.facts.subscribers =
+        management::Problem{management::Problem::Kind::permission, "user lacks the tag monitoring"};
+    CHECK(scene.judged() == "unknown consumers");
+    CHECK_FALSE(scene.plan().ready);
+    CHECK(Scene("4.3.6", {{"x-message-deduplication", "true"}}).judged() == "unknown x-message-deduplication");
+
+    Scene hashed("4.2.5", {}, GENERATE(Mode::in_place, Mode::elsewhere));
+    hashed.facts.source.exchanges.front().type = "x-random";
+    CHECK(keys_in(hashed.plan().obstacles) == Strings{"x-random"});
+    CHECK_THROWS_WITH(ready_queues(hashed.plan()), Catch::Contains("type x-random"));
+    hashed.facts.source.exchanges.front().type = "x-consistent-hash";
+    REQUIRE(hashed.plan().differences.size() == 1);
+    CHECK_THAT(hashed.plan().differences.front().text, Catch::Contains("order of the bindings"));
 }
 
-TEST_CASE("a policy with mirrors is split, so that its limits also apply to quorum queues")
+TEST_CASE("a binding that cannot be reproduced is refused, whatever is accepted", "[migration]")
 {
-    auto facts = facts_with({.queue = classic("jobs")}, "3.13.7");
-    facts.policies = {policy_named("ha", {{"ha-mode", R"("all")"}, {"max-length", "10"}, {"queue-mode", R"("lazy")"}})};
-    auto const plan = plan_of(facts, {});
+    Scene scene("3.13.7");
+    scene.facts.source.bindings.front().arguments = {{"n", "4"}};
+    scene.facts.source.bindings.front().properties_key = "jobs~TJ4l9g";
+    scene.options.accepted = {"binding"};
+    CHECK(scene.judged() == "unknown binding");
+}
+
+TEST_CASE("a queue that is down is not ready, and does not hold up the others", "[migration]")
+{
+    Scene scene("3.13.7");
+    scene.add({.name = "other"}, "work");
+    scene.facts.messages.erase("jobs");
+    CHECK(scene.judged() == "unknown down");
+    CHECK(ready_queues(scene.plan()) == Strings{"other"});
+}
+
+TEST_CASE("a policy with mirrors is split, so that its limits also apply to quorum queues", "[migration]")
+{
+    Scene scene("3.13.7");
+    scene.set("ha", 0, {{"ha-mode", R"("all")"}, {"max-length", "10"}, {"queue-mode", R"("lazy")"}});
+    auto const plan = scene.plan();
     REQUIRE(plan.policies.size() == 1);
     auto const& split = plan.policies.front();
-    CHECK(split.queues == std::vector<std::string>{"jobs"});
+    CHECK(split.queues == Strings{"jobs"});
     CHECK(split.after.name == "ha-quorum");
     CHECK(split.after.apply_to == "quorum_queues");
     CHECK(split.after.definition == management::PolicyDefinition{{"max-length", "10"}});
-
-    facts.version = "3.10.8"; // cannot name a type: by name, above the old one
-    facts.queues.front().queue.name = "j.obs";
-    auto const old = plan_of(facts, {}).policies.front().after;
-    CHECK(old.apply_to == "queues");
-    CHECK(old.pattern == "^(j\\.obs)$");
-    CHECK(old.priority == 1);
-
-    facts.policies = {policy_named("limits", {{"max-length", "10"}})};
-    CHECK(plan_of(facts, {}).policies.empty());
+    CHECK(scene.judged() == "configuration policy");
+    scene.facts.source.policies.push_back(split.after);
+    CHECK(scene.judged() == "ready");
+    CHECK(scene.plan().policies.empty());
 }
 
-TEST_CASE("queues for dead letters are migrated first, then those with few messages")
+TEST_CASE("a policy names its queues where it cannot name their type, or would change others", "[migration]")
 {
-    auto facts = facts_with({.queue = classic("big"), .messages = 5000}, "4.3.6");
-    facts.queues.push_back(
-        {.queue = classic("small", {{"x-dead-letter-exchange", R"("")"}, {"x-dead-letter-routing-key", R"("dead")"}}),
-         .messages = 10});
-    facts.queues.push_back({.queue = classic("dead"), .messages = 9000});
-    auto const plan = plan_of(facts, {});
-    std::vector<std::string> names;
-    for (auto const& one : plan.queues) {
-        names.push_back(one.facts->queue.name);
-    }
-    CHECK(names == std::vector<std::string>{"dead", "small", "big"});
-    CHECK(plan.messages == 14'010);
+    bool const old = GENERATE(true, false);
+    Scene scene(old ? "3.10.8" : "3.13.7");
+    scene.set("ha", 0, {{"ha-mode", R"("all")"}, {"max-length", "10"}});
+    scene.add({.name = "j.2"}, "work");
+    scene.add({.name = "journal", .type = "quorum"}, "work");
+    auto const plan = scene.plan();
+    REQUIRE(plan.policies.size() == 1);
+    CHECK(plan.policies.front().after.apply_to == (old ? "queues" : "quorum_queues"));
+    CHECK(plan.policies.front().after.pattern == "^(j\\.2|jobs)$");
+    CHECK(plan.policies.front().after.priority == 1);
+    CHECK(plan.differences.empty());
+}
+
+TEST_CASE("a policy that one with only mirrors outranked does not take over the quorum queue", "[migration]")
+{
+    Scene scene("4.2.5", {}, Mode::elsewhere);
+    scene.set("ha", 5, {{"ha-mode", R"("all")"}});
+    scene.set("cap", 0, {{"max-length", "100"}}).pattern = ".*";
+    scene.add({.name = "other"}, "work");
+    CHECK(scene.judged() == "ready");
+    CHECK_FALSE(scene.behavior_in_target().max_length);
+    CHECK(names_in(scene.plan().declarations.policies) == Strings{"cap", "ha-quorum"});
+
+    scene.facts.target = with(scene.facts.target, scene.plan().declarations); // the next run adds nothing
+    auto const again = scene.plan().declarations;
+    CHECK(again.policies.size() + again.exchanges.size() + again.queues.size() + again.bindings.size() == 0);
+
+    scene.facts.mode = Mode::in_place;
+    CHECK(scene.judged() == "configuration policy");
+}
+
+TEST_CASE("a limit of the target's own is a difference, and is not overruled", "[migration]")
+{
+    Scene scene("4.2.5", {}, Mode::elsewhere);
+    scene.facts.target.policies = {{.vhost = "/", .name = "cap", .pattern = ".*", .definition = {{"max-length", "5"}}}};
+    CHECK(scene.judged() == "meaning max-length");
+    CHECK(scene.plan().declarations.policies.empty());
+}
+
+TEST_CASE("all that a message can reach comes along, or is named", "[migration]")
+{
+    Scene scene("4.2.5", {{"x-dead-letter-exchange", R"("dlx")"}}, Mode::elsewhere);
+    scene.facts.source.exchanges.push_back({.name = "dlx", .type = "fanout"});
+    scene.facts.source.exchanges.push_back({.name = "rest", .type = "fanout"});
+    scene.facts.source.exchanges.push_back({.name = "apart"});
+    scene.set("ae", 0, {{"alternate-exchange", R"("rest")"}}).pattern = "^work$";
+    scene.add({.name = "dead"}, "dlx");
+    scene.add({.name = "unrouted", .type = "quorum", .arguments = {{"x-delivery-limit", "5"}}}, "rest");
+    scene.add({.name = "reply", .auto_delete = true}, "work");
+    scene.facts.links = migration::Links{.names = {"shovel \"out\""}};
+    scene.options.named = false;
+    auto plan = scene.plan();
+    CHECK(plan.ready);
+    CHECK_THAT(names_in(plan.declarations.exchanges), Catch::UnorderedEquals(Strings{"work", "dlx", "rest"}));
+    CHECK_THAT(names_in(plan.declarations.queues), Catch::UnorderedEquals(Strings{"jobs", "dead", "unrouted"}));
+    CHECK(names_in(plan.declarations.policies) == Strings{"ae"});
+    CHECK(keys_in(plan.differences) == Strings{"temporary", "companion", "links"});
+
+    scene.facts.queues = {"jobs"};
+    CHECK(scene.judged() == "meaning dead-letters");
+    CHECK(keys_in(scene.plan().obstacles) == Strings{"route"});
+}
+
+TEST_CASE("a queue of the target that cannot take the place of a classic one is refused", "[migration]")
+{
+    Scene scene("4.2.5", {}, Mode::elsewhere);
+    scene.facts.target.queues = {{.name = "jobs"}};
+    CHECK(scene.judged() == "meaning target");
+    scene.facts.target.queues.front().type = "quorum"; // without the delivery limit
+    CHECK(scene.judged() == "meaning target");
+}
+
+TEST_CASE("queues for dead letters are migrated first, then those with few messages", "[migration]")
+{
+    Scene scene("4.3.6", {{"x-dead-letter-exchange", R"("")"}, {"x-dead-letter-routing-key", R"("dead")"}});
+    scene.add({.name = "big"}, "work", 5000);
+    scene.add({.name = "dead"}, "work", 9000);
+    auto const plan = scene.plan();
+    CHECK(names_in(plan.queues) == Strings{"dead", "jobs", "big"});
+    CHECK(plan.messages == 14'000);
     CHECK(plan.time_to_move == std::chrono::seconds(14));
 }
 
-TEST_CASE("the default delivery limit of RabbitMQ 4 is not ready until somebody has dealt with it")
+TEST_CASE("the default delivery limit of RabbitMQ 4 is not ready until somebody has dealt with it", "[migration]")
 {
-    auto facts = facts_with({.queue = classic("jobs")}, "4.0.5");
-    CHECK(plan_of(facts, {}).added_arguments == management::PolicyDefinition{{"x-delivery-limit", "-1"}});
-    facts.version = "3.13.7";
-    CHECK(plan_of(facts, {}).added_arguments.empty());
-    facts.delivery_limit = 5;
-    CHECK(plan_of(facts, {}).added_arguments == management::PolicyDefinition{{"x-delivery-limit", "5"}});
-    facts.delivery_limit.reset();
-    CHECK(judged(facts) == "ready");
-    facts.version = "4.0.5";
-    CHECK(judged(facts) == "meaning x-delivery-limit");
-    facts.policies = {policy_named("ha", {{"ha-mode", R"("all")"}, {"dead-letter-exchange", R"("dead")"}})};
-    CHECK(judged(facts) == "ready");
-    facts.policies.front().definition["expires"] = "1000";
-    CHECK(judged(facts) == "meaning x-expires");
+    auto const limit = [](std::string const& version, std::int64_t chosen) {
+        Scene scene(version, {}, Mode::elsewhere);
+        scene.facts.delivery_limit = chosen;
+        return scene.plan().declarations.queues.front().arguments["x-delivery-limit"];
+    };
+    CHECK(limit("4.0.5", migration::k_unlimited) == "-1");
+    CHECK(limit("3.13.7", migration::k_unlimited).empty());
+    CHECK(limit("3.13.7", 5) == "5");
+
+    Scene scene("4.0.5");
+    scene.facts.delivery_limit.reset();
+    CHECK(scene.judged() == "meaning x-delivery-limit");
+    scene.set("dead", 0, {{"dead-letter-exchange", R"("amq.fanout")"}});
+    CHECK(scene.judged() == "meaning x-delivery-limit"); // no queue is bound to it
+    scene.add({.name = "dead", .type = "quorum"}, "amq.fanout");
+    CHECK(scene.judged() == "ready");
 }
 
-TEST_CASE("no queue is replaced in place while a policy would drop messages from its spare queue")
+TEST_CASE("the spare queue keeps messages, and dead-letters those that expire as the old queue would", "[migration]")
+{
+    Scene scene("4.2.5", {{"x-dead-letter-exchange", R"("work")"}, {"x-overflow", R"("reject-publish")"}},
+                Mode::in_place);
+    CHECK_FALSE(scene.verdict().spare.shield);
+    scene.set("cap", 0, {{"max-length", "100"}, {"message-ttl", "500"}, {"dead-letter-routing-key", R"("late")"}});
+    auto const spare = scene.verdict().spare;
+    REQUIRE(spare.shield);
+    auto policies = scene.facts.source.policies;
+    policies.push_back(*spare.shield);
+    auto behavior =
+        topology::Policies("4.2.5", "/", policies)
+            .behavior(topology::Queue{.name = "jobs.rmqha", .type = "quorum", .arguments = spare.arguments});
+    CHECK(behavior.dead_letter_exchange == "work");
+    CHECK(behavior.dead_letter_routing_key == "late");
+    CHECK_FALSE(behavior.message_ttl);
+    CHECK_FALSE(behavior.max_length);
+    CHECK_FALSE(behavior.delivery_limit);
+}
+
+TEST_CASE("no queue is replaced in place while an operator policy would drop messages from its spare queue",
+          "[migration]")
 {
     std::string const key = GENERATE("max-length", "max-length-bytes", "message-ttl");
-    auto own = policy_named("own", {{key, "1000"}});
+    Scene scene("3.13.7", {}, Mode::in_place);
+    scene.set("all", 0, {{key, "10"}}).kind = management::PolicyKind::operator_policy;
+    CHECK(scene.judged() == "ready");
+    auto& own = scene.set("own", 1, {{key, "1000"}});
+    own.kind = management::PolicyKind::operator_policy;
     own.pattern = "^jobs$";
-    own.priority = 1;
-    auto const check = [](std::vector<management::Policy> policies) {
-        migration::check_spare_policies(classic("jobs"), {std::move(policies), policy::rules_of("3.13.7")});
-    };
-    CHECK_NOTHROW(check({policy_named("all", {{key, "10"}})}));
-    CHECK_THROWS_WITH(check({own, policy_named("all", {{key, "10"}})}), Catch::Contains(key));
-    CHECK_THROWS_WITH(check({policy_named("all", {{"expires", "10"}})}), Catch::Contains("expires"));
+    CHECK(scene.judged() == "meaning spare-queue");
 }
 
-TEST_CASE("no queue is replaced in place before the policy that keeps its limits is set")
+TEST_CASE("no queue is replaced in place unless it is known that nothing comes through the default exchange",
+          "[migration]")
 {
-    auto facts = facts_with({.queue = classic("jobs")}, GENERATE("3.10.8", "3.13.7"));
-    auto const check = [&] {
-        check_split_policies(classic("jobs"), plan_of(facts, {}), {facts.policies, policy::rules_of(facts.version)});
-    };
-    facts.policies = {policy_named("ha", {{"ha-mode", R"("all")"}})};
-    CHECK_NOTHROW(check());
-    facts.policies.front().definition["max-length"] = "10";
-    CHECK_THROWS_WITH(check(), Catch::Contains("would lose max-length"));
-    facts.policies.push_back(plan_of(facts, {}).policies.front().after);
-    CHECK_NOTHROW(check());
+    Scene scene("3.13.7", {}, Mode::in_place);
+    CHECK(scene.judged() == "ready");
+    scene.facts.default_exchange_used = std::nullopt;
+    CHECK(scene.judged() == "unknown default-exchange");
+    scene.options.accepted = {"default-exchange"};
+    CHECK(scene.judged() == "ready");
+    scene.add({.name = "retry",
+               .arguments = {{"x-dead-letter-exchange", R"("")"}, {"x-dead-letter-routing-key", R"("jobs")"}}},
+              "work");
+    CHECK(scene.judged() == "meaning dead-letters");
+
+    Scene unbound("3.13.7", {}, Mode::in_place);
+    unbound.facts.source.bindings.clear();
+    CHECK(unbound.judged() == "clients default-exchange");
 }

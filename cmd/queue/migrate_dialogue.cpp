@@ -1,0 +1,226 @@
+#include "cmd/queue/migrate_dialogue.hpp"
+
+#include "cmd/cli/procedures.hpp"
+#include "cmd/policy/commands.hpp"
+#include "cmd/queue/migrate_page.hpp"
+#include "cmd/queue/move_page.hpp"
+#include "migration/beside.hpp"
+#include "migration/in_place.hpp"
+#include "migration/run.hpp"
+
+#include "base/shell.hpp"
+#include "base/units.hpp"
+#include "config/configuration.hpp"
+#include "output/json.hpp"
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+
+namespace rmqha::cmd {
+
+namespace {
+
+using migration::Verdict;
+
+void answer_outcome(Context& context, std::string const& queue, char const* outcome)
+{
+    if (context.wants_table()) {
+        context.console.answer_line(fmt::format("{}: {}", queue, outcome));
+    } else {
+        context.console.answer(output::to_text(
+            {{"schema_version", 1}, {"vhost", context.settings().vhost}, {"name", queue}, {"outcome", outcome}},
+            false));
+    }
+}
+
+std::vector<std::string> migration_steps(PlannedMigration const& planned, std::string const& queue)
+{
+    auto const& way = planned.way;
+    if (way.rollback) {
+        std::vector<std::string> steps{"move the messages back to the classic queue"};
+        if (way.in_place) {
+            steps.insert(steps.begin(), "declare the classic queue again if it is deleted already");
+        }
+        return steps;
+    }
+    if (way.in_place) {
+        auto const found = std::ranges::find(planned.plan.queues, queue, &migration::QueueVerdict::name);
+        return migration::steps_to_replace(queue,
+                                           found == planned.plan.queues.end() ? migration::Spare{} : found->spare);
+    }
+    auto steps = migration::steps_beside(queue);
+    if (way.prepare) {
+        steps.pop_back(); // messages stay
+    }
+    return steps;
+}
+
+void answer_steps(Context& context, std::string const& queue, std::vector<std::string> const& steps)
+{
+    if (!context.wants_table()) {
+        context.console.answer(output::to_text(
+            {{"schema_version", 1}, {"vhost", context.settings().vhost}, {"name", queue}, {"steps", steps}}, false));
+        return;
+    }
+    context.console.answer_line(queue + ":");
+    for (auto const& step : steps) {
+        context.console.answer_line("  " + step);
+    }
+}
+
+/// What the run leaves out, so that nobody takes it for migrated.
+void note_omissions(Context& context, PlannedMigration const& planned)
+{
+    for (auto const& one : planned.plan.queues) {
+        if (one.verdict == Verdict::stays_classic) {
+            context.console.note(fmt::format("{} stays a classic queue: {}", one.name, one.reasons.front().text));
+        } else if (one.verdict == Verdict::done && std::ranges::count(planned.begun, one.name) == 0) {
+            context.console.note(fmt::format("{} is not a classic queue", one.name));
+        } else if (one.is_down()) {
+            context.console.warn(fmt::format("{} is skipped: the queue does not answer; is its node down?", one.name));
+        }
+    }
+    for (auto const& one : planned.plan.differences) {
+        if (one.impact == topology::Impact::note) {
+            context.console.note(fmt::format("{}: {}", title_of(one.object), one.text));
+        }
+    }
+}
+
+std::vector<std::string> queues_to_migrate(Context& context, PlannedMigration const& planned)
+{
+    auto queues = planned.begun;
+    auto const add = [&](std::string const& name) {
+        if (std::ranges::count(planned.begun, name) == 0) {
+            queues.push_back(name);
+        }
+    };
+    if (!planned.way.rollback) {
+        std::ranges::for_each(migration::ready_queues(planned.plan), add);
+        note_omissions(context, planned);
+        return queues;
+    }
+    for (auto const& one : planned.plan.queues) {
+        if (!planned.way.in_place && one.verdict != Verdict::stays_classic) {
+            add(one.name);
+        } else if (one.verdict == Verdict::done && std::ranges::count(planned.begun, one.name) == 0) {
+            throw migration::too_late_to_restore(one.name);
+        }
+    }
+    return queues;
+}
+
+std::string migration_question(std::vector<std::string> const& queues, MigrationWay const& way)
+{
+    auto const what = queues.size() == 1 ? fmt::format("queue \"{}\"", queues.front())
+                                         : fmt::format("{} queues", base::format_count(queues.size()));
+    return way.rollback   ? "roll back " + what
+           : way.in_place ? fmt::format("replace {} by quorum queues of the same name", what)
+                          : fmt::format("migrate {}", what);
+}
+
+migration::Mover mover_for(output::Console& console, MigrationWay const& way)
+{
+    return {.verify = way.verify,
+            .progress = [&console] { return progress_line(console, transfer::MoveOrder{}.window); },
+            .report =
+                [&console](transfer::MoveReport const& report) {
+                    auto text = report_text(report, output::Format::table);
+                    text.pop_back();
+                    console.note(text);
+                }};
+}
+
+/// Returns whether no message has stayed behind.
+bool execute(Context& context, PlannedMigration const& planned, migration::Run& run,
+             std::vector<std::string> const& queues)
+{
+    auto const& way = planned.way;
+    if (way.in_place) {
+        return way.rollback ? run.restore(queues) : run.replace(planned.plan, queues);
+    }
+    if (way.rollback) {
+        bool const complete = run.move_back(*planned.target, queues);
+        context.console.note("the quorum queues are still there; delete them when nobody uses them");
+        return complete;
+    }
+    run.prepare(*planned.target, planned.plan);
+    if (way.prepare) {
+        for (auto const& queue : queues) {
+            answer_outcome(context, queue, "prepared");
+        }
+        context.console.note(
+            "next: switch the consumers, then the publishers; then run the same command without --prepare");
+        return true;
+    }
+    bool const complete = run.move(*planned.target, queues);
+    context.console.note(
+        complete ? "run the same command again after the last publisher was switched; then delete the classic queues"
+                 : "keep the classic queues, and run the same command again");
+    return complete;
+}
+
+} // namespace
+
+void show_migration_plan(Context& context, migration::Facts const& facts, migration::Plan const& plan)
+{
+    MigrationReport report{.version = facts.target.version,
+                           .plan = plan,
+                           .policy_commands = {},
+                           .sets_policies = facts.mode == migration::Mode::elsewhere};
+    auto const cluster = report.sets_policies ? std::vector<std::string>{} : context.configuration().cluster_flags();
+    for (auto const& split : plan.policies) {
+        auto words = set_command(split.after);
+        words.insert(words.end(), cluster.begin(), cluster.end());
+        report.policy_commands.push_back(base::shell_line(words));
+    }
+    auto& console = context.console;
+    if (!context.wants_table()) {
+        console.answer(migration_json(report, context.format() == output::Format::json));
+    } else if (!plan.queues.empty()) {
+        console.answer(migration_page(report, console.layout()));
+    }
+}
+
+base::ExitCode run_migration(Context& context, PlannedMigration const& planned)
+{
+    auto const& way = planned.way;
+    auto& console = context.console;
+    auto journal = journal_of(context, "migration " + context.settings().vhost);
+    if (way.resume && planned.begun.empty() && !journal.is_unfinished()) {
+        throw nothing_to_resume();
+    }
+    auto const queues = queues_to_migrate(context, planned);
+    bool const skipped = !way.rollback && std::ranges::any_of(planned.plan.queues, &migration::QueueVerdict::is_down);
+    if (queues.empty()) {
+        console.note(way.rollback && way.in_place ? "no interrupted migration to roll back" : "nothing to do");
+        return skipped ? base::ExitCode::no : base::ExitCode::ok;
+    }
+    migration::Run run(context, std::move(journal), mover_for(console, way),
+                       [&](std::string const& queue, char const* outcome) { answer_outcome(context, queue, outcome); });
+    if (!context.dry_run()) {
+        run.lock();
+    }
+    if (way.in_place) {
+        run.check_unused(queues, way.rollback ? "quorum" : "classic");
+    }
+    if (context.dry_run()) {
+        for (auto const& queue : queues) {
+            answer_steps(context, queue, migration_steps(planned, queue));
+        }
+        return base::ExitCode::ok;
+    }
+    if (!context.confirmed(migration_question(queues, way))) {
+        console.note("nothing was changed");
+        return base::ExitCode::no;
+    }
+    if (!execute(context, planned, run, queues) || skipped) {
+        return base::ExitCode::partial;
+    }
+    run.finish();
+    return base::ExitCode::ok;
+}
+
+} // namespace rmqha::cmd

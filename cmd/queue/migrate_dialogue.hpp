@@ -1,0 +1,38 @@
+#pragma once
+
+#include "cmd/cli/command.hpp"
+#include "migration/plan.hpp"
+#include "session/other_session.hpp"
+
+#include <string>
+#include <vector>
+
+namespace rmqha::cmd {
+
+/// Where the quorum queues will be, and how far it goes.
+struct MigrationWay {
+    bool in_place = false;
+    session::Elsewhere target;
+    bool prepare = false;
+    bool rollback = false;
+    bool verify = false;
+    bool resume = false;
+
+    bool elsewhere() const { return !target.vhost.empty() || !target.context.empty(); }
+};
+
+struct PlannedMigration {
+    migration::Plan const& plan;
+    MigrationWay const& way;
+    session::Session* target;              ///< null: in place
+    std::vector<std::string> const& begun; ///< queues whose replacement in place was interrupted
+};
+
+/// Answers --plan.
+void show_migration_plan(Context& context, migration::Facts const& facts, migration::Plan const& plan);
+
+/// Migrates the queues of the plan after a question, those begun first, or shows the steps. Throws Error, before
+/// anything is changed, when one is not ready.
+base::ExitCode run_migration(Context& context, PlannedMigration const& planned);
+
+} // namespace rmqha::cmd

@@ -1,0 +1,336 @@
+#include "migration/broker_vhost.hpp"
+
+#include "migration/arguments.hpp"
+#include "session/connection.hpp"
+#include "topology/binding_arguments.hpp"
+#include "topology/collect.hpp"
+
+#include "amqp/channel.hpp"
+#include "amqp/failure.hpp"
+#include "base/json.hpp"
+#include "base/units.hpp"
+#include "management/request.hpp"
+#include "messaging/envelope_value.hpp"
+#include "output/console.hpp"
+#include "policy/requests.hpp"
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <map>
+
+namespace rmqha::migration {
+
+namespace {
+
+using topology::Kind;
+
+/// For messages that were routed just before a binding was removed, and have not reached the queue yet.
+constexpr base::milliseconds k_in_flight_time{250};
+/// A quorum queue reports its figures every 5 s.
+constexpr base::milliseconds k_tick_time{6'000};
+constexpr base::milliseconds k_acknowledgement_time{15'000};
+constexpr base::milliseconds k_disconnect_time{2'000};
+
+std::string queue_title(std::string const& queue)
+{
+    return title_of(topology::Object{Kind::queue, queue});
+}
+
+amqp::Table table_of(topology::Arguments const& arguments)
+{
+    return messaging::table_of(base::required_json<nlohmann::ordered_json>(json_text(arguments)), "arguments");
+}
+
+base::Error inexact(topology::Binding const& binding)
+{
+    return {base::ExitCode::no,
+            fmt::format("{}: the binding to exchange \"{}\" cannot be reproduced exactly",
+                        title_of(binding.destination), binding.source),
+            "The original binding is still there. Remove it, then run the same command again."};
+}
+
+amqp::BindingSpec spec_of(topology::Binding const& binding)
+{
+    auto arguments = topology::exact_arguments(binding);
+    if (!arguments) {
+        throw inexact(binding);
+    }
+    return {binding.source, binding.destination.name, binding.routing_key, std::move(*arguments)};
+}
+
+/// Hears the answer to basic.get.
+struct GetListener final : amqp::Listener {
+    std::optional<bool> empty;
+
+    void on_delivery(amqp::Delivery&& /*delivery*/) override { empty = false; }
+    void on_empty() override { empty = true; }
+};
+
+} // namespace
+
+BrokerVhost::BrokerVhost(session::Session& session, Mover const& mover)
+    : m_session(session), m_mover(mover), m_vhost(session.settings().vhost), m_api(session, base::milliseconds::max())
+{
+}
+
+void BrokerVhost::over_amqp(std::string const& subject, Work const& work)
+{
+    constexpr base::milliseconds k_time{60'000};
+    constexpr int k_attempts = 3; // nodes may be lost meanwhile
+    auto connector = make_connector(m_session, "queue migrate");
+    for (int attempt = 1;; ++attempt) {
+        auto const deadline = std::min(m_api.deadline(), m_session.clock.now() + k_time);
+        try {
+            auto connected = connector.connect(deadline);
+            work(*connected.channel, deadline);
+            connected.channel->close(deadline);
+            return;
+        } catch (amqp::Failure const& failure) {
+            if (failure.retry() == amqp::Retry::never || attempt == k_attempts) {
+                throw base::Error(failure.code(), fmt::format("{}: {}", subject, failure.what()), failure.hint());
+            }
+        }
+    }
+}
+
+void BrokerVhost::pause(base::milliseconds time)
+{
+    m_session.clock.sleep_until(m_session.clock.now() + time, m_session.stop);
+}
+
+std::optional<topology::Queue> BrokerVhost::find(std::string const& queue)
+{
+    return topology::get_queue(m_api, m_vhost, queue);
+}
+
+/// Not over HTTP: a quorum queue whose client goes away while it is declared there can be left without a leader.
+void BrokerVhost::declare(std::string const& queue, topology::Arguments const& arguments)
+{
+    over_amqp(queue_title(queue), [&](amqp::Channel& channel, base::TimePoint deadline) {
+        channel.declare_queue({.name = queue, .arguments = table_of(arguments)}, deadline);
+    });
+}
+
+void BrokerVhost::declare(Declarations const& declarations)
+{
+    auto& console = m_session.console;
+    for (auto const& policy : declarations.policies) {
+        set_policy(policy);
+        console.note(fmt::format("added {}", policy::title_of(policy)));
+    }
+    for (auto const& one : declarations.exchanges) {
+        over_amqp(title_of(topology::Object{Kind::exchange, one.name}),
+                  [&](amqp::Channel& channel, base::TimePoint deadline) {
+                      channel.declare_exchange({.name = one.name,
+                                                .type = one.type,
+                                                .durable = one.durable,
+                                                .auto_delete = one.auto_delete,
+                                                .internal = one.internal,
+                                                .arguments = table_of(one.arguments)},
+                                               deadline);
+                  });
+    }
+    for (auto const& queue : declarations.queues) {
+        declare(queue.name, queue.arguments);
+        console.note(fmt::format("{}: declared a {}", queue.name, queue.type == "stream" ? "stream" : "quorum queue"));
+    }
+    bind(declarations.bindings);
+}
+
+Contents BrokerVhost::contents(std::string const& queue)
+{
+    amqp::QueueState state;
+    over_amqp(queue_title(queue), [&](amqp::Channel& channel, base::TimePoint deadline) {
+        state = channel.declare_queue({.name = queue, .passive = true, .arguments = {}}, deadline);
+    });
+    auto const depth = topology::get_depth(m_api, m_vhost, queue);
+    if (!depth || !depth->total || !depth->ready) {
+        throw base::Error(base::ExitCode::unavailable, queue_title(queue) + " does not report its messages",
+                          "Check it with `rmqha queue status`, then run the same command again.");
+    }
+    return {.ready = std::max<std::uint64_t>(state.messages, *depth->ready),
+            .held = *depth->total - std::min(*depth->total, *depth->ready),
+            .consumers = state.consumers};
+}
+
+void BrokerVhost::await_figures(std::vector<std::string> const& queues)
+{
+    if (std::ranges::any_of(queues,
+                            [&](auto const& one) { return find(one).value_or(topology::Queue{}).type != "classic"; })) {
+        pause(k_tick_time);
+    }
+}
+
+void BrokerVhost::wait_until_unused(std::string const& queue)
+{
+    auto const started = m_session.clock.now();
+    bool announced = false;
+    for (auto now = contents(queue); now.consumers > 0 || now.held > 0; now = contents(queue)) {
+        auto const waited = m_session.clock.now() - started;
+        if (now.consumers > 0 && waited >= k_disconnect_time) {
+            throw base::Error(base::ExitCode::no,
+                              fmt::format("{} has {}", queue_title(queue), base::counted(now.consumers, "consumer")),
+                              "The messages that they work on would be lost. Stop them, and start them again "
+                              "afterwards; or use --to-vhost.");
+        }
+        auto const held = base::counted(now.held, "unacknowledged message");
+        if (waited >= k_acknowledgement_time) {
+            auto const holders =
+                read_holders(m_api.get(fmt::format("/api/vhosts/{}/channels?columns=name,user,messages_unacknowledged",
+                                                   management::percent_encoded(m_vhost))));
+            throw base::Error(
+                base::ExitCode::no, fmt::format("{} has {}", queue_title(queue), held),
+                fmt::format("They would be lost with the queue. {}Run the same command again when they are "
+                            "acknowledged, or their client has disconnected.",
+                            holders.empty() ? ""
+                                            : fmt::format("Clients that hold messages in this vhost: {}. ",
+                                                          fmt::join(holders, ", "))));
+        }
+        if (now.consumers == 0 && !std::exchange(announced, true)) {
+            m_session.console.note(fmt::format("{}: waiting for {}", queue, held));
+        }
+        pause(k_in_flight_time);
+    }
+}
+
+/// A quorum queue that is slow to answer a declare is said to be empty. Its answer to basic.get is its own.
+bool BrokerVhost::gives_nothing(std::string const& queue)
+{
+    GetListener listener;
+    over_amqp(queue_title(queue), [&](amqp::Channel& channel, base::TimePoint deadline) {
+        channel.listen(&listener);
+        channel.get(queue);
+        while (!listener.empty.has_value() && m_session.clock.now() < deadline) {
+            channel.pump({.deadline = deadline});
+        }
+    });
+    return listener.empty == true;
+}
+
+/// Whether the queue has no consumers and no unacknowledged messages before and after this time.
+bool BrokerVhost::stays_unused(std::string const& queue, base::milliseconds time)
+{
+    if (contents(queue).consumers > 0) {
+        return false;
+    }
+    pause(time);
+    auto now = contents(queue);
+    if (now.held > 0 && now.consumers == 0) { // of a quorum queue these may be ours, of some seconds ago
+        for (auto const until = m_session.clock.now() + k_tick_time; now.held > 0 && m_session.clock.now() < until;) {
+            pause(k_in_flight_time);
+            now = contents(queue);
+        }
+    }
+    return now.held == 0 && now.consumers == 0;
+}
+
+/// The broker's if-empty overlooks unacknowledged messages, and quorum queues do not have it.
+bool BrokerVhost::remove_unused(std::string const& queue)
+{
+    auto const found = find(queue);
+    if (!found) {
+        return true;
+    }
+    auto const path = management::path_of("/api/queues", m_vhost, queue);
+    if (found->type != "classic") {
+        bool const spare = original_of(*found).has_value(); // no client consumes from that, so no figure is outdated
+        bool const single = found->arguments.contains("x-single-active-consumer"); // which refuses basic.get
+        if (!stays_unused(queue, spare ? k_in_flight_time : k_tick_time) ||
+            !(single ? contents(queue).ready == 0 : gives_nothing(queue))) {
+            return false;
+        }
+        m_api.value(management::read_written(m_api.write({.method = "DELETE", .path = path})), queue_title(queue));
+        return true;
+    }
+    if (!stays_unused(queue, k_in_flight_time)) {
+        return false;
+    }
+    auto const answer =
+        management::read_written(m_api.write({.method = "DELETE", .path = path + "?if-empty=true&if-unused=true"}));
+    auto const* const problem = management::problem_of(answer);
+    bool const used =
+        problem != nullptr && problem->kind == management::Problem::Kind::failed &&
+        (problem->reason.find("empty") != std::string::npos || problem->reason.find("in use") != std::string::npos);
+    if (problem != nullptr && !used) {
+        m_api.fail(*problem, queue_title(queue));
+    }
+    return !used;
+}
+
+std::vector<topology::Binding> BrokerVhost::bindings_to(topology::Object const& destination)
+{
+    auto const path = destination.kind == Kind::queue
+                          ? management::path_of("/api/queues", m_vhost, destination.name) + "/bindings"
+                          : management::path_of("/api/exchanges", m_vhost, destination.name) + "/bindings/destination";
+    return m_api.get(path, topology::read_bindings, "bindings of " + title_of(destination));
+}
+
+std::vector<topology::Binding> BrokerVhost::bindings(std::string const& queue)
+{
+    return bindings_to({Kind::queue, queue});
+}
+
+void BrokerVhost::send(std::vector<topology::Binding> const& bindings, Method method)
+{
+    constexpr std::size_t k_batch = 200; // each has a deadline of its own
+    for (std::size_t at = 0; at < bindings.size(); at += k_batch) {
+        over_amqp("bindings", [&](amqp::Channel& channel, base::TimePoint deadline) {
+            for (auto const& binding : std::span(bindings).subspan(at, std::min(k_batch, bindings.size() - at))) {
+                auto const spec = spec_of(binding);
+                if (method == Method::unbind) {
+                    channel.unbind_queue(spec, deadline);
+                } else if (binding.destination.kind == Kind::queue) {
+                    channel.bind_queue(spec, deadline);
+                } else {
+                    channel.bind_exchange(spec, deadline);
+                }
+            }
+        });
+    }
+}
+
+void BrokerVhost::bind(std::vector<topology::Binding> const& bindings)
+{
+    send(bindings, Method::bind);
+    std::map<topology::Object, std::set<std::pair<std::string, std::string>>> listed;
+    for (auto const& binding : bindings) {
+        auto& known = listed[binding.destination];
+        std::pair const identity(binding.source, binding.properties_key);
+        // The node that is asked may hear of a binding a little later than the one that made it.
+        for (int attempt = 0; !known.contains(identity); ++attempt) {
+            if (attempt * k_in_flight_time > k_tick_time) {
+                throw inexact(binding);
+            }
+            pause(attempt == 0 ? base::milliseconds(0) : k_in_flight_time);
+            for (auto const& one : bindings_to(binding.destination)) {
+                known.emplace(one.source, one.properties_key);
+            }
+        }
+    }
+}
+
+void BrokerVhost::unbind(std::vector<topology::Binding> const& bindings)
+{
+    send(bindings, Method::unbind);
+}
+
+void BrokerVhost::set_policy(management::Policy const& policy)
+{
+    policy::carry_out(m_api, {.kind = policy::ChangeKind::make, .before = {}, .after = policy});
+}
+
+void BrokerVhost::remove_policy(std::string const& name)
+{
+    if (auto const found = policy::get_policy(m_api, {.vhost = m_vhost, .name = name})) {
+        policy::carry_out(m_api, {.kind = policy::ChangeKind::remove, .before = *found, .after = {}});
+    }
+}
+
+Pass BrokerVhost::move(std::string const& from, std::string const& to)
+{
+    return m_mover.move(m_session, m_session, {from, to});
+}
+
+} // namespace rmqha::migration

@@ -1,0 +1,79 @@
+#include "migration/collect.hpp"
+
+#include "session/management.hpp"
+#include "topology/collect.hpp"
+
+#include "management/request.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace rmqha::migration {
+
+namespace {
+
+constexpr base::milliseconds k_planning_time = std::chrono::seconds(30);
+constexpr auto k_subscribers =
+    "/api/consumers?columns=queue.name,queue.vhost,prefetch_count,exclusive,arguments,channel_details.name,"
+    "channel_details.user";
+constexpr auto k_node_settings = "/api/overview?columns=rates_mode,disable_stats,default_queue_type";
+
+management::Answer<Links> get_links(session::Management& api, std::string const& vhost)
+{
+    auto const within = management::percent_encoded(vhost);
+    return read_links(api.get("/api/parameters/shovel/" + within),
+                      api.get("/api/parameters/federation-upstream/" + within));
+}
+
+bool may_set_policies(session::Management& api)
+{
+    auto const tags = api.get(management::path::k_whoami, management::read_whoami, "user").tags;
+    return std::ranges::any_of(tags, [](auto const& tag) { return tag == "policymaker" || tag == "administrator"; });
+}
+
+} // namespace
+
+Facts get_facts(session::Session& source, Mode mode)
+{
+    session::Management api(source, k_planning_time);
+    auto const& vhost = source.settings().vhost;
+    Facts facts{.mode = mode, .source = topology::get_topology(api, vhost)};
+    facts.target = facts.source;
+    facts.messages = api.get(
+        fmt::format("/api/queues/{}?disable_stats=true&enable_queue_totals=true", management::percent_encoded(vhost)),
+        read_messages, "queues");
+    auto const connections = api.get(management::path::k_connections);
+    auto const settings = api.get(k_node_settings);
+    facts.subscribers = read_subscribers(api.get(k_subscribers), api.get(management::path::k_channels), connections);
+    facts.links = get_links(api, vhost);
+    facts.default_queue_type = read_default_queue_type(api.get(management::path::k_vhosts), settings, vhost);
+    if (mode == Mode::in_place) {
+        facts.default_exchange_used = read_default_exchange_use(
+            api.get(management::path_of("/api/exchanges", vhost, "amq.default")), settings, connections);
+        facts.may_set_policies = may_set_policies(api);
+    }
+    return facts;
+}
+
+bool get_target(session::Session& target, Facts& facts)
+{
+    session::Management api(target, target.clock.now() + k_planning_time);
+    api.allow(target, k_planning_time);
+    auto const& vhost = target.settings().vhost;
+    auto const vhosts = api.get(management::path::k_vhosts);
+    facts.default_queue_type = read_default_queue_type(vhosts, api.get(k_node_settings), vhost);
+    auto const names = api.value(management::read_names(vhosts), "vhosts");
+    if (std::ranges::find(names, vhost) == names.end()) {
+        facts.target = {.version = api.get(management::path::k_overview, management::read_overview, "overview").version,
+                        .vhost = vhost};
+        return false;
+    }
+    facts.target = topology::get_topology(api, vhost);
+    if (auto const links = get_links(api, vhost); management::value_of(links) != nullptr) {
+        facts.target_links = management::value_of(links)->names;
+    }
+    return true;
+}
+
+} // namespace rmqha::migration

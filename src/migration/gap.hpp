@@ -1,0 +1,26 @@
+#pragma once
+
+#include "migration/verdict.hpp"
+
+#include <map>
+#include <string>
+#include <vector>
+
+namespace rmqha::migration {
+
+/// A queue that is replaced in place does not exist for a moment. Bindings can be redirected, but what is sent to it
+/// through the default exchange in that moment is lost. Pure.
+class Gap {
+public:
+    Gap(topology::Model const& model, Facts const& facts);
+
+    /// Who may send to this queue that way; empty only when it is known that nobody does.
+    std::vector<Reason> reasons(std::string const& queue) const;
+
+private:
+    topology::Model const& m_model;
+    Facts const& m_facts;
+    std::multimap<std::string, std::string> m_feeders; ///< queues, by the queue that they dead-letter to that way
+};
+
+} // namespace rmqha::migration

@@ -1,0 +1,26 @@
+#pragma once
+
+#include "migration/vhost_client.hpp"
+#include "transfer/move.hpp"
+
+#include <functional>
+#include <string>
+
+namespace rmqha::migration {
+
+/// Moves messages between queues that a plan has compared.
+struct Mover {
+    bool verify = false;
+    std::function<transfer::MoveProgress()> progress{};        ///< makes one for each pass; may be null
+    std::function<void(transfer::MoveReport const&)> report{}; ///< of each pass that moved something; may be null
+
+    struct Queues {
+        std::string from;
+        std::string to;
+    };
+    /// One pass. Throws Error when messages cannot be moved for another reason than a full target, or are not found
+    /// there afterwards.
+    Pass move(session::Session& source, session::Session& target, Queues const& queues) const;
+};
+
+} // namespace rmqha::migration
