@@ -32,6 +32,7 @@ class Expectation:
     emptied: dict = field(default_factory=dict)  # places that no backlog may be left in -> deliveries until then
     copy: tuple = None  # the place that gets copies
     copied: bool = False  # all of the backlog
+    held: set = field(default_factory=set)  # numbers of the messages that a worker had, and that rmqha could not take
     returned: str = None  # the queue whose dead letters go back to their origin
     absent: dict = field(default_factory=dict)  # vhost -> queues that applications would have to declare there
 
@@ -134,7 +135,8 @@ def _of_message(message, expected, got, expectation):
 
 def _of_copies(message, expected, copies, expectation, queue):
     originals = [one for one in expected if one.queue == queue]
-    if expectation.copied and originals and message.phase == "backlog" and not originals[0].deaths and not copies:
+    due = expectation.copied and message.phase == "backlog" and message.number not in expectation.held
+    if due and originals and not originals[0].deaths and not copies:
         yield Difference("not copied", _title(message), {(key, queue) for key in _DISCARDING})
     for one in copies:
         if originals and one.queue == queue:
@@ -167,7 +169,8 @@ def differences(traffic, expectation):
         yield from _of_message(message, expected, got, expectation)
         for one in got:
             was_there = message.phase == "backlog" and not one.deaths or message.phase == "rejected" and expectation.returned
-            if was_there and one.position > expectation.emptied.get(one.place, one.position):
+            stayed = one.position > expectation.emptied.get(one.place, one.position)
+            if was_there and stayed and message.number not in expectation.held:
                 yield Difference("left behind", f'{_title(message)} is still in "{one.place[1]}" of {one.place[0]}')
     for one in subject.deliveries[-1]:
         yield Difference("body", f'"{one.queue}" delivered {one.body!r}, which nobody sent')

@@ -68,10 +68,13 @@ def _transfer(trial, verb):
     words += ["-c", "3"] * partly + ["--rate", "10"] * kill + ["--verify"] * (queue.role != "delay" and trial.chance(0.3))
     trial.expectation.copy = target if verb == "copy" else None
     trial.fill()
-    with trial.in_use([queue], worker=0.15, most=25):  # both go on until the source is idle
+    with trial.in_use([queue], worker=0.25, most=25):  # both go on until the source is idle
         result = trial.user.change(words, kill_after=(0, trial.random.uniform(0.2, 0.8)) if kill else None)
         result = _finish(trial, words, result)
-    if result.status == 0 and not partly and not trial.worker:
+        # A worker that leaves in the middle gives its messages to this run, in place of any others.
+        undisturbed = trial.has_worker() or not trial.worker
+    trial.expectation.held = trial.worker.held if trial.worker else set()
+    if result.status == 0 and not partly and undisturbed:
         trial.expectation.copied = verb == "copy"
         if verb == "move":
             trial.expectation.emptied[trial.source, queue.name] = trial.subject.count

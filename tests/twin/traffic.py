@@ -155,6 +155,7 @@ class Worker:
         for client in self.clients:
             tag, received = client.subscribe(queue, 2)
             client.wait_for(received, 2, queue)
+            self.held = {number_of(body) for _, _, body in received}  # the subject's, in the end
             if cancelled:
                 client.channel.basic_cancel(tag)
 
