@@ -22,10 +22,9 @@ def _change(trial, words, wishes=(), kill_after=None):
     trial.fill()
     with trial.in_use(trial.topology.queues, worker=0.1):
         result = trial.user.change(words, kill_after=kill_after)
-        if was_killed := result.status == KILLED:
-            trial.kind += ", killed"
+        if result.status == KILLED:
             result = trial.user.change(words)
-    if result.status != REFUSED or was_killed:
+    if result.status != REFUSED or trial.user.has_killed:
         trial.expectation.named.update(wishes)
     return result
 

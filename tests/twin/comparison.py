@@ -51,6 +51,7 @@ def _causes(message, deliveries, expectation):
     held = passed | {flow.queue} | {one.queue for one in deliveries}
     causes |= {(key, name) for key in _DISCARDING + _BY_PROBE.get(message.phase, ()) for name in held}
     causes |= {(key, name) for key in _DEAD_LETTERING for name in passed}
+    causes |= {("delivery-limit", death[0]) for one in deliveries for death in one.deaths if death[1] == "delivery_limit"}
     causes |= {(key, name) for key in ("deleted", "binding", "binding-arguments") for name in passed | {flow.queue}}
     if message.is_probe:
         return {cause for cause in causes if cause[0] not in expectation.passing}

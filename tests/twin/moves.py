@@ -24,7 +24,6 @@ def _finish(trial, words, result, preview="--dry-run", make_room=()):
     for _ in range(3):
         if result.status not in (KILLED, INCOMPLETE):
             break
-        trial.kind += ", killed" * (result.status == KILLED and "killed" not in trial.kind)
         trial.expectation.duplicates |= result.status == KILLED
         trial.expectation.ordered = False
         trial.dismiss_worker()
@@ -134,7 +133,7 @@ def _migrate(trial, queues, words, target):
         return False
     rollback = trial.chance(0.4 if result.status == KILLED else 0.15 * (target is not trial.source))
     if rollback:
-        trial.kind += ", killed" * (result.status == KILLED) + ", rolled back"
+        trial.kind += ", rolled back"
         trial.expectation.duplicates |= result.status == KILLED
         trial.expectation.ordered = False
         trial.subject.home = trial.source
@@ -152,7 +151,7 @@ def _migrate(trial, queues, words, target):
             trial.found.append(Difference("left behind", f'queue "{name}" in {target}'))
         elif queue.role == "session" and kind != "classic":
             trial.found.append(Difference("plugin", f'"{name}" belongs to the MQTT plugin, and was migrated unasked'))
-    if "killed" not in trial.kind:
+    if not trial.user.has_killed:
         trial.found += [Difference("left behind", line) for line in trial.definitions() if '"name": "rmqha' in line]
     for queue in [] if rollback else queues:
         if types.get(queue.name) != "quorum":

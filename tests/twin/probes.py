@@ -89,12 +89,12 @@ def probe(traffic, queues, random):
     for queue in consumed:
         compare("limit", ("max-length", "overflow"), queue, _overflow(traffic, queue))
         if "x-max-priority" in queue.arguments:
-            compare("priorities", ("max-priority",), queue, _priorities(traffic, queue))
+            compare("priorities", ("max-priority", "max-length"), queue, _priorities(traffic, queue))
         if "x-single-active-consumer" in queue.arguments:
             compare("consumers", ("single-active-consumer",), queue, _active_consumers(traffic, queue))
     if candidates := [queue for queue in consumed if "x-single-active-consumer" not in queue.arguments]:
         queue = random.choice(candidates)
-        compare("deliveries", ("delivery-limit",), queue, _deliveries(traffic, queue))
+        compare("deliveries", ("delivery-limit", "max-length"), queue, _deliveries(traffic, queue))
     flows = traffic.control.topology.flows
     for flow in flows:
         if flow.queue in present and any(queue.name == flow.queue for queue in consumed):

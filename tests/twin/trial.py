@@ -59,7 +59,8 @@ class Trial:
         return set().union(*(vhost.definitions() for vhost in self.subject.vhosts))
 
     def require_unchanged(self, before, what):
-        if changed := before ^ self.definitions():
+        # The broker may still be at work on the last request of a command that was killed.
+        if not self.user.has_killed and (changed := before ^ self.definitions()):
             self.found.append(Difference("changed", f"{what} changed: " + "; ".join(sorted(changed))))
 
     def fill(self):
@@ -113,8 +114,7 @@ class Trial:
 
     def _expires(self, twin, name):
         queue = self.topology.queue(twin.logical(name))
-        changed = twin is self.subject and queue and any(
-            (key, queue.name) in self.expectation.named for key in ("message-ttl", "replaced"))
+        changed = twin is self.subject and queue and ("message-ttl", queue.name) in self.expectation.named
         return queue and queue.role == "delay" and not changed
 
     @staticmethod
@@ -166,4 +166,5 @@ class Trial:
             for vhost in [] if self.options.keep else self.vhosts:
                 vhost.delete()
         findings = [one for one in self.found if not self.expectation.allows(one)]
-        return Report(self.seed, self.kind, self.ordinary, self.user.refusals, findings, allowed, self.lines)
+        kind = self.kind + ", killed" * self.user.has_killed
+        return Report(self.seed, kind, self.ordinary, self.user.refusals, findings, allowed, self.lines)

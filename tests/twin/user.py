@@ -45,6 +45,7 @@ class User:
         self.routine = set()  # keys that this operator accepts as a matter of course
         self.refusals = []  # the keys of all others
         self.advice = {}  # key -> the options that the plan recommends against it
+        self.has_killed = False
         self.plan, self._named = "", set()
 
     def run(self, words, kill_after=None):
@@ -76,6 +77,7 @@ class User:
             reader.join()
         result = Result(process.returncode, "".join(out), "".join(err), with_worker)
         trial.log(f"$ rmqha {shlex.join(words)}\n{_compact(result.out)}{result.err}[exit {result.status}]")
+        self.has_killed |= result.status == KILLED
         if ended.is_set():
             raise NoEnd(f"still running after {trial.options.timeout} s")
         return result
