@@ -76,7 +76,7 @@ std::optional<amqp::QueueState> QueueCounter::declare_passively(std::string cons
     return std::nullopt;
 }
 
-QueueCounter::Current QueueCounter::count(management::Queue& queue, base::TimePoint tick_deadline)
+QueueCounter::Current QueueCounter::count(health::Queue& queue, base::TimePoint tick_deadline)
 {
     if (queue.type == "stream") {
         return Current::none;
@@ -85,11 +85,15 @@ QueueCounter::Current QueueCounter::count(management::Queue& queue, base::TimePo
     auto const sum = [&] { return number(queue.messages_ready) + number(queue.messages_unacknowledged); };
     auto const listed = number(queue.messages);
     // Dead letters that a quorum queue holds back are neither ready nor unacknowledged.
-    auto const held_back = queue.type == "quorum" && queue.messages_ready ? listed - std::min(listed, sum()) : 0;
+    auto const* const dead_letters = queue.dead_letters ? management::value_of(*queue.dead_letters) : nullptr;
+    auto const held_back = dead_letters != nullptr ? dead_letters->messages : 0;
     bool const classic = queue.type == "classic";
     auto state = declare_passively(queue.name);
     bool has_depth = read_depth(queue);
-    auto const is_behind = [&] { return !classic && state && has_depth && queue.messages_ready != state->messages; };
+    auto const is_behind = [&] {
+        return !classic && state && has_depth &&
+               (queue.messages_ready != state->messages || (state->consumers == 0 && queue.messages_unacknowledged > 0U));
+    };
     while (is_behind() && m_context.clock.now() < tick_deadline) {
         m_context.clock.sleep_until(m_context.clock.now() + k_tick_pause, m_context.stop);
         state = declare_passively(queue.name);

@@ -3,7 +3,7 @@
 #include "session/management.hpp"
 
 #include "cluster/connector.hpp"
-#include "management/types.hpp"
+#include "health/snapshot.hpp"
 
 #include <optional>
 
@@ -25,7 +25,7 @@ public:
 
     /// Updates the queue's figures as far as the broker tells them. A quorum queue reports its unacknowledged messages
     /// only at its next tick: if its last one is out of date, that is waited for until `tick_deadline`.
-    Current count(management::Queue& queue, base::TimePoint tick_deadline = {});
+    Current count(health::Queue& queue, base::TimePoint tick_deadline = {});
 
 private:
     bool read_depth(management::Queue& queue);

@@ -245,7 +245,7 @@ Outcome remove_agreed(session::Management& api, QueueCounter& counter, Listed co
     if (!most || agreed.has("QUEUE-DOWN")) {
         return remove_one(api, agreed.queue, options);
     }
-    auto queue = agreed.queue;
+    health::Queue queue = agreed.queue;
     counter.count(queue);
     if (auto const now = options.doomed(queue); now > most) {
         return {.queue = queue,

@@ -98,7 +98,7 @@ CASES = [
     plans("queue purge jobs"),
     plans("queue move jobs spare"),
     plans("queue copy jobs spare"),
-    plans("queue migrate jobs --in-place --accept declare"),
+    plans("queue migrate spare --in-place --accept declare --accept default-exchange"),
     plans("queue migrate jobs --to-vhost {vhost}-new"),
 
     reads("policy list"),

@@ -408,6 +408,23 @@ TEST_CASE("a deletion counts what the queue holds now, and takes no more than wa
     }
 }
 
+TEST_CASE("the count of a quorum queue includes its unacknowledged messages, once", "[live]")
+{
+    Queues queues;
+    queues.declare(1, "jobs", k_quorum);
+    queues.publish("jobs", 20);
+    base::SystemClock clock;
+    base::Stop stop;
+    auto const deadline = clock.now() + 3min;
+    auto const worker =
+        test::make_live_connector(queues.cluster, clock, stop, {.vhost = queues.vhost.name()}).connect(deadline);
+    worker.channel->set_prefetch(5, deadline);
+    worker.channel->consume("jobs", {}, deadline);
+    REQUIRE(queues.until([&] { return queues.list().at("jobs").at("messages") == 20; }));
+    auto const planned = queues.rmqha({"queue", "delete", "jobs", "--dry-run", "--format", "json"});
+    CHECK(json::parse(planned.output).at("queues").at(0).at("messages") == 20);
+}
+
 TEST_CASE("a deletion tells whose messages no longer arrive, and leaves a plugin's queue unless accepted", "[live]")
 {
     Queues queues;
