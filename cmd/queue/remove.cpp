@@ -100,9 +100,6 @@ Consequences consequences_of(Context& context, std::vector<Listed> const& chosen
         auto obstacles = topology::unaccepted_unknowns(found, options.accepted.keys());
         return {.differences = std::move(found), .obstacles = std::move(obstacles)};
     } catch (base::Error const& error) { // queues have to be deleted on a cluster in trouble, too
-        if (error.code() != base::ExitCode::timeout && error.code() != base::ExitCode::unavailable) {
-            throw;
-        }
         context.console.warn(fmt::format("cannot tell which messages are routed to the queues: {}", error.what()));
         return {.known = false};
     }

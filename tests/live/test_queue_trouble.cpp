@@ -62,13 +62,13 @@ private:
             for (auto const& [name, running] : nodes) {
                 list.push_back({{"name", name}, {"running", running}});
             }
-        } else if (path == "/api/queues") {
+        } else if (path == "/api/queues" || path == "/api/queues/%2F") {
             for (auto const& [name, queue] : queues) {
                 list.push_back(queue);
             }
         } else if (auto const queue = queues.find(path.substr(path.rfind('/') + 1)); queue != queues.end()) {
             return {.body = queue->second.dump()};
-        } else {
+        } else if (!path.ends_with("/%2F")) { // the vhost has no policies, exchanges and bindings
             return {.status = 404};
         }
         return {.body = list.dump()};
