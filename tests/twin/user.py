@@ -77,9 +77,9 @@ class User:
             reader.join()
         result = Result(process.returncode, "".join(out), "".join(err), with_worker)
         trial.log(f"$ rmqha {shlex.join(words)}\n{_compact(result.out)}{result.err}[exit {result.status}]")
-        self.has_killed |= result.status == KILLED
         if ended.is_set():
             raise NoEnd(f"still running after {trial.options.timeout} s")
+        self.has_killed |= result.status == KILLED
         return result
 
     def must(self, words):
