@@ -164,7 +164,7 @@ void replace_guest_login(Context& context, NewUser const& admin)
     }
     auto const by_hand = [&](std::string const& reason) {
         context.console.warn(
-            fmt::format("context \"{}\" still logs in as guest: {}; give it user = \"{}\" and password_file = \"{}\"",
+            fmt::format(R"(context "{}" still logs in as guest: {}; give it user = "{}" and password_file = "{}")",
                         entry->name, reason, admin.name, file));
     };
     if (entry->path != configuration.own_file().string()) {
@@ -175,7 +175,7 @@ void replace_guest_login(Context& context, NewUser const& admin)
         OwnText const own(context);
         config::Values const login{{"user", {admin.name}}, {"password_file", {file}}, {"password_command", {}}};
         base::rewrite_file(own.path, config::with_context(own.text, entry->path, entry->name, login));
-        context.console.note(fmt::format("context \"{}\" now logs in as \"{}\"", entry->name, admin.name));
+        context.console.note(fmt::format(R"(context "{}" now logs in as "{}")", entry->name, admin.name));
     } catch (Error const& error) {
         by_hand(error.what());
     }
