@@ -139,7 +139,7 @@ consume --format ndjson*. Blank lines are skipped. For example:
 Either _body_, which is text, or _body_base64_, for other data, is required. Everything else is optional:
 missing values, and each missing header, come from the command line. The properties are content_type,
 content_encoding, delivery_mode, priority, correlation_id, reply_to, expiration (milliseconds, as text),
-message_id, timestamp, type, user_id and app_id.
+message_id, timestamp, type, user_id, app_id and cluster_id.
 
 Headers keep their types. Text, true, false, null, arrays and objects are themselves; a number without
 fraction and exponent is a 64-bit integer, any other a double. Other types are an object with one key:
@@ -147,6 +147,14 @@ fraction and exponent is a 64-bit integer, any other a double. Other types are a
 {"$base64":"_base64_"} for text that is not UTF-8, which also works for the exchange, routing key and
 properties. {"$table":{…}} is a table that looks like one of these, {"$fields":[[name,value],…]} a table with
 repeated names.
+
+Numbers of other types are written the same way, and _header_types_ names their types: int8, uint8, int16, uint16,
+int32, uint32, uint64, float, or decimal:_digits_. Nested values are named by their path:
+
+	"headers":{"tries":1,"order":{"prices":[19.99]}},"header_types":{"tries":"int32","order/prices/0":"decimal:2"}
+
+In a path, ~1 stands for / and ~0 for ~; a field whose name repeats or is not UTF-8 is ~# and its index. To publish
+consumed messages unchanged, add *--no-ids*; a message without a delivery mode still gets that of the command line.
 
 The keys redelivered, fate and reason are ignored. Any other key is an error, which ends the run before that
 line.

@@ -6,6 +6,7 @@
 #include "base/spelling.hpp"
 #include "base/utf8.hpp"
 #include "messaging/envelope_value.hpp"
+#include "messaging/header_types.hpp"
 #include "messaging/property_names.hpp"
 
 #include <fmt/format.h>
@@ -72,9 +73,12 @@ void read_properties(Json const& json, Properties& into)
 }
 
 /// The envelope's headers take the place of those of the same name.
-void read_headers(Json const& json, amqp::Table& into)
+void read_headers(Json const& envelope, amqp::Table& into)
 {
-    auto given = table_of(json, "header");
+    auto given = table_of(envelope.at("headers"), "header");
+    if (auto const types = envelope.find("header_types"); types != envelope.end()) {
+        apply_header_types(*types, given);
+    }
     std::erase_if(given,
                   [](amqp::Field const& field) { return field.name == "x-stream-offset"; }); // where it came from
     std::erase_if(into, [&](amqp::Field const& old) {
@@ -162,6 +166,9 @@ std::string write_envelope(EnvelopeView const& view)
     }
     if (!view.properties.headers.empty()) {
         json["headers"] = json_of(view.properties.headers);
+        if (auto types = header_types_of(view.properties.headers); !types.empty()) {
+            json["header_types"] = std::move(types);
+        }
     }
     if (base::is_utf8(view.body)) {
         json["body"] = view.body;
@@ -184,11 +191,12 @@ bool read_envelope(std::string_view line, Message& into)
         } else if (key == "properties") {
             read_properties(value, into.properties);
         } else if (key == "headers") {
-            read_headers(value, into.properties.headers);
-        } else if (key != "body" && key != "body_base64" && key != "redelivered" && key != "fate" && key != "reason") {
+            read_headers(json, into.properties.headers);
+        } else if (key != "body" && key != "body_base64" && key != "header_types" && key != "redelivered" &&
+                   key != "fate" && key != "reason") {
             refuse_key(key, "an envelope",
-                       {"exchange", "routing_key", "body", "body_base64", "properties", "headers", "redelivered",
-                        "fate", "reason"});
+                       {"exchange", "routing_key", "body", "body_base64", "properties", "headers", "header_types",
+                        "redelivered", "fate", "reason"});
         }
     }
     into.body = body_of(json);

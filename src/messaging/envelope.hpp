@@ -17,6 +17,9 @@ namespace rmqha::messaging {
 // {"$timestamp":1700000000}, {"$binary":"<base64>"}, {"$base64":"<a string that is not UTF-8>"}, {"$double":"nan"}
 // (inf, -inf); {"$table":{…}} is a table that looks like one of these, {"$fields":[[name,value],…]} a table whose names
 // repeat or are not UTF-8. {"$base64":…} also stands for any other string of the message.
+//
+// Numbers of other types are written the same way, and "header_types" names their types by path:
+// {"tries":"int32","order/prices/0":"decimal:2"}. A field whose name repeats or is not UTF-8 is "~#" and its index.
 
 /// A message to be written, and what may be told of it besides.
 struct EnvelopeView {

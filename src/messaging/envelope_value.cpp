@@ -147,8 +147,8 @@ Value value_of(Json const& json, std::string const& where, int depth)
 void add_field(amqp::Table& table, std::string name, Json const& json, std::string const& where, int depth)
 {
     constexpr std::size_t k_longest = 255; // AMQP's short string
-    if (name.empty() || name.size() > k_longest) {
-        refuse(fmt::format("names in {} must be 1 to {} bytes long", where, k_longest));
+    if (name.size() > k_longest) {
+        refuse(fmt::format("names in {} must be at most {} bytes long", where, k_longest));
     }
     auto inner = fmt::format("{} \"{}\"", where, name);
     table.push_back({std::move(name), value_of(json, inner, depth + 1)});

@@ -211,7 +211,8 @@ TEST_CASE("what is no envelope is refused in words")
         {R"({"body":"","headers":{"n":9223372036854775808}})", R"(header "n" exceeds a signed 64-bit integer)"},
         {R"({"body":"","headers":{"n":{"$binary":"?"}}})", R"(header "n" is not base64)"},
         {R"({"body":"","headers":{"n":{"$date":1}}})", R"(header "n": unknown type "$date")"},
-        {R"({"body":"","headers":{"":1}})", "must be 1 to 255 bytes long"},
+        {R"({"body":"","headers":{"n":1},"header_types":{"n":"int24"}})", R"(header "n": unknown type "int24")"},
+        {R"({"body":"","headers":{"n":1.5},"header_types":{"n":"int8"}})", "must be a whole number"},
         {R"({"body":"","headers":{"n":{"$timestamp":"x"}}})", "$timestamp must be whole seconds"},
     }));
     CAPTURE(line);
