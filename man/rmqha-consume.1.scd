@@ -39,10 +39,14 @@ Without *--count* and *--idle-timeout*, it runs until interrupted.
 *--peek*
 	@help. They return to the queue when the command ends: at
 	*--count*, or after *--idle-timeout* without a message. Until then, other consumers do not get them.
-	The messages are then marked as redelivered. On a quorum queue this counts as a failed delivery:
-	RabbitMQ 4 dead-letters or drops a message that was returned 20 times, unless the queue has another
-	*x-delivery-limit*. The order of a quorum queue may change if only some of its messages, or more than
+	The messages are then marked as redelivered. An auto-delete queue is not deleted by this. Before RabbitMQ 4.3, a
+	quorum queue counts it as a failed delivery, and drops or dead-letters a message after its delivery limit (default
+	20 from RabbitMQ 4.0 on). So rmqha exits with 1 and reads nothing if the limit is below 10, or an earlier run has
+	found messages close to it: see *copy* in *rmqha-queue*(1). The order of a quorum queue may change if only some of its messages, or more than
 	65,535, were read.
+
+*--accept* _KEY_
+	@help. The key is _delivery-limit_; only with *--peek*.
 
 *--offset* _OFFSET_
 	@help. See *STREAMS*.

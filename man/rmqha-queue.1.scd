@@ -24,7 +24,7 @@ The type of a queue is fixed when it is declared. Quorum queues and streams (Rab
 replicated, and stay available while most of their members run; streams also keep messages after they are
 read. Classic queues live on a single node. Up to RabbitMQ 3.13, a policy can mirror them to other nodes.
 
-*declare*, *move* and *copy* work over AMQP and do not need the management API. All other commands query the management API
+*declare*, *move* and *copy* work over AMQP; they use the management API if they may, but do not need it. All other commands query the management API
 and the Prometheus endpoints of the nodes, like *rmqha monitor status*, and keep their deadline even if a node
 hangs. The broker updates the numbers of messages and consumers every five seconds; "-" means not known.
 
@@ -259,15 +259,63 @@ target has confirmed it. Whatever happens on the way, no message is lost: if a n
 another one, and if rmqha itself is killed, run the same command again. After such a failure, up to a window of
 messages can be in both queues.
 
-It ends when the source queue has been empty for *--idle-timeout*. Messages keep their order, properties and
-headers, with these exceptions:
+It takes as many messages as the source holds at the start. If more have arrived by the end, it says so and exits
+with 3; *--idle-timeout* and *--follow* keep it going.
 
-- A user-id is kept only if it is the user that publishes: the broker refuses others.
-- The header CC is removed, because the broker would send copies to the queues it names.
-- Delivery counts start again, and so does the time of a message TTL.
+*What a consumer can tell apart.* Messages keep their order, routing key and body, and their properties and
+headers byte for byte. Only this differs:
 
-If the target does not accept a message, that message stays in the source, and *move* stops. While the target queue
-is full or has no leader, it retries for a minute first.
+- The exchange. It is the default exchange or a temporary one, _rmqha.move._ and a number.
+- The redelivered flag and the delivery count start again, and so does the time of a message TTL.
+- The broker may reorder headers, and rewrite x-death, x-first-death-\* and x-last-death-\*. From RabbitMQ 4.0 on,
+  the counts in x-death start again when the message is next dead-lettered.
+- The user-id of another user is removed, unless the publishing user has the tag _impersonator_.
+- Messages that were published over AMQP 1.0 lose what AMQP 0-9-1 does not have: subject, to, group-sequence,
+  absolute-expiry-time and the types of their IDs. rmqha warns when it sees such clients or messages, but not every
+  such message can be recognised. A shovel with the protocol _amqp10_ on both sides keeps these fields.
+- A stream as target stores messages in another format, which can change the types of headers.
+
+The temporary exchange is a fanout exchange that is bound to the target only. It is removed at the end, or by the
+next run if rmqha was killed; so do not run two moves between the same two queues at once. It needs the configure,
+write and read permissions on _^rmqha\\.move\\._ and write on the target queue. Without them the messages go through the
+default exchange: then the header CC is removed, and a routing key that is, or may be, the name of another queue is
+replaced by the name of the target. rmqha says so before it starts, and counts these messages.
+
+*What the target would do.* Before the first delivery, rmqha compares both queues, with their arguments and policies.
+*--dry-run* shows the result. If messages would be lost, or a setting is not known, it exits with 1 and names a key
+for *--accept*:
+
+_max-length_, _max-length-bytes_
+	The target would drop or dead-letter its oldest messages. With a byte limit, *move* stops at the limit.
+
+_message-ttl_
+	Messages would expire in the target and reach no other queue, which they would not in the source.
+
+_expires_, _max-age_
+	The target, or its old messages, would be deleted sooner.
+
+_dead-letter-cycle_
+	Before RabbitMQ 4.0: a dead letter would expire in the target, and be dropped on its way to a queue that its
+	x-death header already names.
+
+_routing-key_
+	A key that cannot be kept decides where the target dead-letters the message.
+
+Some of these depend on the message. *move* then stops at the first such message, leaves it in the source, and exits
+with 3. So it does when the target refuses a message.
+
+A target with the overflow _reject-publish_ or _reject-publish-dlx_ gets no more than it has room for; the rest stays
+in the source, and the exit code is 3. A refused message is sent again for up to a minute if the target has no leader,
+or has _reject-publish_ and consumers; never if each attempt could add a dead letter.
+
+*Without the management API* the settings of the target are not known, and rmqha says so. As long as the target has no
+consumers, it checks that the target has grown before it acknowledges each window, and otherwise stops with 3. What
+the target dropped of earlier windows, or of its own messages, is lost by then. *--accept unknown-target* turns this
+check off.
+
+An auto-delete queue is read with basic.get, so that it is not deleted when rmqha leaves; without the management API,
+so is every classic queue. A queue with a single active consumer gives rmqha nothing while it has consumers: exit
+code 3.
 
 _FROM_
 	Queue to take the messages from.
@@ -279,13 +327,18 @@ _TO_
 	@help.
 
 *--to-context* _CONTEXT_
-	@help. Options that name a user or vhost hold for both clusters.
+	@help. *--vhost* applies to both clusters. For the login, see PASSWORDS in *rmqha*(1). If both contexts lead to the
+	same queue, nothing is done. Where the user cannot find that out, *--follow* and *--idle-timeout* need *--accept
+	same-queue*.
 
 *--to-origin*
-	Send each dead letter back to the exchange and with the routing key it was published with before it was
-	last dead-lettered (header x-death). An exchange routes it to all queues that are bound now. At most as
-	many messages are moved as the queue holds at the beginning, so that none goes round for ever. Messages
+	Republish each dead letter with the exchange and routing key that it had before it was last dead-lettered (header
+	x-death). The exchange routes it to all queues that are bound now. A message that had come by CC, by BCC or by
+	an earlier move goes only to the queue in which it died; BCC is recognised only with the management API. Messages
 	without a usable x-death header stay in the queue.
+
+*--accept* _KEY_
+	@help.
 
 *-c*, *--count* _N_
 	@help.
@@ -300,9 +353,9 @@ _TO_
 	@help.
 
 *--verify*
-	Read the target queue afterwards, and check that it holds every message that was moved: body, properties and
-	headers. This counts as a delivery, and is skipped with a warning if the target has consumers or a
-	delivery limit below 10, or is a stream.
+	Read the target queue afterwards, and check that it holds every message that was moved, unchanged apart from the
+	list above. Skipped with a warning if the target has consumers or is a stream, or if reading could use up its
+	delivery limit: see *copy*.
 
 *--follow*
 	@help.
@@ -312,9 +365,13 @@ _TO_
 Copies messages like *move*, with the same options except *--to-origin* and *--follow*, and leaves them in the
 source. A stream is copied from its beginning.
 
-All messages return to the source queue at the end, and are marked as redelivered. For a quorum queue, each copy
-counts as a delivery, and the queue drops or dead-letters a message after its delivery limit (default 20 from
-RabbitMQ 4.0 on). *copy* stops before a message comes within three deliveries of the limit.
+All messages return to the source queue at the end, and are marked as redelivered.
+
+Before RabbitMQ 4.3, a quorum queue counts that as a failed delivery, and drops or dead-letters a message after its
+delivery limit (default 20 from RabbitMQ 4.0 on). So *copy* does not start if the limit is below 10, and stops when it
+finds a message within three deliveries of the limit. rmqha notes that in its state directory, and does not read the
+queue again. If the limit is not known, one earlier failed delivery is enough for this note. *--accept delivery-limit*
+overrides all this; a run that finds no such message removes the note. From RabbitMQ 4.3 on, copying does not count.
 
 ## migrate
 

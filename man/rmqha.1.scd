@@ -395,6 +395,10 @@ management API does not accept such a login, so *monitor* and *policy* also need
 Metrics that require a login (the broker's _prometheus.authentication.enabled_) get the same user and
 password, but never over plain HTTP while TLS is on.
 
+A command that uses a second cluster (*--to-context*, *setup diff*, *bench compare*) logs in there with that context's
+own password or certificate, whatever options and variables say. They apply only to a context that has neither; with
+*--to-context* only if it also names no other user.
+
 The time to get a password counts towards the *--deadline*. Without a deadline, a person at a terminal has an
 extra minute for the prompt, or for questions of the password command.
 

@@ -1,8 +1,12 @@
 #include "cmd/cli/command.hpp"
+#include "cmd/cli/differences.hpp"
 #include "cmd/cli/options.hpp"
 #include "cmd/cli/tree.hpp"
 #include "cmd/consume/output.hpp"
 #include "session/connection.hpp"
+#include "transfer/address.hpp"
+#include "transfer/browsing.hpp"
+#include "transfer/control.hpp"
 
 #include "base/child.hpp"
 #include "base/process.hpp"
@@ -11,6 +15,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <utility>
 
 namespace rmqha::cmd {
@@ -31,6 +36,7 @@ struct ConsumeOptions {
     std::optional<std::int64_t> priority;
     std::string offset;
     messaging::CommandOptions command;
+    Accepted accepted;
 };
 
 std::uint16_t prefetch_of(ConsumeOptions const& options)
@@ -121,17 +127,66 @@ base::ExitCode run_commands(Context& context, ConsumeOptions const& options)
     return receive(context, consuming(context, options), handler, handler.summary());
 }
 
+/// Nothing when the broker refuses the queue: the consumer says why.
+std::optional<transfer::Browsing> browsing_of(Context& context, messaging::ConsumeOptions const& options)
+{
+    auto connector = make_connector(context, "consume");
+    transfer::Control control(connector, options.deadline);
+    auto const refusal = control.attempt([&](amqp::Channel& channel, base::TimePoint deadline) {
+        channel.declare_queue({.name = options.queue, .passive = true}, deadline);
+    });
+    if (refusal && refusal->retry() == amqp::Retry::never) {
+        return std::nullopt;
+    }
+    return transfer::Browsing(transfer::inspect_for_reading(context, control, options.queue),
+                              transfer::mark_path(context.settings(), options.queue));
+}
+
+base::ExitCode peek(Context& context, ConsumeOptions const& options)
+{
+    auto sink = make_delivery_sink(context, {.format = options.format, .separator = separator(options)});
+    auto consumed = consuming(context, options);
+    auto const browsing = browsing_of(context, consumed);
+    if (browsing) {
+        browsing->configure(consumed);
+        if (auto const objection = browsing->objection()) {
+            topology::refuse(topology::unaccepted({*objection}, topology::Impact::loss, options.accepted.keys()));
+        }
+    }
+    std::int64_t most_returns = 0;
+    sink.unread = {};
+    sink.take = [&most_returns, write = sink.take](amqp::Delivery const& delivery) {
+        most_returns = std::max(most_returns, transfer::returns_of(delivery.properties.headers));
+        write(delivery);
+    };
+    messaging::SinkHandler handler(std::move(sink), messaging::Outcome::keep);
+    auto const record = [&] {
+        if (browsing && browsing->record(most_returns)) {
+            context.console.warn(fmt::format("queue \"{}\": messages may be close to its delivery limit, and each "
+                                             "--peek counts as a failed delivery",
+                                             consumed.queue));
+        }
+    };
+    try {
+        auto const code = receive(context, consumed, handler, {});
+        record();
+        return code;
+    } catch (...) {
+        record();
+        throw;
+    }
+}
+
 base::ExitCode write_out(Context& context, ConsumeOptions const& options)
 {
     auto sink = make_delivery_sink(context, {.format = options.format, .separator = separator(options)});
     auto const consumed = consuming(context, options);
-    bool const depends_on_reader = !options.peek && consumed.acknowledges(); // whether a message goes back
+    bool const depends_on_reader = consumed.acknowledges(); // whether a message goes back
     if (!depends_on_reader) {
         sink.unread = {};
     }
     sink.counted = consumed.count.has_value();
-    messaging::SinkHandler handler(std::move(sink),
-                                   options.peek ? messaging::Outcome::keep : messaging::Outcome::acknowledge);
+    messaging::SinkHandler handler(std::move(sink));
     try {
         return receive(context, consumed, handler, {});
     } catch (...) {
@@ -144,6 +199,9 @@ base::ExitCode write_out(Context& context, ConsumeOptions const& options)
 
 base::ExitCode consume(Context& context, ConsumeOptions const& options)
 {
+    if (options.peek) {
+        return peek(context, options);
+    }
     return options.command.argv.empty() ? write_out(context, options) : run_commands(context, options);
 }
 
@@ -190,6 +248,7 @@ void add_receiving_options(Command sub, ConsumeOptions& options, Option command)
     auto const peek = sub.add_flag("--peek", options.peek, "show the messages and leave them all in the queue")
                           .excludes(prefetch)
                           .excludes(command);
+    add_accept(sub, options.accepted).needs(peek);
     sub.add_text("--offset", options.offset, "OFFSET",
                  "where to start in a stream: first, last, next (default), an offset, an age such as 1h, or a time; "
                  "after a failover it continues where it was")

@@ -5,6 +5,7 @@
 #include "cmd/queue/migrate_dialogue.hpp"
 #include "migration/collect.hpp"
 #include "migration/in_place.hpp"
+#include "session/identity.hpp"
 
 #include "base/spelling.hpp"
 #include "base/units.hpp"
@@ -111,7 +112,8 @@ base::ExitCode migrate(Context& context, MigrateOptions const& options)
     std::optional<session::OtherSession> other;
     if (options.way.elsewhere()) {
         other.emplace(context, options.way.target, context.stop);
-        if (session::same_place(context.settings(), other->settings())) {
+        if (session::same_vhost(context, *other,
+                                context.dry_run() ? session::Probe::forbidden : session::Probe::allowed) == true) {
             throw base::Error(base::ExitCode::usage, "queue migrate: the target is the vhost where the queues are",
                               "Name another vhost or cluster, or use --in-place.");
         }

@@ -1,9 +1,9 @@
+#include "cmd/cli/differences.hpp"
 #include "cmd/cli/options.hpp"
 #include "cmd/queue/commands.hpp"
 #include "cmd/queue/move_page.hpp"
+#include "session/identity.hpp"
 #include "session/other_session.hpp"
-
-#include "base/stop.hpp"
 
 #include <fmt/format.h>
 
@@ -17,7 +17,33 @@ struct MoveOptions {
     transfer::MoveOrder order;
     session::Elsewhere target;
     bool to_origin = false;
+    std::optional<base::milliseconds> idle_timeout;
+    Accepted accepted;
 };
+
+/// Where that cannot be found out, a pass that is bounded does no harm beyond one copy of each message.
+void check_distinct(Context& here, session::Session& there, transfer::MoveOrder const& order)
+{
+    constexpr auto k_key = "same-queue";
+    auto const same =
+        session::same_vhost(here, there, order.preview ? session::Probe::forbidden : session::Probe::allowed);
+    if (same == true) {
+        throw base::Error(base::ExitCode::usage,
+                          fmt::format("queue {}: source and target are the same queue", order.verb()),
+                          "Name another queue, or another vhost with --to-vhost.");
+    }
+    if (same || order.accepted.contains(k_key)) {
+        return;
+    }
+    std::string const doubt = "it is not known whether both contexts name the same cluster";
+    if (order.follow || order.until_idle) {
+        topology::refuse({{.impact = topology::Impact::unknown,
+                           .object = {topology::Kind::queue, order.from},
+                           .key = k_key,
+                           .text = doubt}});
+    }
+    here.console.warn(doubt);
+}
 
 base::ExitCode run(Context& context, MoveOptions const& options)
 {
@@ -32,19 +58,24 @@ base::ExitCode run(Context& context, MoveOptions const& options)
         }
         order.to = order.from;
     }
-    base::Stop stop_there;
-    session::OtherSession there(context, options.target, stop_there);
-    if (order.to == order.from && session::same_place(context.settings(), there.settings())) {
-        throw base::Error(base::ExitCode::usage,
-                          fmt::format("queue {}: source and target are the same queue", order.verb()),
-                          "Name another queue, or another vhost with --to-vhost.");
+    order.idle_timeout = options.idle_timeout.value_or(order.idle_timeout);
+    order.until_idle = options.idle_timeout.has_value();
+    order.full_timeout = std::chrono::minutes(1);
+    order.preview = context.dry_run();
+    order.accepted = options.accepted.keys();
+    session::OtherSession there(context, options.target, context.stop);
+    if (order.to == order.from) {
+        check_distinct(context, there, order);
     }
     transfer::Move move(context, there, order);
     auto& console = context.console;
-    if (context.dry_run()) {
-        console.answer(preview_text(move.report(), move.messages(), context.format()));
+    auto const obstacles = move.obstacles();
+    if (context.dry_run() || !obstacles.empty()) {
+        console.answer(preview_text(move, {.format = context.format(), .layout = console.layout()}));
+        topology::refuse(obstacles);
         return base::ExitCode::ok;
     }
+    warn_of_differences(console, move.report());
     try {
         move.run(progress_line(console, order.window));
     } catch (...) {
@@ -65,12 +96,11 @@ void add_options(Command sub, MoveOptions& options)
     auto const vhost = sub.add_text("--to-vhost", options.target.vhost, "VHOST", "vhost of the target queue");
     auto const context =
         sub.add_text("--to-context", options.target.context, "CONTEXT", "context of the target queue's cluster");
-    auto const verify = sub.add_flag("--verify", order.verify,
-                                     "read the target queue afterwards, and check that it holds every message; this "
-                                     "counts as a delivery");
+    auto const verify = sub.add_flag(
+        "--verify", order.verify, "read the target queue afterwards, and check that it holds every message unchanged");
     if (!order.copy) {
         sub.add_flag("--to-origin", options.to_origin,
-                     "send each dead letter back to the exchange and with the routing key it was published with")
+                     "republish dead letters with their original exchange and routing key")
             .excludes(to)
             .excludes(verify)
             .excludes(vhost)
@@ -81,8 +111,10 @@ void add_options(Command sub, MoveOptions& options)
                    "messages per second (default: as fast as possible)");
     sub.add_number("--window", order.window, {.low = 1, .high = 65'535},
                    "messages in flight, and the most that can arrive twice after a failure (default 1000)");
-    auto const idle = sub.add_duration("--idle-timeout", order.idle_timeout,
-                                       "stop when the queue has been empty for this long (default 1s)");
+    auto const idle = sub.add_duration("--idle-timeout", options.idle_timeout,
+                                       "go on until the queue has been empty for this long (default: take the "
+                                       "messages that are there at the start)");
+    add_accept(sub, options.accepted);
     if (!order.copy) {
         sub.add_flag("--follow", order.follow, "do not stop when the queue is empty")
             .excludes(idle)
@@ -99,7 +131,7 @@ void add_queue_move(Command queue)
     auto const move = queue.add_command("move", "Move messages to another queue, vhost or cluster without losing any");
     add_options(move, *moving);
     move.set_examples(
-        {{"rmqha queue move orders orders-new", "move all messages, until orders is empty"},
+        {{"rmqha queue move orders orders-new", "move all messages that are in orders"},
          {"rmqha queue move dead --to-origin", "send dead letters back to where they came from"},
          {"rmqha queue move orders --to-context new --rate 500", "to the queue of the same name in another cluster"},
          {"rmqha queue move orders parked -c 100", "move only the first 100 messages"}});

@@ -1,5 +1,6 @@
 #include "cmd/queue/move_page.hpp"
 
+#include "cmd/cli/differences.hpp"
 #include "cmd/publish/progress.hpp"
 
 #include "base/units.hpp"
@@ -9,6 +10,7 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <array>
 
 namespace rmqha::cmd {
 
@@ -44,6 +46,60 @@ std::string route_of(MoveReport const& report)
     return fmt::format("from {} to {}", title_of(report.from), report.to ? title_of(*report.to) : "its origin");
 }
 
+char const* name_of(transfer::Ending ending)
+{
+    constexpr std::array k_names{"complete", "target_full", "target_drops", "delivery_limit", "single_active_consumer"};
+    return k_names.at(static_cast<std::size_t>(ending));
+}
+
+void tell_alterations(output::Console& console, MoveReport const& report)
+{
+    auto const& altered = report.alterations;
+    auto const warn = [&](std::uint64_t count, std::string_view what) {
+        if (count > 0 && report.tally.done > 0) {
+            console.warn(fmt::format("{} {}", messages(std::min(count, report.tally.done)), what));
+        }
+    };
+    warn(altered.routing_key, "got the name of the target queue as routing key");
+    warn(altered.cc, "lost the header CC");
+    warn(altered.user_id, "lost the user-id of another user, which takes the tag impersonator to keep");
+    warn(altered.amqp10, "came from AMQP 1.0, and lost the fields that AMQP 0-9-1 does not have");
+    if (report.tally.redelivered > 0 && report.tally.repeated == 0 && !report.copy) {
+        console.note(fmt::format("{} had been delivered before: if that was to an interrupted move, the target may "
+                                 "have duplicates",
+                                 messages(report.tally.redelivered)));
+    }
+}
+
+void explain_ending(output::Console& console, MoveReport const& report)
+{
+    auto const source = title_of(report.from);
+    auto const target = report.to ? title_of(*report.to) : "the target";
+    auto const rest = report.remaining == 0
+                          ? ""
+                          : fmt::format("; {} not {}", messages(report.remaining), report.copy ? "copied" : "moved");
+    switch (report.tally.ending) {
+    case transfer::Ending::target_full:
+        return console.error(fmt::format("{} is full{}", target, rest),
+                             report.copy ? "Raise its limit. Another copy starts with the first message again."
+                                         : "Nothing is lost. Make room or raise the limit, then run the same command "
+                                           "again.");
+    case transfer::Ending::target_drops:
+        return console.error(fmt::format("{} holds fewer messages than it has confirmed{}", target, rest),
+                             "A length limit or TTL may have dropped some; the last window is still in the source. "
+                             "If this is expected, add --accept unknown-target.");
+    case transfer::Ending::worn_out:
+        return console.error(fmt::format("stopped copying: {} is close to its delivery limit", source),
+                             "Each copy counts as a delivery, and the queue drops messages beyond its limit. Raise "
+                             "delivery-limit first, or use `rmqha queue move`.");
+    case transfer::Ending::other_consumer:
+        return console.error(fmt::format("{} delivers only to its single active consumer{}", source, rest),
+                             "Stop its consumers, then run the same command again.");
+    case transfer::Ending::complete:
+        break;
+    }
+}
+
 } // namespace
 
 std::string title_of(QueuePlace const& place)
@@ -76,6 +132,14 @@ std::string report_text(MoveReport const& report, output::Format format)
         json["elapsed_ms"] = base::in_ms(report.elapsed);
         json["first_failure"] =
             tally.first_failure.empty() ? nlohmann::ordered_json(nullptr) : nlohmann::ordered_json(tally.first_failure);
+        json["ending"] = tally.failed > 0 ? "failed" : name_of(tally.ending);
+        json["redelivered"] = tally.redelivered;
+        auto const& altered = report.alterations;
+        json["altered"] = {{"routing_key", altered.routing_key},
+                           {"cc", altered.cc},
+                           {"user_id", altered.user_id},
+                           {"amqp10", altered.amqp10}};
+        json["differences"] = differences_json(report.differences, {});
         return output::to_text(json, format == output::Format::json);
     }
     auto const seconds = std::max(std::chrono::duration<double>(report.elapsed).count(), 1e-3);
@@ -88,38 +152,56 @@ std::string report_text(MoveReport const& report, output::Format format)
     if (report.reconnects > 0) {
         text += fmt::format(", {} {}", report.reconnects, report.reconnects == 1 ? "reconnect" : "reconnects");
     }
-    return text + (report.lost == std::uint64_t{0} ? ", verified\n" : "\n");
+    if (report.lost == std::uint64_t{0}) {
+        text += report.may_lack_amqp10_fields() ? ", verified except for AMQP 1.0 fields" : ", verified";
+    }
+    return text + "\n";
 }
 
-std::string preview_text(MoveReport const& report, std::uint64_t count, output::Format format)
+std::string preview_text(transfer::Move const& move, PreviewStyle const& style)
 {
-    if (format != output::Format::table) {
+    auto const& report = move.report();
+    auto const obstacles = move.obstacles();
+    if (style.format != output::Format::table) {
         auto json = head_of(report);
-        json["messages"] = count;
-        json["outcome"] = report.copy ? "would be copied" : "would be moved";
-        return output::to_text(json, format == output::Format::json);
+        json["messages"] = move.messages();
+        json["outcome"] = !obstacles.empty() ? "refused" : report.copy ? "would be copied" : "would be moved";
+        json["differences"] = differences_json(report.differences, obstacles);
+        return output::to_text(json, style.format == output::Format::json);
     }
-    return fmt::format("would {} {} {}\n", report.copy ? "copy" : "move", messages(count), route_of(report));
+    return fmt::format("{} {} {} {}\n{}", obstacles.empty() ? "would" : "will not", report.copy ? "copy" : "move",
+                       messages(move.messages()), route_of(report),
+                       differences_page(report.differences, obstacles, style.layout));
+}
+
+void warn_of_differences(output::Console& console, MoveReport const& report)
+{
+    for (auto const& one : report.differences) {
+        auto const text = fmt::format("{}: {}{}{}", topology::title_of(one.object), one.text,
+                                      one.remedy.empty() ? "" : ". ", one.remedy);
+        one.impact == topology::Impact::note ? console.note(text) : console.warn(text);
+    }
 }
 
 base::ExitCode explain_rest(output::Console& console, MoveReport const& report)
 {
     auto const& tally = report.tally;
-    if (report.worn_out) {
-        console.error(fmt::format("stopped copying: {} is close to its delivery limit", title_of(report.from)),
-                      "Each copy counts as a delivery, and the queue drops messages beyond its limit. Raise "
-                      "delivery-limit first, or use `rmqha queue move`.");
+    tell_alterations(console, report);
+    if (tally.ending != transfer::Ending::complete) {
+        explain_ending(console, report);
         return base::ExitCode::partial;
     }
     if (report.lost > std::uint64_t{0}) {
         console.error(fmt::format("{} not found in {}", messages(*report.lost), title_of(report.to.value())),
-                      "They were consumed, have expired, or were dropped at a limit of that queue.");
+                      "They were consumed, have expired, or were dropped or changed by the broker.");
         return base::ExitCode::partial;
     }
     if (tally.failed > 0) {
         console.error(fmt::format("{} could not be delivered and stayed in {}; first failure: {}",
                                   messages(tally.failed), title_of(report.from), tally.first_failure),
-                      "Correct the target, then run the same command again.");
+                      report.hazard_key.empty()
+                          ? "Correct the target, then run the same command again."
+                          : fmt::format("Correct the target, or go ahead anyway with --accept {}.", report.hazard_key));
         return base::ExitCode::partial;
     }
     if (report.missing > 0) {
@@ -130,8 +212,8 @@ base::ExitCode explain_rest(output::Console& console, MoveReport const& report)
     }
     if (report.remaining > 0) {
         console.error(fmt::format("{} still has {}", title_of(report.from), messages(report.remaining)),
-                      "They arrived at the last moment, or a single active consumer keeps them from others. Run the "
-                      "same command again.");
+                      "They have arrived or were requeued since the start. Run the same command again, or keep "
+                      "moving with --idle-timeout or --follow.");
         return base::ExitCode::partial;
     }
     return base::ExitCode::ok;

@@ -17,10 +17,17 @@ std::string title_of(transfer::QueuePlace const& place);
 transfer::MoveProgress progress_line(output::Console& console, std::size_t window);
 
 std::string report_text(transfer::MoveReport const& report, output::Format format);
-/// What --dry-run says.
-std::string preview_text(transfer::MoveReport const& report, std::uint64_t count, output::Format format);
 
-/// Says which messages are still in the source, and why; returns the exit code.
+struct PreviewStyle {
+    output::Format format = output::Format::table;
+    output::Layout layout{};
+};
+/// What --dry-run says, and a move that does not start.
+std::string preview_text(transfer::Move const& move, PreviewStyle const& style);
+/// For a move that starts: a line for each difference.
+void warn_of_differences(output::Console& console, transfer::MoveReport const& report);
+
+/// Says which messages were altered or are still in the source, and why; returns the exit code.
 base::ExitCode explain_rest(output::Console& console, transfer::MoveReport const& report);
 
 } // namespace rmqha::cmd

@@ -183,6 +183,33 @@ Configuration Configuration::in_context(ContextEntry entry) const
     return configuration;
 }
 
+Configuration Configuration::other_context(std::string const& name, std::string const& login_of)
+{
+    auto other = in_context(name);
+    auto const named = std::ranges::find(contexts(), name, &ContextEntry::name);
+    if (named == contexts().end() || name == choice().name) {
+        return other;
+    }
+    Merged const own({named->source});
+    std::string way;
+    auto const* const user = own.find("user");
+    if (own.password(way) == nullptr && own.find("cert") == nullptr &&
+        (user == nullptr || login_of.empty() || user->text() == login_of)) {
+        return other;
+    }
+    std::vector<std::string> hidden{"RMQHA_PASSWORD"};
+    for (std::string const option : {"user", "password_file", "password_command", "cert", "key"}) {
+        if (own.find("cert") != nullptr || (option != "cert" && option != "key")) {
+            other.m_inputs.flags.erase(option);
+            hidden.push_back(variable_name(option));
+        }
+    }
+    other.m_inputs.environment = [hidden, given = m_inputs.environment](std::string const& variable) {
+        return std::ranges::count(hidden, variable) > 0 ? std::nullopt : given(variable);
+    };
+    return other;
+}
+
 Configuration::Choice const& Configuration::choice()
 {
     if (m_choice) {

@@ -79,6 +79,12 @@ public:
     Configuration in_context(std::string const& name) const;
     /// The same with a context that no file of contexts has.
     Configuration in_context(ContextEntry entry) const;
+    /// in_context() for a cluster besides the one in force. User, password and certificate that flags and variables give
+    /// do not reach a context that has a password or certificate of its own, nor one that names another user than
+    /// `login_of`, for whom they were given (empty: for nobody in particular).
+    Configuration other_context(std::string const& name, std::string const& login_of);
+    /// RMQHA_PASSWORD; empty when it is unset, or not meant for this cluster.
+    std::string password_variable() const { return m_inputs.environment("RMQHA_PASSWORD").value_or(""); }
     /// What a command must be given to work on the same cluster and vhost as the same user, whatever is the current
     /// context then. Never a password. Throws as settings() does.
     std::vector<std::string> cluster_flags();

@@ -51,8 +51,7 @@ void ConsumeRun::tell_broker(Handler const& handler)
     // again, and some queues are deleted with their last consumer.
     if (m_subscribed && m_options.acknowledges() && enough_sent() && handler.paused(0) == 0 &&
         std::ranges::none_of(m_verdicts, goes_back)) {
-        m_subscribed = false;
-        m_at.channel->cancel(m_consumer_tag, answer_by());
+        unsubscribe(answer_by());
     }
     apply_verdicts();
 }
@@ -140,6 +139,7 @@ void ConsumeRun::recover(amqp::Failure const& failure, Handler& handler)
     m_passed = 0;
     m_alone = false;
     m_in_hand = 0;
+    m_fetching = 0;
     m_verdicts.clear();
     bool const was_subscribed = std::exchange(m_subscribed, false);
     m_cancelled = false;
@@ -184,7 +184,7 @@ void ConsumeRun::recover(amqp::Failure const& failure, Handler& handler)
             m_note(fmt::format("{}; trying again", failure.what()));
         }
         if (held_too_long && !failure.hint().empty() && !std::exchange(m_held_too_long_told, true)) {
-            m_note(failure.hint());
+            m_cancel_hint = failure.hint(); // a queue that was deleted ends its subscriptions in the same way
         }
         m_channel_gone = true;
         m_reopen_at = SteadyClock::now() + m_options.retry_delay;
@@ -284,11 +284,28 @@ void ConsumeRun::close(Handler& handler, bool patiently)
 void ConsumeRun::leave()
 {
     if (m_at.channel) {
+        if (m_options.nack_rest && m_newest > 0 && !m_channel_gone) {
+            nack_rest(last_words_by(k_farewell, m_options.deadline));
+        }
         if (m_told) {
             await_queue(last_words_by(k_farewell, m_options.deadline));
         }
         m_at.channel->close(last_words_by(k_farewell, m_options.deadline));
         m_at.channel.reset();
+    }
+}
+
+/// A quorum queue of RabbitMQ 4.3 does not count that as a failed delivery, as it does the end of a channel.
+void ConsumeRun::nack_rest(base::TimePoint end)
+{
+    m_at.channel->heed(m_unheard);
+    try {
+        if (m_subscribed) {
+            unsubscribe(end);
+        }
+        m_at.channel->reject(0, true, true); // all that is unacknowledged
+        m_told = true;
+    } catch (std::exception const&) { // they go back with the channel
     }
 }
 

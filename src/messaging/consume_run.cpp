@@ -1,5 +1,6 @@
 #include "messaging/consume_run.hpp"
 
+#include "amqp/property_list.hpp"
 #include "base/stop.hpp"
 
 #include <poll.h>
@@ -71,12 +72,27 @@ void ConsumeRun::run(Handler& handler)
 void ConsumeRun::on_delivery(amqp::Delivery&& delivery)
 {
     m_arrived_bytes += delivery.body.size();
+    if (m_options.poll) {
+        --m_fetching;
+        m_found_empty = false;
+    }
+    if (m_options.encoded_properties && m_options.offset) { // the place in a stream is a header
+        delivery.properties = amqp::decoded(delivery.encoded_properties);
+    }
     m_position.arrived(delivery);
     if (delivery.redelivered && m_held > 0 && --m_held == 0 && !m_returns_late) {
         m_not_idle_until = {};
     }
     m_newest = delivery.delivery_tag;
     m_arrived.push_back(std::move(delivery));
+}
+
+void ConsumeRun::on_empty()
+{
+    constexpr auto k_poll_interval = std::chrono::milliseconds(100);
+    --m_fetching;
+    m_found_empty = true;
+    m_fetch_at = SteadyClock::now() + k_poll_interval;
 }
 
 void ConsumeRun::on_cancel(std::string const& /*consumer_tag*/)
@@ -145,7 +161,7 @@ void ConsumeRun::look_past_paused(Handler const& handler)
 bool ConsumeRun::look_past_kept()
 {
     bool const full = m_kept == k_most_prefetch;
-    if (!m_subscribed || m_options.prefetch != 0 || (m_kept > 0 && !full && !m_position.in_stream())) {
+    if (!m_subscribed || m_options.poll || m_options.prefetch != 0 || (m_kept > 0 && !full && !m_position.in_stream())) {
         return false;
     }
     m_subscribed = false;
@@ -167,8 +183,7 @@ bool ConsumeRun::look_past_outage()
         return false;
     }
     auto const asked = SteadyClock::now();
-    m_at.channel->cancel(m_consumer_tag, answer_by());
-    m_subscribed = false;
+    unsubscribe(answer_by());
     bool const late = SteadyClock::now() - asked >= k_late;
     return !m_arrived.empty() || (late && m_last_message > m_subscribed_at);
 }
@@ -188,6 +203,14 @@ void ConsumeRun::connect()
 void ConsumeRun::subscribe()
 {
     auto const deadline = answer_by();
+    if (m_options.poll) {
+        if (m_options.exclusive) {
+            check_alone(0, deadline);
+        }
+        m_subscribed = true;
+        m_subscribed_at = m_last_message = SteadyClock::now();
+        return;
+    }
     auto arguments = m_options.arguments;
     if (auto offset = m_position.argument(std::chrono::system_clock::now())) {
         arguments.push_back({"x-stream-offset", std::move(*offset)});
@@ -201,6 +224,9 @@ void ConsumeRun::subscribe()
     m_consumer_tag = m_at.channel->consume(
         m_options.queue,
         {.no_ack = !m_options.acknowledges(), .exclusive = m_options.exclusive, .arguments = arguments}, deadline);
+    if (!m_cancel_hint.empty()) {
+        m_note(std::exchange(m_cancel_hint, {}));
+    }
     m_subscribed = true;
     m_kept = 0;
     m_answer.reset();                                      // it was about the last subscription
@@ -209,6 +235,37 @@ void ConsumeRun::subscribe()
         check_alone(1, deadline);
         m_alone = true;
     }
+}
+
+/// What was on its way has arrived when this returns.
+void ConsumeRun::unsubscribe(base::TimePoint deadline)
+{
+    if (!m_options.poll) {
+        m_at.channel->cancel(m_consumer_tag, deadline);
+    } else if (m_fetching > 0) {
+        m_at.channel->declare_queue({.name = m_options.queue, .passive = true}, deadline);
+    }
+    m_subscribed = false;
+}
+
+base::TimePoint ConsumeRun::fetch()
+{
+    constexpr std::uint64_t k_most_at_once = 100;
+    if (!m_options.poll || !m_subscribed) {
+        return base::k_never;
+    }
+    if (m_found_empty && SteadyClock::now() < m_fetch_at) {
+        return m_fetch_at;
+    }
+    auto const may_ask = [&] {
+        auto const coming = m_fetching + m_arrived.size();
+        return m_fetching < (m_found_empty ? 1 : k_most_at_once) && (!m_options.count || coming < missing()) &&
+               (m_options.prefetch == 0 || coming + m_in_hand < m_options.prefetch);
+    };
+    for (; may_ask(); ++m_fetching) {
+        m_at.channel->get(m_options.queue);
+    }
+    return base::k_never;
 }
 
 /// Throws when the queue has more consumers than `ours`, and has the broker take back what it has sent to those.
@@ -263,12 +320,12 @@ bool ConsumeRun::turn(Handler& handler)
     bool const ended = now >= idle_until;
     bool const waits = !ended && (m_arrived.empty() || !wants_more()); // some come together with the consume-ok
     auto const reopen_at = m_channel_gone ? m_reopen_at : base::k_never;
-    bool const still = m_subscribed && !handler.busy();
+    bool const still = m_subscribed && !m_options.poll && !handler.busy();
     auto const look_at = still ? std::max(m_last_message, m_looked_after) + m_options.look_after : base::k_never;
-    auto const event = std::min({idle_until, m_options.deadline, handler.wake_at(), reopen_at, look_at});
-    bool const given = wait(handler, {.deadline = waits ? event : now});
+    auto const event = std::min({idle_until, m_options.deadline, handler.wake_at(), reopen_at, look_at, fetch()});
+    bool const given = wait(handler, {.deadline = waits ? event : now, .linger = m_options.linger});
     heed_cancel(handler);
-    bool const coming = !heed_answer() && given; // if only a part of a message
+    bool const coming = !heed_answer() && given && !m_found_empty; // if only a part of a message
     if (coming || !m_arrived.empty() || handler.busy()) {
         m_last_message = SteadyClock::now();
     } else if (ended) {

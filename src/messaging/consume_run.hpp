@@ -33,6 +33,8 @@ private:
     static constexpr std::uint16_t k_precondition_failed = 406;
 
     void on_delivery(amqp::Delivery&& delivery) override;
+    bool wants_encoded_properties() const override { return m_options.encoded_properties; }
+    void on_empty() override;
     void on_cancel(std::string const& consumer_tag) override;
     void on_queue(amqp::QueueState const& state) override { m_answer = state; }
 
@@ -54,6 +56,9 @@ private:
 
     void connect();
     void subscribe();
+    void unsubscribe(base::TimePoint deadline);
+    /// With ConsumeOptions::poll. Returns when to do so again, unless an answer comes first.
+    base::TimePoint fetch();
     void check_alone(std::uint32_t ours, base::TimePoint deadline);
 
     std::uint64_t missing() const { return *m_options.count - m_done - m_in_hand; }
@@ -78,6 +83,7 @@ private:
     bool will_pass(amqp::Failure const& failure);
     void recover(amqp::Failure const& failure, Handler& handler);
     void leave();
+    void nack_rest(base::TimePoint end);
     void await_queue(base::TimePoint end);
     void take_rest(Handler& handler);
     void tell_loss(std::string_view reason);
@@ -126,6 +132,10 @@ private:
     int m_fruitless = 0;                               ///< outages in a row without a message between
     std::optional<base::TimePoint> m_queue_down_since; ///< that is the outage
     bool m_held_too_long_told = false;
+    std::string m_cancel_hint;    ///< to be told if the queue is still there
+    std::uint64_t m_fetching = 0; ///< basic.gets without an answer
+    bool m_found_empty = false;   ///< by the last answer
+    base::TimePoint m_fetch_at{}; ///< then
     ConsumeSummary m_summary;
 };
 

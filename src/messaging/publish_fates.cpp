@@ -1,3 +1,4 @@
+#include "amqp/property_list.hpp"
 #include "base/units.hpp"
 #include "messaging/last_words.hpp"
 #include "messaging/publish_run.hpp"
@@ -68,16 +69,24 @@ void PublishRun::end_silence(base::TimePoint now)
 void PublishRun::on_return(amqp::Returned&& returned)
 {
     // A return carries no tag; it comes before its message's confirm. Equal messages are interchangeable.
+    auto const properties_of = [](Message const& sent) {
+        return sent.encoded_properties.empty() ? sent.properties : amqp::decoded(sent.encoded_properties);
+    };
     auto const similar = [&](Pending const& pending) {
         auto const& sent = pending.message;
         return sent.routing_key == returned.routing_key && sent.exchange == returned.exchange &&
-               sent.properties.message_id == returned.properties.message_id && sent.body == returned.body;
+               sent.body == returned.body &&
+               (!sent.encoded_properties.empty() || sent.properties.message_id == returned.properties.message_id);
     };
-    auto const equal = [&](Pending const& pending) {
-        return similar(pending) && pending.message.properties.headers == returned.properties.headers;
+    auto const without_bcc = [](amqp::Properties properties) { // the broker takes it away
+        std::erase_if(properties.headers, [](amqp::Field const& field) { return field.name == "BCC"; });
+        return properties;
     };
-    auto slot = m_window.find(equal);
-    if (!slot) { // the broker takes away the header BCC
+    auto const came_back = without_bcc(returned.properties);
+    auto slot = m_window.find([&](Pending const& pending) {
+        return similar(pending) && without_bcc(properties_of(pending.message)) == came_back;
+    });
+    if (!slot) { // it may also add headers
         slot = m_window.find(similar);
     }
     if (slot) {

@@ -91,16 +91,23 @@ void PublishRun::connect()
     m_connected_at = SteadyClock::now();
     m_timers_from = m_connected_at;
     m_at.channel->listen(this);
-    if (m_options.confirms) {
-        m_at.channel->select_confirms(answer_by());
-    }
+    set_up_channel();
 }
 
 void PublishRun::reopen()
 {
     m_at.channel->reopen(answer_by());
+    set_up_channel();
+}
+
+void PublishRun::set_up_channel()
+{
     if (m_options.confirms) {
         m_at.channel->select_confirms(answer_by());
+    }
+    if (m_options.prepare && !m_prepared) {
+        m_options.prepare(*m_at.channel, answer_by());
+        m_prepared = true;
     }
 }
 

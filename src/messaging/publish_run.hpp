@@ -52,6 +52,7 @@ private:
     }
     void connect();
     void reopen();
+    void set_up_channel();
 
     /// A fresh channel: what is in flight on the old one will never be confirmed there, and goes out again.
     void resend_unconfirmed();
@@ -116,6 +117,7 @@ private:
     Checkpoint* m_checkpoint = nullptr;
     cluster::Attempt m_at; ///< the connection in use
     bool m_connected_once = false;
+    bool m_prepared = false;
     ConfirmWindow m_window;
     std::deque<Slot> m_unsent; ///< to be sent (again), in order
     Ledger m_ledger;

@@ -28,6 +28,8 @@ struct PublishOptions {
     std::string run;                          ///< what the message ids begin with; empty: made up
     std::uint64_t before = 0; ///< messages of the source that earlier runs have done: numbers go on after them
     base::Duration linger{};  ///< see amqp::Wait
+    /// Unless null, called with the first channel, before anything is published; with the next if it throws Failure.
+    std::function<void(amqp::Channel&, base::TimePoint deadline)> prepare{};
 };
 
 /// How a message ended.

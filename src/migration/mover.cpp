@@ -13,7 +13,7 @@ Pass Mover::move(session::Session& source, session::Session& target, Queues cons
 {
     base::Stop stop; // a move uses it up
     session::OtherSession there(target, {}, stop);
-    transfer::Move move(source, there, {.from = queues.from, .to = queues.to, .verify = verify});
+    transfer::Move move(source, there, {.from = queues.from, .to = queues.to, .verify = verify, .compared = true});
     if (move.empty()) {
         return {};
     }

@@ -2,7 +2,6 @@
 
 #include "session/session.hpp"
 
-#include "base/file.hpp"
 #include "config/credentials.hpp"
 #include "output/console.hpp"
 
@@ -10,13 +9,13 @@
 
 namespace rmqha::session {
 
-OtherCluster::OtherCluster(Session& session, std::string const& name)
-    : m_configuration(session.configuration().in_context(name))
+OtherCluster::OtherCluster(Session& session, std::string const& name, std::string const& login_of)
+    : m_configuration(session.configuration().other_context(name, login_of))
 {
     constexpr auto k_time = std::chrono::seconds(60);
     auto const until = session.clock.now() + k_time;
     config::CredentialSources sources;
-    sources.variable = base::environment("RMQHA_PASSWORD").value_or("");
+    sources.variable = m_configuration.password_variable();
     sources.warn = [&](std::string const& text) { session.console.warn(text); };
     sources.ask = [&](std::string const& prompt) {
         return config::ask_password(fmt::format("{}: {}", name, prompt), until, session.stop);

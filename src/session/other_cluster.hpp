@@ -14,7 +14,8 @@ class Session;
 class OtherCluster {
 public:
     /// Throws Error(config) when there is no context of this name, or no password for it.
-    OtherCluster(Session& session, std::string const& name);
+    /// `login_of`: see Configuration::other_context().
+    OtherCluster(Session& session, std::string const& name, std::string const& login_of = {});
 
     config::Configuration& configuration() { return m_configuration; }
     config::Settings const& settings() { return m_configuration.settings(); }

@@ -1,13 +1,13 @@
 #include "session/other_session.hpp"
 
-#include <algorithm>
-
 namespace rmqha::session {
 
 OtherSession::OtherSession(Session& session, Elsewhere const& place, base::Stop& other_stop)
     : Session(session.console, other_stop, session.clock),
       m_session(session),
-      m_cluster(place.context.empty() ? nullptr : std::make_unique<OtherCluster>(session, place.context)),
+      m_cluster(place.context.empty()
+                    ? nullptr
+                    : std::make_unique<OtherCluster>(session, place.context, session.settings().user)),
       m_settings(m_cluster ? m_cluster->settings() : session.settings())
 {
     if (!place.vhost.empty()) {
@@ -23,15 +23,6 @@ config::Configuration& OtherSession::configuration()
 base::Credentials const& OtherSession::credentials()
 {
     return m_cluster ? m_cluster->credentials() : m_session.credentials();
-}
-
-bool same_place(config::Settings const& a, config::Settings const& b)
-{
-    return a.vhost == b.vhost && std::ranges::any_of(a.nodes, [&](config::Node const& node) {
-               return std::ranges::any_of(b.nodes, [&](config::Node const& other) {
-                   return node.host == other.host && node.port == other.port;
-               });
-           });
 }
 
 } // namespace rmqha::session

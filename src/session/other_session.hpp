@@ -32,8 +32,4 @@ private:
     config::Settings m_settings;
 };
 
-/// Whether a queue of one is the same as one of that name of the other: the vhosts are, and the clusters have a node in
-/// common.
-bool same_place(config::Settings const& a, config::Settings const& b);
-
 } // namespace rmqha::session

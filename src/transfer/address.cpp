@@ -1,11 +1,10 @@
 #include "transfer/address.hpp"
 
+#include "amqp/property_list.hpp"
 #include "base/digest.hpp"
-#include "messaging/envelope.hpp"
 
 #include <algorithm>
-#include <array>
-#include <string_view>
+#include <optional>
 
 namespace rmqha::transfer {
 
@@ -18,23 +17,41 @@ Value const* value_in(amqp::Table const& table, std::string_view name)
     return found == table.end() ? nullptr : std::get_if<Value>(&found->value.data);
 }
 
+std::optional<Death> death_in(amqp::Value const& entry)
+{
+    auto const* const table = std::get_if<amqp::Table>(&entry.data);
+    auto const* const keys = table == nullptr ? nullptr : value_in<amqp::Array>(*table, "routing-keys");
+    if (keys == nullptr || value_in<std::string>(*table, "exchange") == nullptr) {
+        return std::nullopt;
+    }
+    auto const text = [&](std::string_view name) {
+        auto const* const value = value_in<std::string>(*table, name);
+        return value == nullptr ? std::string() : *value;
+    };
+    Death death{.queue = text("queue"), .reason = text("reason"), .exchange = text("exchange"), .routing_keys = {}};
+    for (auto const& key : *keys) {
+        if (auto const* const one = std::get_if<std::string>(&key.data)) {
+            death.routing_keys.push_back(*one);
+        }
+    }
+    return death.routing_keys.empty() ? std::nullopt : std::optional(death);
+}
+
 } // namespace
 
-std::optional<Address> origin_of(amqp::Table const& headers)
+std::vector<Death> deaths_of(amqp::Table const& headers)
 {
-    auto const* const deaths = value_in<amqp::Array>(headers, "x-death");
-    auto const* const last =
-        deaths == nullptr || deaths->empty() ? nullptr : std::get_if<amqp::Table>(&deaths->front().data);
-    if (last == nullptr) {
-        return std::nullopt;
+    std::vector<Death> deaths;
+    if (auto const* const entries = value_in<amqp::Array>(headers, "x-death")) {
+        for (auto const& entry : *entries) {
+            auto death = death_in(entry);
+            if (!death) {
+                break;
+            }
+            deaths.push_back(std::move(*death));
+        }
     }
-    auto const* const exchange = value_in<std::string>(*last, "exchange");
-    auto const* const keys = value_in<amqp::Array>(*last, "routing-keys");
-    auto const* const key = keys == nullptr || keys->empty() ? nullptr : std::get_if<std::string>(&keys->front().data);
-    if (exchange == nullptr || key == nullptr) {
-        return std::nullopt;
-    }
-    return Address{*exchange, *key};
+    return deaths;
 }
 
 std::int64_t returns_of(amqp::Table const& headers)
@@ -43,29 +60,31 @@ std::int64_t returns_of(amqp::Table const& headers)
     return count == nullptr ? 0 : *count;
 }
 
-void make_publishable(amqp::Properties& properties, std::string const& user)
+std::int64_t returns_of(std::string_view encoded_properties)
 {
-    constexpr std::array<std::string_view, 4> k_not_sent = {"x-delivery-count", "x-acquired-count", "x-stream-offset",
-                                                            "CC"};
-    std::erase_if(properties.headers, [&](amqp::Field const& field) {
-        return std::ranges::find(k_not_sent, field.name) != k_not_sent.end();
+    bool counted = false;
+    amqp::PropertyList(encoded_properties).for_each_header([&](auto const& header) {
+        counted = counted || header.name == "x-delivery-count";
     });
-    if (properties.user_id && *properties.user_id != user) {
-        properties.user_id.reset();
-    }
+    return counted ? returns_of(amqp::decoded(encoded_properties).headers) : 0;
 }
 
-std::uint64_t fingerprint(amqp::Properties const& properties, std::string const& body)
+bool is_delivery_header(std::string_view name)
 {
-    std::string const none;
-    auto own = properties;
-    std::erase_if(own.headers, [](amqp::Field const& field) {
-        return field.name == "x-death" || field.name.starts_with("x-first-death-") ||
-               field.name.starts_with("x-last-death-");
+    return name == "x-delivery-count" || name == "x-acquired-count" || name == "x-stream-offset";
+}
+
+std::uint64_t fingerprint(std::string_view routing_key, std::string_view encoded_properties, std::string_view body)
+{
+    amqp::PropertyList const properties(encoded_properties);
+    auto sum = base::digest(body, base::digest(routing_key));
+    properties.for_each_header([&](auto const& header) {
+        auto const name = header.name;
+        bool const on_death =
+            name == "x-death" || name.starts_with("x-first-death-") || name.starts_with("x-last-death-");
+        sum += on_death || name == "BCC" || is_delivery_header(name) ? 0 : base::digest(header.bytes);
     });
-    auto const rest =
-        messaging::write_envelope({.exchange = none, .routing_key = none, .properties = own, .body = none});
-    return base::digest(rest, base::digest(body));
+    return properties.digest_without_headers(sum);
 }
 
 } // namespace rmqha::transfer

@@ -3,32 +3,34 @@
 #include "amqp/message.hpp"
 
 #include <cstdint>
-#include <optional>
 #include <string>
+#include <string_view>
+#include <vector>
 
 namespace rmqha::transfer {
 
-/// Where a message is published to.
-struct Address {
-    std::string exchange; ///< empty: the default exchange, whose routing keys are names of queues
-    std::string routing_key;
+/// An entry of the header x-death: where a dead letter was, and how it had got there.
+struct Death {
+    std::string queue;
+    std::string reason;
+    std::string exchange;
+    std::vector<std::string> routing_keys; ///< never empty: the key, then those of the header CC
 
-    bool operator==(Address const&) const = default;
+    bool operator==(Death const&) const = default;
 };
 
-/// Where a dead letter was published before it was dead-lettered last: its first x-death entry. Nothing without one.
-std::optional<Address> origin_of(amqp::Table const& headers);
+/// The newest first, up to the first entry that cannot be read.
+std::vector<Death> deaths_of(amqp::Table const& headers);
 
 /// How often a quorum queue has taken the message back: its header x-delivery-count. 0 without one.
 std::int64_t returns_of(amqp::Table const& headers);
+std::int64_t returns_of(std::string_view encoded_properties);
 
-/// Takes away what would not survive, or do harm, when `user` publishes the message again: what queues add when they
-/// deliver it, CC, for which the broker would send copies to other queues, and the user-id of somebody else, for which
-/// it would close the channel.
-void make_publishable(amqp::Properties& properties, std::string const& user);
+/// Whether queues add this header when they deliver a message.
+bool is_delivery_header(std::string_view name);
 
-/// 64 bits that tell messages apart by their body, properties and headers, but for those on dead-lettering: brokers of
-/// another version write these anew.
-std::uint64_t fingerprint(amqp::Properties const& properties, std::string const& body);
+/// 64 bits that tell messages apart by routing key, body and the bytes of their properties. Left out is what brokers
+/// change: the order of headers, delivery headers, BCC, and the headers on dead-lettering.
+std::uint64_t fingerprint(std::string_view routing_key, std::string_view encoded_properties, std::string_view body);
 
 } // namespace rmqha::transfer

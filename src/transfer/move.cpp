@@ -1,251 +1,186 @@
 #include "transfer/move.hpp"
 
 #include "session/connection.hpp"
-#include "session/management.hpp"
-#include "session/other_session.hpp"
-#include "transfer/check.hpp"
+#include "session/identity.hpp"
+#include "transfer/move_run.hpp"
 
-#include "base/stop.hpp"
 #include "base/units.hpp"
 #include "output/console.hpp"
-#include "policy/in_force.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <limits>
 #include <utility>
 
 namespace rmqha::transfer {
 
 namespace {
 
-struct QueueFacts {
-    amqp::QueueState state;
-    std::string version; ///< of the broker
-};
-
-/// Throws Error(no) when there is no such queue.
-QueueFacts facts_of(cluster::Connector& connector, std::string const& queue, std::string const& vhost,
-                    base::TimePoint deadline)
-{
-    auto attempt = connector.connect(deadline);
-    QueueFacts facts;
-    try {
-        facts.state = attempt.channel->declare_queue({.name = queue, .passive = true}, deadline);
-    } catch (amqp::Failure const& failure) {
-        if (std::string_view(failure.what()).find("no queue '") == std::string_view::npos) {
-            throw;
-        }
-        throw base::Error(base::ExitCode::no, fmt::format(R"(queue "{}" in vhost "{}": no such queue)", queue, vhost),
-                          "See `rmqha queue list`, or create it with `rmqha queue declare`.");
-    }
-    facts.version = attempt.server ? attempt.server->version : "";
-    attempt.channel->close(deadline);
-    return facts;
-}
-
-/// Until when a queue has to answer.
-base::TimePoint time_to_ask(session::Session& context)
-{
-    constexpr base::milliseconds k_patience{20'000};
-    return std::min(context.deadline(base::milliseconds::max()), context.clock.now() + k_patience);
-}
-
-PumpOptions pump_options(session::Session& here, session::Session& there, MoveOrder const& order)
-{
-    auto const& settings = here.settings();
-    constexpr base::milliseconds k_patience_with_full_queue{60'000};
-    auto const deadline = settings.deadline ? here.deadline(*settings.deadline) : base::k_never;
-    PumpOptions options;
-    options.source.queue = order.from;
-    options.source.count = order.count;
-    if (!order.follow) {
-        options.source.idle_timeout = order.idle_timeout;
-    }
-    options.source.prefetch = order.window;
-    options.source.connection_attempts = settings.connection_attempts;
-    options.source.retry_delay = settings.retry_delay;
-    options.source.deadline = deadline;
-    options.target = {.window = order.window,
-                      .rate = order.rate,
-                      .blocked_timeout = settings.blocked_timeout,
-                      .nack_timeout = k_patience_with_full_queue,
-                      .connection_attempts = settings.connection_attempts,
-                      .retry_delay = settings.retry_delay,
-                      .deadline = deadline};
-    bool const to_origin = order.to.empty();
-    options.passage.user = there.credentials().user;
-    options.passage.window = order.window;
-    options.passage.remember = order.verify;
-    options.passage.most_failed = to_origin ? std::max<std::size_t>(order.window / 2, 1) : 1;
-    if (!to_origin) {
-        options.passage.to = Address{.exchange = "", .routing_key = order.to};
-    }
-    return options;
-}
+constexpr auto k_amqp10_key = "amqp-1.0";
 
 } // namespace
 
-Move::Move(session::Session& here, session::Session& there, MoveOrder order)
+bool MoveReport::may_lack_amqp10_fields() const
+{
+    return alterations.amqp10 > 0 || std::ranges::count(differences, k_amqp10_key, &topology::Difference::key) > 0;
+}
+
+Move::Run::Run(session::Session& here, session::Session& there, MoveOrder order)
     : m_here(here),
       m_there(there),
       m_order(std::move(order)),
-      m_source(make_connector(here, fmt::format("queue {}", m_order.verb()))),
-      m_target(make_connector(there, fmt::format("queue {}", m_order.verb())))
+      m_deadline(session::deadline_after_login(here, base::milliseconds::max())),
+      m_source_connector(make_connector(here, fmt::format("queue {}", m_order.verb()))),
+      m_target_connector(make_quiet_connector(there, fmt::format("queue {}", m_order.verb()), m_never, {})),
+      m_source_control(m_source_connector, m_deadline),
+      m_target_control(m_target_connector),
+      m_source((m_order.preview ? inspect_queue : inspect_for_reading)(here, m_source_control, m_order.from)),
+      m_browsing(m_source, mark_path(here.settings(), m_order.from)),
+      m_router(m_target_control, fmt::format("{}/{}", m_source.vhost, m_order.from), [this] { return model(); }),
+      m_report{.copy = m_order.copy, .from = {m_order.from, m_source.vhost, {}}, .to = {}}
 {
-    auto const ask_by = time_to_ask(here);
-    auto const& vhost = here.settings().vhost;
-    auto const facts = facts_of(m_source, m_order.from, vhost, ask_by);
-    m_report = {.copy = m_order.copy, .from = {m_order.from, vhost, {}}, .to = {}, .tally = {}};
+    check_source();
     if (!m_order.to.empty()) {
-        facts_of(m_target, m_order.to, there.settings().vhost, ask_by);
+        auto connector = make_connector(there, fmt::format("queue {}", m_order.verb()));
+        Control interruptible(connector, m_deadline);
+        m_target = inspect_queue(there, interruptible, m_order.to);
         auto const& context = there.settings().context;
-        m_report.to = {m_order.to, there.settings().vhost, context == here.settings().context ? "" : context};
+        m_report.to = {m_order.to, m_target->vhost, context == here.settings().context ? "" : context};
     }
-    m_messages = facts.state.messages;
-    m_kind = kind_of(here, m_order.from, facts.version);
-    check_source(facts.state.consumers);
+    m_room = plan_room({.order = m_order,
+                        .target = m_target ? &*m_target : nullptr,
+                        .returns_are_costly = m_browsing.has_low_limit() || m_browsing.is_marked()});
+    if (!empty() || is_endless()) {
+        find_source_differences();
+        find_differences();
+    }
+    m_source_control.disconnect();
 }
 
-/// Without the management API a queue counts as one with the broker's default limit, of which only quorum queues make
-/// something.
-Move::QueueKind Move::kind_of(session::Session& context, std::string const& queue, std::string const& version)
+void Move::Run::check_source() const
 {
-    constexpr base::milliseconds k_patience{3'000};
-    constexpr std::int64_t k_default_limit = 20; // from RabbitMQ 4.0 on
-    auto const rules = policy::rules_of(version);
-    QueueKind kind;
-    if (rules.unlimited_deliveries) {
-        kind.delivery_limit = k_default_limit;
-    }
-    try {
-        session::Management api(context, context.clock.now() + k_patience);
-        auto const found = api.get(management::path_of("/api/queues", context.settings().vhost, queue),
-                                   management::read_policy_queue, "queue");
-        if (found) {
-            kind.classic = found->type == "classic";
-            kind.stream = found->type == "stream";
-            if (auto const limit = policy::value_at(*found, found->effective.known(), "delivery-limit", rules)) {
-                kind.delivery_limit = base::parse_integer(*limit, 0, std::numeric_limits<std::int64_t>::max());
-            }
-        }
-    } catch (base::Error const& error) {
-        context.console.detail(error.what());
-    }
-    return kind;
-}
-
-void Move::check_source(std::uint32_t consumers) const
-{
-    if (m_kind.stream && !m_order.copy) {
+    if (m_source.is_stream() && !m_order.copy) {
         throw base::Error(base::ExitCode::usage,
                           fmt::format("queue \"{}\" is a stream, which keeps its messages", m_order.from),
                           "Copy them with `rmqha queue copy`.");
     }
-    if (consumers > 0 && !m_kind.stream) {
-        m_here.console.warn(fmt::format("queue \"{}\" has {} other {}, which may also receive its messages",
-                                        m_order.from, consumers, consumers == 1 ? "consumer" : "consumers"));
+    if (m_source.consumers > 0 && !m_source.is_stream()) {
+        bool const single = m_source.behavior && m_source.behavior->single_active_consumer;
+        m_here.console.warn(single ? fmt::format("queue \"{}\" has a single active consumer, which receives all its "
+                                                 "messages",
+                                                 m_order.from)
+                                   : fmt::format("queue \"{}\" has {}, which may also receive its messages",
+                                                 m_order.from, base::counted(m_source.consumers, "other consumer")));
     }
+}
+
+topology::Model const* Move::Run::model()
+{
+    if (!m_model) {
+        m_model = !m_target || m_target->behavior ? vhost_model(m_there) : nullptr;
+    }
+    return m_model->get();
+}
+
+Comparison Move::Run::comparison()
+{
+    auto const& target = m_target.value();
+    bool const routes_matter = target.behavior && target.behavior->dead_letter_exchange &&
+                               (!m_order.compared || m_order.preview || !m_router.may_relay(m_order.to));
+    return {.source = m_source,
+            .target = target,
+            .model = routes_matter ? model() : nullptr,
+            .same_vhost = session::share_a_node(m_here.settings(), m_there.settings())};
+}
+
+void Move::Run::find_source_differences()
+{
+    // A move gives nothing back, unless the target refuses messages in a way that cannot be foreseen.
+    bool const may_give_back = !m_target || !m_target->behavior || m_target->behavior->max_length_bytes ||
+                               (m_target->behavior->dead_letter_exchange && m_target->behavior->message_ttl);
+    if (auto const objection = m_browsing.objection();
+        objection && (m_order.copy || (may_give_back && !m_order.compared && m_browsing.is_marked()))) {
+        m_report.differences.push_back(*objection);
+    }
+    auto const clients = m_source.behavior && m_source.runs_at_least(3, 13) ? amqp10_connections(m_here) : 0;
+    if (clients > 0) {
+        m_report.differences.push_back(
+            {.object = m_source.object(),
+             .key = k_amqp10_key,
+             .text = fmt::format("its vhost has {}. Messages published over AMQP 1.0 lose subject, to, group-sequence, "
+                                 "absolute-expiry-time and the types of their IDs",
+                                 base::counted(clients, "AMQP 1.0 connection")),
+             .remedy = "A shovel with the protocol amqp10 on both sides keeps them.",
+             .vhost = m_source.vhost});
+    }
+}
+
+void Move::Run::find_differences()
+{
+    if (!m_target) {
+        return;
+    }
+    auto& found = m_report.differences;
+    if (!m_order.compared) {
+        auto const more = target_differences(comparison(), is_endless() ? m_order.count : std::optional(messages()));
+        found.insert(found.end(), more.begin(), more.end());
+    }
+    auto const add = [&](topology::Difference difference) {
+        difference.object = m_target->object();
+        difference.vhost = m_target->vhost;
+        found.push_back(std::move(difference));
+    };
+    if (m_room.max_bytes) {
+        m_target_bytes = ready_bytes(m_there, *m_target);
+    }
+    if (m_room.max_bytes && m_target->behavior.value().overflow == topology::Overflow::drop_head) {
+        add({.impact = m_target_bytes ? topology::Impact::note : topology::Impact::unknown,
+             .key = "max-length-bytes",
+             .text = fmt::format("above {} it drops its oldest messages{}", base::format_size(*m_room.max_bytes),
+                                 m_target_bytes ? ", so rmqha stops at that limit"
+                                                : ", and it is not known how much it holds")});
+    }
+    if (m_order.preview ? !has_tag(m_there, "administrator") : !m_router.may_relay(m_order.to)) {
+        add({.impact = m_order.preview ? topology::Impact::note : topology::Impact::change,
+             .key = "routing-key",
+             .text = fmt::format("{} the header CC is removed, and a routing key that may be the name of another "
+                                 "queue is replaced",
+                                 m_order.preview ? "if this user may not declare an exchange,"
+                                                 : "this user may not declare an exchange, so"),
+             .remedy = "To keep both, grant configure, write and read on ^rmqha\\.move\\. and write on the queue."});
+    }
+}
+
+Move::Move(session::Session& here, session::Session& there, MoveOrder order)
+    : m_run(std::make_unique<Run>(here, there, std::move(order)))
+{
+}
+
+Move::~Move() = default;
+
+std::uint64_t Move::messages() const
+{
+    return m_run->messages();
+}
+
+bool Move::empty() const
+{
+    return m_run->empty();
+}
+
+std::vector<topology::Difference> Move::obstacles() const
+{
+    return m_run->obstacles();
+}
+
+MoveReport const& Move::report() const noexcept
+{
+    return m_run->report();
 }
 
 void Move::run(MoveProgress const& progress)
 {
-    auto options = pump_options(m_here, m_there, m_order);
-    if (m_order.to.empty() && !m_order.count && !m_order.follow) {
-        options.source.count = m_messages; // those that are dead-lettered again do not go round for ever
-    }
-    if (m_kind.stream) {
-        options.source.offset = messaging::StreamPlace::first;
-    } else if (m_order.copy) {
-        options.source.prefetch = 0; // what is kept takes places for good
-        options.passage.copy = true;
-        options.passage.delivery_limit = m_kind.delivery_limit;
-    }
-    std::optional<std::uint64_t> total;
-    if (!m_order.follow && !m_kind.stream) {
-        total = std::min(m_messages, m_order.count.value_or(m_messages));
-    }
-    auto& console = m_here.console;
-    Pump pump({m_source, m_here.stop}, {m_target, m_there.stop}, options,
-              {.progress =
-                   [&](messaging::Ledger const& ledger, std::size_t in_flight, std::string const& node) {
-                       if (progress) {
-                           progress(ledger, in_flight, node, total);
-                       }
-                   },
-               .note = [&](std::string const& text) { console.note(text); }});
-    auto const sum_up = [&] {
-        console.clear_progress();
-        m_report.tally = pump.tally();
-        m_report.worn_out = pump.worn_out();
-        m_report.reconnects = pump.reconnects();
-        m_report.missing = pump.missing();
-        m_report.elapsed = pump.elapsed();
-    };
-    try {
-        pump.run();
-    } catch (...) {
-        sum_up();
-        throw;
-    }
-    sum_up();
-    if (m_order.verify && m_report.tally.failed == 0) {
-        verify(options.source, pump.published());
-    }
-    if (options.source.idle_timeout && !options.source.count && !m_order.copy) {
-        m_report.remaining = remaining();
-    }
-}
-
-/// The target's stop is used up, so its queue is read with the source's.
-void Move::verify(messaging::ConsumeOptions const& source, std::vector<std::uint64_t> const& published)
-{
-    session::OtherSession there(m_there, {}, m_here.stop);
-    auto connector = make_connector(there, "queue verify");
-    auto const& vhost = there.settings().vhost;
-    if (published.empty()) { // reading is not free: it counts as a delivery
-        m_report.lost = std::uint64_t{0};
-        return;
-    }
-    auto const facts = facts_of(connector, m_order.to, vhost, time_to_ask(m_here));
-    if (facts.state.consumers > 0) {
-        m_here.console.warn(fmt::format("queue \"{}\" has consumers: its messages cannot be verified", m_order.to));
-        return;
-    }
-    constexpr std::int64_t k_lowest_safe_limit = 10; // a migration may read the same queue that often
-    auto const kind = kind_of(there, m_order.to, facts.version);
-    if (kind.stream) {
-        m_here.console.warn(fmt::format("queue \"{}\" is a stream: its messages cannot be verified", m_order.to));
-        return;
-    }
-    if (!kind.classic && kind.delivery_limit && *kind.delivery_limit < k_lowest_safe_limit) {
-        m_here.console.warn(
-            fmt::format("queue \"{}\" has a delivery limit of {}: not verified, because reading could drop messages",
-                        m_order.to, *kind.delivery_limit));
-        return;
-    }
-    auto options = source;
-    options.queue = m_order.to;
-    options.count.reset();
-    options.offset.reset();
-    if (facts.state.messages > 0) {
-        options.count = facts.state.messages; // with publishers, the queue is never idle
-    }
-    options.idle_timeout = m_order.idle_timeout;
-    m_report.lost = missing_in({connector, m_here.stop}, options, published);
-}
-
-std::uint64_t Move::remaining()
-{
-    try {
-        return facts_of(m_source, m_order.from, m_here.settings().vhost, time_to_ask(m_here)).state.messages;
-    } catch (base::Error const& error) {
-        if (error.code() != base::ExitCode::no) {
-            throw;
-        }
-        return 0; // it was deleted with its last consumer
-    }
+    m_run->run(progress);
 }
 
 } // namespace rmqha::transfer

@@ -1,15 +1,17 @@
 #pragma once
 
 #include "session/session.hpp"
+#include "topology/difference.hpp"
+#include "transfer/forwarder.hpp"
 #include "transfer/passage.hpp"
-
-#include "cluster/connector.hpp"
-#include "messaging/consumer.hpp"
 
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <optional>
+#include <set>
 #include <string>
+#include <vector>
 
 namespace rmqha::transfer {
 
@@ -24,6 +26,15 @@ struct MoveOrder {
     double rate = 0; ///< messages per second; 0: as fast as possible
     std::uint16_t window = 1000;
     base::milliseconds idle_timeout{1'000};
+    /// Go on until the source is idle. Otherwise no more messages are taken than it held at the start.
+    bool until_idle = false;
+    /// How long a message is offered to a full target that has consumers; 0: the move ends when the target is full.
+    base::milliseconds full_timeout{0};
+    std::set<std::string> accepted{}; ///< keys of differences
+    /// The caller has compared the settings of source and target, and lets the target drop what the source would.
+    bool compared = false;
+    /// It will not run: send the broker nothing but questions. Permissions are then not tried out.
+    bool preview = false;
 
     char const* verb() const { return copy ? "copy" : "move"; }
 };
@@ -38,56 +49,50 @@ struct QueuePlace {
 struct MoveReport {
     bool copy = false;
     QueuePlace from;
-    std::optional<QueuePlace> to; ///< nothing: where each message came from
-    Tally tally;
-    bool worn_out = false;
+    std::optional<QueuePlace> to;                    ///< nothing: where each message came from
+    std::vector<topology::Difference> differences{}; ///< known beforehand
+    Tally tally{};
+    Alterations alterations{};
+    std::string hazard_key{}; ///< of --accept, if a message failed because the target would have lost it
     std::uint64_t reconnects = 0;
     std::uint64_t missing = 0;
-    std::uint64_t remaining = 0; ///< that the source still held at the end, though all were wanted
+    std::uint64_t remaining = 0; ///< that were wanted, or have arrived since, and are only in the source
     /// Of the published messages, those that the target does not hold; nothing when not asked or not known.
     std::optional<std::uint64_t> lost{};
     base::Duration elapsed{};
+
+    /// Whether messages may have had AMQP 1.0 fields, which are neither moved nor verified.
+    bool may_lack_amqp10_fields() const;
 };
 
 /// Called from another thread, at most 10 times a second; may be null. `total`: where it is known.
 using MoveProgress = std::function<void(messaging::Ledger const&, std::size_t in_flight, std::string const& node,
                                         std::optional<std::uint64_t> total)>;
 
-/// Messages from a queue of one vhost to one of another, or of the same, with notes on the console. `there` has a
-/// stop of its own, which this uses up.
+/// Messages from a queue of one vhost to one of another, or of the same, with notes on the console.
 class Move {
 public:
-    /// Throws Error when one of the queues does not exist, or cannot be read that way.
+    /// Looks at both queues, and changes nothing. Throws Error when one does not exist, or cannot be read that way.
     Move(session::Session& here, session::Session& there, MoveOrder order);
+    Move(Move const&) = delete;
+    Move& operator=(Move const&) = delete;
+    ~Move();
 
-    std::uint64_t messages() const noexcept { return m_messages; } ///< that were ready at the beginning
+    /// That are to be moved, of those that were ready at the beginning.
+    std::uint64_t messages() const;
     /// Whether there is nothing to move. Of a quorum queue that says so this is not sure: it may have no leader.
-    bool empty() const noexcept { return m_messages == 0 && m_kind.classic; }
+    bool empty() const;
+    /// Those of the report's differences that keep run() from starting.
+    std::vector<topology::Difference> obstacles() const;
     /// What was done so far.
-    MoveReport const& report() const noexcept { return m_report; }
-    /// Throws what ended it; report() is complete even then.
+    MoveReport const& report() const noexcept;
+    /// Throws Error(no) for obstacles, and what ended it; report() is complete even then. Also when there is nothing to
+    /// move, it removes the relay that a killed run has left.
     void run(MoveProgress const& progress);
 
 private:
-    struct QueueKind {
-        bool classic = false;
-        bool stream = false;
-        std::optional<std::int64_t> delivery_limit; ///< of a quorum queue; nothing: none
-    };
-
-    static QueueKind kind_of(session::Session& context, std::string const& queue, std::string const& version);
-    void check_source(std::uint32_t consumers) const;
-    std::uint64_t remaining();
-    void verify(messaging::ConsumeOptions const& source, std::vector<std::uint64_t> const& published);
-
-    session::Session& m_here;
-    session::Session& m_there;
-    MoveOrder const m_order;
-    cluster::Connector m_source;
-    cluster::Connector m_target;
-    QueueKind m_kind;
-    std::uint64_t m_messages = 0;
-    MoveReport m_report;
+    class Run;
+    std::unique_ptr<Run> m_run;
 };
 
 } // namespace rmqha::transfer

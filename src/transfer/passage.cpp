@@ -14,36 +14,46 @@ using messaging::Verdict;
 
 namespace {
 
-/// Returns that a copy leaves to others, of those that a quorum queue allows before it drops a message.
-constexpr std::int64_t k_spared_returns = 3;
-
-void clear(base::Fd const& event)
+std::uint64_t fingerprint_of(messaging::Message const& message)
 {
-    eventfd_t unused = 0;
-    eventfd_read(event.get(), &unused);
+    return fingerprint(message.routing_key, message.encoded_properties, message.body);
 }
 
 } // namespace
 
-Passage::Passage(PassageOptions options)
-    : m_options(std::move(options)),
-      m_arrived(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)),
-      m_settled(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK))
+Passage::Signal::Signal() : m_fd(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)) {}
+
+void Passage::Signal::raise()
 {
+    if (!std::exchange(m_raised, true)) {
+        eventfd_write(m_fd.get(), 1);
+    }
 }
+
+void Passage::Signal::clear()
+{
+    if (std::exchange(m_raised, false)) {
+        eventfd_t unused = 0;
+        eventfd_read(m_fd.get(), &unused);
+    }
+}
+
+Passage::Passage(PassageOptions options) : m_options(std::move(options)) {}
 
 Next Passage::give(messaging::Message& into)
 {
     std::lock_guard const lock(m_mutex);
     if (m_waiting.empty()) {
-        clear(m_arrived);
+        m_arrived.clear();
         return m_closed ? Next::end : Next::later;
     }
     auto& next = m_waiting.front();
     if (m_options.copy || m_options.remember) {
-        m_published.push_back(fingerprint(next.message.properties, next.message.body));
+        m_published.push_back(fingerprint_of(next.message));
     }
+    m_tally.redelivered += next.redelivered ? 1U : 0U;
     m_given.push_back({.tag = next.tag, .bytes = next.message.body.size(), .outcome = {}});
+    ++m_unsettled;
     into = std::move(next.message);
     m_waiting.pop_front();
     return Next::message;
@@ -54,14 +64,18 @@ void Passage::settle(std::uint64_t sequence, Fate fate, std::string const& reaso
     std::lock_guard const lock(m_mutex);
     auto& given = m_given.at(sequence - m_first);
     given.outcome = fate == Fate::confirmed && !m_options.copy ? Outcome::acknowledge : Outcome::keep;
+    m_bytes -= given.bytes;
+    --m_unsettled;
     if (fate == Fate::unknown) {
         m_tally.repeated += reason == messaging::k_not_sent ? 0U : 1U;
     } else if (fate != Fate::confirmed) {
+        m_tally.nacked += fate == Fate::nacked ? 1U : 0U;
         fail(reason);
-    } else if (m_options.copy) {
-        ++m_tally.done;
+    } else {
+        ++m_confirmed;
+        m_tally.done += m_options.copy ? 1U : 0U;
     }
-    eventfd_write(m_settled.get(), 1);
+    m_settled.raise();
 }
 
 void Passage::end_publishing()
@@ -69,7 +83,7 @@ void Passage::end_publishing()
     std::lock_guard const lock(m_mutex);
     m_closed = true;
     drop_waiting();
-    eventfd_write(m_settled.get(), 1);
+    m_settled.raise();
 }
 
 Tally Passage::tally() const
@@ -78,53 +92,56 @@ Tally Passage::tally() const
     return m_tally;
 }
 
-bool Passage::worn_out() const
-{
-    std::lock_guard const lock(m_mutex);
-    return m_worn_out;
-}
-
 void Passage::take(amqp::Delivery&& delivery)
 {
+    auto const returns = delivery.redelivered ? returns_of(delivery.encoded_properties) : 0;
+    messaging::Message message;
+    auto const objection = m_options.forward(delivery, message);
+    message.body = std::move(delivery.body);
+
     std::lock_guard const lock(m_mutex);
+    ++m_taken;
+    m_tally.most_returns = std::max(m_tally.most_returns, returns);
     if (m_closed) {
         return; // it goes back with the channel
     }
-    if (m_options.copy && m_options.delivery_limit &&
-        returns_of(delivery.properties.headers) + k_spared_returns >= *m_options.delivery_limit) {
-        m_worn_out = m_closed = true;
-        eventfd_write(m_arrived.get(), 1);
-        return;
+    if (m_options.worn_at && returns >= *m_options.worn_at) {
+        return end(Ending::worn_out);
     }
-    auto const to = m_options.to ? m_options.to : origin_of(delivery.properties.headers);
-    make_publishable(delivery.properties, m_options.user);
-    if (was_copied(delivery)) {
+    if (!objection.empty() || (delivery.redelivered && was_copied(message))) {
         m_left.push_back({.tag = delivery.delivery_tag, .outcome = Outcome::keep});
-        return;
+        return objection.empty() ? void() : fail(objection);
     }
-    if (!to) {
-        fail("not a dead letter: it has no x-death header");
-        m_left.push_back({.tag = delivery.delivery_tag, .outcome = Outcome::keep});
-        return;
+    if (!fits(message)) {
+        return end(Ending::target_full);
     }
-    m_bytes += delivery.body.size();
-    m_waiting.push_back({.tag = delivery.delivery_tag,
-                         .message = {.exchange = to->exchange,
-                                     .routing_key = to->routing_key,
-                                     .properties = std::move(delivery.properties),
-                                     .body = std::move(delivery.body)}});
-    if (m_waiting.size() == 1) {
-        eventfd_write(m_arrived.get(), 1);
-    }
+    m_bytes += message.body.size();
+    m_waiting.push_back(
+        {.tag = delivery.delivery_tag, .redelivered = delivery.redelivered, .message = std::move(message)});
+    m_arrived.raise();
+}
+
+bool Passage::fits(messaging::Message const& message)
+{
+    m_room_used += message.body.size() + (m_options.room_counts_properties ? message.encoded_properties.size() : 0);
+    return !m_options.room_bytes || m_room_used <= *m_options.room_bytes;
+}
+
+/// What waits for the publisher still goes.
+void Passage::end(Ending ending)
+{
+    m_tally.ending = ending;
+    m_closed = true;
+    m_arrived.raise();
 }
 
 /// What a lost channel held comes again, all of it, as a copy acknowledges nothing.
-bool Passage::was_copied(amqp::Delivery const& delivery)
+bool Passage::was_copied(messaging::Message const& message)
 {
-    if (m_to_come_again.empty() || !delivery.redelivered) {
+    if (m_to_come_again.empty()) {
         return false;
     }
-    auto const found = m_to_come_again.find(fingerprint(delivery.properties, delivery.body));
+    auto const found = m_to_come_again.find(fingerprint_of(message));
     if (found == m_to_come_again.end()) {
         return false;
     }
@@ -151,24 +168,69 @@ void Passage::drop_waiting()
         m_bytes -= one.message.body.size();
     }
     m_waiting.clear();
-    eventfd_write(m_arrived.get(), 1); // the publisher need not wait any longer when that was all
+    m_arrived.raise(); // the publisher need not wait any longer when that was all
 }
 
 bool Passage::advance(std::span<pollfd const> /*waits*/, std::vector<Verdict>& verdicts)
 {
-    std::lock_guard const lock(m_mutex);
-    clear(m_settled);
+    std::unique_lock lock(m_mutex);
+    m_settled.clear();
+    if (std::exchange(m_taken_seen, m_taken) != m_taken) {
+        m_quiet_at = std::chrono::steady_clock::now() + m_options.quiet_time;
+    }
+    if (m_quiet_at != base::TimePoint{} && std::chrono::steady_clock::now() >= m_quiet_at) {
+        m_quiet_at = {};
+    }
+    check_target(lock);
     for (auto const& verdict : std::exchange(m_left, {})) {
         tell(verdict, verdicts);
     }
-    for (; !m_given.empty() && m_given.front().outcome; ++m_first, m_given.pop_front()) {
-        auto const& given = m_given.front();
-        m_bytes -= given.bytes;
+    for (; !m_given.empty() && m_given.front().outcome && may_tell(); ++m_first, m_given.pop_front()) {
         if (m_first >= m_valid) {
-            tell({.tag = given.tag, .outcome = *given.outcome}, verdicts);
+            tell({.tag = m_given.front().tag, .outcome = *m_given.front().outcome}, verdicts);
         }
     }
-    return !m_closed || !m_given.empty();
+    return !m_closed || !m_given.empty() || !m_waiting.empty();
+}
+
+bool Passage::expects_more() const
+{
+    return !m_closed && m_quiet_at != base::TimePoint{} &&
+           (!m_options.count || m_told_before + m_taken < *m_options.count);
+}
+
+/// Of the first of m_given.
+bool Passage::may_tell() const
+{
+    if (m_options.target_holds && m_first >= m_checked) {
+        return false;
+    }
+    bool const invites_surplus =
+        m_options.count && !m_options.copy && m_told_before + m_acknowledged + m_options.window >= *m_options.count;
+    return m_first < m_valid || !invites_surplus || !expects_more();
+}
+
+/// Once a whole window is confirmed. What the target may have dropped of that is then still in the source.
+void Passage::check_target(std::unique_lock<std::mutex>& lock)
+{
+    auto const end_sequence = m_first + m_given.size();
+    if (!m_options.target_holds || m_checked == end_sequence || m_unsettled > 0 ||
+        (m_given.size() < m_options.window && (expects_more() || !m_waiting.empty()))) {
+        return;
+    }
+    auto const confirmed = m_confirmed;
+    lock.unlock();
+    bool const holds = m_options.target_holds(confirmed);
+    lock.lock();
+    if (!holds) {
+        for (auto sequence = m_checked; sequence < end_sequence; ++sequence) {
+            auto& outcome = m_given.at(sequence - m_first).outcome;
+            m_tally.repeated += std::exchange(outcome, Outcome::keep) == Outcome::acknowledge ? 1U : 0U;
+        }
+        end(Ending::target_drops);
+        drop_waiting();
+    }
+    m_checked = end_sequence;
 }
 
 /// One acknowledgement of several would be of what is kept before them, too.
@@ -188,7 +250,13 @@ void Passage::tell(Verdict const& verdict, std::vector<Verdict>& verdicts)
 
 void Passage::add_waits(std::vector<pollfd>& waits) const
 {
-    waits.push_back({.fd = m_settled.get(), .events = POLLIN, .revents = 0});
+    waits.push_back({.fd = m_settled.fd(), .events = POLLIN, .revents = 0});
+}
+
+base::TimePoint Passage::wake_at() const
+{
+    std::lock_guard const lock(m_mutex);
+    return !m_given.empty() && expects_more() ? m_quiet_at : base::k_never;
 }
 
 bool Passage::busy() const
@@ -208,7 +276,9 @@ void Passage::forget()
     std::lock_guard const lock(m_mutex);
     drop_waiting();
     m_left.clear();
-    m_kept = 0;
+    m_told_before += std::exchange(m_kept, 0) + m_acknowledged;
+    m_taken = m_taken_seen = 0;
+    m_settled.raise(); // for what only waited for more messages
     m_valid = m_first + m_given.size();
     if (m_options.copy) {
         m_to_come_again.clear();
@@ -224,6 +294,7 @@ void Passage::wind_down(base::TimePoint /*until*/)
 {
     std::lock_guard const lock(m_mutex);
     m_closed = true;
+    m_settled.raise(); // for acknowledgements that waited for more messages
     drop_waiting();
 }
 

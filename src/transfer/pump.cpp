@@ -2,6 +2,7 @@
 
 #include "base/stop.hpp"
 
+#include <algorithm>
 #include <exception>
 #include <future>
 #include <utility>
@@ -16,7 +17,12 @@ Pump::Pump(Side source, Side target, PumpOptions options, PumpObserver observer)
       m_passage(m_options.passage)
 {
     m_options.target.identify = false; // messages stay as they are
-    m_options.target.one_target = m_options.passage.to.has_value();
+    m_options.source.encoded_properties = true;
+    // Most of the CPU time goes into waking up. A pause that is short beside the time of a window costs no speed.
+    constexpr auto k_linger_per_message = std::chrono::microseconds(2);
+    constexpr std::size_t k_largest_window = 1000;
+    m_options.source.linger = m_options.target.linger =
+        k_linger_per_message * static_cast<int>(std::min(m_options.passage.window, k_largest_window));
 }
 
 void Pump::run()
@@ -62,6 +68,7 @@ void Pump::run()
     }
     m_sent_again = publisher.ledger().maybe_duplicate;
     m_reconnects = publisher.ledger().reconnects + consumer.summary().reconnects;
+    m_cancelled = consumer.summary().cancelled > 0;
     m_missing = consumer.summary().missing;
     m_elapsed = std::chrono::steady_clock::now() - started;
     if (failure) {

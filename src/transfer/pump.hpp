@@ -16,7 +16,7 @@ struct Side {
 };
 
 struct PumpOptions {
-    messaging::ConsumeOptions source; ///< its prefetch and `passage.window` are the same
+    messaging::ConsumeOptions source; ///< its prefetch and `passage.window` are the same, unless it is a copy
     messaging::PublishOptions target;
     PassageOptions passage;
 };
@@ -42,11 +42,11 @@ public:
     std::uint64_t reconnects() const noexcept { return m_reconnects; }
     /// Messages that a lost connection to the source held, and that have not come back to the queue yet.
     std::uint64_t missing() const noexcept { return m_missing; }
+    /// Whether a connection or the subscription was lost, so that messages may have come twice.
+    bool had_outage() const noexcept { return m_reconnects > 0 || m_cancelled; }
     base::Duration elapsed() const noexcept { return m_elapsed; }
     /// See Passage::published().
     std::vector<std::uint64_t> const& published() const noexcept { return m_passage.published(); }
-    /// See Passage::worn_out().
-    bool worn_out() const { return m_passage.worn_out(); }
 
 private:
     Side m_source;
@@ -57,6 +57,7 @@ private:
     std::uint64_t m_sent_again = 0;
     std::uint64_t m_reconnects = 0;
     std::uint64_t m_missing = 0;
+    bool m_cancelled = false;
     base::Duration m_elapsed{};
 };
 

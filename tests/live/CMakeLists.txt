@@ -63,3 +63,14 @@ add_test(NAME ${oldest}/dry-run
     COMMAND ${PROJECT_SOURCE_DIR}/tests/dry_run/walk $<TARGET_FILE:rmqha> ${RMQHA_LIVE_STATE} test-${oldest}-live)
 set_tests_properties(${oldest}/dry-run PROPERTIES LABELS live TIMEOUT 1800 COST 25
     FIXTURES_REQUIRED cluster-${oldest}-live RESOURCE_LOCK cluster-${oldest}-live)
+
+set(moving_cases "")
+if(RMQHA_LIVE_CHOICE STREQUAL "main")
+    set(moving_cases Main)
+endif()
+foreach(version IN LISTS RMQHA_LIVE_VERSIONS)
+    add_test(NAME ${version}/moving
+        COMMAND ${PROJECT_SOURCE_DIR}/tests/moving/cases $<TARGET_FILE:rmqha> test-${version}-live ${moving_cases})
+    set_tests_properties(${version}/moving PROPERTIES LABELS live TIMEOUT 1800 ENVIRONMENT XDG_STATE_HOME=${RMQHA_LIVE_STATE}
+        FIXTURES_REQUIRED cluster-${version}-live RESOURCE_LOCK cluster-${version}-live)
+endforeach()

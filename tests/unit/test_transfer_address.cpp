@@ -1,5 +1,6 @@
 #include "transfer/address.hpp"
 
+#include "amqp/property_list.hpp"
 #include "support/catch.hpp"
 
 using namespace rmqha;
@@ -9,56 +10,67 @@ namespace {
 amqp::Value death(std::string queue, std::string exchange, std::string key)
 {
     return {amqp::Table{{"queue", {std::move(queue)}},
+                        {"reason", {std::string("expired")}},
                         {"exchange", {std::move(exchange)}},
                         {"routing-keys", {amqp::Array{{std::move(key)}, {std::string("cc")}}}}}};
 }
 
 } // namespace
 
-TEST_CASE("a dead letter's origin is where it was published before it died last")
+TEST_CASE("a dead letter tells where it died last, and with which keys it had come")
 {
     amqp::Table const headers{
         {"tries", {std::int64_t{1}}},
         {"x-death", {amqp::Array{death("retry", "events", "user.new"), death("first", "", "a")}}}};
-    CHECK(transfer::origin_of(headers) == transfer::Address{"events", "user.new"});
+    auto const deaths = transfer::deaths_of(headers);
+    REQUIRE(deaths.size() == 2);
+    CHECK(deaths.front() == transfer::Death{"retry", "expired", "events", {"user.new", "cc"}});
 }
 
 TEST_CASE("a message without a usable x-death header has no origin")
 {
-    CHECK_FALSE(transfer::origin_of({}));
-    CHECK_FALSE(transfer::origin_of({{"x-death", {amqp::Array{}}}}));
-    CHECK_FALSE(transfer::origin_of({{"x-death", {std::string("yes")}}}));
-    CHECK_FALSE(transfer::origin_of({{"x-death", {amqp::Array{{amqp::Table{{"exchange", {std::string("e")}}}}}}}}));
+    CHECK(transfer::deaths_of({}).empty());
+    CHECK(transfer::deaths_of({{"x-death", {amqp::Array{}}}}).empty());
+    CHECK(transfer::deaths_of({{"x-death", {std::string("yes")}}}).empty());
+    CHECK(transfer::deaths_of({{"x-death", {amqp::Array{{amqp::Table{{"exchange", {std::string("e")}}}}}}}}).empty());
 }
 
-TEST_CASE("a message is published again with what its publisher gave it, but for what would do harm")
+TEST_CASE("messages have the same fingerprint only when key, body and the bytes of their properties are the same")
 {
     amqp::Properties properties;
-    properties.headers = {{"tries", {std::int64_t{1}}},
-                          {"x-delivery-count", {std::int64_t{2}}},
-                          {"CC", {amqp::Array{{std::string("other")}}}},
-                          {"x-death", {amqp::Array{}}}};
-    properties.user_id = "app";
-    properties.priority = 7;
-    auto own = properties;
-    transfer::make_publishable(properties, "mover");
-    CHECK(properties.headers == amqp::Table{{"tries", {std::int64_t{1}}}, {"x-death", {amqp::Array{}}}});
-    CHECK_FALSE(properties.user_id);
-    CHECK(properties.priority == std::uint8_t{7});
-    transfer::make_publishable(own, "app");
-    CHECK(own.user_id == "app");
-}
-
-TEST_CASE("messages have the same fingerprint only when body, properties and headers are the same")
-{
-    amqp::Properties properties;
-    properties.message_id = "1";
-    auto const of = [](amqp::Properties const& other, std::string const& body) {
-        return transfer::fingerprint(other, body);
+    properties.headers = {{"a", {true}}, {"n", {std::int64_t{3}, amqp::NumberType::int32}}};
+    auto const of = [&](std::string const& key = "key", std::string const& body = "body") {
+        return transfer::fingerprint(key, amqp::encoded(properties), body);
     };
-    auto const one = of(properties, "body");
-    CHECK(of(properties, "body") == one);
-    CHECK(of(properties, "bodz") != one);
-    properties.headers = {{"a", {true}}};
-    CHECK(of(properties, "body") != one);
+    auto const one = of();
+    CHECK(of("other") != one);
+    CHECK(of("key", "bodz") != one);
+    std::swap(properties.headers[0], properties.headers[1]);
+    properties.headers.push_back({"x-delivery-count", {std::int64_t{2}}});
+    CHECK(of() == one);
+    properties.cluster_id = "c";
+    CHECK(of() != one);
+    properties.cluster_id.reset();
+    properties.headers[0].value.type = amqp::NumberType::widest;
+    CHECK(of() != one);
+}
+
+TEST_CASE("editing encoded properties changes only what is asked for")
+{
+    amqp::Properties properties{.content_type = "t", .delivery_mode = 2, .expiration = "5", .user_id = "u"};
+    properties.app_id = "app";
+    properties.headers = {{"drop", {amqp::Array{{true}}}}, {"keep", {1.5, amqp::NumberType::float32}}};
+    auto const list = amqp::encoded(properties);
+    amqp::PropertyList const view(list);
+    CHECK(view.expiration() == "5");
+    CHECK(view.edited({}) == list);
+    auto const bcc = amqp::PropertyList::list_header("BCC", "q");
+    properties.user_id.reset();
+    properties.headers = {properties.headers[1], {"BCC", {amqp::Array{{std::string("q")}}}}};
+    CHECK(view.edited({.removes_header = [](std::string_view name) { return name == "drop"; },
+                       .added_headers = bcc,
+                       .removes_user_id = true}) == amqp::encoded(properties));
+    for (std::size_t size = 0; size < list.size(); ++size) {
+        CHECK_NOTHROW(amqp::PropertyList(std::string_view(list).substr(0, size)).edited({.removes_user_id = true}));
+    }
 }

@@ -1,5 +1,6 @@
 #include "transfer/passage.hpp"
 
+#include "amqp/property_list.hpp"
 #include "support/catch.hpp"
 
 using namespace rmqha;
@@ -15,7 +16,11 @@ struct Carrying {
 
     static transfer::PassageOptions with_target(transfer::PassageOptions options)
     {
-        options.to = transfer::Address{"", "new"};
+        options.forward = [](amqp::Delivery& delivery, messaging::Message& into) {
+            into.routing_key = "new";
+            into.encoded_properties = delivery.encoded_properties;
+            return std::string();
+        };
         return options;
     }
 
@@ -24,7 +29,7 @@ struct Carrying {
         amqp::Delivery delivery;
         delivery.delivery_tag = tag;
         delivery.redelivered = redelivered;
-        delivery.properties.headers = std::move(headers);
+        delivery.encoded_properties = amqp::encoded({.headers = std::move(headers)});
         delivery.body = std::move(body);
         passage.take(std::move(delivery));
     }
@@ -146,13 +151,13 @@ TEST_CASE("a copy acknowledges nothing, and copies nothing again that comes agai
 
 TEST_CASE("a copy ends before a quorum queue would drop messages for it")
 {
-    Carrying run({.copy = true, .delivery_limit = 5});
+    Carrying run({.copy = true, .worn_at = 2});
     run.deliver(1, "new", true, {{"x-delivery-count", {std::int64_t{1}}}});
     CHECK(run.publish() == Bodies{"new"});
     run.deliver(2, "old", true, {{"x-delivery-count", {std::int64_t{2}}}});
     run.deliver(3, "new");
     CHECK(run.publish().empty());
-    CHECK(run.passage.worn_out());
+    CHECK(run.passage.tally().ending == transfer::Ending::worn_out);
 }
 
 TEST_CASE("what the publisher did not come to goes back to the source when it ends")
@@ -167,4 +172,46 @@ TEST_CASE("what the publisher did not come to goes back to the source when it en
     CHECK_FALSE(run.more);
     CHECK_FALSE(run.passage.busy());
     CHECK(run.passage.tally().repeated == 1);
+}
+
+TEST_CASE("acknowledgements do not make the source deliver more than is wanted")
+{
+    Carrying run({.window = 2, .count = 3, .quiet_time = std::chrono::hours(1)});
+    run.deliver(1, "1");
+    run.deliver(2, "2");
+    run.publish();
+    run.confirm(1, 2);
+    CHECK(run.verdicts() == "ack 1x1");
+    run.deliver(3, "3");
+    CHECK(run.verdicts() == "ack 2x1");
+}
+
+TEST_CASE("acknowledgements do not wait for messages that the source no longer has")
+{
+    Carrying run({.window = 5, .count = 3, .quiet_time = {}});
+    run.deliver(1, "1");
+    run.publish();
+    run.confirm(1, 1);
+    CHECK(run.verdicts() == "ack 1x1");
+}
+
+TEST_CASE("a window that the target confirms but does not hold stays in the source")
+{
+    Carrying run({.window = 2,
+                  .target_holds = [](std::uint64_t confirmed) { return confirmed <= 3; },
+                  .quiet_time = std::chrono::hours(1)});
+    run.deliver(1, "1");
+    run.publish();
+    run.confirm(1, 1);
+    CHECK(run.verdicts().empty());
+    run.deliver(2, "2");
+    run.publish();
+    run.confirm(2, 2);
+    CHECK(run.verdicts() == "ack 2x2");
+    run.deliver(3, "3");
+    run.deliver(4, "4");
+    run.publish();
+    run.confirm(3, 4);
+    CHECK(run.verdicts() == "keep 3x1 keep 4x1");
+    CHECK(run.passage.tally().ending == transfer::Ending::target_drops);
 }

@@ -1,5 +1,6 @@
 #include "transfer/check.hpp"
 
+#include "amqp/property_list.hpp"
 #include "support/catch.hpp"
 #include "support/fake_cluster.hpp"
 
@@ -19,7 +20,11 @@ struct Moving {
     transfer::PumpOptions options{
         .source = {.queue = "old", .idle_timeout = 1ms, .return_time = 0ms, .retry_delay = 1ms},
         .target = {.nack_timeout = 0ms, .retry_delay = 1ms},
-        .passage = {.to = transfer::Address{"", "new"}, .user = {}, .delivery_limit = {}}};
+        .passage = {.forward = [](amqp::Delivery& delivery, messaging::Message& into) {
+            into.routing_key = "new";
+            into.encoded_properties = delivery.encoded_properties;
+            return std::string();
+        }}};
     transfer::Tally tally;
 
     static void deliver(FakeChannel& channel, std::uint64_t last)
@@ -107,14 +112,16 @@ TEST_CASE("of the messages that were published, those are counted that the targe
     };
     auto const expected = [](std::vector<std::string> const& bodies) {
         std::vector<std::uint64_t> fingerprints(bodies.size());
-        std::ranges::transform(bodies, fingerprints.begin(),
-                               [](std::string const& body) { return transfer::fingerprint({}, body); });
+        std::ranges::transform(bodies, fingerprints.begin(), [](std::string const& body) {
+            return transfer::fingerprint("", amqp::encoded({}), body);
+        });
         return fingerprints;
     };
     auto const missing = [&](std::vector<std::string> const& bodies) {
-        return transfer::missing_in({target.connector(), target.stop},
-                                    {.queue = "new", .idle_timeout = 1ms, .return_time = 0ms, .retry_delay = 1ms},
-                                    expected(bodies));
+        return transfer::check_queue({target.connector(), target.stop},
+                                     {.queue = "new", .idle_timeout = 1ms, .return_time = 0ms, .retry_delay = 1ms},
+                                     expected(bodies))
+            .missing;
     };
     CHECK(missing({"a", "b"}) == 0);
     CHECK(missing({"a", "a", "c"}) == 2);

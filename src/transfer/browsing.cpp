@@ -1,0 +1,102 @@
+#include "transfer/browsing.hpp"
+
+#include "base/digest.hpp"
+#include "base/file.hpp"
+
+#include <fmt/format.h>
+
+#include <utility>
+
+namespace rmqha::transfer {
+
+namespace {
+
+constexpr std::int64_t k_spared_returns = 3;     ///< of those that a queue allows, left to its consumers
+constexpr std::int64_t k_lowest_safe_limit = 10; ///< a migration may read the same queue that often
+
+} // namespace
+
+Browsing::Browsing(QueueFacts facts, std::filesystem::path mark) : m_facts(std::move(facts)), m_mark(std::move(mark)) {}
+
+void Browsing::configure(messaging::ConsumeOptions& options) const
+{
+    auto const& type = m_facts.queue.type;
+    options.poll = m_facts.behavior ? m_facts.queue.auto_delete : type != "quorum" && type != "stream";
+    options.nack_rest = type == "quorum" && m_facts.runs_at_least(4, 3);
+}
+
+bool Browsing::counts_returns() const
+{
+    if (m_facts.queue.type == "classic" || m_facts.is_stream() || m_facts.runs_at_least(4, 3)) {
+        return false;
+    }
+    return !m_facts.behavior || m_facts.behavior->delivery_limit;
+}
+
+bool Browsing::has_low_limit() const
+{
+    return counts_returns() && m_facts.behavior && m_facts.behavior->delivery_limit < k_lowest_safe_limit;
+}
+
+bool Browsing::is_marked() const
+{
+    std::error_code unknown;
+    return counts_returns() && std::filesystem::exists(m_mark, unknown);
+}
+
+std::optional<topology::Difference> Browsing::objection() const
+{
+    if (m_facts.ready == 0 || !(has_low_limit() || is_marked())) {
+        return std::nullopt;
+    }
+    auto const limit = m_facts.behavior ? m_facts.behavior->delivery_limit : std::nullopt;
+    auto const reason = !limit ? "its delivery limit is not known, and an earlier run found messages that were requeued"
+                        : has_low_limit()
+                            ? fmt::format("its delivery limit is only {}", *limit)
+                            : fmt::format("an earlier run found messages close to its delivery limit of {}", *limit);
+    return topology::Difference{.impact = topology::Impact::loss,
+                                .object = m_facts.object(),
+                                .key = k_key,
+                                .text = "reading counts as a failed delivery, and " + reason,
+                                .remedy = "Raise delivery-limit, or move the messages to a queue without one.",
+                                .vhost = m_facts.vhost};
+}
+
+std::optional<std::int64_t> Browsing::worn_at() const
+{
+    if (!counts_returns()) {
+        return std::nullopt;
+    }
+    auto const limit = m_facts.behavior ? m_facts.behavior->delivery_limit
+                                        : topology::Policies(m_facts.version, m_facts.vhost, {})
+                                              .behavior(topology::Queue{.name = m_facts.queue.name, .type = "quorum"})
+                                              .delivery_limit;
+    return limit ? std::optional(*limit - k_spared_returns) : std::nullopt;
+}
+
+bool Browsing::record(std::int64_t most_returns) const
+{
+    if (!counts_returns() || most_returns < (m_facts.behavior ? worn_at() : 1)) {
+        clear_mark();
+        return false;
+    }
+    try {
+        base::write_file(m_mark, m_facts.queue.name + "\n");
+    } catch (base::Error const&) { // the caller warns all the same
+    }
+    return true;
+}
+
+void Browsing::clear_mark() const
+{
+    std::error_code ignored;
+    std::filesystem::remove(m_mark, ignored);
+}
+
+std::filesystem::path mark_path(config::Settings const& settings, std::string const& queue)
+{
+    auto const place = base::digest(queue, base::digest(settings.vhost, base::digest(config::cluster_label(settings))));
+    return base::state_home() / "near-delivery-limit" / fmt::format("{:016x}", place);
+}
+
+} // namespace rmqha::transfer

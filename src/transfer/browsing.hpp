@@ -1,0 +1,50 @@
+#pragma once
+
+#include "topology/difference.hpp"
+#include "transfer/queue_facts.hpp"
+
+#include "messaging/consumer.hpp"
+
+#include <cstdint>
+#include <filesystem>
+#include <optional>
+
+namespace rmqha::transfer {
+
+/// How to read a queue and give messages back without harming it.
+///
+/// Before RabbitMQ 4.3 a quorum queue counts every message that is given back, and drops it at its delivery limit. The
+/// counts cannot be seen without a delivery. So a low limit is an objection, and a run that has seen high counts
+/// leaves a mark in rmqha's state, which is an objection to the next.
+class Browsing {
+public:
+    static constexpr auto k_key = "delivery-limit"; ///< of --accept
+
+    /// `mark`: see mark_path().
+    Browsing(QueueFacts facts, std::filesystem::path mark);
+
+    /// Keeps an auto-delete queue alive, and gives messages back in the way that costs least.
+    void configure(messaging::ConsumeOptions& options) const;
+
+    /// Whether giving a message back may bring it nearer to a delivery limit.
+    bool counts_returns() const;
+    bool has_low_limit() const;
+    bool is_marked() const;
+    /// Why the queue should not be read.
+    std::optional<topology::Difference> objection() const;
+    /// A message that was given back so often is close to the limit, or to the broker's default if that is not known.
+    std::optional<std::int64_t> worn_at() const;
+
+    /// After a run: the highest x-delivery-count of the messages that went back. Returns whether the queue is marked.
+    bool record(std::int64_t most_returns) const;
+    void clear_mark() const;
+
+private:
+    QueueFacts m_facts;
+    std::filesystem::path m_mark;
+};
+
+/// The file that marks a queue of the vhost in force.
+std::filesystem::path mark_path(config::Settings const& settings, std::string const& queue);
+
+} // namespace rmqha::transfer

@@ -1,0 +1,62 @@
+#pragma once
+
+#include "transfer/address.hpp"
+#include "transfer/router.hpp"
+#include "transfer/target_rules.hpp"
+
+#include "messaging/source.hpp"
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <set>
+#include <string>
+
+namespace rmqha::transfer {
+
+/// Numbers of messages that do not arrive as they were published.
+struct Alterations {
+    std::uint64_t routing_key = 0; ///< replaced by the name of the target
+    std::uint64_t cc = 0;          ///< header removed
+    std::uint64_t user_id = 0;     ///< removed
+    std::uint64_t amqp10 = 0;      ///< show that they were converted from AMQP 1.0
+};
+
+struct ForwardOptions {
+    std::string queue; ///< empty: each dead letter goes back to its origin
+    std::string user;  ///< who publishes
+    /// Whether that user may keep the user-id of others. Called once, if at all; null: no.
+    std::function<bool()> is_impersonator{};
+    std::function<topology::Model const*()> model{}; ///< as of Router
+    std::optional<Comparison> queues{};              ///< nothing: no Hazard is looked for
+    bool checks_expiry = true;
+    std::set<std::string> accepted{};
+};
+
+/// Makes of a delivery the message that is published, with its encoded properties as they came wherever the broker
+/// allows. Not thread-safe.
+class Forwarder {
+public:
+    Forwarder(Router& router, ForwardOptions options);
+
+    /// Fills in all but the body, and may use up the delivery's properties. Returns why the message has to stay in the
+    /// source; empty when it can go.
+    std::string forward(amqp::Delivery& delivery, messaging::Message& into);
+
+    Alterations const& alterations() const noexcept { return m_alterations; }
+    /// The --accept key of the first Hazard that kept a message back; empty without one.
+    std::string const& hazard_key() const noexcept { return m_hazard_key; }
+
+private:
+    bool returns_by_exchange(Death const& death) const;
+    bool may_keep(std::string_view user_id);
+    std::optional<Hazard> hazard_of(amqp::Delivery const& delivery, Router::Way way) const;
+
+    Router& m_router;
+    ForwardOptions m_options;
+    std::optional<bool> m_impersonator;
+    Alterations m_alterations;
+    std::string m_hazard_key;
+};
+
+} // namespace rmqha::transfer

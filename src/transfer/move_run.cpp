@@ -1,0 +1,353 @@
+#include "transfer/move_run.hpp"
+
+#include "session/connection.hpp"
+#include "session/other_session.hpp"
+#include "transfer/check.hpp"
+
+#include "output/console.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+namespace rmqha::transfer {
+
+namespace {
+
+using Count = std::optional<std::uint64_t>;
+
+Count least_of(Count a, Count b)
+{
+    return a && b ? std::min(a, b) : a ? a : b;
+}
+
+std::uint64_t rest_of(std::uint64_t all, std::uint64_t used)
+{
+    return all - std::min(all, used);
+}
+
+} // namespace
+
+void Move::Run::run(MoveProgress const& progress)
+{
+    topology::refuse(obstacles());
+    bool const kept_by_other =
+        m_source.behavior && m_source.behavior->single_active_consumer && m_source.consumers > 0 && !is_endless();
+    try {
+        if (!kept_by_other && (!empty() || is_endless())) {
+            pump_all(progress);
+        }
+    } catch (base::Error const& error) {
+        clean_up();
+        if (is_missing_queue(error) || std::string_view(error.what()).find("no exchange '") != std::string::npos) {
+            m_source_control.queue_state(m_order.from, m_source.vhost); // says so if it was deleted
+            if (m_target) {
+                m_target_control.queue_state(m_order.to, m_target->vhost);
+            }
+        }
+        throw;
+    } catch (...) {
+        clean_up();
+        throw;
+    }
+    clean_up();
+    count_remaining();
+    if (m_order.verify && m_report.tally.failed == 0 && m_report.tally.ending != Ending::target_drops) {
+        verify();
+    }
+}
+
+/// Nothing: until the source is idle. A quorum queue that has no leader says that it is empty.
+Count Move::Run::wanted() const
+{
+    if (m_order.follow || m_source.is_stream() || (m_order.until_idle && (m_target || m_order.count))) {
+        return m_order.count;
+    }
+    if (m_source.ready > 0 || !m_target) {
+        return messages(); // dead letters that are dead-lettered again do not go round for ever
+    }
+    return m_order.copy ? m_order.count : m_order.count.value_or(m_order.window);
+}
+
+/// In several passes if the target's consumers make room for more, or duplicates have used up the count.
+void Move::Run::pump_all(MoveProgress const& progress)
+{
+    constexpr int k_most_catch_ups = 3;
+    auto& tally = m_report.tally;
+    Forwarder forwarder(m_router, {.queue = m_order.to,
+                                   .user = m_there.credentials().user,
+                                   .is_impersonator = [this] { return has_tag(m_there, "impersonator"); },
+                                   .model = [this] { return model(); },
+                                   .queues = m_target ? std::optional(comparison()) : std::nullopt,
+                                   .checks_expiry = !m_order.compared,
+                                   .accepted = m_order.accepted});
+    auto const sum_up = [&] {
+        m_report.alterations = forwarder.alterations();
+        m_report.hazard_key = forwarder.hazard_key();
+    };
+    bool outage = false;
+    int catch_ups = 0;
+    for (auto left = wanted(); left != std::uint64_t{0};) {
+        auto quota = room();
+        if (quota.messages == std::uint64_t{0}) {
+            tally.ending = Ending::target_full;
+            break;
+        }
+        bool const short_of_room = quota.messages && (!left || *quota.messages < *left);
+        quota.messages = least_of(quota.messages, left);
+        auto const before = tally.done;
+        try {
+            outage = pump_once(pump_options(forwarder, quota), progress) || outage;
+        } catch (...) {
+            sum_up();
+            throw;
+        }
+        auto const done = tally.done - before;
+        left = left ? Count(rest_of(*left, done)) : left;
+        if (tally.failed > 0 || tally.ending != Ending::complete || !quota.messages || done < *quota.messages) {
+            break;
+        }
+        if (m_order.copy) { // another pass would begin with the first message again
+            tally.ending = short_of_room ? Ending::target_full : Ending::complete;
+            break;
+        }
+        if (left == std::uint64_t{0} && (outage || m_source.ready == 0) && m_target && !m_order.count &&
+            catch_ups++ < k_most_catch_ups) {
+            left = m_source_control.queue_state(m_order.from, m_source.vhost).messages;
+        }
+    }
+    sum_up();
+    if (outage) { // a queue that fails can forget acknowledgements, however long ago they were sent
+        tally.repeated = std::max(tally.repeated, std::min(rest_of(tally.done, m_source.ready), tally.redelivered));
+    }
+    if (tally.failed > 0 && tally.nacked == tally.failed && m_target && m_target->behavior &&
+        m_target->behavior->has_length_limit() && m_target->behavior->overflow != topology::Overflow::drop_head) {
+        tally.ending = Ending::target_full;
+        tally.failed = tally.nacked = 0;
+        tally.first_failure.clear();
+    }
+}
+
+Move::Run::Quota Move::Run::room()
+{
+    Quota quota;
+    if (!m_target || (!m_room.max_length && !m_room.max_bytes)) {
+        return quota;
+    }
+    m_target->ready = m_target_control.queue_state(m_order.to, m_target->vhost).messages;
+    if (m_room.max_length) {
+        quota.messages = rest_of(*m_room.max_length, m_target->ready);
+    }
+    if (m_room.max_bytes && m_report.tally.done > 0) {
+        m_target_bytes = ready_bytes(m_there, *m_target).value_or(*m_room.max_bytes);
+    }
+    if (m_room.max_bytes && m_target_bytes) {
+        quota.bytes = rest_of(*m_room.max_bytes, *m_target_bytes);
+    }
+    if (quota.bytes == std::uint64_t{0}) {
+        quota.messages = 0;
+    }
+    return quota;
+}
+
+messaging::ConsumeOptions Move::Run::reading_options(std::string const& queue)
+{
+    messaging::ConsumeOptions options;
+    options.queue = queue;
+    options.idle_timeout = m_order.idle_timeout;
+    options.connection_attempts = m_here.settings().connection_attempts;
+    options.retry_delay = m_here.settings().retry_delay;
+    options.deadline = m_deadline;
+    return options;
+}
+
+PumpOptions Move::Run::pump_options(Forwarder& forwarder, Quota const& quota)
+{
+    auto const& settings = m_here.settings();
+    // Which message no longer fits shows only when it is delivered: let that one be all that has to go back.
+    std::uint16_t const window = quota.bytes && m_browsing.has_low_limit() ? 1 : m_order.window;
+    PumpOptions options{.source = reading_options(m_order.from),
+                        .target = {.window = window,
+                                   .one_target = m_target.has_value(),
+                                   .rate = m_order.rate,
+                                   .blocked_timeout = settings.blocked_timeout,
+                                   .nack_timeout = m_room.nack_timeout,
+                                   .connection_attempts = settings.connection_attempts,
+                                   .retry_delay = settings.retry_delay,
+                                   .deadline = m_deadline,
+                                   .run = {}},
+                        .passage = {.forward = std::bind_front(&Forwarder::forward, &forwarder),
+                                    .copy = m_order.copy && !m_source.is_stream(),
+                                    .remember = m_order.verify,
+                                    .window = window,
+                                    .most_failed = m_target ? 1 : std::max<std::size_t>(window / 2, 1),
+                                    .count = quota.messages,
+                                    .room_bytes = quota.bytes,
+                                    .room_counts_properties = m_target && m_target->queue.type == "quorum"}};
+    m_browsing.configure(options.source);
+    options.source.count = quota.messages;
+    options.source.prefetch = options.passage.copy ? 0 : window; // what is kept takes places for good
+    if (m_order.follow) {
+        options.source.idle_timeout.reset();
+    }
+    if (m_source.is_stream()) {
+        options.source.offset = messaging::StreamPlace::first;
+    }
+    if (m_order.copy && !accepts(Browsing::k_key)) {
+        options.passage.worn_at = m_browsing.worn_at();
+    }
+    if (m_target && m_router.may_relay(m_order.to)) {
+        options.target.prepare = m_router.take_declaration(m_order.to);
+    }
+    if (m_target && !m_target->behavior && !m_order.compared && !accepts(k_unknown_target)) {
+        m_target_consumed = m_target_consumed || m_target->consumers > 0;
+        options.passage.target_holds = [this, before = m_target->ready + m_report.tally.done](std::uint64_t confirmed) {
+            return target_holds(before + confirmed);
+        };
+    }
+    return options;
+}
+
+bool Move::Run::pump_once(PumpOptions const& options, MoveProgress const& progress)
+{
+    m_source_control.disconnect();
+    m_target_control.disconnect();
+    base::Stop stop; // the pump uses it up
+    session::OtherSession there(m_there, {}, stop);
+    auto connector = make_connector(there, fmt::format("queue {}", m_order.verb()));
+    auto& console = m_here.console;
+    auto const total = m_source.is_stream() ? std::nullopt : options.source.count;
+    Pump pump({m_source_connector, m_here.stop}, {connector, stop}, options,
+              {.progress =
+                   [&](messaging::Ledger const& ledger, std::size_t in_flight, std::string const& node) {
+                       if (progress) {
+                           progress(ledger, in_flight, node, total);
+                       }
+                   },
+               .note = [&](std::string const& text) { console.note(text); }});
+    try {
+        pump.run();
+    } catch (...) {
+        add_up(pump);
+        throw;
+    }
+    add_up(pump);
+    return pump.had_outage();
+}
+
+void Move::Run::add_up(Pump const& pump)
+{
+    m_here.console.clear_progress();
+    auto const before = std::exchange(m_report.tally, pump.tally());
+    auto& tally = m_report.tally;
+    bool const gave_back = m_order.copy || tally.failed > 0 || tally.ending != Ending::complete;
+    if (gave_back) {
+        m_browsing.record(tally.most_returns);
+    }
+    tally.done += before.done;
+    tally.repeated += before.repeated;
+    tally.redelivered += before.redelivered;
+    m_report.reconnects += pump.reconnects();
+    m_report.missing = pump.missing();
+    m_report.elapsed += pump.elapsed();
+    m_published.insert(m_published.end(), pump.published().begin(), pump.published().end());
+}
+
+/// A quorum queue that is busy may say that it is empty, and a stream counts late.
+bool Move::Run::target_holds(std::uint64_t expected)
+{
+    constexpr auto k_timeout = std::chrono::seconds(3);
+    constexpr auto k_pause = std::chrono::milliseconds(100);
+    auto& clock = m_here.clock;
+    for (auto const end = clock.now() + k_timeout; !m_target_consumed;
+         clock.sleep_until(clock.now() + k_pause, m_never)) {
+        auto const state = m_target_control.queue_state(m_order.to, m_target.value().vhost);
+        m_target_consumed = state.consumers > 0;
+        if (state.messages >= expected) {
+            break;
+        }
+        if (clock.now() >= end) {
+            return false;
+        }
+    }
+    return true;
+}
+
+void Move::Run::clean_up()
+{
+    try {
+        if (m_target) {
+            m_router.may_relay(m_order.to);
+        }
+        m_router.remove_relays();
+        m_target_control.disconnect();
+    } catch (base::Error const& error) {
+        m_here.console.warn(
+            fmt::format("a temporary exchange rmqha.move.* may remain until the next run: {}", error.what()));
+    }
+}
+
+void Move::Run::count_remaining()
+{
+    auto& tally = m_report.tally;
+    if (!m_target || m_source.is_stream() || tally.done == m_order.count) {
+        return;
+    }
+    amqp::QueueState state;
+    try {
+        state = m_source_control.queue_state(m_order.from, m_source.vhost);
+    } catch (base::Error const& error) {
+        if (error.code() != base::ExitCode::no) {
+            throw;
+        }
+    }
+    auto const undone = rest_of(messages(), tally.done);
+    bool const stopped = tally.ending != Ending::complete || tally.failed > 0;
+    if (m_order.copy) {
+        m_report.remaining = stopped || (tally.done == 0 && state.messages > 0) ? undone : 0;
+    } else { // what has just gone back may not be counted yet
+        auto const there = std::max<std::uint64_t>(state.messages, stopped && state.consumers == 0 ? undone : 0);
+        m_report.remaining = m_order.count ? std::min(there, undone) : there;
+    }
+    bool const may_be_single = !m_source.behavior || m_source.behavior->single_active_consumer;
+    if (!stopped && m_report.remaining > 0 && tally.done == 0 && state.consumers > 0 && may_be_single) {
+        tally.ending = Ending::other_consumer;
+    }
+    if (!m_order.copy && !stopped && state.messages == 0) {
+        m_browsing.clear_mark();
+    }
+}
+
+void Move::Run::verify()
+{
+    if (m_published.empty()) { // reading is not free: it may count as a delivery
+        m_report.lost = m_report.remaining == 0 ? Count(0) : std::nullopt;
+        return;
+    }
+    session::OtherSession there(m_there, {}, m_here.stop);
+    auto connector = make_connector(there, "queue verify");
+    Control control(connector, m_deadline);
+    auto const facts = inspect_for_reading(there, control, m_order.to);
+    control.disconnect();
+    Browsing const browsing(facts, mark_path(there.settings(), m_order.to));
+    auto const objection = accepts(Browsing::k_key) && !m_order.compared ? std::nullopt : browsing.objection();
+    auto const reason = facts.consumers > 0 ? "it has consumers"
+                        : facts.is_stream() ? "it is a stream"
+                        : objection         ? objection->text
+                                            : "";
+    if (!reason.empty()) {
+        m_here.console.warn(fmt::format("queue \"{}\" is not verified: {}", m_order.to, reason));
+        return;
+    }
+    auto options = reading_options(m_order.to);
+    browsing.configure(options);
+    if (facts.ready > 0) {
+        options.count = facts.ready; // with publishers, the queue is never idle
+    }
+    auto const checked = check_queue({connector, m_here.stop}, options, m_published);
+    browsing.record(checked.most_returns);
+    m_report.lost = checked.missing;
+}
+
+} // namespace rmqha::transfer

@@ -1,0 +1,78 @@
+#pragma once
+
+// Internal to src/transfer.
+
+#include "transfer/browsing.hpp"
+#include "transfer/move.hpp"
+#include "transfer/pump.hpp"
+#include "transfer/room.hpp"
+
+#include "base/stop.hpp"
+
+namespace rmqha::transfer {
+
+/// One Move. move.cpp has what is decided before the first delivery, move_run.cpp the passes and what follows them.
+class Move::Run {
+public:
+    Run(session::Session& here, session::Session& there, MoveOrder order);
+
+    std::uint64_t messages() const { return std::min(m_source.ready, m_order.count.value_or(m_source.ready)); }
+    bool empty() const { return m_source.ready == 0 && m_source.queue.type == "classic"; }
+    std::vector<topology::Difference> obstacles() const
+    {
+        return obstacles_among(m_report.differences, m_order.accepted);
+    }
+    MoveReport const& report() const noexcept { return m_report; }
+    void run(MoveProgress const& progress);
+
+private:
+    /// What one run of the pump may take; nothing: no limit.
+    struct Quota {
+        std::optional<std::uint64_t> messages;
+        std::optional<std::uint64_t> bytes;
+    };
+
+    bool accepts(std::string const& key) const { return topology::is_accepted(key, m_order.accepted); }
+    bool is_endless() const { return m_order.follow || m_order.until_idle; }
+    topology::Model const* model();
+    /// Only with a target.
+    Comparison comparison();
+    void check_source() const;
+    void find_differences();
+    void find_source_differences();
+
+    void pump_all(MoveProgress const& progress);
+    std::optional<std::uint64_t> wanted() const;
+    Quota room();
+    messaging::ConsumeOptions reading_options(std::string const& queue);
+    PumpOptions pump_options(Forwarder& forwarder, Quota const& quota);
+    /// Returns whether it had an outage.
+    bool pump_once(PumpOptions const& options, MoveProgress const& progress);
+    void add_up(Pump const& pump);
+    bool target_holds(std::uint64_t expected);
+    void clean_up();
+    void count_remaining();
+    void verify();
+
+    session::Session& m_here;
+    session::Session& m_there;
+    MoveOrder const m_order;
+    base::TimePoint const m_deadline;
+    base::Stop m_never; ///< relays are removed, and confirmed messages checked, after an interrupt too
+    cluster::Connector m_source_connector;
+    cluster::Connector m_target_connector;
+    Control m_source_control;
+    Control m_target_control;
+    QueueFacts const m_source;
+    Browsing const m_browsing;
+    std::optional<QueueFacts> m_target;
+    std::optional<std::unique_ptr<topology::Model const>> m_model; ///< once it was asked for
+    Router m_router;
+    RoomPlan m_room;
+    std::optional<std::uint64_t> m_target_bytes; ///< of its ready messages, where a limit makes them matter
+    bool m_target_consumed = false;              ///< so its length says nothing
+    std::vector<std::uint64_t> m_published;      ///< fingerprints, to verify
+    MoveReport m_report;
+};
+
+} // namespace rmqha::transfer

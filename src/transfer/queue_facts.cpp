@@ -1,0 +1,151 @@
+#include "transfer/queue_facts.hpp"
+
+#include "maintenance/releases.hpp"
+#include "session/management.hpp"
+#include "topology/collect.hpp"
+#include "transfer/control.hpp"
+
+#include "base/json.hpp"
+#include "management/fields.hpp"
+#include "output/console.hpp"
+#include "policy/requests.hpp"
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+
+namespace rmqha::transfer {
+
+namespace {
+
+constexpr base::milliseconds k_api_timeout{5'000};
+
+session::Management api_for(session::Session& session, base::milliseconds timeout)
+{
+    return {session, std::min(session.deadline(base::milliseconds::max()), session.clock.now() + timeout)};
+}
+
+/// Null without an answer.
+nlohmann::json optional_answer(session::Session& session, std::string const& path)
+{
+    auto const result = api_for(session, k_api_timeout).get(path, k_api_timeout);
+    auto const* const response = std::get_if<http::Response>(&result);
+    constexpr int k_ok = 200;
+    return response != nullptr && response->status == k_ok ? base::parsed_json<nlohmann::json>(response->body)
+                                                           : nlohmann::json();
+}
+
+/// From RabbitMQ 3.9 on every type refuses a consumer with an offset and no prefetch limit, each in its own words.
+std::string probed_type(Control& control, std::string const& queue)
+{
+    if (control.version().starts_with("3.8.")) {
+        return "";
+    }
+    auto const refusal = control.attempt([&](amqp::Channel& channel, base::TimePoint deadline) {
+        channel.consume(queue, {.arguments = {{"x-stream-offset", {std::string("next")}}}}, deadline);
+        channel.reopen(deadline); // a stream, on a broker with a default prefetch limit
+    });
+    auto const says = [&](std::string_view part) {
+        return std::string_view(refusal->what()).find(part) != std::string_view::npos;
+    };
+    if (!refusal || says("prefetch count is not set") || says("replica on the local node")) {
+        return "stream";
+    }
+    return says("queue type rabbit_quorum_queue") ? "quorum" : says("queue type rabbit_classic_queue") ? "classic" : "";
+}
+
+} // namespace
+
+bool QueueFacts::runs_at_least(int major, int minor) const
+{
+    auto const parsed = maintenance::parse_version(version);
+    return !parsed || parsed->series >= maintenance::Series{major, minor};
+}
+
+QueueFacts inspect_queue(session::Session& session, Control& control, std::string const& name)
+{
+    QueueFacts facts{.queue = {.name = name, .type = ""}, .vhost = session.settings().vhost};
+    auto const state = control.queue_state(name, facts.vhost);
+    facts.version = control.version();
+    facts.ready = state.messages;
+    facts.consumers = state.consumers;
+    try {
+        auto api = api_for(session, k_api_timeout);
+        auto const queue = management::has_address(name) ? topology::get_queue(api, facts.vhost, name) : std::nullopt;
+        if (!queue) {
+            facts.why_unknown = "the management API does not show it";
+            return facts;
+        }
+        facts.behavior =
+            topology::Policies(facts.version, facts.vhost, policy::get_policies(api, facts.vhost)).behavior(*queue);
+        facts.queue = *queue;
+    } catch (base::Error const& error) {
+        session.console.detail(error.what());
+        facts.why_unknown = error.code() == base::ExitCode::denied ? "this user may not use the management API"
+                                                                   : "the management API did not answer";
+    }
+    return facts;
+}
+
+QueueFacts inspect_for_reading(session::Session& session, Control& control, std::string const& name)
+{
+    auto facts = inspect_queue(session, control, name);
+    if (!facts.behavior) {
+        facts.queue.type = probed_type(control, name);
+    }
+    return facts;
+}
+
+std::optional<std::uint64_t> ready_bytes(session::Session& session, QueueFacts const& facts)
+{
+    if (facts.ready == 0) {
+        return 0;
+    }
+    constexpr auto k_statistics_delay = std::chrono::seconds(12);
+    constexpr auto k_pause = std::chrono::milliseconds(500);
+    auto const path = management::path_of("/api/queues", facts.vhost, facts.queue.name);
+    for (auto const end = session.clock.now() + k_statistics_delay; session.clock.now() < end;
+         session.clock.sleep_until(session.clock.now() + k_pause, session.stop)) {
+        auto const queue = optional_answer(session, path);
+        auto const bytes = management::number(queue, "message_bytes_ready");
+        if (bytes && (facts.consumers > 0 || management::number(queue, "messages_ready") == facts.ready)) {
+            return *bytes;
+        }
+    }
+    return std::nullopt;
+}
+
+std::unique_ptr<topology::Model const> vhost_model(session::Session& session)
+{
+    constexpr base::milliseconds k_timeout{30'000};
+    try {
+        auto api = api_for(session, k_timeout);
+        return std::make_unique<topology::Model const>(topology::get_topology(api, session.settings().vhost));
+    } catch (base::Error const& error) {
+        session.console.detail(error.what());
+        return nullptr;
+    }
+}
+
+std::size_t amqp10_connections(session::Session& session)
+{
+    auto const connections =
+        optional_answer(session, fmt::format("/api/vhosts/{}/connections?columns=protocol",
+                                             management::percent_encoded(session.settings().vhost)));
+    if (!connections.is_array()) {
+        return 0;
+    }
+    return static_cast<std::size_t>(std::count_if(connections.begin(), connections.end(), [](auto const& one) {
+        auto const protocol = management::text(one, "protocol");
+        return protocol.ends_with("AMQP 1-0") || protocol.ends_with("AMQP 1.0");
+    }));
+}
+
+bool has_tag(session::Session& session, std::string const& tag)
+{
+    auto const tags = management::tags(optional_answer(session, management::path::k_whoami));
+    return std::ranges::find(tags, tag) != tags.end();
+}
+
+} // namespace rmqha::transfer

@@ -1,0 +1,51 @@
+#pragma once
+
+#include "topology/model.hpp"
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+
+namespace rmqha::session {
+class Session;
+}
+
+namespace rmqha::transfer {
+
+class Control;
+
+/// What is known about a queue before messages are taken from it or sent to it.
+struct QueueFacts {
+    topology::Queue queue; ///< without `behavior` only its name is known, and its type unless that is empty
+    std::string vhost{};
+    std::string version{}; ///< of the broker
+    std::uint64_t ready = 0;
+    std::uint32_t consumers = 0;
+    std::optional<topology::QueueBehavior> behavior{}; ///< nothing: the management API did not tell
+    std::string why_unknown{};
+
+    topology::Object object() const { return {topology::Kind::queue, queue.name}; }
+    bool is_stream() const { return queue.type == "stream"; }
+    /// An unreadable version counts as the newest.
+    bool runs_at_least(int major, int minor) const;
+};
+
+/// Asks over AMQP, and the management API if the user may. Takes no message. Throws Error(no) when there is no such
+/// queue.
+QueueFacts inspect_queue(session::Session& session, Control& control, std::string const& name);
+/// The same, and finds the type without the management API, too: for a queue that is about to be read.
+QueueFacts inspect_for_reading(session::Session& session, Control& control, std::string const& name);
+
+// What follows needs the management API, and does without an answer.
+
+/// Bytes of the ready messages. Waits until the statistics have caught up with a queue that is at rest.
+std::optional<std::uint64_t> ready_bytes(session::Session& session, QueueFacts const& facts);
+/// Of the session's vhost; null when it is not known.
+std::unique_ptr<topology::Model const> vhost_model(session::Session& session);
+/// Connections of the session's vhost that are seen to use AMQP 1.0.
+std::size_t amqp10_connections(session::Session& session);
+/// Whether the user is known to have this tag.
+bool has_tag(session::Session& session, std::string const& tag);
+
+} // namespace rmqha::transfer

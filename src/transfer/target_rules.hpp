@@ -1,0 +1,46 @@
+#pragma once
+
+#include "topology/difference.hpp"
+#include "transfer/queue_facts.hpp"
+
+#include <cstdint>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace rmqha::transfer {
+
+// What a target queue would do to the messages that are moved into it. All of it is pure.
+
+/// The key of the difference that says that the target's settings are not known. It is no obstacle: the target is
+/// watched instead, unless the key is accepted.
+inline constexpr auto k_unknown_target = "unknown-target";
+
+struct Comparison {
+    QueueFacts const& source;
+    QueueFacts const& target;
+    topology::Model const* model = nullptr; ///< of the target's vhost, where it is known
+    bool same_vhost = false;
+};
+
+/// For so many messages; nothing: any number.
+std::vector<topology::Difference> target_differences(Comparison const& queues, std::optional<std::uint64_t> messages);
+
+/// The differences that stop a move: losses and unknowns that are not accepted.
+std::vector<topology::Difference> obstacles_among(std::vector<topology::Difference> differences,
+                                                  std::set<std::string> const& accepted);
+
+/// A loss that depends on the message, and so shows only when that is delivered.
+struct Hazard {
+    std::string key; ///< of --accept
+    std::string text;
+};
+/// What is lost when the message expires in the target, and would not be in the source.
+std::optional<Hazard> expiry_hazard(Comparison const& queues, std::string const& routing_key,
+                                    std::string_view encoded_properties);
+/// What is lost when a message is dead-lettered from the target with the target's name instead of `routing_key`.
+std::optional<Hazard> key_hazard(Comparison const& queues, std::string const& routing_key);
+
+} // namespace rmqha::transfer
