@@ -36,6 +36,27 @@ std::vector<std::string_view> words_in(std::string_view key)
     return words;
 }
 
+/// The words of a binding's key before its first wildcard: "a.b" of "a.b.*.c". Every key that it matches begins so.
+std::string_view literal_prefix(Binding const* binding)
+{
+    std::string_view const key = binding->routing_key;
+    auto const dot = key.rfind('.', key.find_first_of("*#"));
+    return key.substr(0, dot == std::string_view::npos ? 0 : dot);
+}
+
+/// Adds those of the bindings with wildcards, sorted by literal_prefix(), that match the key.
+void add_wildcard_matches(std::vector<Binding const*> const& wildcards, std::string_view key,
+                          std::vector<Binding const*>& matching)
+{
+    for (std::size_t end = 0; end <= key.size(); ++end) {
+        if (end == 0 || end == key.size() || key[end] == '.') {
+            std::ranges::copy_if(std::ranges::equal_range(wildcards, key.substr(0, end), {}, literal_prefix),
+                                 std::back_inserter(matching),
+                                 [key](Binding const* one) { return topic_matches(one->routing_key, key); });
+        }
+    }
+}
+
 /// The management API shows a void value, which only asks for the header to be present, as "undefined".
 bool headers_match(Arguments const& wanted, Arguments const& headers)
 {
@@ -93,6 +114,9 @@ Model::Model(Topology topology)
         }
         m_incoming[one.destination].push_back(&one);
     }
+    for (auto& [source, outgoing] : m_outgoing) {
+        std::ranges::sort(outgoing.wildcards, {}, literal_prefix);
+    }
 }
 
 Queue const* Model::queue(std::string const& name) const
@@ -132,9 +156,7 @@ std::pair<std::vector<Binding const*>, bool> Model::matches(Exchange const& exch
             matching.push_back(one->second);
         }
         if (exchange.type == "topic") {
-            std::ranges::copy_if(outgoing.wildcards, std::back_inserter(matching), [&](Binding const* one) {
-                return topic_matches(one->routing_key, *message.routing_key);
-            });
+            add_wildcard_matches(outgoing.wildcards, *message.routing_key, matching);
         }
     } else if (exchange.type == "headers" && message.headers) {
         std::ranges::copy_if(outgoing.all, std::back_inserter(matching),
