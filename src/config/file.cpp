@@ -1,5 +1,7 @@
 #include "config/file.hpp"
 
+#include "config/toml_limits.hpp"
+
 #include "base/error.hpp"
 #include "base/spelling.hpp"
 #include "config/home_path.hpp"
@@ -323,6 +325,7 @@ private:
 
 toml::table parse(std::string_view text, std::string const& path)
 {
+    require_short_keys(text, path, ExitCode::config);
     try {
         return toml::parse(text, path);
     } catch (toml::parse_error const& error) {

@@ -3,6 +3,7 @@
 #include "base/error.hpp"
 #include "base/json.hpp"
 #include "base/utf8.hpp"
+#include "config/toml_limits.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -11,6 +12,7 @@
 #include <algorithm>
 #include <cmath>
 #include <set>
+#include <utility>
 #include <vector>
 
 namespace rmqha::policy {
@@ -25,19 +27,22 @@ using nlohmann::json;
     base::fail(ExitCode::data, "{}:{}: {}", path, node.source().begin.line, reason);
 }
 
-json json_of(toml::node const& node, std::string const& path)
+json json_of(toml::node const& node, std::string const& path, int depth)
 {
+    if (depth > base::k_deepest_json) {
+        refuse_value(node, path, fmt::format("nested deeper than {} levels", base::k_deepest_json).c_str());
+    }
     if (auto const* const table = node.as_table()) {
         auto object = json::object();
         for (auto const& [key, value] : *table) {
-            object[std::string(key.str())] = json_of(value, path);
+            object[std::string(key.str())] = json_of(value, path, depth + 1);
         }
         return object;
     }
     if (auto const* const array = node.as_array()) {
         auto list = json::array();
         for (auto const& value : *array) {
-            list.push_back(json_of(value, path));
+            list.push_back(json_of(value, path, depth + 1));
         }
         return list;
     }
@@ -59,36 +64,66 @@ json json_of(toml::node const& node, std::string const& path)
     refuse_value(node, path, "dates and times are not supported; put text in quotes");
 }
 
+/// The parser's description without what it quotes from a value.
+std::string without_values(std::string description)
+{
+    if (description.find("cannot redefine") != std::string::npos ||
+        description.find("cannot insert") != std::string::npos) {
+        return description; // it quotes a key
+    }
+    description.erase(std::min(description.find(", saw "), description.size()));
+    auto const first = description.find('\'');
+    if (first != std::string::npos && description.rfind("expected", first) == std::string::npos) {
+        description.replace(first, description.rfind('\'') + 1 - first, "'...'");
+    }
+    return description;
+}
+
 json parse_toml(std::string const& text, std::string const& path)
 {
+    config::require_short_keys(text, path, ExitCode::data);
     try {
-        return json_of(toml::parse(text, path), path);
+        return json_of(toml::parse(text, path), path, 0);
     } catch (toml::parse_error const& error) {
-        base::fail(ExitCode::data, "{}:{}: invalid TOML: {}", path, error.source().begin.line, error.description());
+        base::fail(ExitCode::data, "{}:{}: invalid TOML: {}", path, error.source().begin.line,
+                   without_values(std::string(error.description())));
     }
 }
 
-/// Refuses an object with the same member twice: which of them is meant nobody can say, and the last would count.
-class Names {
-public:
-    explicit Names(std::string const& path) : m_path(path) {}
-
-    bool operator()(int /*depth*/, json::parse_event_t event, json& parsed)
-    {
-        if (event == json::parse_event_t::object_start) {
-            m_open.emplace_back();
-        } else if (event == json::parse_event_t::object_end) {
-            m_open.pop_back();
-        } else if (event == json::parse_event_t::key && !m_open.back().insert(parsed.get<std::string>()).second) {
-            base::fail(ExitCode::data, "{}: duplicate key \"{}\" in an object", m_path, parsed.get<std::string>());
-        }
-        return true;
+/// Where a string ends whose opening quote is at `at`.
+std::size_t end_of_string(std::string const& text, std::size_t at)
+{
+    for (++at; at < text.size() && text[at] != '"'; ++at) {
+        at += text[at] == '\\' ? 1U : 0U;
     }
+    return at;
+}
 
-private:
-    std::string const& m_path;
-    std::vector<std::set<std::string>> m_open;
-};
+/// Refuses an object with the same member twice: which of them is meant nobody can say, and the last would count. Of
+/// valid JSON. A callback of the parser could tell too, but makes it take quadratic time in long lists.
+void refuse_repeated_members(std::string const& text, std::string const& path)
+{
+    std::vector<std::set<std::string>> open;
+    for (auto at = text.find_first_of("{}\""); at != std::string::npos; at = text.find_first_of("{}\"", at + 1)) {
+        if (text[at] == '{') {
+            open.emplace_back();
+        } else if (text[at] == '}') {
+            open.pop_back();
+        } else {
+            auto const begin = std::exchange(at, end_of_string(text, at));
+            if (text[text.find_first_not_of(" \t\r\n", at + 1)] != ':') {
+                continue;
+            }
+            auto name = text.substr(begin + 1, at - begin - 1);
+            if (name.find('\\') != std::string::npos) {
+                name = base::required_json<json>('"' + name + '"').get<std::string>();
+            }
+            if (!open.back().insert(name).second) {
+                base::fail(ExitCode::data, "{}: duplicate key \"{}\" in an object", path, name);
+            }
+        }
+    }
+}
 
 json parse_json(std::string const& text, std::string const& path, FileKind const& kind)
 {
@@ -101,17 +136,19 @@ json parse_json(std::string const& text, std::string const& path, FileKind const
         base::fail(ExitCode::data, "{}: nested deeper than {} levels", path, base::k_deepest_json);
     }
     try {
-        auto root = json::parse(text, Names(path));
+        auto root = base::required_json<json>(text);
         if (!root.is_object()) {
             throw Error(ExitCode::data, fmt::format("{}: not a JSON object", path),
                         fmt::format("It looks like this: {}", kind.example));
         }
+        refuse_repeated_members(text.substr(0, text.find('\0')), path); // where the parser stops
         return root;
     } catch (json::exception const& error) {
         // "[json.exception.parse_error.101] parse error at line 1, column 2: ...", or "[...] number overflow parsing
         // '1e999'"
         std::string_view reason = error.what();
         reason.remove_prefix(std::min(reason.find("] ") + 2, reason.size()));
+        reason = reason.substr(0, std::min(reason.find("; last read: "), reason.find(" parsing '")));
         base::fail(ExitCode::data, "{}: invalid JSON: {}", path, reason);
     }
 }
@@ -127,15 +164,6 @@ EntryLines lines_in_toml(std::string const& text)
         }
     }
     return lines;
-}
-
-/// Where a string ends whose opening quote is at `at`.
-std::size_t end_of_string(std::string const& text, std::size_t at)
-{
-    for (++at; at < text.size() && text[at] != '"'; ++at) {
-        at += text[at] == '\\' ? 1U : 0U;
-    }
-    return at;
 }
 
 /// Entries are what begins two levels below the root: [ of a member, then whatever comes after it or a comma.

@@ -19,7 +19,8 @@ struct FileKind {
 };
 
 /// The object that a file with policies holds. Throws Error(data) naming path and line: no text in UTF-8, neither TOML
-/// nor JSON, an object with the same member twice.
+/// nor JSON, an object with the same member twice, too deeply nested. The message quotes no value, which might be
+/// a password.
 nlohmann::json object_in_file(std::string const& text, std::string const& path, FileKind const& kind = {});
 
 /// The lines on which the entries of each list of the root begin, by the list's name.
