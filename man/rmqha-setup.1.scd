@@ -22,17 +22,28 @@ compare a file with the cluster and change only what differs, so a second run ch
 
 The user needs the tag _administrator_. The cluster's own name, ID and tags are never part of a set-up.
 
+Neither is what belongs to clients and plugins: exclusive and server-named queues, the queues of MQTT and STOMP
+subscribers, what federation links declare, and the bindings of all these. They are not exported, compared or pruned.
+
 # COMMANDS
 
 ## plan
 
 Shows what files would change, one line per object. Deletions come with the messages, consumers and connections
-that they would affect, policies with their effect on queues.
+that they would affect, policies with their effect on queues. Messages are counted at that moment. "About" marks a
+count that may be some seconds old: that of a stream, or of a quorum queue that is in use or cannot be asked over
+AMQP.
+
+The plan then shows how messages would be treated differently: where they no longer arrive, and where they expire,
+are dropped, refused or dead-lettered. This covers the end state and the states in between. If rmqha does not know
+what an argument, a policy key or an exchange type of an existing object does, and the change touches that object,
+the plan names it with a key for *--accept*. New objects never need it.
 
 Some things are not possible: the type or the arguments of a queue cannot be changed, and shovels need a plugin.
 The plan lists these with a remedy, and still covers everything else.
 
-It exits with 0 if there is nothing to change, with 1 if there is, and with 3 if something is not possible.
+It exits with 0 if there is nothing to change, with 1 if there is, and with 3 if something is not possible or
+needs *--accept*.
 
 _FILE_
 	TOML (\*.toml) or JSON, including definitions exported by RabbitMQ. Several files count as one; if they
@@ -42,7 +53,8 @@ _FILE_
 	@help. Other users of the machine can see it.
 
 *--set-file* _NAME=FILE_
-	@help. The last line end is left out.
+	@help. The last line end is left out. Plans and errors show _\*\*\*_ for the value, except in the names of
+	objects, in bindings and in policies.
 
 *--allow-unknown*
 	@help.
@@ -53,20 +65,41 @@ _FILE_
 	deletes no queue; with _queues = []_, it deletes all queues in the listed vhosts.
 
 *--prune-cluster*
-	@help. The user who is logged in is never deleted.
+	@help. A vhost that is protected from deletion stays. The user who is logged in is never deleted, and
+	neither option deletes that user's permissions.
 
 *--replace*
-	@help. A queue loses its messages;
-	bindings are restored.
+	@help. A queue loses its messages, and what is published while a queue or exchange is missing is lost too.
+	Bindings are restored, also those of clients and federation links, and so are auto-delete exchanges.
+
+*--accept* _KEY_
+	@help.
 
 ## apply
 
-Applies set-up files to the cluster: first vhosts, users, permissions, parameters and policies, then exchanges,
-queues and bindings, then deletions in the opposite order. It asks before it deletes anything or drops messages.
+Applies set-up files to the cluster, in this order:
 
-If the broker refuses an object, apply reports it with the broker's reason and continues with the others. It exits
-with 3 if something was refused or is not possible. If the broker stops answering, run the same command again
-for the rest.
+. vhosts, users and permissions
+. new exchanges, queues and bindings
+. replacements
+. parameters, such as shovels, which would otherwise declare their queues themselves
+. deletions
+
+Policies are set before the new queues. In a vhost where they change what existing queues or exchanges do, they are
+set after the replacements, so that dead letters find their new route.
+
+Apply asks before it deletes anything or drops messages. It counts the messages of a queue or vhost again right
+before deleting it, and leaves it if there are more than the question said. *--yes* agrees to any number. If a
+difference still needs *--accept*, apply changes nothing and exits with 1.
+
+Before a replacement, apply tries the new declaration in a temporary vhost, _rmqha-trial-_ and a random name. If the
+broker refuses it, the old queue or exchange stays. What a replacement deletes is saved in
+_~/.local/state/rmqha/setup_ until it is back. After a failure or a crash, the next apply by the same user on this
+machine restores it.
+
+If the broker refuses an object, apply reports it with the broker's reason and continues with the others. At the end
+it compares the cluster with the files again. It exits with 3 if something was refused, is not possible, or still
+differs. If the broker stops answering, run the same command again for the rest.
 
 To delete queues, a user needs permissions in their vhost. Apply gives them to the user who is logged in, and
 takes them back at the end, also when it is interrupted.
@@ -75,17 +108,21 @@ It has the options of *plan*.
 
 ## export
 
-Writes the cluster's set-up, with hashes in place of passwords. Passwords in the URIs of shovels and federation
-upstreams become variables, and a note names them.
+Writes the cluster's set-up, with hashes in place of passwords. Passwords in parameters, such as those in the URIs
+of shovels and federation upstreams, become variables, and a note names them.
 
 _FILE_
-	New file, readable by its owner only: TOML (\*.toml) or definitions that RabbitMQ can import. Without it,
-	the set-up goes to standard output, as TOML or with *--format* json as definitions.
+	TOML (\*.toml), or definitions that RabbitMQ can import if they have no variables. The file is readable by
+	its owner only. An existing file is replaced, except with *--dry-run*. Without _FILE_, the set-up goes to
+	standard output, as TOML or with *--format* json as definitions.
 
 ## diff
 
 Compares two set-ups, and shows what changes from the first to the second. It exits with 0 if they are the same,
 and with 1 if they differ. *--set*, *--set-file* and *--allow-unknown* are those of *plan*.
+
+What only one side has is a difference, whichever side that is. What a file leaves out counts as it would on a new
+object: a user has no tags, and a queue has the default type of its vhost.
 
 _BEFORE_, _AFTER_
 	A file, or a context of the configuration file.
@@ -93,13 +130,19 @@ _BEFORE_, _AFTER_
 ## backup
 
 Saves the cluster's whole set-up, with password hashes and the passwords in URIs, to a new file that only its owner
-can read, and prints its name. It is a definitions file, so RabbitMQ can import it too.
+can read, and prints its name. It is a definitions file, so RabbitMQ can import it too. Durable
+subscriptions of STOMP and MQTT clients are included, unless their bindings have arguments, as those of MQTT do from
+RabbitMQ 3.13 on.
+
+With *--dry-run* it only names the files that it would write and delete. With *--format* json it prints _file_,
+_deleted_ and _dry_run_.
 
 *--dir* _DIR_
-	Folder for the backups (default: _~/.local/state/rmqha/backups_).
+	Directory for the backups (default: _~/.local/state/rmqha/backups_).
 
 *--keep* _N_
-	Delete all but the newest _N_ backups of this cluster. Other files in the folder stay (default: keep all).
+	Delete all but the newest _N_ backups of this cluster. A backup is this cluster's if it has both its name and its
+	internal ID. All other files stay, including backups without an ID (default: keep all).
 
 ## restore
 
@@ -107,12 +150,20 @@ Restores a backup, or definitions exported by RabbitMQ, into an empty cluster of
 a newer version no longer accepts is left out or translated, and reported: ha-\* keys, _queue-master-locator_, and
 the queue arguments _x-queue-master-locator_, _x-queue-version_ 1 and _x-consumer-timeout_.
 
+Restore compares what each queue and exchange did in the version of the backup with what it will do. For example, a
+policy that only mirrored queues is left out, and a policy with a length limit that it outranked takes over. Such a
+difference needs *--accept*. The default delivery limit and the priority levels of quorum queues are shown, and do
+not need it.
+
 If the cluster has vhosts, exchanges or queues that are not in the backup, nothing is changed. If a restore was
 interrupted, run the same command again. The user who is logged in keeps the password of the new cluster.
 
 *--quorum*
 	RabbitMQ 4 has no mirrored queues. Make quorum queues of those that were mirrored, where possible;
 	otherwise they become classic queues with a single replica.
+
+*--accept* _KEY_
+	@help.
 
 ## schema
 
@@ -169,12 +220,13 @@ Each entry can also be on one line, as *export* writes it: _queues = [{ name = "
 _queues = ["invoices"]_.
 
 _vhosts_
-	_name_, _description_, _tags_, _default_queue_type_, _limits_. What is left out stays as it is.
+	_name_, _description_, _tags_, _default_queue_type_, _limits_, _protected_from_deletion_ (RabbitMQ 4.0.6
+	and later). What is left out stays as it is.
 
 _users_
 	_name_, _tags_, _limits_, and one of _password_file_ (relative to this file), _password_command_,
 	_password_variable_, _password_hash_ with _hashing_algorithm_, or _plain_text_password_. What is left
-	out stays as it is.
+	out stays as it is. *plan* and *diff* run a _password_command_ too, and name it.
 
 _permissions_
 	_user_, _vhost_, and the patterns _configure_, _write_ and _read_ (default: none).
@@ -192,6 +244,9 @@ _queues_
 
 _bindings_
 	_source_, _destination_, _destination_type_ (default queue), _vhost_, _routing_key_, _arguments_.
+	Where TOML and JSON cannot show the types of the arguments, as with a void value, a decimal or a short
+	integer, *export* and *backup* add the binding's _properties_key_. With it, rmqha binds the exact arguments
+	over AMQP; RabbitMQ's own import does not. Remove it when you change the arguments.
 
 _policies_
 	As in *rmqha-policy*(1); files of *policy apply* work here too.
@@ -204,10 +259,16 @@ text. Such an entry is for all matching vhosts of the cluster and the files, but
 names the vhost in full takes precedence. Write _\\\*_ for the character itself.
 
 *Variables.* _${name}_ in a value is replaced by *--set* and *--set-file*, so that one file serves staging and
-production. _"${size:number}"_ becomes a number. Write _$${_ for the characters _${_.
+production. _"${size:number}"_ becomes a number. Write _$${_ for the characters _${_, and _"${:null}"_ for null,
+which TOML does not have. In the login, the vhost or the query of an AMQP URI, a value is percent-encoded unless it
+is already valid there: _a/b_ and _a%2Fb_ give the same URI.
 
 *Definitions.* Files exported by RabbitMQ 3 and 4 are read as they are, whole or of a single vhost. With
-*--vhost*, the export of a single vhost is applied to that one. They may contain _password_ in plain text.
+*--vhost*, the export of a single vhost is applied to that one. They may contain _password_ in plain text, but
+no _password_command_. A new queue without a type gets the default that the definitions give its vhost, else it is
+classic. A warning says so where the other type could be meant.
+
+*Limits.* A file has at most 64 MiB and 1,000 levels of nesting, and a TOML key at most 32 parts.
 
 # EXAMPLES
 

@@ -10,11 +10,12 @@ namespace rmqha::cmd {
 
 namespace {
 
-void answer_json(Context& context, nlohmann::ordered_json const& more, setup::SetupComparison const& compared)
+void answer_json(Context& context, nlohmann::ordered_json const& more, setup::SetupComparison const& compared,
+                 std::vector<topology::Difference> const& objections = {})
 {
     nlohmann::ordered_json json{{"schema_version", 1}};
     json.update(more);
-    json.update(setup_json(compared));
+    json.update(setup_json(compared, objections));
     answer_json(context, json);
 }
 
@@ -27,15 +28,16 @@ void answer_notes(output::Console& console, std::vector<std::string> const& note
 
 } // namespace
 
-void answer_plan(Context& context, setup::SetupComparison const& compared, std::vector<std::string> const& notes)
+void answer_plan(Context& context, setup::SetupComparison const& compared, std::vector<std::string> const& notes,
+                 std::vector<topology::Difference> const& objections)
 {
     auto& console = context.console;
     if (!context.wants_table()) {
-        answer_json(context, {{"notes", notes}}, compared);
+        answer_json(context, {{"notes", notes}}, compared, objections);
         return;
     }
     answer_notes(console, notes);
-    console.answer(setup_page(compared, console.layout()));
+    console.answer(setup_page(compared, objections, console.layout()));
     if (auto const left = compared.plan.not_in_files.size() + compared.policies_not_in_files; left > 0) {
         console.note(
             fmt::format("{} object{} not in the file; --prune deletes those in its vhosts, --prune-cluster all", left,
@@ -50,19 +52,19 @@ void answer_done(Context& context, setup::SetupComparison const& compared, std::
     if (!context.wants_table()) {
         auto refused = nlohmann::ordered_json::array();
         for (auto const& refusal : refusals) {
-            refused.push_back({{"object", refusal.object}, {"reason", setup::without_passwords(refusal.reason)}});
+            refused.push_back({{"object", refusal.object}, {"reason", refusal.reason}});
         }
         answer_json(context, {{"refused", refused}, {"notes", notes}}, compared);
     } else {
         answer_notes(console, notes);
         console.answer(setup_done_page(compared, refusals, console.layout()));
         for (auto const& refusal : refusals) {
-            console.warn(setup::without_passwords(fmt::format("{}: {}", refusal.object, refusal.reason)));
+            console.warn(fmt::format("{}: {}", refusal.object, refusal.reason));
         }
     }
     if (!refusals.empty()) {
         throw base::Error(base::ExitCode::partial, fmt::format("{} of the changes could not be made", refusals.size()),
-                          "Correct the file and run the same command again for the rest.");
+                          "Remove the cause, then run the same command again for the rest.");
     }
 }
 

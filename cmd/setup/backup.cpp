@@ -1,13 +1,15 @@
 #include "cmd/cli/options.hpp"
-#include "cmd/setup/answer.hpp"
+#include "cmd/setup/applying.hpp"
 #include "cmd/setup/commands.hpp"
 #include "setup/backups.hpp"
 #include "setup/export.hpp"
 #include "setup/translate.hpp"
 
 #include "base/file.hpp"
+#include "base/units.hpp"
 
 #include <fmt/format.h>
+#include <nlohmann/json.hpp>
 
 #include <algorithm>
 #include <filesystem>
@@ -27,24 +29,32 @@ struct BackupOptions {
 struct RestoreOptions {
     std::string file;
     bool quorum = false;
+    Accepted accepted;
 };
 
-/// Only after the new one is written.
-void remove_surplus(Context& context, std::filesystem::path const& folder, std::string const& cluster, std::size_t keep)
+/// Only after the new one is written. Returns the files that are deleted, or with --dry-run would be.
+std::vector<std::string> rotate(Context& context, std::filesystem::path const& newest, std::string const& cluster_id,
+                                std::size_t keep)
 {
-    std::vector<std::string> names;
-    for (auto const& entry : std::filesystem::directory_iterator(folder)) {
-        names.push_back(entry.path().filename().string());
+    auto const rotation = setup::rotation_of(newest, cluster_id, keep);
+    if (rotation.of_unknown_origin > 0) {
+        context.console.note(fmt::format("{}: keeping {} without a cluster ID, which may be another cluster's",
+                                         newest.parent_path().string(),
+                                         base::counted(rotation.of_unknown_origin, "backup")));
     }
-    for (auto const& name : setup::surplus_backups(std::move(names), cluster, keep)) {
+    std::vector<std::string> deleted;
+    for (auto const& path : rotation.surplus) {
         std::error_code failed;
-        std::filesystem::remove(folder / name, failed);
+        if (!context.dry_run() && std::filesystem::remove(path, failed)) {
+            context.console.detail(fmt::format("deleted {}", path.string()));
+        }
         if (failed) {
-            context.console.warn(fmt::format("{}: cannot delete: {}", (folder / name).string(), failed.message()));
+            context.console.warn(fmt::format("{}: cannot delete: {}", path.string(), failed.message()));
         } else {
-            context.console.detail(fmt::format("deleted {}", (folder / name).string()));
+            deleted.push_back(path.string());
         }
     }
+    return deleted;
 }
 
 ExitCode backup(Context& context, BackupOptions const& options)
@@ -52,12 +62,24 @@ ExitCode backup(Context& context, BackupOptions const& options)
     auto const folder = options.folder.empty() ? base::state_home() / "backups" : std::filesystem::path(options.folder);
     session::Management api(context, setup::k_setup_time);
     auto const cluster = api.get(management::path::k_overview, management::read_overview, "overview").cluster_name;
-    auto const state = setup::get_setup(api);
+    auto state = setup::get_exact_setup(context, api);
+    setup::keep_subscriptions(state.setup);
     auto const path = folder / setup::backup_name(cluster, context.clock.wall());
-    base::write_file(path, setup::to_backup(state.setup, state.version));
-    context.console.answer_line(path.string());
-    if (options.keep > 0) {
-        remove_surplus(context, folder, cluster, options.keep);
+    if (!context.dry_run()) {
+        base::write_file(path, setup::to_backup(state.setup, state.version, state.id));
+    }
+    auto const deleted = options.keep > 0 ? rotate(context, path, state.id, options.keep) : std::vector<std::string>{};
+    if (!context.wants_table()) {
+        answer_json(
+            context,
+            {{"schema_version", 1}, {"file", path.string()}, {"deleted", deleted}, {"dry_run", context.dry_run()}});
+    } else if (context.dry_run()) {
+        context.console.answer_line("would write " + path.string());
+        for (auto const& name : deleted) {
+            context.console.answer_line("would delete " + name);
+        }
+    } else {
+        context.console.answer_line(path.string());
     }
     return ExitCode::ok;
 }
@@ -76,15 +98,16 @@ void require_empty(setup::SetupComparison const& compared)
     }
 }
 
-setup::Desired read_backup(Context& context, RestoreOptions const& options, std::string const& user,
-                           std::string const& version, std::vector<std::string>& notes)
+setup::ClusterState read_backup(Context& context, RestoreOptions const& options, setup::ClusterState const& actual)
 {
+    auto const& version = actual.version;
     auto const text = base::read_file(options.file, ExitCode::data);
     if (!text) {
         throw Error(ExitCode::data, fmt::format("{}: no such file", options.file),
                     "Create one with `rmqha setup backup`.");
     }
-    auto const read = setup::parse_setup(*text, {.path = options.file});
+    auto const read = setup::parse_setup(
+        *text, {.path = options.file, .checkpoint = [&context] { context.stop.throw_if_requested(); }});
     if (read.version.empty()) {
         throw Error(ExitCode::data, fmt::format("{}: not a backup, as it has no rabbitmq_version", options.file),
                     "To apply other files: rmqha setup apply");
@@ -96,33 +119,32 @@ setup::Desired read_backup(Context& context, RestoreOptions const& options, std:
             "Restore it into a cluster of the same or a newer version.");
     }
     std::ranges::for_each(read.notes, [&context](auto const& note) { context.console.warn(note); });
-    auto state = setup::expanded(read, {});
-    notes = setup::translate(state, {.from = read.version, .to = version, .quorum = options.quorum});
-    if (std::erase_if(state.objects, [&user](setup::Object const& object) {
-            return object.id.kind == setup::Kind::user && object.id.names.front() == user;
-        }) > 0) {
-        notes.push_back(fmt::format("user \"{}\" keeps its password, as it is logged in", user));
-    }
-    return state;
+    setup::ClusterState saved{.setup = setup::desired_of(context, read, actual, setup::Listing::complete),
+                              .version = read.version};
+    setup::resolve_queue_types(saved.setup);
+    return saved;
 }
 
 ExitCode restore(Context& context, RestoreOptions const& options)
 {
     session::Management api(context, setup::k_setup_time);
-    setup::PlanOptions const planning{.user =
-                                          api.get(management::path::k_whoami, management::read_whoami, "login").name};
-    auto actual = setup::get_setup(api);
-    actual.abilities = setup::get_abilities(api);
-    std::vector<std::string> notes;
-    auto const compared =
-        setup::compare_setups(read_backup(context, options, planning.user, actual.version, notes), actual, planning);
-    require_empty(compared);
-    if (context.dry_run() || compared.empty()) {
-        answer_plan(context, compared, notes);
-    } else {
-        answer_done(context, compared, setup::carry_out(context, api, compared, actual, planning), notes);
+    auto run = begin_run(context, api, {});
+    auto const saved = read_backup(context, options, run.actual);
+    setup::ClusterState restored{.setup = saved.setup, .version = run.actual.version};
+    run.notes =
+        setup::translate(restored.setup, {.from = saved.version, .to = restored.version, .quorum = options.quorum});
+    auto const& user = run.options.user;
+    if (std::erase_if(restored.setup.objects, [&user](setup::Object const& object) {
+            return object.id.kind == setup::Kind::user && object.id.names.front() == user;
+        }) > 0) {
+        run.notes.push_back(fmt::format("user \"{}\" keeps its password, as it is logged in", user));
     }
-    return compared.plan.obstacles.empty() ? ExitCode::ok : ExitCode::partial;
+    run.compared = setup::compare_with_cluster(context, api, restored.setup, run.actual, run.options);
+    require_empty(run.compared);
+    if (!run.compared.empty()) {
+        setup::add_translation(run.compared.consequences, saved, restored);
+    }
+    return apply_run(context, api, std::move(run), options.accepted);
 }
 
 } // namespace
@@ -131,18 +153,19 @@ void add_setup_backup(Command setup)
 {
     auto const options = std::make_shared<BackupOptions>();
     auto const saving = setup.add_command("backup", "Save the cluster's whole set-up, for cron");
-    saving.add_text("--dir", options->folder, "DIR", "folder for the backups (default: in the state folder)");
+    saving.add_text("--dir", options->folder, "DIR", "directory for the backups (default: in the state directory)");
     saving.add_number("--keep", options->keep, {.low = 1, .high = 1'000'000},
                       "delete all but the newest N backups of this cluster (default: keep all)");
     saving.set_examples({{"rmqha setup backup --dir /var/backups/rabbitmq --keep 30", "prints the new file's name"}});
-    saving.set_action(Effect::reads, backup, options);
+    saving.set_action(Effect::plans, backup, options);
 
     auto const restoring = std::make_shared<RestoreOptions>();
     auto const restored =
         setup.add_command("restore", "Restore a backup into an empty cluster of the same or a newer version");
     restored.add_text("file", restoring->file, "FILE", "backup, or definitions exported by RabbitMQ").required();
     restored.add_flag("--quorum", restoring->quorum,
-                      "make quorum queues of mirrored queues, where RabbitMQ 4 has no mirrors");
+                      "convert mirrored queues to quorum queues when restoring to RabbitMQ 4");
+    add_accept(restored, restoring->accepted);
     restored.set_examples(
         {{"rmqha setup restore backup.json --dry-run", "what would be created, and what a newer version changes"},
          {"rmqha setup restore backup.json --quorum", "move to RabbitMQ 4 with replicated queues"}});

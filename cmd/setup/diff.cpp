@@ -1,15 +1,14 @@
+#include "setup/diff.hpp"
+
 #include "cmd/cli/options.hpp"
+#include "cmd/setup/answer.hpp"
 #include "cmd/setup/commands.hpp"
-#include "cmd/setup/page.hpp"
 #include "cmd/setup/source.hpp"
 #include "session/other_cluster.hpp"
-#include "setup/password.hpp"
 
-#include <fmt/format.h>
-#include <nlohmann/json.hpp>
+#include "policy/requests.hpp"
 
 #include <filesystem>
-#include <set>
 
 namespace rmqha::cmd {
 
@@ -31,39 +30,28 @@ bool is_file(std::string const& name)
            std::filesystem::exists(name, unknown);
 }
 
-/// Patterns of vhosts are for those of the file, and these.
-setup::Desired read_side(Context& context, DiffOptions const& options, std::string const& name,
-                         std::set<std::string> const& vhosts)
+setup::DiffSide read_side(Context& context, DiffOptions const& options, std::string const& name,
+                          std::vector<std::string>& notes)
 {
     if (is_file(name)) {
         auto source = options.source;
         source.files = {name};
-        return setup::expanded(read_setup(context, source), vhosts);
+        auto file = read_setup(context, source);
+        notes.insert(notes.end(), file.commands.begin(), file.commands.end());
+        return file;
     }
     session::OtherCluster cluster(context, name);
     session::Management api(context, cluster.settings(), cluster.credentials(), context.deadline(setup::k_setup_time));
-    return setup::get_setup(api).setup;
+    return setup::get_setup(api, policy::checkpoint_of(context, api)).setup;
 }
 
-/// The second as a plan for a cluster that is as the first.
 ExitCode diff(Context& context, DiffOptions const& options)
 {
-    setup::ClusterState state{
-        .setup = read_side(context, options, options.before, {}), .version = {}, .definitions = {}};
-    auto const after = read_side(context, options, options.after, setup::vhosts_of(state.setup));
-    setup::settle_passwords(state.setup.objects, after.objects);
-    auto compared = setup::compare_setups(after, state, {.prune_cluster = true, .replace = true});
-    for (auto& change : compared.plan.changes) { // nobody is going to delete anything
-        change.action = change.action == setup::Action::replace ? setup::Action::change : change.action;
-    }
-    if (context.wants_table()) {
-        context.console.answer(setup_page(compared, context.console.layout()));
-    } else {
-        nlohmann::ordered_json json{{"schema_version", 1}};
-        json.update(setup_json(compared));
-        answer_json(context, json);
-    }
-    return !compared.plan.obstacles.empty() ? ExitCode::partial : compared.empty() ? ExitCode::ok : ExitCode::no;
+    std::vector<std::string> notes;
+    auto before = read_side(context, options, options.before, notes);
+    auto const compared = setup::diff_of(std::move(before), read_side(context, options, options.after, notes));
+    answer_plan(context, compared, notes);
+    return compared.empty() ? ExitCode::ok : ExitCode::no;
 }
 
 } // namespace

@@ -9,6 +9,8 @@
 
 #include <fmt/format.h>
 
+#include <filesystem>
+
 namespace rmqha::cmd {
 
 namespace {
@@ -19,20 +21,28 @@ struct ExportOptions {
 
 base::ExitCode write_out(Context& context, ExportOptions const& options)
 {
+    if (options.file.ends_with(".yaml") || options.file.ends_with(".yml")) {
+        throw base::Error(base::ExitCode::usage, fmt::format("{}: YAML is not supported", options.file),
+                          "Choose a name that ends in .toml or .json.");
+    }
     if (!options.file.empty()) {
         base::require_writable(options.file);
     }
     session::Management api(context, setup::k_setup_time);
-    auto const state = setup::get_setup(api);
+    auto const state = setup::get_exact_setup(context, api);
     bool const toml = options.file.empty() ? context.wants_table() : policy::is_toml(options.file);
-    auto const exported = toml ? setup::to_toml(state.setup) : setup::to_definitions(state.setup);
+    auto const exported = toml ? setup::to_toml(state.setup) : setup::to_definitions(state.setup, state.version);
     if (options.file.empty()) {
         context.console.answer(exported.text);
+    } else if (context.dry_run()) {
+        std::error_code unknown;
+        context.console.answer_line(fmt::format(
+            "would {} {}", std::filesystem::exists(options.file, unknown) ? "replace" : "write", options.file));
     } else {
         base::write_file(options.file, exported.text);
     }
     if (!exported.variables.empty()) {
-        context.console.note(fmt::format("passwords in URIs are variables in this file; when applying it, add "
+        context.console.note(fmt::format("passwords in parameters are variables in this file; when applying it, add "
                                          "--set-file NAME=FILE for: {}",
                                          fmt::join(exported.variables, ", ")));
     }
@@ -46,10 +56,10 @@ void add_setup_export(Command setup)
     auto const options = std::make_shared<ExportOptions>();
     auto const exporting = setup.add_command("export", "Write the cluster's set-up in the format of apply");
     exporting.add_text("file", options->file, "FILE",
-                       "new file, readable by its owner only: TOML (*.toml) or definitions (default: standard output)");
+                       "file to write or replace: TOML (*.toml) or definitions (default: standard output)");
     exporting.set_examples({{"rmqha setup export shop.toml", "keep the set-up under version control"},
                             {"rmqha setup export --format json", "definitions that RabbitMQ can import"}});
-    exporting.set_action(Effect::reads, write_out, options);
+    exporting.set_action(Effect::plans, write_out, options);
 }
 
 } // namespace rmqha::cmd

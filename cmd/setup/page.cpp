@@ -1,5 +1,6 @@
 #include "cmd/setup/page.hpp"
 
+#include "cmd/cli/differences.hpp"
 #include "cmd/policy/commands.hpp"
 #include "setup/form.hpp"
 
@@ -14,6 +15,7 @@
 #include <algorithm>
 #include <array>
 #include <iterator>
+#include <map>
 #include <set>
 
 namespace rmqha::cmd {
@@ -28,12 +30,10 @@ bool is_secret(std::string const& field)
     return field == "password_hash" || field == "hashing_algorithm";
 }
 
-/// "type "direct" -> "topic"", without passwords.
+/// "type "direct" -> "topic"".
 std::string field_text(setup::FieldChange const& field)
 {
-    auto const shown = [](std::string const& value) {
-        return value.empty() ? "unset" : setup::without_passwords(value);
-    };
+    auto const shown = [](std::string const& value) { return value.empty() ? "unset" : value; };
     return fmt::format("{} {} -> {}", field.name, shown(field.before), shown(field.after));
 }
 
@@ -59,14 +59,18 @@ std::string counted(std::optional<std::uint64_t> number, char const* one)
     return number ? base::counted(*number, one) : fmt::format("unknown number of {}s", one);
 }
 
-std::string change_line(Change const& change, bool color)
+std::string messages_text(setup::MessageCount const& count)
+{
+    return (count.number && !count.exact ? "about " : "") + counted(count.number, "message");
+}
+
+std::string change_line(Change const& change, std::string const& usage, bool color)
 {
     constexpr std::array k_styles{output::Style::good, output::Style::warning, output::Style::bad, output::Style::bad};
     auto const word = fmt::format("{:<6}", action_word(change.action));
     auto line = output::styled(word, k_styles.at(static_cast<std::size_t>(change.action)), color) + " " +
                 output::escaped(title_of(subject(change)));
     auto const fields = fields_text(change.fields);
-    auto const usage = usage_text(change);
     line += fields.empty() ? "" : ": " + output::escaped(fields);
     line += usage.empty() ? "" : fmt::format(" ({})", usage);
     return line + "\n";
@@ -83,7 +87,8 @@ setup::Action action_of(policy::ChangeKind kind)
 using Counts = std::array<std::size_t, 4>;
 
 /// "3 to make, 1 to delete"; each format says it with a number.
-std::string summary_of(Counts const& counts, std::array<char const*, 4> const& formats, std::size_t obstacles)
+std::string summary_of(Counts const& counts, std::array<char const*, 4> const& formats, std::size_t obstacles,
+                       std::size_t failures = 0)
 {
     std::vector<std::string> parts;
     for (std::size_t i = 0; i < counts.size(); ++i) {
@@ -94,6 +99,9 @@ std::string summary_of(Counts const& counts, std::array<char const*, 4> const& f
     if (obstacles > 0) {
         parts.push_back(base::format_count(obstacles) + " not possible");
     }
+    if (failures > 0) {
+        parts.push_back(base::format_count(failures) + " failed");
+    }
     return parts.empty() ? "nothing to change\n" : fmt::format("{}\n", fmt::join(parts, ", "));
 }
 
@@ -102,10 +110,25 @@ std::string obstacles_text(setup::Plan const& plan, bool color)
     std::string text;
     for (auto const& obstacle : plan.obstacles) {
         text += output::styled("cannot", output::Style::warning, color) + " " +
-                output::escaped(fmt::format("{}: {}", obstacle.object, setup::without_passwords(obstacle.reason))) +
-                "\n       " + output::escaped(obstacle.way) + "\n";
+                output::escaped(fmt::format("{}: {}", obstacle.object, obstacle.reason)) + "\n       " +
+                output::escaped(obstacle.way) + "\n";
     }
     return text;
+}
+
+/// "keep   3 bindings, 1 exchange: ..."; empty when nothing is lost.
+std::string lost_line(setup::Plan const& plan)
+{
+    std::map<setup::Kind, std::size_t> counts;
+    for (auto const& object : plan.lost) {
+        ++counts[object.id.kind];
+    }
+    std::vector<std::string> parts;
+    for (auto const& [kind, count] : counts) {
+        parts.push_back(base::counted(count, setup::form_of(kind).word));
+    }
+    return parts.empty() ? ""
+                         : fmt::format("keep   {}: deleted along the way, then restored\n", fmt::join(parts, ", "));
 }
 
 } // namespace
@@ -118,14 +141,14 @@ char const* action_word(setup::Action action)
 
 std::string usage_text(Change const& change)
 {
-    if (change.action != setup::Action::remove && change.action != setup::Action::replace) {
+    if (!is_deletion(change)) {
         return "";
     }
     switch (change.before.id.kind) {
     case setup::Kind::queue:
-        return counted(change.messages, "message") + ", " + counted(change.connections, "consumer");
+        return messages_text(change.messages) + ", " + counted(change.connections, "consumer");
     case setup::Kind::vhost:
-        return counted(change.messages, "message") + ", " + counted(change.connections, "connection");
+        return messages_text(change.messages) + ", " + counted(change.connections, "connection");
     case setup::Kind::user:
         return counted(change.connections, "connection");
     default:
@@ -133,20 +156,24 @@ std::string usage_text(Change const& change)
     }
 }
 
-std::string setup_page(setup::SetupComparison const& compared, output::Layout const& layout)
+std::string setup_page(setup::SetupComparison const& compared, std::vector<topology::Difference> const& objections,
+                       output::Layout const& layout)
 {
     std::string page;
     Counts counts{};
     for (auto const& change : compared.plan.changes) {
-        page += change_line(change, layout.color);
+        page += change_line(change, compared.is_diff ? "" : usage_text(change), layout.color);
         ++counts.at(static_cast<std::size_t>(change.action));
     }
     for (auto const& change : compared.policies.changes) {
         ++counts.at(static_cast<std::size_t>(action_of(change.kind)));
     }
-    page += obstacles_text(compared.plan, layout.color);
+    page += lost_line(compared.plan) + obstacles_text(compared.plan, layout.color);
     if (!compared.policies.empty()) {
         page += plan_page(compared.policies, layout);
+    }
+    if (auto const& differences = compared.consequences.differences; !differences.empty()) {
+        page += differences_page(differences, objections, layout) + "\n";
     }
     constexpr std::array k_formats{"to make", "to change", "to replace", "to delete"};
     return page + summary_of(counts, k_formats, compared.plan.obstacles.size());
@@ -174,16 +201,16 @@ std::string setup_done_page(setup::SetupComparison const& compared, std::vector<
         add(policy::title_of(policy::subject(change)), action_of(change.kind));
     }
     page += obstacles_text(compared.plan, layout.color);
-    return page + summary_of(counts, k_words, compared.plan.obstacles.size());
+    return page + summary_of(counts, k_words, compared.plan.obstacles.size(), refused.size());
 }
 
-ordered_json setup_json(setup::SetupComparison const& compared)
+ordered_json setup_json(setup::SetupComparison const& compared, std::vector<topology::Difference> const& objections)
 {
     auto const or_null = [](std::optional<std::uint64_t> number) {
         return number ? ordered_json(*number) : ordered_json();
     };
     auto const value = [](std::string const& text) {
-        return text.empty() ? ordered_json() : base::required_json<ordered_json>(setup::without_passwords(text));
+        return text.empty() ? ordered_json() : base::required_json<ordered_json>(text);
     };
     ordered_json json{{"changes", ordered_json::array()}, {"obstacles", ordered_json::array()}};
     for (auto const& change : compared.plan.changes) {
@@ -199,20 +226,24 @@ ordered_json setup_json(setup::SetupComparison const& compared)
                                      {"before", secret ? ordered_json() : value(field.before)},
                                      {"after", secret ? ordered_json() : value(field.after)}});
         }
-        if (change.action == setup::Action::remove || change.action == setup::Action::replace) {
-            one["messages"] = or_null(change.messages);
+        if (is_deletion(change)) {
+            one["messages"] = or_null(change.messages.number);
+            one["messages_exact"] = change.messages.number && change.messages.exact;
             one["connections"] = or_null(change.connections);
         }
         json["changes"].push_back(std::move(one));
     }
     for (auto const& obstacle : compared.plan.obstacles) {
-        json["obstacles"].push_back({{"object", obstacle.object},
-                                     {"reason", setup::without_passwords(obstacle.reason)},
-                                     {"way", obstacle.way}});
+        json["obstacles"].push_back({{"object", obstacle.object}, {"reason", obstacle.reason}, {"way", obstacle.way}});
     }
     json["unchanged"] = compared.plan.unchanged;
     json["not_in_files"] = compared.plan.not_in_files.size() + compared.policies_not_in_files;
     json["policies"] = plan_json(compared.policies);
+    json["restored"] = ordered_json::array();
+    for (auto const& object : compared.plan.lost) {
+        json["restored"].push_back(title_of(object.id));
+    }
+    json["differences"] = differences_json(compared.consequences.differences, objections);
     return json;
 }
 

@@ -18,11 +18,14 @@ char const* action_word(setup::Action action);
 /// What goes with a deletion: "12 messages, 1 consumer"; empty when there is nothing to say.
 std::string usage_text(setup::Change const& change);
 
-/// What would be done, a line each, and how much of it there is.
-std::string setup_page(setup::SetupComparison const& compared, output::Layout const& layout);
+/// What would be done, a line each, what that does to messages, and how much of it there is. `objections` are the
+/// differences that still need --accept.
+std::string setup_page(setup::SetupComparison const& compared, std::vector<topology::Difference> const& objections,
+                       output::Layout const& layout);
 /// The same of what was done, without what was refused.
 std::string setup_done_page(setup::SetupComparison const& compared, std::vector<setup::Refusal> const& refusals,
                             output::Layout const& layout);
-nlohmann::ordered_json setup_json(setup::SetupComparison const& compared);
+nlohmann::ordered_json setup_json(setup::SetupComparison const& compared,
+                                  std::vector<topology::Difference> const& objections);
 
 } // namespace rmqha::cmd

@@ -1,13 +1,7 @@
 #include "cmd/cli/options.hpp"
-#include "cmd/policy/losses.hpp"
-#include "cmd/setup/answer.hpp"
+#include "cmd/setup/applying.hpp"
 #include "cmd/setup/commands.hpp"
-#include "cmd/setup/page.hpp"
 #include "cmd/setup/source.hpp"
-
-#include "policy/requests.hpp"
-
-#include <fmt/format.h>
 
 namespace rmqha::cmd {
 
@@ -18,70 +12,32 @@ using base::ExitCode;
 struct PlanRequest {
     SetupSource source;
     setup::PlanOptions planning;
+    Accepted accepted;
 };
 
-setup::PlanOptions options_for(session::Management& api, PlanRequest const& request)
+SetupRun prepare(Context& context, session::Management& api, setup::Setup const& files, PlanRequest const& request)
 {
-    auto options = request.planning;
-    options.user = api.get(management::path::k_whoami, management::read_whoami, "login").name;
-    return options;
+    auto run = begin_run(context, api, request.planning);
+    run.notes = files.commands;
+    run.compared = setup::compare_with_cluster(
+        context, api, setup::desired_of(context, files, run.actual, setup::Listing::partial), run.actual, run.options);
+    return run;
 }
 
 ExitCode plan(Context& context, PlanRequest const& request)
 {
-    auto const wanted = read_setup(context, request.source);
+    auto const files = read_setup(context, request.source);
     session::Management api(context, setup::k_setup_time);
-    auto actual = setup::get_setup(api);
-    actual.abilities = setup::get_abilities(api);
-    auto const compared = setup::compare_with_cluster(context, api, wanted, actual, options_for(api, request));
-    answer_plan(context, compared);
-    return !compared.plan.obstacles.empty() ? ExitCode::partial : compared.empty() ? ExitCode::ok : ExitCode::no;
-}
-
-/// "delete vhost "a" (12 messages, 1 connection), queue "b" in vhost "/" (...) and 30 more"; empty when nothing goes.
-std::string deletions_text(setup::SetupComparison const& compared)
-{
-    constexpr std::size_t k_most = 5;
-    std::vector<std::string> names;
-    std::size_t count = 0;
-    for (auto const& change : compared.plan.changes) {
-        if (change.action != setup::Action::remove && change.action != setup::Action::replace) {
-            continue;
-        }
-        if (++count <= k_most) {
-            auto const usage = usage_text(change);
-            names.push_back(title_of(change.before.id) + (usage.empty() ? "" : fmt::format(" ({})", usage)));
-        }
-    }
-    for (auto const& change : compared.policies.changes) {
-        if (change.kind == policy::ChangeKind::remove && ++count <= k_most) {
-            names.push_back(policy::title_of(change.before));
-        }
-    }
-    return count == 0 ? ""
-                      : fmt::format("delete {}{}", fmt::join(names, ", "),
-                                    count > k_most ? fmt::format(" and {} more", count - k_most) : "");
+    auto const run = prepare(context, api, files, request);
+    auto const code = show_run(context, run, request.accepted);
+    return code == ExitCode::ok && !run.compared.empty() ? ExitCode::no : code;
 }
 
 ExitCode apply(Context& context, PlanRequest const& request)
 {
-    auto const wanted = read_setup(context, request.source);
+    auto const files = read_setup(context, request.source);
     session::Management api(context, setup::k_setup_time);
-    auto actual = setup::get_setup(api);
-    actual.abilities = setup::get_abilities(api);
-    auto const options = options_for(api, request);
-    auto const compared = setup::compare_with_cluster(context, api, wanted, actual, options);
-    bool const complete = compared.plan.obstacles.empty();
-    if (context.dry_run() || compared.empty()) {
-        answer_plan(context, compared);
-        return complete ? ExitCode::ok : ExitCode::partial;
-    }
-    if (!is_agreed(context, deletions_text(compared), compared.policies.losses)) {
-        context.console.note("nothing changed");
-        return ExitCode::no;
-    }
-    answer_done(context, compared, setup::carry_out(context, api, compared, actual, options));
-    return complete ? ExitCode::ok : ExitCode::partial;
+    return apply_run(context, api, prepare(context, api, files, request), request.accepted);
 }
 
 void add_plan_options(Command command, PlanRequest& request)
@@ -92,11 +48,12 @@ void add_plan_options(Command command, PlanRequest& request)
         .required();
     add_variable_options(command, request.source);
     command.add_flag("--prune", request.planning.prune,
-                     "delete what the files leave out, in the vhosts that they list and for the lists that they have");
+                     "delete objects missing from the files (only in their vhosts, and of the kinds they define)");
     command.add_flag("--prune-cluster", request.planning.prune_cluster,
                      "like --prune, and also delete vhosts, users and global parameters");
     command.add_flag("--replace", request.planning.replace,
                      "delete queues and exchanges that cannot be changed, and declare them again");
+    add_accept(command, request.accepted);
 }
 
 } // namespace

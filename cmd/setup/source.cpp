@@ -2,6 +2,7 @@
 
 #include "cmd/cli/options.hpp"
 #include "cmd/cli/secret_files.hpp"
+#include "setup/secrets.hpp"
 
 #include "base/file.hpp"
 #include "base/json.hpp"
@@ -43,7 +44,7 @@ void add_variable(setup::Variables& variables, std::string const& option, std::s
         value = text_of(value, "Write the value into this file.");
         value.erase(value.find_last_not_of("\r\n") + 1);
     }
-    variables[given.substr(0, sign)] = std::move(value);
+    variables[given.substr(0, sign)] = {.value = std::move(value), .secret = from_file};
 }
 
 setup::Variables variables_of(SetupSource const& source)
@@ -80,6 +81,11 @@ void find_passwords(Context& context, setup::Setup& state)
             if (auto const found = fields.find(way); found != fields.end()) {
                 auto const value = base::required_json<json>(found->second).get<std::string>();
                 fields.erase(found);
+                if (std::string_view(way) == "password_command") {
+                    state.commands.push_back(fmt::format("{}: runs this command for the password: {}", wanted.place,
+                                                         setup::masked_text(value, wanted.object.secrets)));
+                    context.console.detail(state.commands.back());
+                }
                 fields["plain_text_password"] = setup::canonical(password_from(context, way, value, wanted.place));
             }
         }
@@ -116,7 +122,8 @@ setup::Setup read_setup(Context& context, SetupSource const& source)
                                .default_vhost = vhost,
                                .vhost_given = vhost != "/" || std::ranges::find(given, "--vhost") != given.end(),
                                .allow_unknown = source.allow_unknown,
-                               .variables = variables_of(source)};
+                               .variables = variables_of(source),
+                               .checkpoint = [&context] { context.stop.throw_if_requested(); }};
     setup::Setup all;
     for (auto const& path : source.files) {
         options.path = path;

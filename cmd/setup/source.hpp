@@ -20,7 +20,8 @@ struct SetupSource {
 /// --set, --set-file and --allow-unknown.
 void add_variable_options(Command command, SetupSource& source);
 
-/// All files as one. Users with a password from a file, a command or a variable have it as plain_text_password.
+/// All files as one. Users with a password from a file, a command or a variable have it as plain_text_password. The
+/// values of --set-file are secret.
 setup::Setup read_setup(Context& context, SetupSource const& source);
 
 } // namespace rmqha::cmd

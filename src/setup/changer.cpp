@@ -1,214 +1,166 @@
 #include "setup/changer.hpp"
 
-#include "setup/refusal.hpp"
+#include "setup/ownership.hpp"
+#include "setup/pending.hpp"
+#include "setup/trial.hpp"
 
-#include "base/units.hpp"
 #include "output/console.hpp"
 #include "policy/requests.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <string_view>
+#include <iterator>
 
 namespace rmqha::setup {
 
 namespace {
 
-using base::Error;
-using base::ExitCode;
+using Reasons = std::map<Identity, std::string>;
 
-/// A hundred quorum queues take seconds on a busy cluster.
-constexpr base::milliseconds k_step_time = std::chrono::minutes(2);
-
-class Changer {
-public:
-    Changer(session::Session& session, session::Management& api, QueueTypes const& types, std::size_t steps)
-        : m_session(session), m_api(api), m_types(types), m_steps(steps)
-    {
-    }
-
-    void take(Step const& step)
-    {
-        m_api.allow(m_session, k_step_time);
-        auto const result = write(step);
-        if (auto const* const fault = std::get_if<http::Fault>(&result)) {
-            stop(fmt::format("{}: {}", title_of(step.objects.front().id), fault->reason));
-        }
-        auto const& response = std::get<http::Response>(result);
-        bool const gone = response.status == 404 && step.write.method == "DELETE";
-        if (response.status / 100 == 2 || gone) {
-            return;
-        }
-        if (step.objects.size() > 1) { // one of them is refused; the broker may have done the others before it
-            auto const [left, right] = halves(step, m_types);
-            take(left);
-            take(right);
-            return;
-        }
-        m_refusals.push_back({title_of(step.objects.front().id), refusal_in_words(response)});
-    }
-
-    void change(policy::Change const& change)
-    {
-        m_api.allow(m_session, k_step_time);
-        try {
-            policy::carry_out(m_api, change);
-        } catch (Error const& error) {
-            if (error.code() != ExitCode::data) {
-                stop(error.what());
-            }
-            auto const title = policy::title_of(policy::subject(change));
-            std::string_view reason = error.what(); // begins with the title
-            reason.remove_prefix(reason.starts_with(title + ": ") ? title.size() + 2 : 0);
-            m_refusals.push_back({title, std::string(reason)});
-        }
-    }
-
-    void count()
-    {
-        ++m_done;
-        m_session.console.progress(
-            fmt::format("{} of {} steps", base::format_count(m_done), base::format_count(m_steps)));
-    }
-
-    std::vector<Refusal> finish()
-    {
-        m_session.console.clear_progress();
-        return std::move(m_refusals);
-    }
-
-private:
-    /// A name that no path can hold is refused like any other.
-    http::Result write(Step const& step)
-    {
-        try {
-            return m_api.write(step.write);
-        } catch (Error const& error) {
-            if (error.code() == ExitCode::data) {
-                return http::Response{.status = 400, .body = error.what()};
-            }
-            stop(error.what());
-        }
-    }
-
-    [[noreturn]] void stop(std::string const& reason) const
-    {
-        m_session.console.clear_progress();
-        throw Error(ExitCode::partial, fmt::format("{}; {} of {} steps were taken", reason, m_done, m_steps),
-                    "Run the same command again for the rest.");
-    }
-
-    session::Session& m_session;
-    session::Management& m_api;
-    QueueTypes const& m_types;
-    std::size_t m_steps;
-    std::size_t m_done = 0;
-    std::vector<Refusal> m_refusals;
-};
-
-/// The user's own permissions, which deletions need more of, as they were: whatever kept the other steps from being
-/// taken. A vhost that was not made yet refuses them.
-void restore_permissions(session::Session& session, std::vector<Step> const& steps)
-{
-    try {
-        auto api = session::Management::unstoppable(session, std::chrono::seconds(30));
-        for (auto const& step : steps) {
-            auto const result = api.write(step.write);
-            if (auto const* const fault = std::get_if<http::Fault>(&result)) {
-                throw Error(ExitCode::unavailable, fault->reason);
-            }
-        }
-    } catch (Error const& error) {
-        session.console.warn(fmt::format("{} may still allow everything, which deleting needs: {}",
-                                         title_of(steps.front().objects.front().id), error.what()));
-    }
-}
-
-/// Once.
-std::vector<Refusal> take_steps(session::Session& session, session::Management& api, SetupComparison const& compared,
-                                ClusterState const& actual)
-{
-    auto const user = api.get(management::path::k_whoami, management::read_whoami, "login").name;
-    auto const steps =
-        steps_of(compared.plan, compared.desired, actual.setup, get_binding_keys(api, compared.plan), user);
-    auto const& policies = compared.policies.changes;
-    auto const count = steps.first.size() + policies.size() + steps.second.size() + steps.last.size();
-    Changer changer(session, api, steps.types, count);
-    auto const take = [&changer](std::vector<Step> const& part) {
-        for (auto const& step : part) {
-            changer.take(step);
-            changer.count();
-        }
-    };
-    try {
-        take(steps.first);
-        for (auto const& change : policies) {
-            changer.change(change);
-            changer.count();
-        }
-        take(steps.second);
-        take(steps.last);
-    } catch (...) {
-        if (!steps.last.empty()) {
-            restore_permissions(session, steps.last);
-        }
-        throw;
-    }
-    return changer.finish();
-}
-
-/// What is still to be done, of what was compared before.
-SetupComparison rest_of(SetupComparison const& first, ClusterState const& now, PlanOptions const& options)
+/// What is still to be done, of what was compared before. Its obstacles are what is wrong now and was not then.
+SetupComparison rest_of(SetupComparison const& first, Plan const& plan, ClusterState const& now,
+                        PlanOptions const& options)
 {
     auto left = compare_setups(first.desired, now, options);
-    left.plan = rest_of(first.plan, std::move(left.plan), now.setup);
-    std::erase_if(left.policies.changes, [&first](policy::Change const& change) {
-        return std::ranges::none_of(first.policies.changes, [&change](policy::Change const& planned) {
-            return policy::same_identity(policy::subject(planned), policy::subject(change));
-        });
-    });
+    left.plan = rest_of(plan, std::move(left.plan), now.setup);
+    auto const open = std::exchange(left.policies.changes, {});
+    std::map<policy::Identity, policy::Change const*> unplanned;
+    for (auto const& change : open) {
+        unplanned[policy::identity_of(policy::subject(change))] = &change;
+    }
+    for (auto const& planned : first.policies.changes) { // in their safe order
+        if (auto const found = unplanned.extract(policy::identity_of(policy::subject(planned)))) {
+            left.policies.changes.push_back(*found.mapped());
+        }
+    }
+    for (auto const& [identity, change] : unplanned) {
+        if (change->kind != policy::ChangeKind::remove) {
+            left.plan.obstacles.push_back({policy::title_of(change->after), k_changed_meanwhile});
+        }
+    }
     return left;
 }
 
-/// What the broker took and did not do: RabbitMQ 3 passes over bindings that it cannot make.
+void drop_spared(Plan& plan, Reasons const& spared)
+{
+    std::erase_if(plan.changes, [&spared](Change const& change) { return spared.contains(subject(change)); });
+}
+
+/// What would be missing if the run ended between a deletion and the next declaration.
+std::vector<Object> at_risk(Plan const& plan, std::vector<Object> const& resumed)
+{
+    auto objects = resumed;
+    objects.insert(objects.end(), plan.lost.begin(), plan.lost.end());
+    for (auto const& change : plan.changes) {
+        if (change.action == Action::replace) {
+            objects.push_back(change.after);
+        }
+    }
+    return objects;
+}
+
+/// Leaves those of the saved objects in the file that are still to be made.
+void settle_pending(session::Session& session, ClusterState const& state, std::vector<Object> saved, Plan const& left)
+{
+    std::set<Identity> open;
+    std::ranges::transform(left.changes, std::inserter(open, open.end()), subject);
+    std::ranges::transform(left.lost, std::inserter(open, open.end()), &Object::id);
+    std::erase_if(saved, [&](Object const& object) {
+        return !open.contains(object.id) || find_anywhere(state.setup, object.id) != nullptr;
+    });
+    write_pending(state, saved);
+    if (!saved.empty()) {
+        session.console.warn(fmt::format("{}: saved what is still missing after the replacement; the next `rmqha setup "
+                                         "apply` restores it, unless you delete this file",
+                                         pending_file(state).string()));
+    }
+}
+
+/// Adds what is not as planned, unless the broker has said why.
 void add_undone(SetupComparison const& left, std::vector<Refusal>& refusals)
 {
-    auto const add = [&refusals](std::string const& object) {
-        if (std::ranges::find(refusals, object, &Refusal::object) == refusals.end()) {
-            refusals.push_back({object, "the broker accepted the change, but it had no effect"});
+    std::set<std::string> named;
+    std::ranges::transform(refusals, std::inserter(named, named.end()), &Refusal::object);
+    auto const add = [&](std::string const& object, std::string const& reason) {
+        if (named.insert(object).second) {
+            refusals.push_back({object, reason});
         }
     };
-    std::ranges::for_each(left.plan.changes, [&add](auto const& change) { add(title_of(subject(change))); });
-    std::ranges::for_each(left.plan.lost, [&add](auto const& object) { add(title_of(object.id)); });
-    std::ranges::for_each(left.policies.changes,
-                          [&add](auto const& change) { add(policy::title_of(policy::subject(change))); });
+    for (auto const& obstacle : left.plan.obstacles) {
+        add(obstacle.object, obstacle.reason);
+    }
+    // RabbitMQ 3 passes over bindings that it cannot make.
+    constexpr char const* k_no_effect = "the broker accepted the change, but it had no effect";
+    for (auto const& change : left.plan.changes) {
+        add(title_of(subject(change)), k_no_effect);
+    }
+    for (auto const& object : left.plan.lost) {
+        add(title_of(object.id), k_no_effect);
+    }
+    for (auto const& change : left.policies.changes) {
+        add(policy::title_of(policy::subject(change)), k_no_effect);
+    }
 }
 
 } // namespace
 
 std::vector<Refusal> carry_out(session::Session& session, session::Management& api, SetupComparison const& compared,
-                               ClusterState state, PlanOptions const& options)
+                               ClusterState state, PlanOptions options)
 {
+    options.version = state.version;
+    auto spared = try_replacements(session, api, compared.plan, state.version);
+    for (auto& [id, reason] : spared) {
+        reason.insert(0, "not replaced, because the new declaration fails: ");
+    }
+    auto const refresh = [&] {
+        api.allow(session, k_setup_time);
+        auto abilities = std::move(state.abilities);
+        state = get_setup(api, policy::checkpoint_of(session, api));
+        state.abilities = std::move(abilities);
+        add_clients(session, api, state, compared.inspected_vhosts);
+    };
+    auto plan = compared.plan;
+    if (std::ranges::count(plan.changes, Action::replace, &Change::action) > 0) {
+        refresh(); // clients may have bound more while the question was open
+        auto changes = plan;
+        drop_spared(changes, spared);
+        plan.lost = lost_with(changes.changes, compared.desired, state.setup);
+    }
+    SetupComparison next{.plan = plan, .policies = {.changes = compared.policies.changes, .queues = {}, .gaps = {}}};
+    drop_spared(next.plan, spared);
+    auto const saved = at_risk(next.plan, compared.resumed);
+    if (!saved.empty()) {
+        write_pending(state, saved);
+    }
     // What a limit kept out fits in once other things are gone, and a node of RabbitMQ 4 may believe for a moment that
     // what was just deleted is still there.
     constexpr int k_passes = 4;
-    auto next = compared;
-    for (int pass = 1;; ++pass) {
-        auto refusals = take_steps(session, api, next, state);
-        api.allow(session, k_setup_time);
-        auto abilities = std::move(state.abilities);
-        state = get_setup(api);
-        state.abilities = std::move(abilities);
-        next = rest_of(compared, state, options);
-        if (next.empty()) {
-            return {};
-        }
-        if (pass == k_passes) {
-            add_undone(next, refusals);
-            return refusals;
-        }
+    StepRunner runner(session, api, state.version);
+    std::vector<Refusal> refusals;
+    bool done = false;
+    for (int pass = 0; pass < k_passes && !done; ++pass) {
+        refusals = runner.run(steps_of(next.plan, compared.desired, state.setup, options), next.policies.changes,
+                              compared.consequences.late_policies);
+        spared.insert(runner.spared().begin(), runner.spared().end());
+        refresh();
+        next = rest_of(compared, plan, state, options);
+        drop_spared(next.plan, spared);
+        std::ranges::move(lost_with(next.plan.changes, compared.desired, state.setup),
+                          std::back_inserter(next.plan.lost));
+        done = next.empty() && next.plan.obstacles.empty();
     }
+    if (!saved.empty()) {
+        settle_pending(session, state, saved, next.plan);
+    }
+    if (done) {
+        refusals.clear();
+    }
+    for (auto const& [id, reason] : spared) {
+        refusals.push_back({title_of(id), reason});
+    }
+    add_undone(next, refusals);
+    return refusals;
 }
 
 } // namespace rmqha::setup

@@ -1,8 +1,12 @@
 #include "setup/comparison.hpp"
 
+#include "setup/counts.hpp"
 #include "setup/password.hpp"
+#include "setup/pending.hpp"
 #include "topology/policy_change.hpp"
 
+#include "base/units.hpp"
+#include "output/console.hpp"
 #include "policy/loss_figures.hpp"
 #include "policy/requests.hpp"
 
@@ -44,6 +48,43 @@ std::vector<policy::Change> policy_changes(SetupComparison& compared, ClusterSta
     return changes;
 }
 
+/// Those in which the plan may touch what clients have declared.
+std::set<std::string> vhosts_to_inspect(SetupComparison const& compared, std::vector<Object> const& pending)
+{
+    std::set<std::string> vhosts;
+    for (auto const& change : compared.plan.changes) {
+        if (is_deletion(change) && is_routing(subject(change).kind)) {
+            vhosts.insert(subject(change).vhost);
+        }
+    }
+    for (auto const& change : compared.policies.changes) {
+        vhosts.insert(policy::subject(change).vhost);
+    }
+    for (auto const& object : pending) {
+        vhosts.insert(object.id.vhost);
+    }
+    return vhosts;
+}
+
+void warn_of_untyped(session::Session& session, std::set<Identity> const& untyped, Desired const& actual)
+{
+    std::map<Object const*, std::size_t> counts;
+    for (auto const& id : untyped) {
+        auto const* const vhost = find_object(actual.objects, {.kind = Kind::vhost, .vhost = id.vhost});
+        if (vhost != nullptr && find_anywhere(actual, id) == nullptr) {
+            ++counts[vhost];
+        }
+    }
+    for (auto const& [vhost, count] : counts) {
+        if (auto const type = text_of(*vhost, "default_queue_type"); !type.empty() && type != "classic") {
+            session.console.warn(fmt::format("{}: the definitions give no type for {}, which means classic there, "
+                                             "though the default here is {}. For another type, add x-queue-type to "
+                                             "the arguments",
+                                             title_of(vhost->id), base::counted(count, "queue"), type));
+        }
+    }
+}
+
 } // namespace
 
 SetupComparison compare_setups(Desired wanted, ClusterState const& actual, PlanOptions options)
@@ -59,16 +100,41 @@ SetupComparison compare_setups(Desired wanted, ClusterState const& actual, PlanO
     return compared;
 }
 
-SetupComparison compare_with_cluster(session::Session& session, session::Management& api, Setup const& wanted,
-                                     ClusterState const& actual, PlanOptions const& options)
+Desired desired_of(session::Session& session, Setup const& files, ClusterState const& actual, Listing listing)
 {
-    auto compared = compare_setups(expanded(wanted, vhosts_of(actual.setup)), actual, options);
-    auto const& changes = compared.plan.changes;
-    if (std::ranges::any_of(changes, [](auto const& change) {
-            return change.action == Action::remove || change.action == Action::replace;
-        })) {
-        add_usage(compared.plan, get_usage(api));
+    auto desired = expanded(files, vhosts_of(actual.setup));
+    session.stop.throw_if_requested();
+    set_aside_unmanaged(desired, listing);
+    keep_subscriptions(desired);
+    if (auto const& left = desired.unmanaged; !left.empty()) {
+        session.console.warn(fmt::format("leaving out what belongs to clients and plugins: {}{}",
+                                         title_of(left.front().id),
+                                         left.size() > 1 ? fmt::format(" and {} more", left.size() - 1) : ""));
     }
+    warn_of_untyped(session, files.untyped, actual.setup);
+    return desired;
+}
+
+SetupComparison compare_with_cluster(session::Session& session, session::Management& api, Desired wanted,
+                                     ClusterState& actual, PlanOptions const& options)
+{
+    auto const checkpoint = policy::checkpoint_of(session, api);
+    auto compared = compare_setups(std::move(wanted), actual, options);
+    checkpoint();
+    auto const pending = read_pending(actual);
+    if (auto vhosts = vhosts_to_inspect(compared, pending); !vhosts.empty()) {
+        add_clients(session, api, actual, vhosts);
+        auto resumed = resume(pending, compared.desired, actual.setup, options);
+        compared = compare_setups(std::move(compared.desired), actual, options);
+        compared.resumed = std::move(resumed);
+        compared.inspected_vhosts = std::move(vhosts);
+    }
+    if (!compared.resumed.empty()) {
+        session.console.note(fmt::format("an earlier replacement left {} missing; the plan restores them from {}",
+                                         base::counted(compared.resumed.size(), "object"),
+                                         pending_file(actual).string()));
+    }
+    count_deletions(session, api, compared.plan);
     if (!compared.policies.empty()) {
         auto const& vhosts = compared.desired.policies.vhosts;
         auto const elsewhere = [&vhosts](auto const& one) { return !std::ranges::binary_search(vhosts, one.vhost); };
@@ -83,6 +149,7 @@ SetupComparison compare_with_cluster(session::Session& session, session::Managem
         compared.policies.losses =
             policy::count_losses(session, api, topology::limits_of(compared.policies, policies, actual.version));
     }
+    compared.consequences = consequences_of(compared.plan, compared.policies.changes, actual, checkpoint);
     return compared;
 }
 

@@ -1,5 +1,7 @@
 #pragma once
 
+#include "setup/consequences.hpp"
+#include "setup/ownership.hpp"
 #include "setup/plan.hpp"
 #include "setup/state.hpp"
 
@@ -9,10 +11,14 @@ namespace rmqha::setup {
 
 /// Files against a cluster.
 struct SetupComparison {
-    Desired desired;
-    Plan plan;             ///< with obstacles of policies too
-    policy::Plan policies; ///< in the vhosts that the files cover
+    Desired desired{};
+    Plan plan{};             ///< with obstacles of policies too
+    policy::Plan policies{}; ///< in the vhosts that the files cover
     std::size_t policies_not_in_files = 0;
+    Consequences consequences{};
+    std::vector<Object> resumed{};            ///< what an earlier replacement left missing: see resume()
+    std::set<std::string> inspected_vhosts{}; ///< whose clients were looked at: see add_clients()
+    bool is_diff = false;                     ///< nobody is going to make these changes
 
     bool empty() const { return plan.changes.empty() && plan.lost.empty() && policies.empty(); }
 };
@@ -20,8 +26,12 @@ struct SetupComparison {
 /// What makes `actual` as it is wanted, as far as its version can; one without a version takes everything.
 SetupComparison compare_setups(Desired wanted, ClusterState const& actual, PlanOptions options);
 
-/// The same with what it does to queues, their messages and clients.
-SetupComparison compare_with_cluster(session::Session& session, session::Management& api, Setup const& wanted,
-                                     ClusterState const& actual, PlanOptions const& options);
+/// What files want of a cluster: without what belongs to clients and plugins. Warns of what it leaves out, and of
+/// queues whose type is in doubt.
+Desired desired_of(session::Session& session, Setup const& files, ClusterState const& actual, Listing listing);
+
+/// compare_setups() with what it does to queues, their messages and clients. Adds these clients to `actual`.
+SetupComparison compare_with_cluster(session::Session& session, session::Management& api, Desired wanted,
+                                     ClusterState& actual, PlanOptions const& options);
 
 } // namespace rmqha::setup

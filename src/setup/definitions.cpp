@@ -1,6 +1,7 @@
 #include "setup/definitions.hpp"
 
 #include "setup/form.hpp"
+#include "setup/series.hpp"
 
 #include "base/json.hpp"
 
@@ -23,7 +24,7 @@ ordered_json joined(ordered_json const& tags)
     return fmt::format("{}", fmt::join(tags.get<std::vector<std::string>>(), ","));
 }
 
-ordered_json entry_of(Object const& object, QueueTypes const& types)
+ordered_json entry_of(Object const& object, Series series)
 {
     auto const& form = form_of(object.id.kind);
     auto entry = ordered_json::object();
@@ -43,7 +44,7 @@ ordered_json entry_of(Object const& object, QueueTypes const& types)
     if (object.id.kind == Kind::queue) {
         auto const type = object.fields.find("type");
         entry.erase("type");
-        if (type != object.fields.end() && (type->second != "\"classic\"" || types.contains(object.id.vhost))) {
+        if (type != object.fields.end() && (type->second != "\"classic\"" || series >= Series{3, 10})) {
             entry["arguments"]["x-queue-type"] = value_of(type->second);
         }
     } else if (object.id.kind == Kind::user) {
@@ -76,23 +77,12 @@ ordered_json with_metadata(ordered_json vhost)
 
 } // namespace
 
-QueueTypes queue_types_of(std::vector<Object> const& objects)
+ordered_json definitions_of(std::vector<Object> const& objects, std::string const& version)
 {
-    QueueTypes types;
-    for (auto const& object : objects) {
-        auto const type = object.fields.find("default_queue_type");
-        if (object.id.kind == Kind::vhost && type != object.fields.end() && type->second != "\"classic\"") {
-            types[object.id.vhost] = type->second;
-        }
-    }
-    return types;
-}
-
-ordered_json definitions_of(std::vector<Object> const& objects, QueueTypes const& types)
-{
+    auto const series = series_of(version);
     auto root = ordered_json::object();
     for (auto const& object : objects) {
-        auto entry = entry_of(object, types);
+        auto entry = entry_of(object, series);
         if (object.id.kind == Kind::vhost) {
             entry = with_metadata(std::move(entry));
             if (auto limits = limits_of(object); !limits.is_null()) {

@@ -4,19 +4,14 @@
 
 #include <nlohmann/json_fwd.hpp>
 
-#include <map>
 #include <string>
 #include <vector>
 
 namespace rmqha::setup {
 
-/// The default queue types of vhosts that have another than classic, as JSON text.
-using QueueTypes = std::map<std::string, std::string, std::less<>>;
-QueueTypes queue_types_of(std::vector<Object> const& objects);
-
-/// Objects as RabbitMQ 3.8 and later import them, each in the list of its kind. Limits of vhosts are parameters there.
-/// A queue says that it is classic only where that is not the default: up to RabbitMQ 3 clients that do not say so
-/// could not declare it again.
-nlohmann::ordered_json definitions_of(std::vector<Object> const& objects, QueueTypes const& types);
+/// Objects as RabbitMQ of this version, or a later one, imports them: each in the list of its kind. Limits of vhosts
+/// are parameters there. Before RabbitMQ 3.10 a queue does not say that it is classic: clients that do not say so could
+/// not declare it again, and there is no other default.
+nlohmann::ordered_json definitions_of(std::vector<Object> const& objects, std::string const& version);
 
 } // namespace rmqha::setup

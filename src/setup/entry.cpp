@@ -4,6 +4,8 @@
 #include "base/json.hpp"
 #include "base/spelling.hpp"
 #include "config/home_path.hpp"
+#include "policy/export.hpp"
+#include "policy/key.hpp"
 #include "policy/members.hpp"
 
 #include <fmt/format.h>
@@ -45,7 +47,7 @@ void lift_metadata(json& entry)
         auto const inner = *metadata;
         entry.erase(metadata);
         if (inner.is_object()) {
-            for (auto const* const name : {"description", "tags", "default_queue_type"}) {
+            for (auto const* const name : {"description", "tags", "default_queue_type", "protected_from_deletion"}) {
                 lift(entry, inner, name);
             }
         }
@@ -87,6 +89,31 @@ void take_type_from_arguments(json& entry)
     arguments->erase("x-queue-type");
 }
 
+/// 1e6 as 1000000.
+void make_whole(json& value)
+{
+    if (value.is_number_float()) {
+        value = base::required_json<json>(base::json_text(policy::number_json(value.get<double>())));
+    } else if (value.is_structured()) {
+        std::for_each(value.begin(), value.end(), make_whole);
+    }
+}
+
+/// Those that the broker only accepts as integers. The others keep their type.
+void make_arguments_whole(json& queue)
+{
+    auto const arguments = queue.find("arguments");
+    if (arguments == queue.end() || !arguments->is_object()) {
+        return;
+    }
+    for (auto const& [name, value] : arguments->items()) {
+        if (name == "x-max-priority" || name.ends_with("-group-size") ||
+            (name.starts_with("x-") && policy::find_key(name.substr(2)) != nullptr)) {
+            make_whole(value);
+        }
+    }
+}
+
 /// As our own files have it.
 void normalise(json& entry, Kind kind, bool strict)
 {
@@ -97,6 +124,9 @@ void normalise(json& entry, Kind kind, bool strict)
         lift_metadata(entry);
     } else if (kind == Kind::queue) {
         take_type_from_arguments(entry);
+        make_arguments_whole(entry);
+    } else if (kind == Kind::parameter) {
+        make_whole(entry);
     } else if (kind == Kind::user && !strict && entry.contains("password")) {
         entry["plain_text_password"] = entry["password"];
         entry.erase("password");
@@ -240,6 +270,10 @@ void settle_password(Wanted& wanted, EntryOptions const& options)
     }
     if (given.size() > 1) {
         base::fail(ExitCode::data, "{}: give only one of {}", wanted.place, fmt::join(given, ", "));
+    }
+    if (options.definitions && fields.contains("password_command")) {
+        throw Error(ExitCode::data, wanted.place + ": password_command: not run from definitions exported by RabbitMQ",
+                    "RabbitMQ never writes this member. If you added it, move the user to a set-up file of your own.");
     }
     if (auto const file = fields.find("password_file"); file != fields.end()) {
         auto const path =

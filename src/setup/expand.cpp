@@ -1,5 +1,5 @@
 #include "setup/form.hpp"
-#include "setup/pruning.hpp"
+#include "setup/secrets.hpp"
 #include "setup/setup.hpp"
 
 #include "base/error.hpp"
@@ -16,25 +16,28 @@ namespace {
 struct Entry {
     Fields fields;
     std::string place;
+    Secrets secrets;
 };
 using Entries = std::map<Identity, Entry>;
 
 /// How a field is shown in a message; secrets are not.
-std::string shown(std::string const& field, std::string const& value)
+std::string shown(std::string const& field, std::string const& value, Secrets const& secrets)
 {
     bool const secret = field == "plain_text_password" || field == "password_hash";
-    return secret ? "another value" : without_passwords(value);
+    return secret ? "another value" : masked_value(value, secrets);
 }
 
 void add(Entries& entries, Identity const& id, Wanted const& wanted)
 {
-    auto& there = entries.try_emplace(id, Entry{{}, wanted.place}).first->second;
+    auto& there = entries.try_emplace(id, Entry{{}, wanted.place, {}}).first->second;
+    there.secrets.insert(wanted.object.secrets.begin(), wanted.object.secrets.end());
     for (auto const& [name, value] : wanted.object.fields) {
         auto const [found, is_new] = there.fields.emplace(name, value);
         if (!is_new && found->second != value) {
             throw base::Error(base::ExitCode::data,
                               fmt::format("{}: {} {} contradicts {}, which has {}", wanted.place, name,
-                                          shown(name, value), there.place, shown(name, found->second)),
+                                          shown(name, value, there.secrets), there.place,
+                                          shown(name, found->second, there.secrets)),
                               "Remove one of them.");
         }
     }
@@ -49,6 +52,7 @@ std::vector<Object> objects_of(Entries& exact, Entries& by_pattern)
             exact.emplace(id, std::move(entry));
         } else if (id.kind == Kind::vhost) {
             found->second.fields.merge(entry.fields);
+            found->second.secrets.merge(entry.secrets);
         }
     }
     std::vector<Object> objects;
@@ -59,7 +63,7 @@ std::vector<Object> objects_of(Entries& exact, Entries& by_pattern)
                 entry.fields.emplace(member.name, member.standard);
             }
         }
-        objects.push_back({.id = id, .fields = std::move(entry.fields)});
+        objects.push_back({.id = id, .fields = std::move(entry.fields), .secrets = std::move(entry.secrets)});
     }
     return objects;
 }
@@ -110,21 +114,17 @@ Desired expanded(Setup const& setup, std::set<std::string> const& vhosts)
     return desired;
 }
 
-Desired without_plugins(Desired state)
+void resolve_queue_types(Desired& state)
 {
-    std::set<Identity> theirs;
-    for (auto const& object : state.objects) {
-        auto const arguments = object.fields.find("arguments");
-        if (arguments != object.fields.end() &&
-            arguments->second.find("\"x-internal-purpose\":") != std::string::npos) {
-            theirs.insert(object.id);
+    for (auto& object : state.objects) {
+        if (object.id.kind != Kind::queue || object.fields.contains("type")) {
+            continue;
         }
+        auto const* const vhost = find_object(state.objects, {.kind = Kind::vhost, .vhost = object.id.vhost});
+        bool const inherits = vhost != nullptr && vhost->fields.contains("default_queue_type") &&
+                              field_of(object, "durable") == "true" && field_of(object, "auto_delete") == "false";
+        object.fields["type"] = inherits ? field_of(*vhost, "default_queue_type") : "\"classic\"";
     }
-    std::erase_if(state.objects, [&theirs](Object const& object) {
-        return theirs.contains(object.id) ||
-               std::ranges::any_of(needs_of(object.id), [&](Identity const& need) { return theirs.contains(need); });
-    });
-    return state;
 }
 
 std::set<std::string> vhosts_of(Desired const& state)

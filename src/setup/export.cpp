@@ -1,7 +1,9 @@
 #include "setup/export.hpp"
 
+#include "setup/backups.hpp"
 #include "setup/definitions.hpp"
 #include "setup/form.hpp"
+#include "setup/secrets.hpp"
 
 #include "base/json.hpp"
 #include "policy/export.hpp"
@@ -21,16 +23,21 @@ using nlohmann::json;
 using nlohmann::ordered_json;
 
 /// Puts variables in place of passwords.
-class Secrets {
+class PasswordVariables {
 public:
-    /// In a parameter's value; other text keeps its "${".
+    /// In the value of the parameter with this name; other text keeps its "${".
     void hide(json& value, std::string const& name)
     {
         if (value.is_string()) {
-            value = hidden(value.get<std::string>(), name);
+            auto const text = without_variables(value.get<std::string>());
+            value = replace_passwords(text, [&](std::string const& password) { return variable_for(password, name); });
         } else if (value.is_structured()) {
-            for (auto& item : value) {
-                hide(item, name);
+            for (auto const& [key, item] : value.items()) {
+                if (is_secret_name(key) && item.is_string() && !item.get_ref<std::string const&>().empty()) {
+                    item = variable_for(item.get<std::string>(), name);
+                } else {
+                    hide(item, name);
+                }
             }
         }
     }
@@ -45,20 +52,7 @@ public:
     }
 
 private:
-    std::string hidden(std::string const& text, std::string const& name)
-    {
-        auto const begin = text.find("://");
-        auto const colon = begin == std::string::npos ? begin : text.find(':', begin + 3);
-        auto const at = text.rfind('@', text.find_first_of("/?#", std::min(begin, text.size() - 3) + 3));
-        if (colon == std::string::npos || at == std::string::npos || colon > at) {
-            return without_variables(text);
-        }
-        return without_variables(text.substr(0, colon + 1)) +
-               fmt::format("${{{}}}", variable_for(text.substr(colon + 1, at - colon - 1), name)) +
-               without_variables(text.substr(at));
-    }
-
-    /// One for each password: "site-a-password", "site-a-password-2".
+    /// One for each password: "${site-a-password}", "${site-a-password-2}".
     std::string variable_for(std::string const& password, std::string const& name)
     {
         std::string plain;
@@ -70,7 +64,7 @@ private:
         auto variable = plain;
         for (int number = 2;; ++number) {
             if (m_passwords.emplace(variable, password).first->second == password) {
-                return variable;
+                return "${" + variable + "}";
             }
             variable = fmt::format("{}-{}", plain, number);
         }
@@ -80,12 +74,17 @@ private:
 };
 
 /// A vhost's name where "*" stands for any text.
-std::string literal(std::string vhost)
+std::string without_patterns(std::string vhost)
 {
     for (auto at = vhost.find('*'); at != std::string::npos; at = vhost.find('*', at + 2)) {
         vhost.insert(at, 1, '\\');
     }
-    return without_variables(vhost);
+    return vhost;
+}
+
+std::string literal(std::string vhost)
+{
+    return without_variables(without_patterns(std::move(vhost)));
 }
 
 /// Escapes all strings.
@@ -102,12 +101,28 @@ json literal_values(json value)
     return value;
 }
 
-std::string line_of(Object const& object, Secrets& secrets)
+/// TOML has no null.
+json without_nulls(json value)
+{
+    if (value.is_structured()) {
+        for (auto& item : value) {
+            item = without_nulls(item);
+        }
+    }
+    return value.is_null() ? json(k_null_variable) : value;
+}
+
+bool is_parameter(Kind kind)
+{
+    return kind == Kind::parameter || kind == Kind::global_parameter;
+}
+
+std::string line_of(Object const& object, PasswordVariables& secrets)
 {
     auto const& form = form_of(object.id.kind);
     std::vector<std::string> parts;
     auto const add = [&parts](std::string_view name, json const& value) {
-        parts.push_back(fmt::format("{} = {}", name, policy::toml_value(value)));
+        parts.push_back(fmt::format("{} = {}", name, policy::toml_value(without_nulls(value))));
     };
     std::size_t place = 0;
     for (auto const& member : form.members) {
@@ -121,7 +136,7 @@ std::string line_of(Object const& object, Secrets& secrets)
         } else if (auto const found = object.fields.find(key);
                    found != object.fields.end() && found->second != member.standard) {
             auto value = base::required_json<json>(found->second);
-            if (object.id.kind == Kind::parameter && key == "value") {
+            if (is_parameter(object.id.kind) && key == "value") {
                 secrets.hide(value, object.id.names.back());
             } else {
                 value = literal_values(value);
@@ -138,9 +153,9 @@ std::string line_of(Object const& object, Secrets& secrets)
 }
 
 /// Definitions with every list, be it empty.
-ordered_json all_lists(std::vector<Object> const& objects, Desired const& actual)
+ordered_json all_lists(Desired const& actual, std::string const& version)
 {
-    auto root = definitions_of(objects, queue_types_of(objects));
+    auto root = definitions_of(actual.objects, version);
     for (auto const& form : forms()) {
         root.emplace(std::string(form.list), ordered_json::array());
     }
@@ -152,16 +167,37 @@ ordered_json all_lists(std::vector<Object> const& objects, Desired const& actual
     return root;
 }
 
-std::string text_of(ordered_json const& root)
+std::string file_of(ordered_json const& root)
 {
     return base::json_text(root, 2) + "\n";
+}
+
+/// Makes an entry of definitions read as the same where variables and patterns count.
+void escape_entry(ordered_json& entry, std::string_view list, PasswordVariables& secrets)
+{
+    bool const has_secrets =
+        (list == "parameters" || list == "global_parameters") && entry.value("component", "") != "operator_policy";
+    for (auto const& [key, member] : entry.items()) {
+        auto value = base::required_json<json>(base::json_text(member));
+        auto const original = value;
+        if (key == (list == "vhosts" ? "name" : "vhost") && entry.value("component", "") != "operator_policy") {
+            value = literal(value.get<std::string>());
+        } else if (key == "value" && has_secrets) {
+            secrets.hide(value, entry.value("name", ""));
+        } else {
+            value = literal_values(value);
+        }
+        if (value != original) {
+            member = base::required_json<ordered_json>(canonical(value));
+        }
+    }
 }
 
 } // namespace
 
 Exported to_toml(Desired const& actual)
 {
-    Secrets secrets;
+    PasswordVariables secrets;
     std::map<Kind, std::string> lists;
     for (auto const& object : actual.objects) {
         lists[object.id.kind] += line_of(object, secrets);
@@ -186,25 +222,28 @@ Exported to_toml(Desired const& actual)
     return {.text = std::move(text), .variables = secrets.names()};
 }
 
-Exported to_definitions(Desired const& actual)
+Exported to_definitions(Desired const& actual, std::string const& version)
 {
-    Secrets secrets;
-    auto objects = actual.objects;
-    for (auto& object : objects) {
-        if (object.id.kind == Kind::parameter) {
-            auto value = base::required_json<json>(object.fields["value"]);
-            secrets.hide(value, object.id.names.back());
-            object.fields["value"] = canonical(value);
+    PasswordVariables secrets;
+    auto const plain = all_lists(actual, version);
+    auto escaped = plain;
+    for (auto const& [list, entries] : escaped.items()) {
+        for (auto& entry : entries) {
+            escape_entry(entry, list, secrets);
         }
     }
-    return {.text = text_of(all_lists(objects, actual)), .variables = secrets.names()};
+    if (secrets.names().empty() && escaped != plain) { // with a version, both RabbitMQ and rmqha read it as it is
+        escaped = {{"rabbitmq_version", version}};
+        escaped.update(plain);
+    }
+    return {.text = file_of(escaped), .variables = secrets.names()};
 }
 
-std::string to_backup(Desired const& actual, std::string const& version)
+std::string to_backup(Desired const& actual, std::string const& version, std::string const& cluster_id)
 {
-    ordered_json root{{"rabbit_version", version}, {"rabbitmq_version", version}};
-    root.update(all_lists(actual.objects, actual));
-    return text_of(root);
+    ordered_json root{{k_cluster_id_key, cluster_id}, {"rabbit_version", version}, {"rabbitmq_version", version}};
+    root.update(all_lists(actual, version));
+    return file_of(root);
 }
 
 } // namespace rmqha::setup

@@ -11,6 +11,7 @@ constexpr std::array k_vhost_members{
     Member{"default_queue_type", Type::text, "type of queues declared without one (RabbitMQ 3.11 and later)", "", false,
            "classic|quorum|stream"},
     Member{"limits", Type::limits, "max-connections and max-queues"},
+    Member{"protected_from_deletion", Type::truth, "the broker refuses to delete it (RabbitMQ 4.0.6 and later)"},
 };
 constexpr std::array k_user_members{
     Member{"name", Type::text, "name to log in with", "", true},
@@ -66,6 +67,7 @@ constexpr std::array k_binding_members{
     Member{"destination", Type::text, "name of the queue or exchange that they go to", "", true},
     Member{"routing_key", Type::text, "routing key or pattern", "\"\"", true},
     Member{"arguments", Type::arguments, "such as the headers of a headers exchange", "{}", true},
+    Member{"properties_key", Type::text, "written by export where JSON cannot show the types of the arguments"},
 };
 
 constexpr std::array k_forms{

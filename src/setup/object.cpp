@@ -1,12 +1,13 @@
 #include "setup/object.hpp"
 
+#include "topology/topology.hpp"
+
 #include "base/json.hpp"
-#include "policy/export.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
-#include <array>
+#include <algorithm>
 #include <set>
 
 namespace rmqha::setup {
@@ -14,24 +15,15 @@ namespace {
 
 using nlohmann::json;
 
-json with_whole_numbers(json const& value)
-{
-    if (value.is_number_float()) {
-        return base::required_json<json>(base::json_text(policy::number_json(value.get<double>())));
-    }
-    if (!value.is_structured()) {
-        return value;
-    }
-    auto copy = value;
-    for (auto& item : copy) {
-        item = with_whole_numbers(item);
-    }
-    return copy;
-}
-
 bool is_nothing(std::string const& text)
 {
     return text.empty() || text == "\"\"" || text == "[]" || text == "{}" || text == "null";
+}
+
+bool is_same(std::string const& left, std::string const& right)
+{
+    return left == right ||
+           (!left.empty() && !right.empty() && base::required_json<json>(left) == base::required_json<json>(right));
 }
 
 bool is_object(std::string const& text)
@@ -53,13 +45,48 @@ void add_members(std::string const& name, std::string const& before, std::string
     for (auto const& key : keys) {
         auto const left = old.contains(key) ? canonical(old[key]) : "";
         auto const right = now.contains(key) ? canonical(now[key]) : "";
-        if (left != right) {
+        if (!is_same(left, right)) {
             changes.push_back({fmt::format("{}.{}", name, key), left, right});
         }
     }
 }
 
 } // namespace
+
+Object const* find_object(std::vector<Object> const& objects, Identity const& id)
+{
+    auto const found = std::ranges::lower_bound(objects, id, {}, &Object::id);
+    return found != objects.end() && found->id == id ? &*found : nullptr;
+}
+
+Object* find_object(std::vector<Object>& objects, Identity const& id)
+{
+    auto const found = std::ranges::lower_bound(objects, id, {}, &Object::id);
+    return found != objects.end() && found->id == id ? &*found : nullptr;
+}
+
+std::string const& field_of(Object const& object, std::string_view name)
+{
+    static std::string const none;
+    auto const found = object.fields.find(name);
+    return found == object.fields.end() ? none : found->second;
+}
+
+std::string text_of(Object const& object, std::string_view name)
+{
+    auto const& text = field_of(object, name);
+    return text.empty() ? text : topology::string_in(text);
+}
+
+bool is_routing(Kind kind)
+{
+    return kind == Kind::exchange || kind == Kind::queue || kind == Kind::binding;
+}
+
+bool has_arguments(Identity const& id)
+{
+    return id.kind == Kind::binding && id.names.back() != "{}";
+}
 
 std::string title_of(Identity const& id)
 {
@@ -91,21 +118,7 @@ std::string title_of(Identity const& id)
 
 std::string canonical(json const& value)
 {
-    return base::json_text(with_whole_numbers(value));
-}
-
-std::string without_passwords(std::string text)
-{
-    for (auto at = text.find("://"); at != std::string::npos; at = text.find("://", at + 3)) {
-        auto const begin = at + 3;
-        auto const end = std::min(text.find_first_of("/?#\" ", begin), text.size());
-        auto const host = text.rfind('@', end);
-        auto const colon = text.find(':', begin);
-        if (host != std::string::npos && host > begin && host < end && colon < host) {
-            text.replace(colon + 1, host - colon - 1, "***");
-        }
-    }
-    return text;
+    return base::json_text(value);
 }
 
 std::vector<FieldChange> differences(Fields const& before, Fields const& after)
@@ -114,7 +127,8 @@ std::vector<FieldChange> differences(Fields const& before, Fields const& after)
     for (auto const& [name, value] : after) {
         auto const found = before.find(name);
         auto const& old = found == before.end() ? std::string() : found->second;
-        if (old == value || (is_nothing(old) && is_nothing(value))) {
+        bool const is_off = (old.empty() && value == "false") || (old == "false" && value.empty());
+        if (is_same(old, value) || is_off || (is_nothing(old) && is_nothing(value))) {
             continue;
         }
         if (is_object(value) && (old.empty() || is_object(old))) {

@@ -3,23 +3,11 @@
 #include "audit/password.hpp"
 
 #include "base/encoding.hpp"
-#include "base/json.hpp"
 #include "base/random.hpp"
 
 #include <nlohmann/json.hpp>
 
-#include <algorithm>
-
 namespace rmqha::setup {
-namespace {
-
-std::string plain(Fields const& fields, char const* name)
-{
-    auto const found = fields.find(name);
-    return found == fields.end() ? "" : base::required_json<nlohmann::json>(found->second).get<std::string>();
-}
-
-} // namespace
 
 std::string password_hash(std::string_view salt, std::string_view password)
 {
@@ -41,13 +29,12 @@ void settle_passwords(std::vector<Object>& wanted, std::vector<Object> const& ac
         if (user.id.kind != Kind::user || secret == user.fields.end()) {
             continue;
         }
-        auto const password = plain(user.fields, "plain_text_password");
+        auto const password = text_of(user, "plain_text_password");
         user.fields.erase(secret);
         management::User stored;
-        auto const there = std::ranges::lower_bound(actual, user.id, {}, &Object::id);
-        if (there != actual.end() && there->id == user.id) {
-            stored.password_hash = plain(there->fields, "password_hash");
-            stored.hashing = plain(there->fields, "hashing_algorithm");
+        if (auto const* const there = find_object(actual, user.id)) {
+            stored.password_hash = text_of(*there, "password_hash");
+            stored.hashing = text_of(*there, "hashing_algorithm");
         }
         bool const same = audit::has_password(stored, password) == true;
         user.fields["password_hash"] = canonical(same ? stored.password_hash : password_hash(salt(), password));

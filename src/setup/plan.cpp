@@ -1,8 +1,11 @@
 #include "setup/plan.hpp"
 
 #include "setup/form.hpp"
+#include "setup/ownership.hpp"
 #include "setup/pruning.hpp"
+#include "setup/secrets.hpp"
 #include "setup/series.hpp"
+#include "setup/topologies.hpp"
 
 #include "base/encoding.hpp"
 #include "base/json.hpp"
@@ -28,13 +31,9 @@ public:
 
     Plan plan()
     {
-        auto there = m_actual.objects.begin();
-        for (auto const& wanted : m_desired.objects) { // both are sorted
-            while (there != m_actual.objects.end() && there->id < wanted.id) {
-                ++there;
-            }
+        for (auto const& wanted : m_desired.objects) {
             auto object = supported(wanted);
-            if (there != m_actual.objects.end() && there->id == wanted.id) {
+            if (auto const* const there = find_anywhere(m_actual, wanted.id)) {
                 compare(*there, std::move(object));
             } else if (auto const obstacle = missing_for(object)) {
                 m_plan.obstacles.push_back(*obstacle);
@@ -43,7 +42,7 @@ public:
             }
         }
         prune(m_desired, m_actual, m_options, m_plan);
-        add_lost();
+        m_plan.lost = lost_with(m_plan.changes, m_desired, m_actual);
         return std::move(m_plan);
     }
 
@@ -51,22 +50,35 @@ private:
     /// Without what this broker has not got, which is told.
     Object supported(Object object)
     {
-        auto const found = object.fields.find("default_queue_type");
-        if (found == object.fields.end() || m_series >= Series{3, 11}) {
-            return object;
+        struct Setting {
+            char const* name;
+            Series since;
+            char const* otherwise; ///< what older versions do anyway
+            char const* release;
+            char const* way;
+        };
+        constexpr std::array k_settings{
+            Setting{"default_queue_type", {3, 11}, "\"classic\"", "3.11", "Give each queue its type instead."},
+            Setting{"protected_from_deletion", {4, 0}, "false", "4.0.6", "Remove it from the file."}};
+        for (auto const& setting : k_settings) {
+            auto const found = object.fields.find(setting.name);
+            if (found == object.fields.end() || m_series >= setting.since) {
+                continue;
+            }
+            if (found->second != setting.otherwise) {
+                m_plan.obstacles.push_back({title_of(object.id),
+                                            fmt::format("{} requires RabbitMQ {}", setting.name, setting.release),
+                                            setting.way});
+            }
+            object.fields.erase(found);
         }
-        if (found->second != "\"classic\"") {
-            m_plan.obstacles.push_back({title_of(object.id), "default_queue_type requires RabbitMQ 3.11",
-                                        "Give each queue its type instead."});
-        }
-        object.fields.erase(found);
         return object;
     }
 
     void compare(Object const& there, Object wanted)
     {
-        auto fields = differences(there.fields, wanted.fields);
-        if (fields.empty()) {
+        auto fields = masked_differences(there, wanted);
+        if (fields.empty() || there.id.kind == Kind::binding) { // it has nothing but its identity
             ++m_plan.unchanged;
             return;
         }
@@ -114,11 +126,7 @@ private:
 
     bool exists(Identity const& id) const
     {
-        auto const has = [&id](std::vector<Object> const& objects) {
-            auto const found = std::ranges::lower_bound(objects, id, {}, &Object::id);
-            return found != objects.end() && found->id == id;
-        };
-        return has(m_actual.objects) || has(m_desired.objects);
+        return find_anywhere(m_actual, id) != nullptr || find_object(m_desired.objects, id) != nullptr;
     }
 
     bool has_exchange(std::string const& vhost, std::string const& name) const
@@ -168,36 +176,13 @@ private:
             for (auto const& object : state->objects) {
                 if (object.id.kind == Kind::user) {
                     known.push_back(object.id.names.front());
+                } else if (object.id.kind > Kind::user) {
+                    break;
                 }
             }
         }
         auto const nearest = base::nearest_word(name, known);
         return nearest ? fmt::format(" (did you mean \"{}\"?)", *nearest) : "";
-    }
-
-    /// What stays, but goes with an exchange or queue that is replaced.
-    void add_lost()
-    {
-        std::set<Identity> replaced;
-        std::set<Identity> removed;
-        std::set<Identity> handled;
-        for (auto const& change : m_plan.changes) {
-            auto const& id = subject(change);
-            (change.action == Action::replace ? replaced : handled).insert(id);
-            if (change.action == Action::remove) {
-                removed.insert(id);
-            }
-        }
-        for (auto const& object : m_actual.objects) {
-            auto const any = [](std::vector<Identity> const& needs, std::set<Identity> const& ids) {
-                return std::ranges::any_of(needs, [&ids](Identity const& need) { return ids.contains(need); });
-            };
-            auto const needs = needs_of(object.id);
-            if (!handled.contains(object.id) && any(needs, replaced) && !any(needs, removed) &&
-                !any(owners_of(object.id), removed)) {
-                m_plan.lost.push_back(object);
-            }
-        }
     }
 
     Desired const& m_desired;
@@ -216,16 +201,10 @@ std::optional<std::uint64_t> count(std::optional<Usage::Counts> const& counts, s
     return found == counts->end() ? 0 : found->second;
 }
 
-/// Nothing when one of its queues does not say.
-std::optional<std::uint64_t> messages_in(std::string const& vhost, std::optional<Usage::Queues> const& queues)
+/// Whether the user has agreed to `open`, which is about the same object as `planned`.
+bool is_covered_by(Change const& open, Change const& planned)
 {
-    std::optional<std::uint64_t> sum = queues ? std::optional(std::uint64_t{0}) : std::nullopt;
-    for (auto const& [name, queue] : queues.value_or(Usage::Queues{})) {
-        if (name.first == vhost) {
-            sum = sum && queue.messages ? std::optional(*sum + *queue.messages) : std::nullopt;
-        }
-    }
-    return sum;
+    return open.action == planned.action || (!is_deletion(open) && planned.action != Action::remove);
 }
 
 } // namespace
@@ -235,6 +214,50 @@ Identity const& subject(Change const& change)
     return change.action == Action::remove ? change.before.id : change.after.id;
 }
 
+bool is_deletion(Change const& change)
+{
+    return change.action == Action::remove || change.action == Action::replace;
+}
+
+std::vector<Object> lost_with(std::vector<Change> const& changes, Desired const& desired, Desired const& actual)
+{
+    std::set<Identity> replaced;
+    std::set<Identity> removed;
+    std::set<Identity> handled;
+    for (auto const& change : changes) {
+        if (change.action != Action::make) {
+            handled.insert(subject(change));
+        }
+        if (is_deletion(change)) {
+            (change.action == Action::replace ? replaced : removed).insert(subject(change));
+        }
+    }
+    if (replaced.empty() && removed.empty()) {
+        return {};
+    }
+    auto deleted = removed;
+    deleted.insert(replaced.begin(), replaced.end());
+    auto returning = auto_deleted(actual, replaced);
+    for (auto const& id : auto_deleted(actual, deleted)) {
+        if (find_object(desired.objects, id) != nullptr) {
+            returning.insert(id);
+        }
+    }
+    returning.merge(replaced);
+    auto const any = [](std::vector<Identity> const& needs, std::set<Identity> const& ids) {
+        return std::ranges::any_of(needs, [&ids](Identity const& need) { return ids.contains(need); });
+    };
+    std::vector<Object> lost;
+    for (auto const* const objects : {&actual.objects, &actual.unmanaged}) {
+        std::ranges::copy_if(*objects, std::back_inserter(lost), [&](Object const& object) {
+            auto const needs = needs_of(object.id);
+            return (returning.contains(object.id) || any(needs, returning)) && !handled.contains(object.id) &&
+                   !any(needs, removed) && !any(owners_of(object.id), removed);
+        });
+    }
+    return lost;
+}
+
 Plan plan_of(Desired const& desired, Desired const& actual, PlanOptions const& options)
 {
     return Planner(desired, actual, options).plan();
@@ -242,33 +265,61 @@ Plan plan_of(Desired const& desired, Desired const& actual, PlanOptions const& o
 
 Plan rest_of(Plan const& first, Plan left, Desired const& actual)
 {
-    std::set<Identity> planned;
-    std::ranges::transform(first.changes, std::inserter(planned, planned.end()), subject);
-    std::erase_if(left.changes, [&planned](Change const& change) { return !planned.contains(subject(change)); });
-    std::ranges::copy_if(first.lost, std::back_inserter(left.lost), [&actual](Object const& object) {
-        auto const found = std::ranges::lower_bound(actual.objects, object.id, {}, &Object::id);
-        return found == actual.objects.end() || found->id != object.id;
-    });
-    return left;
+    std::map<Identity, Change const*> planned;
+    for (auto const& change : first.changes) {
+        planned[subject(change)] = &change;
+    }
+    std::set<std::string> known;
+    std::ranges::transform(first.obstacles, std::inserter(known, known.end()), &Obstacle::object);
+    Plan rest;
+    std::set<Identity> lost;
+    for (auto const& object : first.lost) {
+        auto const will_exist = [&](Identity const& id) { // a client may have left with its queue
+            return find_anywhere(actual, id) != nullptr || planned.contains(id) || lost.contains(id) ||
+                   (id.kind == Kind::exchange && is_of_broker(id));
+        };
+        if (find_anywhere(actual, object.id) == nullptr && std::ranges::all_of(needs_of(object.id), will_exist)) {
+            lost.insert(object.id);
+            rest.lost.push_back(object);
+        }
+    }
+    for (auto& change : left.changes) {
+        auto const found = planned.find(subject(change));
+        if (found != planned.end() && is_covered_by(change, *found->second)) {
+            change.messages = found->second->messages;
+            if (change.action == Action::make && found->second->action == Action::replace) {
+                change.after = found->second->after; // with what it keeps of the old one
+            }
+            rest.changes.push_back(std::move(change));
+        } else if (change.action != Action::remove && !lost.contains(subject(change))) {
+            rest.obstacles.push_back({title_of(subject(change)), k_changed_meanwhile});
+        }
+    }
+    for (auto& obstacle : left.obstacles) {
+        if (!known.contains(obstacle.object)) {
+            obstacle.reason = fmt::format("{} ({})", k_changed_meanwhile, obstacle.reason);
+            rest.obstacles.push_back(std::move(obstacle));
+        }
+    }
+    return rest;
 }
 
 void add_usage(Plan& plan, Usage const& usage)
 {
     for (auto& change : plan.changes) {
-        if (change.action != Action::remove && change.action != Action::replace) {
+        if (!is_deletion(change)) {
             continue;
         }
         auto const& id = change.before.id;
-        if (id.kind == Kind::queue && usage.queues) {
-            if (auto const found = usage.queues->find({id.vhost, id.names.front()}); found != usage.queues->end()) {
-                change.messages = found->second.messages;
-                change.connections = found->second.consumers;
+        if (id.kind == Kind::queue && usage.consumers) {
+            if (auto const found = usage.consumers->find({id.vhost, id.names.front()});
+                found != usage.consumers->end()) {
+                change.connections = found->second;
             }
         } else if (id.kind == Kind::user) {
             change.connections = count(usage.by_user, id.names.front());
         } else if (id.kind == Kind::vhost) {
             change.connections = count(usage.by_vhost, id.vhost);
-            change.messages = messages_in(id.vhost, usage.queues);
         }
     }
 }

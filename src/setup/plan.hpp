@@ -20,18 +20,26 @@ enum class Action {
     remove
 };
 
+struct MessageCount {
+    std::optional<std::uint64_t> number{}; ///< nothing when not known
+    bool exact = false;                    ///< else it may be some seconds old
+};
+
 struct Change {
     Action action = Action::make;
     Object before{};                   ///< of all but make
     Object after{};                    ///< of all but remove
-    std::vector<FieldChange> fields{}; ///< of change and replace
+    std::vector<FieldChange> fields{}; ///< of change and replace; without secrets
     /// What goes with it, of replace and remove; nothing when not known.
-    std::optional<std::uint64_t> messages{};
+    MessageCount messages{};
     std::optional<std::uint64_t> connections{}; ///< of a queue its consumers
 };
 
 /// The object that it is about.
 Identity const& subject(Change const& change);
+
+/// Whether it removes or replaces.
+bool is_deletion(Change const& change);
 
 /// What cannot be brought about, at least not like this.
 struct Obstacle {
@@ -44,7 +52,7 @@ struct Obstacle {
 struct Plan {
     std::vector<Change> changes{};
     std::vector<Obstacle> obstacles{};
-    std::vector<Object> lost{};           ///< with what is replaced, and to be made again: bindings, topic permissions
+    std::vector<Object> lost{};           ///< deleted along the way, and to be made again: see lost_with()
     std::vector<Identity> not_in_files{}; ///< that would be deleted by pruning
     std::size_t unchanged = 0;
 };
@@ -55,30 +63,34 @@ struct PlanOptions {
     bool replace = false;       ///< delete and make again what cannot be changed
     std::string version{};      ///< of the broker
     std::string user{};         ///< who is logged in, and is never deleted
+    bool within_counts = false; ///< the user agreed to the counts of messages: delete no more than these
 };
 
 /// The actual state is what a cluster's own definitions want of it. Takes linear time, but for the sorting.
 Plan plan_of(Desired const& desired, Desired const& actual, PlanOptions const& options);
 
-/// What of `first` is still to be done when `left` is the plan for the cluster as it is now. What `first` did not plan
-/// is not in it: nobody agreed to that.
+/// What is to stay, but the broker deletes along with these changes: bindings, also those of clients and plugins,
+/// topic permissions, and auto-delete exchanges.
+std::vector<Object> lost_with(std::vector<Change> const& changes, Desired const& desired, Desired const& actual);
+
+inline constexpr char const* k_changed_meanwhile = "differs from the files: something else has changed it meanwhile";
+
+/// What of `first` is still to be done when `left` is the plan for the cluster as it is now; `lost` has what is missing
+/// now. What `first` did not plan is not among the changes: nobody agreed to that. The obstacles are all that differs
+/// from the files unexpectedly.
 Plan rest_of(Plan const& first, Plan left, Desired const& actual);
 
 /// What clients have to do with a cluster now.
 struct Usage {
-    struct Queue {
-        std::optional<std::uint64_t> messages;
-        std::optional<std::uint64_t> consumers;
-    };
-    using Queues = std::map<std::pair<std::string, std::string>, Queue>; ///< by vhost and name
+    using Queues = std::map<std::pair<std::string, std::string>, std::optional<std::uint64_t>>; ///< by vhost and name
     using Counts = std::map<std::string, std::uint64_t>;
 
-    std::optional<Queues> queues{};   ///< nothing, as of the others, when the broker did not say
-    std::optional<Counts> by_vhost{}; ///< connections
+    std::optional<Queues> consumers{}; ///< nothing, as of the others, when the broker did not say
+    std::optional<Counts> by_vhost{};  ///< connections
     std::optional<Counts> by_user{};
 };
 
-/// Says of each deletion what goes with it.
+/// Says of each deletion which clients it hits.
 void add_usage(Plan& plan, Usage const& usage);
 
 } // namespace rmqha::setup

@@ -11,13 +11,13 @@ bool is_of_cluster(Kind kind)
     return kind == Kind::vhost || kind == Kind::user || kind == Kind::global_parameter;
 }
 
+} // namespace
+
 bool is_of_broker(Identity const& id)
 {
     return (id.kind == Kind::exchange || id.kind == Kind::queue) &&
            (id.names.front().empty() || id.names.front().starts_with("amq."));
 }
-
-} // namespace
 
 std::vector<Identity> needs_of(Identity const& id)
 {
@@ -57,7 +57,7 @@ void prune(Desired const& desired, Desired const& actual, PlanOptions const& opt
         bool const in_files = wanted != desired.objects.end() && wanted->id == id;
         bool const covered =
             is_of_cluster(id.kind) ? desired.kinds.contains(id.kind) : desired.covers(id.kind, id.vhost);
-        bool const self = id.kind == Kind::user && id.names.front() == options.user;
+        bool const self = (id.kind == Kind::user || id.kind == Kind::permission) && id.names.front() == options.user;
         if (in_files || !covered || is_of_broker(id) || self) {
             continue;
         }
@@ -65,11 +65,14 @@ void prune(Desired const& desired, Desired const& actual, PlanOptions const& opt
         if (std::ranges::any_of(owners, [&](Identity const& owner) { return removed.contains(owner); })) {
             continue;
         }
-        if (is_of_cluster(id.kind) ? options.prune_cluster : options.prune || options.prune_cluster) {
+        if (is_of_cluster(id.kind) ? !options.prune_cluster : !options.prune && !options.prune_cluster) {
+            plan.not_in_files.push_back(id);
+        } else if (field_of(object, "protected_from_deletion") == "true") {
+            plan.obstacles.push_back({title_of(id), "is protected from deletion",
+                                      "Add it to the file, or first apply protected_from_deletion = false to it."});
+        } else {
             removed.insert(id);
             plan.changes.push_back({.action = Action::remove, .before = object});
-        } else {
-            plan.not_in_files.push_back(id);
         }
     }
 }

@@ -12,9 +12,12 @@ std::vector<Identity> needs_of(Identity const& id);
 /// What an object goes with on every version: its vhost, its user, the ends of a binding.
 std::vector<Identity> owners_of(Identity const& id);
 
+/// Whether it is an exchange or a queue with a name that only the broker can give.
+bool is_of_broker(Identity const& id);
+
 /// Adds what of `actual` the files leave out: to the changes as far as the options delete it, else to not_in_files.
 /// What goes with something else, as a vhost's queues do, is not listed by itself. Exchanges and queues that the broker
-/// names (amq.*) and who is logged in are left alone.
+/// names (amq.*), and who is logged in with its permissions, are left alone.
 void prune(Desired const& desired, Desired const& actual, PlanOptions const& options, Plan& plan);
 
 } // namespace rmqha::setup

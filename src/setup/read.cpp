@@ -1,8 +1,11 @@
+#include "setup/binding_types.hpp"
 #include "setup/entry.hpp"
+#include "setup/secrets.hpp"
 #include "setup/setup.hpp"
 
 #include "base/error.hpp"
 #include "base/spelling.hpp"
+#include "base/units.hpp"
 #include "policy/desired_text.hpp"
 
 #include <fmt/format.h>
@@ -11,6 +14,7 @@
 #include <algorithm>
 #include <array>
 #include <filesystem>
+#include <functional>
 #include <iterator>
 
 namespace rmqha::setup {
@@ -53,9 +57,10 @@ public:
     Reader(std::string const& text, ReadOptions const& options)
         : m_options(options),
           m_root(policy::object_in_file(text, options.path, k_file_kind)),
-          m_lines(policy::entry_lines(text, options.path)),
           m_version(version_in(m_root))
     {
+        options.checkpoint();
+        m_lines = policy::entry_lines(text, options.path);
         bool const toml = policy::is_toml(options.path);
         m_entries = {.folder = std::filesystem::path(options.path).parent_path().string(),
                      .vhost = options.default_vhost,
@@ -84,6 +89,12 @@ public:
             m_setup.kinds.erase(Kind::vhost); // they know of no others
         }
         read_policies();
+        for (auto const& [vhost, count] : m_inheriting) {
+            m_setup.notes.push_back(fmt::format(
+                R"({}: no type is given for {} in vhost "{}"; new ones get its default type {}, as in RabbitMQ's own )"
+                "import. For a classic queue, add x-queue-type to its arguments",
+                m_options.path, base::counted(count, "queue"), vhost, m_default_types.at(vhost)));
+        }
         m_setup.version = m_version;
         return std::move(m_setup);
     }
@@ -110,10 +121,23 @@ private:
         return &*found;
     }
 
-    void filled(json& entry, std::string const& place) const
+    Secrets filled(json& entry, std::string const& place) const
     {
-        if (m_version.empty()) {
-            fill_in(entry, m_options.variables, place);
+        return m_version.empty() ? fill_in(entry, m_options.variables, place) : Secrets{};
+    }
+
+    /// Fills in an entry's variables and hands its secrets to `read`, whose errors may quote them.
+    void read_filled(json& entry, std::string const& place, std::function<void(Secrets const&)> const& read) const
+    {
+        m_options.checkpoint();
+        auto const secrets = filled(entry, place);
+        try {
+            read(secrets);
+        } catch (Error const& error) {
+            std::string_view message = error.what();
+            auto const kept = message.starts_with(place) ? place.size() : 0;
+            throw Error(error.code(), place.substr(0, kept) + masked_text(std::string(message.substr(kept)), secrets),
+                        error.hint());
         }
     }
 
@@ -170,17 +194,22 @@ private:
         m_setup.kinds.insert(form.kind);
         for (std::size_t i = 0; i < list->size(); ++i) {
             auto const place = place_of(form.list, form.word, i);
-            filled((*list)[i], place);
-            read_one(std::move((*list)[i]), form, place);
+            auto& entry = (*list)[i];
+            read_filled(entry, place,
+                        [&](Secrets const& secrets) { read_one(std::move(entry), form, place, secrets); });
         }
     }
 
-    void read_one(json entry, Form const& form, std::string const& place)
+    void read_one(json entry, Form const& form, std::string const& place, Secrets secrets)
     {
         if (form.kind == Kind::parameter && is_special(entry, place)) {
             return;
         }
+        if (form.kind == Kind::parameter || form.kind == Kind::global_parameter) {
+            mark_secrets(entry, secrets);
+        }
         auto wanted = read_entry(std::move(entry), form, place, m_entries, m_setup.notes);
+        wanted.object.secrets = std::move(secrets);
         auto const& id = wanted.object.id;
         if (form.kind == Kind::global_parameter &&
             std::ranges::find(k_own_parameters, id.names.front()) != k_own_parameters.end()) {
@@ -192,12 +221,38 @@ private:
         if (form.kind == Kind::user) {
             add_algorithm(wanted.object.fields);
         } else if (form.kind == Kind::queue && !m_version.empty()) {
-            wanted.object.fields.emplace("type", "\"classic\""); // RabbitMQ 3 leaves it out
+            add_type(wanted.object);
+        } else if (has_arguments(id) && !m_version.empty() && !m_options.of_cluster && has_placeholder(id) &&
+                   !wanted.object.fields.contains("properties_key")) {
+            m_setup.notes.push_back(fmt::format("{}: the arguments {} are bound as text; RabbitMQ also exports a void "
+                                                "value and binary data like this",
+                                                place, id.names.back()));
         }
         if (form.kind == Kind::vhost && !wanted.vhosts) {
             m_setup.vhosts.insert(id.vhost);
+            m_vhost_entries.emplace(id.vhost, m_setup.objects.size());
+            if (auto const type = text_of(wanted.object, "default_queue_type"); !type.empty() && type != "classic") {
+                m_default_types[id.vhost] = type;
+            }
         }
         m_setup.objects.push_back(std::move(wanted));
+    }
+
+    /// RabbitMQ 3 exports classic queues without a type, but imports such a queue with the default of its vhost.
+    void add_type(Object& queue)
+    {
+        if (queue.fields.contains("type")) {
+            return;
+        }
+        if (!m_options.of_cluster && field_of(queue, "durable") != "false" &&
+            field_of(queue, "auto_delete") != "true") {
+            if (m_default_types.contains(queue.id.vhost)) {
+                ++m_inheriting[queue.id.vhost];
+                return;
+            }
+            m_setup.untyped.insert(queue.id);
+        }
+        queue.fields["type"] = "\"classic\"";
     }
 
     /// RabbitMQ keeps operator policies and the limits of vhosts among its parameters.
@@ -214,11 +269,10 @@ private:
         }
         json const limits{{"name", text_in(entry, "vhost", m_entries.vhost)}, {"limits", entry.value("value", json())}};
         auto wanted = read_entry(limits, form_of(Kind::vhost), place, m_entries, m_setup.notes);
-        for (auto& other : m_setup.objects) { // the broker goes by this one
-            if (other.object.id == wanted.object.id) {
-                other.object.fields.erase("limits");
-            }
+        for (auto [other, end] = m_vhost_entries.equal_range(wanted.object.id.vhost); other != end; ++other) {
+            m_setup.objects[other->second].object.fields.erase("limits"); // the broker goes by this one
         }
+        m_vhost_entries.emplace(wanted.object.id.vhost, m_setup.objects.size());
         m_setup.objects.push_back(std::move(wanted));
         return true;
     }
@@ -241,18 +295,22 @@ private:
         for (std::size_t i = 0; list != nullptr && i < list->size(); ++i) {
             auto const place = place_of("policies", "policy", i);
             auto& entry = (*list)[i];
-            filled(entry, place);
-            if (m_entries.patterns && entry.is_object() && entry.value("vhost", json()).is_string()) {
-                auto name = entry["vhost"].get<std::string>();
-                if (auto const pattern = pattern_in(name)) {
-                    entry.erase("vhost");
-                    entry["vhosts"] = *pattern;
-                } else {
-                    entry["vhost"] = name;
-                }
-            }
-            m_setup.policies.push_back(policy::read_policy(entry, place, m_policies));
+            read_filled(entry, place, [&](Secrets const& /*secrets*/) { read_policy(entry, place); });
         }
+    }
+
+    void read_policy(json& entry, std::string const& place)
+    {
+        if (m_entries.patterns && entry.is_object() && entry.value("vhost", json()).is_string()) {
+            auto name = entry["vhost"].get<std::string>();
+            if (auto const pattern = pattern_in(name)) {
+                entry.erase("vhost");
+                entry["vhosts"] = *pattern;
+            } else {
+                entry["vhost"] = name;
+            }
+        }
+        m_setup.policies.push_back(policy::read_policy(entry, place, m_policies));
     }
 
     ReadOptions const& m_options;
@@ -263,6 +321,9 @@ private:
     EntryOptions m_entries;
     policy::ReadOptions m_policies;
     Setup m_setup;
+    std::multimap<std::string, std::size_t> m_vhost_entries; ///< places in m_setup.objects
+    std::map<std::string, std::string> m_default_types;      ///< of the vhosts whose default is not classic
+    std::map<std::string, std::size_t> m_inheriting;         ///< how many queues get that default
 };
 
 } // namespace
@@ -279,6 +340,7 @@ void add(Setup& setup, Setup other)
     std::move(other.notes.begin(), other.notes.end(), std::back_inserter(setup.notes));
     setup.vhosts.merge(other.vhosts);
     setup.kinds.merge(other.kinds);
+    setup.untyped.merge(other.untyped);
     setup.has_policies = setup.has_policies || other.has_policies;
 }
 

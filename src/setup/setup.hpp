@@ -28,6 +28,9 @@ struct Setup {
     bool has_policies = false;
     std::string version{};            ///< of the broker that exported the definitions; empty: it is not said
     std::vector<std::string> notes{}; ///< what was passed over, and other doubts
+    /// Queues that definitions give no type, and that count as classic because their vhost has no other default there.
+    std::set<Identity> untyped{};
+    std::vector<std::string> commands{}; ///< that were run for passwords, in words
 };
 
 struct ReadOptions {
@@ -35,7 +38,9 @@ struct ReadOptions {
     std::string default_vhost = "/"; ///< for what names none
     bool vhost_given = false;        ///< it was asked for: definitions of a single vhost are for this one
     bool allow_unknown = false;      ///< policy keys of plugins
+    bool of_cluster = false;         ///< what a running cluster has: a queue without a type is classic
     Variables variables{};
+    policy::Checkpoint checkpoint = [] {}; ///< called for each entry
 };
 
 /// Reads TOML or JSON of our own, or definitions as RabbitMQ exports them, whole or of one vhost. Throws Error(data)
@@ -54,6 +59,7 @@ struct Desired {
     std::set<std::pair<Kind, std::string>> places{}; ///< the vhosts that each list's entries name; no pattern does
     std::vector<std::string> pruned_policies{}; ///< sorted: vhosts in which policies that are missing can be deleted
     bool has_policies = false;
+    std::vector<Object> unmanaged{}; ///< sorted; what belongs to clients and plugins: see set_aside_unmanaged()
 
     /// Whether what is missing there can be deleted: the files have this list, and are about all of the vhost, or at
     /// least about its objects of this kind.
@@ -67,8 +73,8 @@ struct Desired {
 /// of vhosts, each member does. Throws Error(data) with both places when entries contradict each other.
 Desired expanded(Setup const& setup, std::set<std::string> const& vhosts);
 
-/// Without the exchanges and queues that plugins made for themselves, as federation does, and their bindings.
-Desired without_plugins(Desired state);
+/// Gives each queue without a type the one that it would get in its vhost.
+void resolve_queue_types(Desired& state);
 
 /// Those that are objects of it.
 std::set<std::string> vhosts_of(Desired const& state);

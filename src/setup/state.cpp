@@ -1,11 +1,21 @@
 #include "setup/state.hpp"
 
+#include "setup/binding_types.hpp"
+#include "setup/ownership.hpp"
+#include "setup/series.hpp"
+#include "setup/topologies.hpp"
+#include "topology/collect.hpp"
+
 #include "base/json.hpp"
 #include "management/fields.hpp"
 #include "management/problem.hpp"
+#include "output/console.hpp"
+#include "policy/requests.hpp"
 
+#include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
+#include <algorithm>
 #include <set>
 
 namespace rmqha::setup {
@@ -15,10 +25,11 @@ namespace {
 using nlohmann::json;
 
 constexpr char const* k_definitions = "/api/definitions";
+constexpr char const* k_cluster_id = "/api/global-parameters/internal_cluster_id";
 constexpr char const* k_vhosts = "/api/vhosts?columns=name,description,tags,default_queue_type";
 constexpr char const* k_exchanges =
     "/api/exchanges?disable_stats=true&columns=name,vhost,type,durable,auto_delete,internal,arguments";
-constexpr char const* k_queues = "/api/queues?columns=vhost,name,messages,consumers";
+constexpr char const* k_queues = "/api/queues?columns=vhost,name,consumers";
 constexpr char const* k_connections = "/api/connections?columns=vhost,user";
 constexpr char const* k_plugins = "/api/nodes?columns=enabled_plugins";
 constexpr char const* k_exchange_types = "/api/overview?columns=exchange_types.name";
@@ -34,14 +45,14 @@ std::string body_of(session::Management& api, std::string const& path, std::stri
 }
 
 /// Definitions with this one list.
-setup::Setup list_of(std::string const& version, char const* list, json items)
+Setup list_of(std::string const& version, char const* list, json items)
 {
     json const root{{"rabbitmq_version", version}, {list, std::move(items)}};
-    return parse_setup(base::json_text(root), {.path = list});
+    return parse_setup(base::json_text(root), {.path = list, .of_cluster = true});
 }
 
 /// Definitions leave them out.
-setup::Setup internal_exchanges(session::Management& api, std::string const& version)
+Setup internal_exchanges(session::Management& api, std::string const& version)
 {
     auto list = json::array();
     auto const problem = management::for_each_item(api.get(k_exchanges), [&list](json const& exchange) {
@@ -62,20 +73,71 @@ bool has_descriptions(Setup const& state)
     });
 }
 
+/// Definitions of RabbitMQ 4.3 leave it out.
+std::string cluster_id(session::Management& api)
+{
+    auto const result = api.get(k_cluster_id);
+    auto const problem = management::problem_in(result);
+    if (problem && problem->kind != management::Problem::Kind::not_supported) {
+        api.fail(*problem, "cluster ID");
+    }
+    return problem ? "" : management::text(base::parsed_json<json>(std::get<http::Response>(result).body), "value");
+}
+
+/// Of one vhost. What is not in the state goes into `found`, if it is a client's.
+void read_clients(session::Management& api, ClusterState& cluster, std::string const& vhost, std::vector<Object>& found)
+{
+    auto& state = cluster.setup;
+    auto const path = [&vhost](char const* list) {
+        return fmt::format("/api/{}/{}?disable_stats=true", list, management::percent_encoded(vhost));
+    };
+    std::set<std::string> exclusive;
+    for (auto const& queue : api.get(path("queues"), topology::read_queues, "queues")) {
+        if (queue.exclusive) {
+            exclusive.insert(queue.name);
+            found.push_back(object_of(queue, vhost));
+        }
+    }
+    auto answer = topology::read_bindings(api.get(path("bindings")));
+    // The list fails on a binding with arguments that has a "~" in its key. The definitions of RabbitMQ 4.3 have all
+    // bindings, so only their properties_key stays unknown.
+    if (auto const* const problem = management::problem_of(answer);
+        problem != nullptr && problem->kind == management::Problem::Kind::failed &&
+        series_of(cluster.version) >= Series{4, 3}) {
+        return;
+    }
+    for (auto const& binding : api.value(std::move(answer), "bindings")) {
+        bool const is_clients =
+            binding.destination.kind == topology::Kind::queue && exclusive.contains(binding.destination.name);
+        if (binding.arguments.empty() && !is_clients) {
+            continue;
+        }
+        auto object = object_of(binding, vhost);
+        auto* known = find_object(state.objects, object.id);
+        known = known != nullptr ? known : find_object(state.unmanaged, object.id);
+        if (known != nullptr) {
+            known->fields = std::move(object.fields);
+        } else if (is_clients) {
+            found.push_back(std::move(object));
+        }
+    }
+}
+
 } // namespace
 
-ClusterState get_setup(session::Management& api)
+ClusterState get_setup(session::Management& api, policy::Checkpoint const& checkpoint)
 {
-    ClusterState state{.setup = {}, .version = {}, .definitions = body_of(api, k_definitions, "definitions")};
-    auto const root = base::parsed_json<json>(state.definitions);
-    state.version = management::text(root, "rabbitmq_version");
-    auto read = parse_setup(state.definitions, {.path = "definitions of the cluster"});
+    auto read = parse_setup(body_of(api, k_definitions, "definitions"),
+                            {.path = "definitions of the cluster", .of_cluster = true, .checkpoint = checkpoint});
+    ClusterState state{.version = read.version, .id = cluster_id(api)};
     if (!has_descriptions(read)) {
         // Those of RabbitMQ 3 have only the names of vhosts.
         add(read, list_of(state.version, "vhosts", base::parsed_json<json>(body_of(api, k_vhosts, "vhosts"))));
     }
     add(read, internal_exchanges(api, state.version));
-    state.setup = without_plugins(expanded(read, {}));
+    state.setup = expanded(read, {});
+    checkpoint();
+    set_aside_unmanaged(state.setup, Listing::complete);
     for (auto& object : state.setup.objects) {
         if (object.id.kind == Kind::vhost) {
             object.fields.emplace("limits", "{}"); // only those that have some say so
@@ -84,8 +146,42 @@ ClusterState get_setup(session::Management& api)
     return state;
 }
 
+void add_clients(session::Session& session, session::Management& api, ClusterState& state,
+                 std::set<std::string> const& vhosts)
+{
+    std::vector<Object> found;
+    for (auto const& vhost : vhosts) {
+        if (find_object(state.setup.objects, {.kind = Kind::vhost, .vhost = vhost}) != nullptr) {
+            api.allow(session, k_setup_time);
+            read_clients(api, state, vhost, found);
+        }
+    }
+    auto& unmanaged = state.setup.unmanaged;
+    std::ranges::move(found, std::back_inserter(unmanaged));
+    std::ranges::sort(unmanaged, {}, &Object::id);
+}
+
+ClusterState get_exact_setup(session::Session& session, session::Management& api)
+{
+    auto state = get_setup(api, policy::checkpoint_of(session, api));
+    std::set<std::string> vhosts;
+    for (auto const& object : state.setup.objects) {
+        if (has_arguments(object.id)) {
+            vhosts.insert(object.id.vhost);
+        }
+    }
+    add_clients(session, api, state, vhosts);
+    for (auto const& id : drop_needless_keys(state.setup)) {
+        session.console.warn(
+            fmt::format("{}: cannot tell the types of the arguments; a binding made from this file may "
+                        "match other messages",
+                        title_of(id)));
+    }
+    return state;
+}
+
 /// A node reports its plugins some seconds after its start, and exchange types at once.
-setup::Abilities get_abilities(session::Management& api)
+Abilities get_abilities(session::Management& api)
 {
     Abilities abilities;
     management::for_each_item(api.get(k_plugins, k_patience), [&abilities](json const& node) {
@@ -105,15 +201,15 @@ setup::Abilities get_abilities(session::Management& api)
     return abilities;
 }
 
-setup::Usage get_usage(session::Management& api)
+Usage get_usage(session::Management& api)
 {
     Usage usage;
     Usage::Queues queues;
     if (!management::for_each_item(api.get(k_queues, k_patience), [&queues](json const& queue) {
-            queues[{management::text(queue, "vhost"), management::text(queue, "name")}] = {
-                .messages = management::number(queue, "messages"), .consumers = management::number(queue, "consumers")};
+            queues[{management::text(queue, "vhost"), management::text(queue, "name")}] =
+                management::number(queue, "consumers");
         })) {
-        usage.queues = std::move(queues);
+        usage.consumers = std::move(queues);
     }
     Usage::Counts by_vhost;
     Usage::Counts by_user;
@@ -125,34 +221,6 @@ setup::Usage get_usage(session::Management& api)
         usage.by_user = std::move(by_user);
     }
     return usage;
-}
-
-setup::BindingKeys get_binding_keys(session::Management& api, Plan const& plan)
-{
-    std::set<std::string> paths;
-    for (auto const& change : plan.changes) {
-        auto const& id = change.before.id;
-        if (change.action == Action::remove && id.kind == Kind::binding && id.names.back() != "{}") {
-            paths.insert(bindings_path(id));
-        }
-    }
-    BindingKeys keys;
-    for (auto const& path : paths) {
-        auto const problem = management::for_each_item(api.get(path), [&](json const& binding) {
-            auto const* const arguments = management::member(binding, "arguments");
-            keys[{.kind = Kind::binding,
-                  .vhost = management::text(binding, "vhost"),
-                  .names = {management::text(binding, "source"), management::text(binding, "destination_type"),
-                            management::text(binding, "destination"), management::text(binding, "routing_key"),
-                            arguments == nullptr ? "{}" : canonical(*arguments)}}] =
-                management::text(binding, "properties_key");
-        });
-        // RabbitMQ fails here when a binding with arguments has a "~" in its key: then it stays, and is reported.
-        if (problem && problem->kind != management::Problem::Kind::failed) {
-            api.fail(*problem, "bindings");
-        }
-    }
-    return keys;
 }
 
 } // namespace rmqha::setup

@@ -3,8 +3,8 @@
 #include "session/management.hpp"
 #include "setup/plan.hpp"
 #include "setup/plugins.hpp"
-#include "setup/steps.hpp"
 
+#include <set>
 #include <string>
 
 namespace rmqha::setup {
@@ -14,22 +14,28 @@ inline constexpr base::milliseconds k_setup_time = std::chrono::minutes(1);
 
 /// What a cluster is set up with.
 struct ClusterState {
-    Desired setup;
-    std::string version;
-    std::string definitions; ///< as the broker exported them
-    Abilities abilities{};   ///< for plans only, see get_abilities()
+    Desired setup{};
+    std::string version{};
+    std::string id{};      ///< its internal_cluster_id; empty when it has none
+    Abilities abilities{}; ///< for plans only, see get_abilities()
 };
 
 /// Takes the tag administrator.
-ClusterState get_setup(session::Management& api);
+ClusterState get_setup(
+    session::Management& api, policy::Checkpoint const& checkpoint = [] {});
+
+/// Adds what definitions leave out, in those of these vhosts that exist: exclusive queues with their bindings, and the
+/// properties_key of each binding with arguments.
+void add_clients(session::Session& session, session::Management& api, ClusterState& state,
+                 std::set<std::string> const& vhosts);
+
+/// get_setup() for a file: its bindings can be made again exactly, and a warning names those that cannot.
+ClusterState get_exact_setup(session::Session& session, session::Management& api);
 
 /// What its nodes can take; what is not known is left out.
-setup::Abilities get_abilities(session::Management& api);
+Abilities get_abilities(session::Management& api);
 
-/// Messages and clients, to say what deletions would hit; what is not known is left out.
-setup::Usage get_usage(session::Management& api);
-
-/// By what the broker deletes those bindings with arguments that the plan deletes.
-setup::BindingKeys get_binding_keys(session::Management& api, Plan const& plan);
+/// Clients, to say what deletions would hit; what is not known is left out.
+Usage get_usage(session::Management& api);
 
 } // namespace rmqha::setup

@@ -1,6 +1,9 @@
 #include "setup/steps.hpp"
 
-#include "setup/form.hpp"
+#include "setup/binding_types.hpp"
+#include "setup/definitions.hpp"
+#include "setup/ownership.hpp"
+#include "setup/pruning.hpp"
 
 #include "base/json.hpp"
 
@@ -23,14 +26,6 @@ using nlohmann::ordered_json;
 /// Enough that the broker does the rest of the work at once, and few enough to show progress.
 constexpr std::size_t k_at_once = 100;
 
-Write import_of(std::vector<Object> const& objects, QueueTypes const& types)
-{
-    return {.method = "POST",
-            .path = "/api/definitions",
-            .body = base::json_text(definitions_of(objects, types)),
-            .repeatable = true};
-}
-
 std::string within(std::string const& kind, std::string const& name)
 {
     return kind + "/" + percent_encoded(name);
@@ -46,8 +41,9 @@ std::string plain_key(std::string const& routing_key)
     return key.empty() ? "~" : key;
 }
 
-Write deletion_of(Identity const& id, BindingKeys const& keys)
+Write deletion_of(Object const& object)
 {
+    auto const& id = object.id;
     auto const path = [&]() -> std::string {
         auto const name = [&id](std::size_t place) -> std::string const& { return id.names.at(place); };
         switch (id.kind) {
@@ -70,8 +66,8 @@ Write deletion_of(Identity const& id, BindingKeys const& keys)
         case Kind::binding:
             break;
         }
-        auto const key = keys.find(id);
-        return within(bindings_path(id), key == keys.end() ? plain_key(name(3)) : key->second);
+        auto const key = text_of(object, "properties_key");
+        return within(bindings_path(id), has_arguments(id) ? key : plain_key(name(3)));
     };
     return {.method = "DELETE", .path = path(), .repeatable = true};
 }
@@ -87,22 +83,22 @@ Write vhost_write(Object const& vhost)
     return {.method = "PUT", .path = within("/api/vhosts", vhost.id.vhost), .body = base::json_text(body)};
 }
 
-/// Deletions the other way round than things are made.
+/// Deletions the other way round than things are made; but shovels first, which would declare their queues again.
 bool goes_first(Change const* left, Change const* right)
 {
-    return left->before.id.kind > right->before.id.kind;
+    auto const rank = [](Change const* change) {
+        return std::pair(change->before.id.kind == Kind::parameter, change->before.id.kind);
+    };
+    return rank(left) > rank(right);
 }
+
+using Batch = std::map<Kind, std::vector<Object>>;
 
 class Builder {
 public:
-    Builder(Plan const& plan, Desired const& desired, Desired const& actual, BindingKeys const& keys,
-            std::string const& user)
-        : m_plan(plan), m_desired(desired), m_actual(actual), m_keys(keys), m_user(user)
+    Builder(Plan const& plan, Desired const& desired, Desired const& actual, PlanOptions const& options)
+        : m_plan(plan), m_desired(desired), m_actual(actual), m_options(options)
     {
-        m_steps.types = queue_types_of(actual.objects);
-        for (auto const& [vhost, type] : queue_types_of(desired.objects)) {
-            m_steps.types[vhost] = type;
-        }
     }
 
     Steps build()
@@ -110,29 +106,38 @@ public:
         for (auto const& change : m_plan.changes) {
             sort_in(change);
         }
-        for (auto const kind : {Kind::user, Kind::permission, Kind::parameter, Kind::global_parameter}) {
-            add_imports(kind, m_steps.first);
+        for (auto const kind : {Kind::user, Kind::permission, Kind::global_parameter}) {
+            add_imports(m_made[kind], m_steps.first);
         }
-        std::move(m_early_limits.begin(), m_early_limits.end(), std::back_inserter(m_steps.first));
-        add_access();
-        std::ranges::stable_sort(m_removals, goes_first);
-        for (auto const* const change : m_removals) { // what is replaced has to go before it is made again
-            if (change->action == Action::replace) {
-                add_deletion(*change);
-            }
-        }
+        std::ranges::move(m_early_limits, std::back_inserter(m_steps.first));
+        std::vector<Object> exchanges; // auto-delete ones, which a later deletion may take along once more
         for (auto const& object : m_plan.lost) {
-            m_made[object.id.kind].push_back(object);
-        }
-        for (auto const kind : {Kind::exchange, Kind::topic_permission, Kind::queue, Kind::binding}) {
-            add_imports(kind, m_steps.second);
-        }
-        for (auto const* const change : m_removals) {
-            if (change->action == Action::remove) {
-                add_deletion(*change);
+            m_remade[object.id.kind].push_back(object);
+            if (object.id.kind == Kind::exchange) {
+                exchanges.push_back(object);
             }
         }
-        std::move(m_late_limits.begin(), m_late_limits.end(), std::back_inserter(m_steps.second));
+        add_access();
+        add_declarations(m_made);
+        std::ranges::stable_sort(m_removals, goes_first);
+        auto const is_early = [this](Change const* change) {
+            return change->action == Action::replace ||
+                   (!m_replaced.empty() && subject(*change).kind == Kind::parameter);
+        };
+        for (auto const* const change : m_removals) {
+            if (is_early(change)) {
+                add_deletion(*change, m_steps.second);
+            }
+        }
+        add_declarations(m_remade);
+        add_imports(m_made[Kind::parameter], m_steps.third);
+        for (auto const* const change : m_removals) {
+            if (!is_early(change)) {
+                add_deletion(*change, m_steps.third);
+            }
+        }
+        add_imports(exchanges, m_steps.third);
+        std::ranges::move(m_late_limits, std::back_inserter(m_steps.third));
         restore_access();
         return std::move(m_steps);
     }
@@ -140,30 +145,45 @@ public:
 private:
     void sort_in(Change const& change)
     {
-        if (change.action == Action::remove || change.action == Action::replace) {
+        if (is_deletion(change)) {
             m_removals.push_back(&change);
         }
         if (change.action == Action::remove) {
             return;
         }
-        auto const& object = change.after;
-        if (object.id.kind == Kind::vhost) {
-            bool const about_limits =
-                !change.fields.empty() && std::ranges::all_of(change.fields, [](FieldChange const& field) {
-                    return field.name.starts_with("limits");
-                });
-            if (!about_limits) {
-                m_steps.first.push_back({.write = vhost_write(object), .objects = {object}});
-            }
-        } else {
-            auto made = object;
-            if (object.id.kind == Kind::user) {
-                made.fields.erase("limits");
-            }
-            m_made[object.id.kind].push_back(std::move(made));
+        auto object = change.after;
+        if (change.action == Action::replace) {
+            m_replaced.insert(object.id);
         }
+        auto const is_replaced = [this](Identity const& id) { return m_replaced.contains(id); };
         if (object.id.kind == Kind::vhost || object.id.kind == Kind::user) {
             add_limits(change);
+            object.fields.erase("limits");
+        }
+        if (object.id.kind == Kind::vhost) {
+            add_vhost(change);
+        } else { // changes are sorted by kind, so what it needs has been seen
+            bool const waits = is_replaced(object.id) || std::ranges::any_of(needs_of(object.id), is_replaced);
+            (waits ? m_remade : m_made)[object.id.kind].push_back(std::move(object));
+        }
+    }
+
+    void add_vhost(Change const& change)
+    {
+        constexpr std::string_view k_protection = "protected_from_deletion";
+        auto const& vhost = change.after;
+        if (change.action == Action::make || std::ranges::any_of(change.fields, [&](FieldChange const& field) {
+                return !field.name.starts_with("limits") && field.name != k_protection;
+            })) {
+            m_steps.first.push_back({.write = vhost_write(vhost), .objects = {vhost}});
+        }
+        bool const protects = field_of(vhost, k_protection) == "true";
+        if (protects != (field_of(change.before, k_protection) == "true")) {
+            m_steps.first.push_back({.write = {.method = protects ? "POST" : "DELETE",
+                                               .path = within("/api/vhosts", vhost.id.vhost) + "/deletion/protection",
+                                               .body = protects ? "{}" : "",
+                                               .repeatable = true},
+                                     .objects = {vhost}});
         }
     }
 
@@ -190,22 +210,51 @@ private:
         }
     }
 
-    void add_imports(Kind kind, std::vector<Step>& steps)
+    void add_imports(std::vector<Object> const& objects, std::vector<Step>& steps) const
     {
-        auto const& objects = m_made[kind];
         for (std::size_t at = 0; at < objects.size(); at += k_at_once) {
             auto const end = std::min(at + k_at_once, objects.size());
-            std::vector<Object> part(objects.begin() + static_cast<std::ptrdiff_t>(at),
-                                     objects.begin() + static_cast<std::ptrdiff_t>(end));
-            auto write = import_of(part, m_steps.types);
-            steps.push_back({.write = std::move(write), .objects = std::move(part)});
+            steps.push_back(import_step(
+                {objects.begin() + static_cast<std::ptrdiff_t>(at), objects.begin() + static_cast<std::ptrdiff_t>(end)},
+                m_options.version));
+            if (objects.front().id.kind == Kind::parameter) {
+                steps.back().kind = StepKind::parameters;
+            }
         }
     }
 
-    void add_deletion(Change const& change)
+    bool needs_amqp(Object const& object) const
+    {
+        return argument_types(object) == ArgumentTypes::special && !is_to_exclusive_queue(object.id, m_actual);
+    }
+
+    void add_declarations(Batch& batch)
+    {
+        auto& bindings = batch[Kind::binding];
+        auto const special =
+            std::ranges::stable_partition(bindings, [this](auto const& one) { return !needs_amqp(one); });
+        std::vector<Object> const bound_by_amqp(special.begin(), special.end());
+        bindings.erase(special.begin(), special.end());
+        for (auto const kind : {Kind::exchange, Kind::topic_permission, Kind::queue, Kind::binding}) {
+            add_imports(batch[kind], m_steps.second);
+        }
+        for (auto const& binding : bound_by_amqp) {
+            m_steps.second.push_back({.kind = StepKind::binding, .objects = {binding}});
+        }
+    }
+
+    void add_deletion(Change const& change, std::vector<Step>& steps) const
     {
         auto const& id = change.before.id;
-        m_steps.second.push_back({.write = deletion_of(id, m_keys), .objects = {change.before}});
+        if (has_arguments(id) && !change.before.fields.contains("properties_key")) {
+            return; // the broker could not list it, so it has no address; it is reported as still there
+        }
+        bool const guarded = id.kind == Kind::queue || id.kind == Kind::exchange || id.kind == Kind::vhost;
+        steps.push_back({.kind = guarded ? StepKind::deletion : StepKind::request,
+                         .write = deletion_of(change.before),
+                         .objects = {change.before},
+                         .agreed_messages = m_options.within_counts ? change.messages.number : std::nullopt,
+                         .needs_amqp = change.action == Action::replace && m_amqp_vhosts.contains(id.vhost)});
         if (id.kind != Kind::topic_permission) {
             return;
         }
@@ -215,25 +264,24 @@ private:
                 others.push_back(object);
             }
         }
-        if (!others.empty()) {
-            m_steps.second.push_back({.write = import_of(others, m_steps.types), .objects = others});
-        }
-    }
-
-    static Object const* find(std::vector<Object> const& objects, Identity const& id)
-    {
-        auto const found = std::ranges::lower_bound(objects, id, {}, &Object::id);
-        return found != objects.end() && found->id == id ? &*found : nullptr;
+        add_imports(others, steps);
     }
 
     Identity own_permission(std::string const& vhost) const
     {
-        return {.kind = Kind::permission, .vhost = vhost, .names = {m_user}};
+        return {.kind = Kind::permission, .vhost = vhost, .names = {m_options.user}};
+    }
+
+    /// What the user is to have in the end; null for none.
+    Object const* final_permission(std::string const& vhost) const
+    {
+        auto const* const wanted = find_object(m_desired.objects, own_permission(vhost));
+        return wanted != nullptr ? wanted : find_object(m_actual.objects, own_permission(vhost));
     }
 
     static Fields full_access() { return {{"configure", "\".*\""}, {"write", "\".*\""}, {"read", "\".*\""}}; }
 
-    /// Permissions in vhosts of which something is deleted.
+    /// Permissions in vhosts in which something is deleted, or bound over AMQP.
     void add_access()
     {
         for (auto const& change : m_plan.changes) {
@@ -241,21 +289,23 @@ private:
                 m_access.insert(change.after.id.vhost);
             }
         }
-        std::set<std::string> vhosts;
+        for (auto* const batch : {&m_made, &m_remade}) {
+            for (auto const& binding : (*batch)[Kind::binding]) {
+                if (needs_amqp(binding)) {
+                    m_amqp_vhosts.insert(binding.id.vhost);
+                }
+            }
+        }
+        auto vhosts = m_amqp_vhosts;
         for (auto const* const change : m_removals) {
-            auto const kind = change->before.id.kind;
-            if (kind == Kind::exchange || kind == Kind::queue || kind == Kind::binding) {
+            if (is_routing(change->before.id.kind)) {
                 vhosts.insert(change->before.id.vhost);
             }
         }
         for (auto const& vhost : vhosts) {
-            auto const id = own_permission(vhost);
-            auto const* const wanted = find(m_desired.objects, id);
-            auto const* const there = wanted != nullptr ? wanted : find(m_actual.objects, id);
-            if (there == nullptr || there->fields != full_access()) {
+            if (auto const* const there = final_permission(vhost); there == nullptr || there->fields != full_access()) {
                 m_access.insert(vhost);
-                Object const access{.id = id, .fields = full_access()};
-                m_steps.second.push_back({.write = import_of({access}, {}), .objects = {access}});
+                add_imports({{.id = own_permission(vhost), .fields = full_access()}}, m_steps.second);
             }
         }
     }
@@ -263,24 +313,24 @@ private:
     void restore_access()
     {
         for (auto const& vhost : m_access) {
-            auto const id = own_permission(vhost);
-            auto const* const wanted = find(m_desired.objects, id);
-            bool const removed =
-                std::ranges::any_of(m_removals, [&](Change const* change) { return change->before.id == id; });
-            auto const* const left = wanted != nullptr || removed ? wanted : find(m_actual.objects, id);
-            Object const object{.id = id};
-            m_steps.last.push_back(left == nullptr ? Step{.write = deletion_of(id, m_keys), .objects = {object}}
-                                                   : Step{.write = import_of({*left}, {}), .objects = {*left}});
+            if (auto const* const left = final_permission(vhost)) {
+                add_imports({*left}, m_steps.last);
+            } else {
+                Object const own{.id = own_permission(vhost)};
+                m_steps.last.push_back({.write = deletion_of(own), .objects = {own}});
+            }
         }
     }
 
     Plan const& m_plan;
     Desired const& m_desired;
     Desired const& m_actual;
-    BindingKeys const& m_keys;
-    std::string const& m_user;
+    PlanOptions const& m_options;
     Steps m_steps;
-    std::map<Kind, std::vector<Object>> m_made;
+    Batch m_made;
+    Batch m_remade; ///< once what is replaced has been deleted
+    std::set<Identity> m_replaced;
+    std::set<std::string> m_amqp_vhosts;
     std::vector<Change const*> m_removals;
     std::vector<Step> m_early_limits;
     std::vector<Step> m_late_limits;
@@ -296,18 +346,18 @@ std::string bindings_path(Identity const& binding)
                   names[2]);
 }
 
-std::pair<Step, Step> halves(Step const& step, QueueTypes const& types)
+Step import_step(std::vector<Object> objects, std::string const& version)
 {
-    auto const middle = step.objects.begin() + static_cast<std::ptrdiff_t>(step.objects.size() / 2);
-    std::vector<Object> const left(step.objects.begin(), middle);
-    std::vector<Object> const right(middle, step.objects.end());
-    return {{.write = import_of(left, types), .objects = left}, {.write = import_of(right, types), .objects = right}};
+    Write write{.method = "POST",
+                .path = "/api/definitions",
+                .body = base::json_text(definitions_of(objects, version)),
+                .repeatable = true};
+    return {.write = std::move(write), .objects = std::move(objects)};
 }
 
-Steps steps_of(Plan const& plan, Desired const& desired, Desired const& actual, BindingKeys const& keys,
-               std::string const& user)
+Steps steps_of(Plan const& plan, Desired const& desired, Desired const& actual, PlanOptions const& options)
 {
-    return Builder(plan, desired, actual, keys, user).build();
+    return Builder(plan, desired, actual, options).build();
 }
 
 } // namespace rmqha::setup

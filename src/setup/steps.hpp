@@ -1,41 +1,45 @@
 #pragma once
 
-#include "setup/definitions.hpp"
 #include "setup/plan.hpp"
 
 #include "management/request.hpp"
 
-#include <map>
 #include <string>
 #include <vector>
 
 namespace rmqha::setup {
 
-/// A request that makes, changes or deletes something.
-struct Step {
-    management::Write write{};
-    std::vector<Object> objects{}; ///< that it is about; several only when they are imported together
+enum class StepKind {
+    request,
+    deletion,   ///< of a queue, an exchange or a vhost
+    binding,    ///< over AMQP, since JSON cannot carry its arguments; it has no request
+    parameters, ///< starts shovels and federation links
 };
 
-/// Of the step, one about each half of its objects, to find the one that the broker refuses.
-std::pair<Step, Step> halves(Step const& step, QueueTypes const& types);
+/// What makes, changes or deletes something.
+struct Step {
+    StepKind kind = StepKind::request;
+    management::Write write{};
+    std::vector<Object> objects{};                  ///< that it is about; several only when they are imported together
+    std::optional<std::uint64_t> agreed_messages{}; ///< the most that a deletion may take along
+    bool needs_amqp = false;                        ///< to restore what a deletion takes along
+};
 
-/// What the management API calls a binding with arguments, to be deleted by: its properties_key, which has a hash of
-/// them. Listed at bindings_path().
-using BindingKeys = std::map<Identity, std::string>;
+Step import_step(std::vector<Object> objects, std::string const& version);
+
+/// Where the bindings between the two ends of this one are listed.
 std::string bindings_path(Identity const& binding);
 
-/// All that a plan takes, in order. Policies are to be changed between the two parts.
+/// All that a plan takes, in order. Policies are changed after the first part, or after the second.
 struct Steps {
-    std::vector<Step> first;  ///< vhosts, users, permissions, parameters
-    std::vector<Step> second; ///< exchanges, queues, bindings; then deletions, the other way round; then lower limits
+    std::vector<Step> first;  ///< vhosts, users, permissions, global parameters, higher limits
+    std::vector<Step> second; ///< new exchanges, queues and bindings; then replacements
+    std::vector<Step> third;  ///< parameters; then deletions; then lower limits
     std::vector<Step> last;   ///< gives the user back its own permissions; also when others before were not taken
-    QueueTypes types;
 };
 
-/// `user` is who does it: the broker lets it delete queues only with permissions in their vhost, and gives it some in
+/// The broker lets the user of the options delete queues only with permissions in their vhost, and gives it some in
 /// each vhost that it makes. Afterwards it has those that the files want, or had before.
-Steps steps_of(Plan const& plan, Desired const& desired, Desired const& actual, BindingKeys const& keys,
-               std::string const& user);
+Steps steps_of(Plan const& plan, Desired const& desired, Desired const& actual, PlanOptions const& options);
 
 } // namespace rmqha::setup

@@ -97,7 +97,7 @@ private:
     void add_permissions(std::string const& vhost, Names const& users, Names const& exchanges)
     {
         auto granted = some(users);
-        if (vhost == "/" || chance(50)) {
+        if (vhost != "v1") { // pruning never takes them away
             granted.push_back(m_user);
         }
         for (auto const& user : granted) {

@@ -22,7 +22,10 @@ public:
     Setups() { REQUIRE(run({"export", start()}).status == 0); }
     Setups(Setups const&) = delete;
     Setups& operator=(Setups const&) = delete;
-    ~Setups() { CHECK(run({"apply", start(), "--prune-cluster", "--replace", "--yes"}).status == 0); }
+    ~Setups()
+    {
+        CHECK(run({"apply", start(), "--prune-cluster", "--replace", "--yes", "--accept", "policy-tie"}).status == 0);
+    }
 
     base::Finished run(std::vector<std::string> const& arguments) const
     {
@@ -149,7 +152,8 @@ TEST_CASE("random set-ups are reached from each other", "[live]")
     for (int round = 0; round < k_rounds; ++round) {
         auto const wanted = test::random_setup(random, setups.cluster.credentials().user, setups.cluster.version());
         auto const file = setups.file("wanted.json", wanted.dump());
-        auto const answer = setups.run({"apply", file, "--prune-cluster", "--replace", "--yes"});
+        auto const answer =
+            setups.run({"apply", file, "--prune-cluster", "--replace", "--yes", "--accept", "policy-tie"});
         INFO("round " << round << "\n" << answer.errors);
         REQUIRE(answer.status == 0);
         CHECK(nlohmann::json::diff(test::comparable(setups.definitions()), test::comparable(wanted)) ==
@@ -167,7 +171,7 @@ TEST_CASE("a backup restores an emptied cluster", "[live]")
     std::mt19937 random(1); // NOLINT(cert-msc32-c,cert-msc51-cpp): the same each time
     auto const& user = setups.cluster.credentials().user;
     auto const file = setups.file("full.json", test::random_setup(random, user, setups.cluster.version()).dump());
-    REQUIRE(setups.run({"apply", file, "--prune-cluster", "--replace", "--yes"}).status == 0);
+    REQUIRE(setups.run({"apply", file, "--prune-cluster", "--replace", "--yes", "--accept", "policy-tie"}).status == 0);
     auto const full = test::comparable(setups.definitions());
     auto const folder = (setups.folder.path() / "backups").string();
     REQUIRE(setups.run({"backup", "--dir", folder}).status == 0);
@@ -180,7 +184,7 @@ TEST_CASE("a backup restores an emptied cluster", "[live]")
     auto const other =
         setups.file("other.json", R"({"vhosts":["/"],"queues":["other"],"users":[],"exchanges":[],"bindings":[],
 "global_parameters":[],"policies":[],"parameters":[]})");
-    REQUIRE(setups.run({"apply", other, "--prune-cluster", "--yes"}).status == 0);
+    REQUIRE(setups.run({"apply", other, "--prune-cluster", "--yes", "--accept", "policy-tie"}).status == 0);
     CHECK_THAT(setups.run({"restore", path}).errors, Catch::Contains("the cluster is not empty: queue \"other\""));
     REQUIRE(setups.run({"apply", setups.file("no-queues.toml", "vhosts = [\"/\"]\nqueues = []"), "--prune", "--yes"})
                 .status == 0);

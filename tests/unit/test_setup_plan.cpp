@@ -6,32 +6,17 @@
 #include "setup/steps.hpp"
 
 #include "support/catch.hpp"
+#include "support/setup_samples.hpp"
 
 #include <fmt/format.h>
 
 using namespace rmqha;
 using setup::Action;
 using setup::Kind;
+using test::changes_in;
+using test::desired;
 
 namespace {
-
-setup::Desired desired(std::string const& text)
-{
-    return setup::expanded(setup::parse_setup(text, {.path = "s.toml"}), {});
-}
-
-/// "make queue "a" in vhost "/"" for each change.
-std::vector<std::string> changes_in(setup::Plan const& plan)
-{
-    constexpr std::array k_words{"make", "change", "replace", "remove"};
-    std::vector<std::string> lines;
-    lines.reserve(plan.changes.size());
-    for (auto const& change : plan.changes) {
-        lines.push_back(
-            fmt::format("{} {}", k_words.at(static_cast<std::size_t>(change.action)), title_of(subject(change))));
-    }
-    return lines;
-}
 
 setup::Plan plan(std::string const& wanted, std::string const& actual, setup::PlanOptions const& options = {})
 {
@@ -108,6 +93,52 @@ TEST_CASE("a second pass does what is left of the first, and nothing else", "[se
     CHECK(rest.lost.size() == 1); // the binding went with the old queue
 }
 
+TEST_CASE("what somebody else has declared meanwhile is a failure, and is not replaced", "[setup]")
+{
+    auto const wanted = desired("vhosts = [\"/\"]\nqueues = [{ name = \"q\", type = \"quorum\" }]");
+    setup::PlanOptions const options{.replace = GENERATE(false, true)};
+    auto const first = setup::plan_of(wanted, desired("vhosts = [\"/\"]"), options);
+    auto const now = desired(k_shop);
+    auto const rest = setup::rest_of(first, setup::plan_of(wanted, now, options), now);
+    CHECK(rest.changes.empty());
+    REQUIRE(rest.obstacles.size() == 1);
+    CHECK_THAT(rest.obstacles.front().reason, Catch::StartsWith("differs from the files"));
+}
+
+TEST_CASE("shovels start after their queues are declared, and stop before these are deleted", "[setup]")
+{
+    auto const with =
+        desired(std::string(k_shop) + R"(parameters = [{ component = "shovel", name = "s", value = {} }])");
+    auto const without = desired("vhosts = [\"/\"]\nqueues = []\nparameters = []");
+    auto steps = setup::steps_of(setup::plan_of(with, without, {}), with, without, {.user = "me"});
+    REQUIRE(steps.third.size() == 1);
+    CHECK(steps.third.front().objects.front().id.kind == Kind::parameter);
+    steps = setup::steps_of(setup::plan_of(without, with, {.prune = true}), without, with, {.user = "me"});
+    CHECK(requests_of(steps.third) ==
+          std::vector<std::string>{"DELETE /api/parameters/shovel/%2F/s", "DELETE /api/queues/%2F/q"});
+}
+
+TEST_CASE("a classic queue is declared as one wherever there can be another default", "[setup]")
+{
+    auto const queue = desired(R"(queues = [{ name = "q", type = "classic" }])").objects;
+    CHECK_THAT(setup::import_step(queue, "4.2.5").write.body, Catch::Contains(R"("x-queue-type":"classic")"));
+    CHECK_THAT(setup::import_step(queue, "3.8.9").write.body, !Catch::Contains("x-queue-type"));
+}
+
+TEST_CASE("deletion protection is set, lifted and respected", "[setup]")
+{
+    auto const* const on = R"(vhosts = [{ name = "/", protected_from_deletion = true }])";
+    auto const* const off = R"(vhosts = [{ name = "/", protected_from_deletion = false }])";
+    auto const requests = [](char const* wanted, char const* actual) {
+        return requests_of(setup::steps_of(plan(wanted, actual), desired(wanted), desired(actual), {}).first);
+    };
+    CHECK(requests(on, k_shop) == std::vector<std::string>{"POST /api/vhosts/%2F/deletion/protection"});
+    CHECK(requests(off, on) == std::vector<std::string>{"DELETE /api/vhosts/%2F/deletion/protection"});
+    CHECK(plan(off, k_shop).changes.empty());
+    CHECK(plan(on, k_shop, {.version = "3.13.7"}).obstacles.size() == 1);
+    CHECK(plan("vhosts = []", on, {.prune_cluster = true}).obstacles.at(0).reason == "is protected from deletion");
+}
+
 TEST_CASE("what an object needs must be there, or come with it", "[setup]")
 {
     auto const broken =
@@ -154,27 +185,22 @@ TEST_CASE("pruning keeps to the vhosts and lists of the files", "[setup]")
     CHECK(changes_in(plan("vhosts = [\"/\"]\nusers = []\npermissions = []\nqueues = []\nbindings = []", k_shop,
                           {.prune_cluster = true, .user = "me"})) ==
           std::vector<std::string>{"remove user \"u\"", "remove queue \"q\" in vhost \"/\""});
+    CHECK(plan("vhosts = [\"/\"]\npermissions = []", k_shop, {.prune = true, .user = "u"}).changes.empty());
     CHECK(changes_in(plan("vhosts = [\"new\"]\nqueues = []", k_shop, {.prune_cluster = true})) ==
           std::vector<std::string>{"make vhost \"new\"", "remove vhost \"/\""});
 }
 
-TEST_CASE("what goes with a deletion is counted, or not known", "[setup]")
+TEST_CASE("the clients that a deletion hits are counted, or not known", "[setup]")
 {
     auto deletion = plan("vhosts = []\nusers = []\nqueues = []", k_shop, {.prune_cluster = true});
-    setup::Usage usage{.queues = setup::Usage::Queues{{{"/", "q"}, {.messages = 3, .consumers = 1}}},
-                       .by_user = setup::Usage::Counts{{"u", 2}}};
-    setup::add_usage(deletion, usage);
+    setup::add_usage(deletion, {.by_user = setup::Usage::Counts{{"u", 2}}});
     for (auto const& change : deletion.changes) {
         if (change.before.id.kind == Kind::vhost) {
-            CHECK(change.messages == 3U);
             CHECK_FALSE(change.connections);
         } else {
             CHECK(change.connections == (change.before.id.names.front() == "u" ? 2U : 0U));
         }
     }
-    usage.queues.reset();
-    setup::add_usage(deletion, usage);
-    CHECK_FALSE(deletion.changes.front().messages);
 }
 
 TEST_CASE("a password that is there already changes nothing", "[setup]")
@@ -205,17 +231,18 @@ TEST_CASE("steps go from vhosts to bindings, and deletions the other way round",
 {
     auto const wanted = desired(k_shop);
     auto const nothing = desired("vhosts = []");
-    auto steps = setup::steps_of(setup::plan_of(wanted, nothing, {}), wanted, nothing, {}, "me");
+    auto steps = setup::steps_of(setup::plan_of(wanted, nothing, {}), wanted, nothing, {.user = "me"});
     CHECK(requests_of(steps.first) ==
           std::vector<std::string>{"PUT /api/vhosts/%2F", "POST /api/definitions", "POST /api/definitions"});
     CHECK(requests_of(steps.second) ==
           std::vector<std::string>{"POST /api/definitions", "POST /api/definitions", "POST /api/definitions"});
     CHECK(requests_of(steps.last) == std::vector<std::string>{"DELETE /api/permissions/%2F/me"});
     auto const rest = desired("vhosts = [\"/\"]\nusers = [\"me\"]\nexchanges = []\nqueues = []\nbindings = []");
-    steps = setup::steps_of(setup::plan_of(rest, wanted, {.prune_cluster = true}), rest, wanted, {}, "me");
+    steps = setup::steps_of(setup::plan_of(rest, wanted, {.prune_cluster = true}), rest, wanted, {.user = "me"});
     CHECK(steps.first.empty());
-    CHECK(requests_of(steps.second) == std::vector<std::string>{"POST /api/definitions", "DELETE /api/queues/%2F/q",
-                                                                "DELETE /api/exchanges/%2F/e", "DELETE /api/users/u"});
+    CHECK(requests_of(steps.second) == std::vector<std::string>{"POST /api/definitions"});
+    CHECK(requests_of(steps.third) ==
+          std::vector<std::string>{"DELETE /api/queues/%2F/q", "DELETE /api/exchanges/%2F/e", "DELETE /api/users/u"});
     CHECK(requests_of(steps.last) == std::vector<std::string>{"DELETE /api/permissions/%2F/me"});
 }
 
@@ -223,10 +250,10 @@ TEST_CASE("limits grow before anything is made, and shrink at the end", "[setup]
 {
     auto const before = desired(R"(vhosts = [{ name = "/", limits = { max-queues = 5, max-connections = 5 } }])");
     auto const after = desired(R"(vhosts = [{ name = "/", limits = { max-queues = 3 } }])");
-    auto const steps = setup::steps_of(setup::plan_of(after, before, {}), after, before, {}, "me");
+    auto const steps = setup::steps_of(setup::plan_of(after, before, {}), after, before, {.user = "me"});
     CHECK(requests_of(steps.first) == std::vector<std::string>{"DELETE /api/vhost-limits/%2F/max-connections"});
-    CHECK(requests_of(steps.second) == std::vector<std::string>{"PUT /api/vhost-limits/%2F/max-queues"});
-    CHECK(steps.second.front().write.body == R"({"value":3})");
+    CHECK(requests_of(steps.third) == std::vector<std::string>{"PUT /api/vhost-limits/%2F/max-queues"});
+    CHECK(steps.third.front().write.body == R"({"value":3})");
 }
 
 TEST_CASE("a binding without arguments is deleted by its key as the broker writes it", "[setup]")
@@ -234,8 +261,8 @@ TEST_CASE("a binding without arguments is deleted by its key as the broker write
     auto const there = desired("vhosts = [\"/\"]\nexchanges = [\"e\"]\nqueues = [\"q\"]\n"
                                "bindings = [{ source = \"e\", destination = \"q\", routing_key = \"a b~*\" }]");
     auto const rest = desired("vhosts = [\"/\"]\nbindings = []");
-    auto const steps = setup::steps_of(setup::plan_of(rest, there, {.prune = true}), rest, there, {}, "me");
-    CHECK(requests_of(steps.second).at(1) == "DELETE /api/bindings/%2F/e/e/q/q/a%2Bb%257E%252A");
+    auto const steps = setup::steps_of(setup::plan_of(rest, there, {.prune = true}), rest, there, {.user = "me"});
+    CHECK(requests_of(steps.third).at(0) == "DELETE /api/bindings/%2F/e/e/q/q/a%2Bb%257E%252A");
 }
 
 TEST_CASE("an export reads back as the same, without passwords", "[setup]")
@@ -252,12 +279,12 @@ definition = { max-length = 5 }
 )";
     auto const state = desired(text);
     for (auto const& [exported, path] :
-         {std::pair{setup::to_toml(state), "x.toml"}, std::pair{setup::to_definitions(state), "x.json"}}) {
+         {std::pair{setup::to_toml(state), "x.toml"}, std::pair{setup::to_definitions(state, "4.2.5"), "x.json"}}) {
         INFO(exported.text);
         CHECK(exported.variables == std::vector<std::string>{"to-eu-password"});
         CHECK(exported.text.find("s3cret") == std::string::npos);
         auto const back = setup::expanded(
-            setup::parse_setup(exported.text, {.path = path, .variables = {{"to-eu-password", "s3cret"}}}), {});
+            setup::parse_setup(exported.text, {.path = path, .variables = {{"to-eu-password", {"s3cret"}}}}), {});
         auto const both = setup::plan_of(back, state, {.prune_cluster = true});
         CHECK(both.changes.empty());
         CHECK(back.objects.size() == state.objects.size());
@@ -275,10 +302,30 @@ TEST_CASE("refusals are readable, whatever version they are from", "[setup]")
     CHECK(setup::refusal_in_words({.status = 415, .body = {}}) == "HTTP status 415");
 }
 
-TEST_CASE("passwords in URIs are not shown", "[setup]")
+TEST_CASE("an export keeps null, fractions, and names that look like variables or patterns", "[setup]")
 {
-    CHECK(setup::without_passwords(R"(["amqp://u:p@w@h/v","amqp://h:5672"])") ==
-          R"(["amqp://u:***@h/v","amqp://h:5672"])");
+    std::string const parameter =
+        GENERATE("", R"({"component":"shovel","vhost":"a*","name":"s","value":"amqp://u:p@h"})");
+    auto const state = setup::expanded(setup::parse_setup(R"({"rabbitmq_version":"4.2.5","vhosts":[{"name":"a*"}],
+"queues":[{"name":"${q}","vhost":"a*","arguments":{"n":2.0,"x-max-length":1e3}}],
+"policies":[{"name":"${p}","vhost":"a*","pattern":"","definition":{"max-length":1}}],
+"global_parameters":[{"name":"g","value":{"a":null}}],"parameters":[)" +
+                                                              parameter + "]}",
+                                                          {.path = "d.json"}),
+                                       {});
+    CHECK(field_of(state.objects.back(), "arguments") == R"({"n":2.0,"x-max-length":1000})");
+    auto const definitions = setup::to_definitions(state, "4.2.5");
+    CHECK((definitions.text.find("$${") == std::string::npos) == parameter.empty()); // RabbitMQ can import it
+    for (auto const& [exported, path] :
+         {std::pair{setup::to_toml(state), "x.toml"}, std::pair{definitions, "x.json"}}) {
+        INFO(exported.text);
+        auto const back = setup::expanded(
+            setup::parse_setup(exported.text, {.path = path, .variables = {{"s-password", {"p"}}}}), {});
+        CHECK(std::ranges::equal(back.objects, state.objects, [](auto const& left, auto const& right) {
+            return left.id == right.id && left.fields == right.fields;
+        }));
+        CHECK(policy::changes_between(state.policies.policies, back.policies.policies).empty());
+    }
 }
 
 TEST_CASE("what takes a plugin that is not enabled is no change, but an obstacle that names the plugin", "[setup]")

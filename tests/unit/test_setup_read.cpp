@@ -134,14 +134,14 @@ TEST_CASE("variables fill values in", "[setup]")
 name = "jobs-${site}-$${x}"
 arguments = { x-max-length = "${size:number}" }
 )";
-    auto const queue = only(setup::expanded(toml(text, {{"site", "eu"}, {"size", "7"}}), {}), Kind::queue);
+    auto const queue = only(setup::expanded(toml(text, {{"site", {"eu"}}, {"size", {"7"}}}), {}), Kind::queue);
     CHECK(queue.id.names.front() == "jobs-eu-${x}");
     CHECK(queue.fields.at("arguments") == R"({"x-max-length":7})");
-    auto const error = test::error_of([&] { toml(text, {{"sit", "eu"}, {"size", "7"}}); });
+    auto const error = test::error_of([&] { toml(text, {{"sit", {"eu"}}, {"size", {"7"}}}); });
     CHECK(std::string(error.what()) == "/etc/s.toml:2: queue 1: variable \"site\" is not set");
     CHECK_THAT(error.hint(), Catch::EndsWith("Did you mean \"sit\"?"));
     CHECK_THAT(test::error_of([&] {
-                   toml(text, {{"site", "eu"}, {"size", "x"}});
+                   toml(text, {{"site", {"eu"}}, {"size", {"x"}}});
                }).what(),
                Catch::EndsWith("variable \"size\" is not a number"));
 }
@@ -177,6 +177,47 @@ TEST_CASE("definitions of RabbitMQ are read as they are", "[setup]")
     CHECK_FALSE(one.kinds.contains(Kind::vhost)); // so pruning leaves the others alone
     auto const copy = setup::parse_setup(single, {.path = "s.json", .default_vhost = "copy", .vhost_given = true});
     CHECK(copy.vhosts == std::set<std::string>{"copy"});
+}
+
+TEST_CASE("a queue without a type in definitions gets the default that they give its vhost", "[setup]")
+{
+    std::string const text = R"({"rabbit_version":"3.13.7","queues":[{"name":"q","vhost":"v"}],
+"vhosts":[{"name":"v","metadata":{"default_queue_type":"quorum"}}]})";
+    auto const file = json(text);
+    CHECK_THAT(file.notes.at(0), Catch::Contains("no type is given for 1 queue"));
+    auto state = setup::expanded(file, {});
+    CHECK_FALSE(only(state, Kind::queue).fields.contains("type")); // an existing one keeps its own
+    setup::resolve_queue_types(state);
+    CHECK(text_of(only(state, Kind::queue), "type") == "quorum");
+    auto const running = setup::expanded(setup::parse_setup(text, {.path = "d", .of_cluster = true}), {});
+    CHECK(text_of(only(running, Kind::queue), "type") == "classic");
+}
+
+TEST_CASE("reading can be stopped at every entry", "[setup]")
+{
+    int calls = 0;
+    setup::parse_setup(R"(queues = ["a", "b", "c"])", {.path = "s.toml", .checkpoint = [&calls] { ++calls; }});
+    CHECK(calls >= 3);
+}
+
+TEST_CASE("a TOML key has at most 32 parts", "[setup]")
+{
+    auto const repeated = [](std::string const& part, int count) {
+        std::string text;
+        for (int i = 0; i < count; ++i) {
+            text += part;
+        }
+        return text;
+    };
+    auto const dots = repeated(".a", 50'000);
+    CHECK_THAT(refusal("\n[a" + dots + "]"), Catch::StartsWith("/etc/s.toml:2: a key has more than 32 parts"));
+    CHECK_THAT(refusal("x = \"\"\"a\"\"\"\"\n'a'" + repeated(" . \"=\"", 50'000) + " = 1"),
+               Catch::Contains("32 parts"));
+    CHECK_THAT(refusal("a = " + repeated("{ a" + repeated(".a", 31) + " = ", 250) + "1" + repeated("}", 250)),
+               Catch::Contains("nested deeper"));
+    CHECK(
+        toml("# " + dots + "\nqueues = ['" + dots + "', \"\\\"" + dots + "\", '''\n" + dots + "''']").objects.size() ==
+        3);
 }
 
 TEST_CASE("the default queue type is read in every spelling", "[setup]")

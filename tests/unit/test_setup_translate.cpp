@@ -2,7 +2,9 @@
 #include "setup/export.hpp"
 #include "setup/translate.hpp"
 
+#include "base/file.hpp"
 #include "support/catch.hpp"
+#include "support/temporary_folder.hpp"
 
 using namespace rmqha;
 using setup::Kind;
@@ -70,11 +72,23 @@ TEST_CASE("only a cluster's own backups beyond the newest are deleted", "[setup]
     using std::chrono::system_clock;
     auto const name = setup::backup_name("rabbit@a b", system_clock::time_point(std::chrono::hours(24)));
     CHECK(name == "rabbit@a-b-19700102T000000.000Z.json");
-    std::vector<std::string> const names{name, "rabbit@a-b-20260101T000000.000Z.json", "notes.json",
-                                         "rabbit@a-b-c-20200101T000000.000Z.json",
-                                         "rabbit@a-b-20250101T000000.000Z.json"};
-    CHECK(setup::surplus_backups(names, "rabbit@a b", 2) == std::vector<std::string>{name});
-    CHECK(setup::surplus_backups(names, "rabbit@a b", 3).empty());
+    test::TemporaryFolder const folder;
+    auto const save = [&folder](std::string const& file, std::string const& cluster_id) {
+        base::write_file(folder.path() / file, setup::to_backup({}, "4.2.5", cluster_id));
+        return folder.path() / file;
+    };
+    auto const oldest = save("rabbit@a-b-20250101T000000.000Z.json", "ours");
+    save("rabbit@a-b-20260101T000000.000Z.json", "ours");
+    save("rabbit@a-b-20240101T000000.000Z.json", "theirs");
+    save("rabbit@a-b-c-20200101T000000.000Z.json", "ours");
+    save("notes.json", "ours");
+    base::write_file(folder.path() / "rabbit@a-b-20230101T000000.000Z.json", R"({"rabbitmq_version": "4.2.5"})");
+    auto const newest = save(name, "ours"); // by a clock that is wrong
+    auto const rotation = setup::rotation_of(newest, "ours", 2);
+    CHECK(rotation.surplus == std::vector{oldest});
+    CHECK(rotation.of_unknown_origin == 1);
+    CHECK(setup::rotation_of(newest, "ours", 3).surplus.empty());
+    CHECK(setup::rotation_of(newest, "", 1).surplus.empty());
 }
 
 TEST_CASE("a backup has everything", "[setup]")
@@ -82,7 +96,7 @@ TEST_CASE("a backup has everything", "[setup]")
     auto const* const text = R"(vhosts = ["/"]
 parameters = [{ component = "shovel", name = "s", value = { src-uri = "amqp://u:s3cret@a" } }])";
     auto const state = setup::expanded(setup::parse_setup(text, {.path = "x.toml"}), {});
-    auto const backup = setup::parse_setup(setup::to_backup(state, "4.3.6"), {.path = "x.json"});
+    auto const backup = setup::parse_setup(setup::to_backup(state, "4.3.6", "id"), {.path = "x.json"});
     CHECK(backup.version == "4.3.6");
     CHECK(backup.kinds.size() == 9);
     auto const back = setup::expanded(backup, {});

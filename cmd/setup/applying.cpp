@@ -1,0 +1,124 @@
+#include "cmd/setup/applying.hpp"
+
+#include "cmd/setup/answer.hpp"
+#include "cmd/setup/page.hpp"
+#include "setup/pending.hpp"
+
+#include "base/units.hpp"
+#include "policy/losses.hpp"
+#include "policy/requests.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace rmqha::cmd {
+
+namespace {
+
+using base::ExitCode;
+
+std::vector<topology::Difference> objections_of(SetupRun const& run, Accepted const& accepted)
+{
+    return topology::unaccepted(run.compared.consequences.objections, topology::Impact::change, accepted.keys());
+}
+
+/// "delete vhost "a" (12 messages, 1 connection), queue "b" in vhost "/" (...) and 30 more"; empty when nothing goes.
+/// What holds messages comes first, and the messages of the rest are added up.
+std::string deletions_text(setup::SetupComparison const& compared)
+{
+    constexpr std::size_t k_most = 5;
+    std::vector<setup::Change const*> deletions;
+    for (auto const& change : compared.plan.changes) {
+        if (is_deletion(change)) {
+            deletions.push_back(&change);
+        }
+    }
+    auto const is_unknown = [](setup::Change const* change) {
+        auto const kind = change->before.id.kind;
+        return !change->messages.number && (kind == setup::Kind::queue || kind == setup::Kind::vhost);
+    };
+    std::ranges::stable_sort(deletions, std::greater(), [&](setup::Change const* change) {
+        return std::pair(is_unknown(change), change->messages.number.value_or(0));
+    });
+    std::vector<std::string> names;
+    std::size_t count = 0;
+    std::uint64_t more_messages = 0;
+    bool more_unknown = false;
+    for (auto const* const change : deletions) {
+        if (++count <= k_most) {
+            auto const usage = usage_text(*change);
+            names.push_back(title_of(change->before.id) + (usage.empty() ? "" : fmt::format(" ({})", usage)));
+        } else {
+            more_messages += change->messages.number.value_or(0);
+            more_unknown = more_unknown || is_unknown(change);
+        }
+    }
+    for (auto const& change : compared.policies.changes) {
+        if (change.kind == policy::ChangeKind::remove && ++count <= k_most) {
+            names.push_back(policy::title_of(change.before));
+        }
+    }
+    auto text = count == 0 ? "" : fmt::format("delete {}", fmt::join(names, ", "));
+    text += count > k_most ? fmt::format(" and {} more", count - k_most) : "";
+    if (more_unknown || more_messages > 0) {
+        text +=
+            fmt::format(" ({})", more_unknown ? "unknown number of messages" : base::counted(more_messages, "message"));
+    }
+    return text;
+}
+
+/// Empty when nothing is deleted, and no message is dropped at once.
+std::string question_of(setup::SetupComparison const& compared)
+{
+    std::vector<std::string> parts{deletions_text(compared), policy::losses_text(compared.policies.losses)};
+    std::erase(parts, "");
+    if (auto const risk = topology::risk_text(compared.consequences.differences); !parts.empty() && !risk.empty()) {
+        parts.push_back(risk);
+    }
+    return fmt::format("{}", fmt::join(parts, " and "));
+}
+
+} // namespace
+
+SetupRun begin_run(Context& context, session::Management& api, setup::PlanOptions options)
+{
+    options.user = api.get(management::path::k_whoami, management::read_whoami, "login").name;
+    options.within_counts = !context.assumes_yes();
+    SetupRun run{.actual = setup::get_setup(api, policy::checkpoint_of(context, api)), .options = std::move(options)};
+    run.actual.abilities = setup::get_abilities(api);
+    return run;
+}
+
+ExitCode show_run(Context& context, SetupRun const& run, Accepted const& accepted)
+{
+    auto const objections = objections_of(run, accepted);
+    answer_plan(context, run.compared, run.notes, objections);
+    return run.compared.plan.obstacles.empty() && objections.empty() ? ExitCode::ok : ExitCode::partial;
+}
+
+ExitCode apply_run(Context& context, session::Management& api, SetupRun run, Accepted const& accepted)
+{
+    auto const& compared = run.compared;
+    if (context.dry_run()) {
+        return show_run(context, run, accepted);
+    }
+    auto const objections = objections_of(run, accepted);
+    note_differences(context, compared.consequences.differences, objections);
+    topology::refuse(objections);
+    if (auto const question = question_of(compared); !question.empty() && !context.confirmed(question)) {
+        context.console.note("nothing changed");
+        return ExitCode::no;
+    }
+    if (compared.resumed.empty()) { // nothing of an earlier run is missing any more
+        setup::write_pending(run.actual, {});
+    }
+    if (compared.empty()) {
+        return show_run(context, run, accepted);
+    }
+    answer_done(context, compared, setup::carry_out(context, api, compared, std::move(run.actual), run.options),
+                run.notes);
+    return compared.plan.obstacles.empty() ? ExitCode::ok : ExitCode::partial;
+}
+
+} // namespace rmqha::cmd

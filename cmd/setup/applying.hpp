@@ -1,0 +1,30 @@
+#pragma once
+
+#include "cmd/cli/command.hpp"
+#include "cmd/cli/differences.hpp"
+#include "setup/comparison.hpp"
+
+#include <string>
+#include <vector>
+
+namespace rmqha::cmd {
+
+/// What plan, apply and restore have found out before they change anything.
+struct SetupRun {
+    setup::ClusterState actual;
+    setup::PlanOptions options;
+    setup::SetupComparison compared{};
+    std::vector<std::string> notes{};
+};
+
+/// Reads the cluster, and who is logged in.
+SetupRun begin_run(Context& context, session::Management& api, setup::PlanOptions options);
+
+/// Shows the plan. Partial when something is not possible, or still needs --accept.
+base::ExitCode show_run(Context& context, SetupRun const& run, Accepted const& accepted);
+
+/// With --dry-run the same. Else throws Error(no) at what still needs --accept, asks before it deletes anything or
+/// drops messages, makes the changes, and shows what was done.
+base::ExitCode apply_run(Context& context, session::Management& api, SetupRun run, Accepted const& accepted);
+
+} // namespace rmqha::cmd

@@ -1,0 +1,113 @@
+#include "setup/diff.hpp"
+
+#include "setup/ownership.hpp"
+#include "setup/password.hpp"
+#include "setup/secrets.hpp"
+
+#include <algorithm>
+
+namespace rmqha::setup {
+namespace {
+
+void add_named_vhosts(DiffSide const& side, std::set<std::string>& vhosts)
+{
+    auto const* const file = std::get_if<Setup>(&side);
+    if (file == nullptr) {
+        vhosts.merge(vhosts_of(std::get<Desired>(side)));
+        return;
+    }
+    for (auto const& wanted : file->objects) {
+        if (!wanted.vhosts && !wanted.object.id.vhost.empty()) {
+            vhosts.insert(wanted.object.id.vhost);
+        }
+    }
+    for (auto const& wanted : file->policies) {
+        if (!wanted.vhosts) {
+            vhosts.insert(wanted.policy.vhost);
+        }
+    }
+}
+
+/// Without a cluster, a pattern may match vhosts that neither file names: its entry is also compared by itself.
+void add_patterns_as_names(Setup& file)
+{
+    for (std::size_t i = 0, end = file.objects.size(); i < end; ++i) {
+        if (file.objects[i].vhosts) {
+            auto copy = file.objects[i];
+            copy.object.id.vhost = *std::exchange(copy.vhosts, std::nullopt);
+            file.objects.push_back(std::move(copy));
+        }
+    }
+    for (std::size_t i = 0, end = file.policies.size(); i < end; ++i) {
+        if (file.policies[i].vhosts) {
+            auto copy = file.policies[i];
+            copy.policy.vhost = *std::exchange(copy.vhosts, std::nullopt);
+            file.policies.push_back(std::move(copy));
+        }
+    }
+}
+
+Desired completed(DiffSide side, std::set<std::string> const& vhosts)
+{
+    auto const* const file = std::get_if<Setup>(&side);
+    auto state = file != nullptr ? expanded(*file, vhosts) : std::get<Desired>(std::move(side));
+    set_aside_unmanaged(state, Listing::partial);
+    resolve_queue_types(state);
+    for (auto& object : state.objects) {
+        if (object.id.kind == Kind::vhost) {
+            object.fields.emplace("default_queue_type", "\"classic\"");
+        } else if (field_of(object, "password_hash") == "\"\"") {
+            object.fields.erase("hashing_algorithm");
+        }
+        object.fields.erase("properties_key");
+    }
+    return state;
+}
+
+/// Also of the fields that only `before` has.
+std::vector<FieldChange> all_differences(Object const& before, Object after)
+{
+    for (auto const& [name, value] : before.fields) {
+        after.fields.emplace(name, value.starts_with('{') ? "{}" : "");
+    }
+    return masked_differences(before, after);
+}
+
+} // namespace
+
+SetupComparison diff_of(DiffSide before, DiffSide after)
+{
+    if (std::holds_alternative<Setup>(before) && std::holds_alternative<Setup>(after)) {
+        add_patterns_as_names(std::get<Setup>(before));
+        add_patterns_as_names(std::get<Setup>(after));
+    }
+    std::set<std::string> vhosts;
+    add_named_vhosts(before, vhosts);
+    add_named_vhosts(after, vhosts);
+    auto first = completed(std::move(before), vhosts);
+    auto second = completed(std::move(after), vhosts);
+    settle_passwords(first.objects, second.objects);
+    settle_passwords(second.objects, first.objects);
+    SetupComparison compared{.is_diff = true};
+    auto& plan = compared.plan;
+    for (auto const& object : second.objects) {
+        auto const* const old = find_object(first.objects, object.id);
+        if (old == nullptr) {
+            plan.changes.push_back({.action = Action::make, .after = object});
+        } else if (auto fields = all_differences(*old, object); !fields.empty()) {
+            plan.changes.push_back(
+                {.action = Action::change, .before = *old, .after = object, .fields = std::move(fields)});
+        } else {
+            ++plan.unchanged;
+        }
+    }
+    for (auto const& object : first.objects) {
+        if (find_object(second.objects, object.id) == nullptr) {
+            plan.changes.push_back({.action = Action::remove, .before = object});
+        }
+    }
+    compared.policies.changes = policy::changes_between(first.policies.policies, second.policies.policies);
+    return compared;
+}
+
+} // namespace rmqha::setup

@@ -1,0 +1,90 @@
+#include "setup/ownership.hpp"
+
+#include "setup/pruning.hpp"
+#include "setup/topologies.hpp"
+
+#include <algorithm>
+#include <iterator>
+#include <set>
+
+namespace rmqha::setup {
+namespace {
+
+using topology::Owner;
+
+bool has_internal_purpose(Object const& object)
+{
+    auto const arguments = object.fields.find("arguments");
+    return arguments != object.fields.end() && arguments->second.find("\"x-internal-purpose\":") != std::string::npos;
+}
+
+Owner owner_by_name(Identity const& id)
+{
+    return id.kind == Kind::queue ? topology::owner_of({.name = id.names.front()}) : Owner::nobody;
+}
+
+/// Moves these objects from one sorted list to the other.
+void move_objects(std::set<Identity> const& ids, std::vector<Object>& from, std::vector<Object>& to)
+{
+    if (ids.empty()) {
+        return;
+    }
+    auto const moved = std::ranges::stable_partition(from, [&ids](Object const& one) { return !ids.contains(one.id); });
+    std::ranges::move(moved, std::back_inserter(to));
+    from.erase(moved.begin(), moved.end());
+    std::ranges::sort(to, {}, &Object::id);
+}
+
+} // namespace
+
+void set_aside_unmanaged(Desired& state, Listing listing)
+{
+    std::set<Identity> theirs; // bindings are sorted after their ends
+    auto const is_theirs = [&](Identity const& end) {
+        return theirs.contains(end) || owner_by_name(end) != Owner::nobody ||
+               (listing == Listing::complete && end.kind == Kind::queue && find_object(state.objects, end) == nullptr);
+    };
+    for (auto const& object : state.objects) {
+        if (object.id.kind == Kind::binding
+                ? std::ranges::any_of(needs_of(object.id), is_theirs)
+                : has_internal_purpose(object) || owner_by_name(object.id) != Owner::nobody) {
+            theirs.insert(object.id);
+        }
+    }
+    move_objects(theirs, state.objects, state.unmanaged);
+}
+
+void keep_subscriptions(Desired& state)
+{
+    std::set<Identity> kept;
+    for (auto const& object : state.unmanaged) {
+        auto const owner = owner_by_name(object.id);
+        if (owner == Owner::mqtt || owner == Owner::stomp) {
+            if (auto const queue = queue_of(object); queue.durable && !queue.auto_delete && !queue.exclusive) {
+                kept.insert(object.id);
+            }
+        } else if (has_arguments(object.id)) {
+            kept.erase(needs_of(object.id).back());
+        }
+    }
+    for (auto const& object : state.unmanaged) {
+        if (object.id.kind == Kind::binding && kept.contains(needs_of(object.id).back())) {
+            kept.insert(object.id);
+        }
+    }
+    move_objects(kept, state.unmanaged, state.objects);
+}
+
+Object const* find_anywhere(Desired const& state, Identity const& id)
+{
+    auto const* const found = find_object(state.objects, id);
+    return found != nullptr ? found : find_object(state.unmanaged, id);
+}
+
+bool is_to_exclusive_queue(Identity const& binding, Desired const& state)
+{
+    auto const* const queue = find_object(state.unmanaged, needs_of(binding).back());
+    return queue != nullptr && field_of(*queue, "exclusive") == "true";
+}
+
+} // namespace rmqha::setup

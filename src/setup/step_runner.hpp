@@ -1,0 +1,57 @@
+#pragma once
+
+#include "session/management.hpp"
+#include "setup/channels.hpp"
+#include "setup/steps.hpp"
+
+#include <set>
+#include <string>
+#include <vector>
+
+namespace rmqha::setup {
+
+/// What the broker would not do, or what was not safe to do.
+struct Refusal {
+    std::string object; ///< as title_of() has it
+    std::string reason; ///< without secrets
+};
+
+/// Sends the steps of a plan to the broker, and goes on after those that it refuses.
+class StepRunner {
+public:
+    StepRunner(session::Session& session, session::Management& api, std::string version);
+
+    /// The policies of the vhosts in `late` are changed between the second and the third part. Returns what was
+    /// refused. Throws Error(partial) when the broker does not answer any more.
+    std::vector<Refusal> run(Steps const& steps, std::vector<policy::Change> const& policies,
+                             std::set<std::string> const& late);
+
+    /// The queues, exchanges and vhosts that were not deleted, as that was not safe; each with the reason.
+    std::map<Identity, std::string> const& spared() const { return m_spared; }
+
+private:
+    void take(Step const& step);
+    void take(policy::Change const& change);
+    void send(Step const& step);
+    void bind(Object const& binding);
+    void remove(Step step);
+    void start_parameters(Step const& step);
+    std::optional<std::string> objection_to(Step& deletion);
+    void refuse(Object const& object, std::string const& reason);
+    void restore_permissions(std::vector<Step> const& steps);
+    [[noreturn]] void stop(std::string const& reason) const;
+
+    session::Session& m_session;
+    session::Management& m_api;
+    std::string m_version;
+    Channels m_channels;
+    base::TimePoint m_ticked; ///< from then on, every queue's figures are newer than the user's answer
+    std::set<Identity> m_deleted;
+    std::map<Identity, std::string> m_spared;
+    std::set<std::string> m_undeclared; ///< names of the queues and exchanges that were refused in this run, as JSON
+    std::vector<Refusal> m_refusals;
+    std::size_t m_steps = 0;
+    std::size_t m_done = 0;
+};
+
+} // namespace rmqha::setup

@@ -1,0 +1,2 @@
+64
+setup export shop.yaml
