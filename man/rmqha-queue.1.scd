@@ -454,6 +454,9 @@ migrated. Behind a consistent-hash exchange, keys may go to other queues afterwa
 the order of the bindings. RabbitMQ cannot list a binding that has both arguments and a "~" in its routing key: in such a
 vhost *migrate* stops with HTTP status 500, before anything is changed.
 
+*Messages.* To keep their routing keys, the user needs the permissions for the temporary exchange of *move*. AMQP 1.0
+clients in the vhost are an objection, because their messages lose fields.
+
 *In place.* The messages go to a spare queue, _QUEUE_.rmqha, and back. Publishers to exchanges can continue: bindings
 overlap, so that no message is lost, but a few can arrive twice or out of order.
 

@@ -79,7 +79,7 @@ public:
     /// This command; what is added through it stands under that heading in --help. Takes a literal.
     Command under(char const* heading) const;
 
-    /// What the command does. The effect decides about --dry-run, and tests/live/test_dry_run.cpp holds it to that.
+    /// What the command does. The effect decides about --dry-run, and tests/dry_run holds it to that.
     void set_action(Effect effect, Action action) const;
     /// The same for a function (Context&, Options const&) that gets what the options have put in `options`.
     template <typename Function, typename Options>

@@ -126,7 +126,9 @@ base::ExitCode migrate(Context& context, MigrateOptions const& options)
     }
     auto const plan = plan_of(facts, {.accepted = options.accepted.keys(), .named = !options.choice.names.empty()});
     if (!options.plan) {
-        return run_migration(context, {.plan = plan, .way = options.way, .target = target, .begun = begun});
+        return run_migration(
+            context,
+            {.plan = plan, .way = options.way, .target = target, .begun = begun, .accepted = options.accepted.keys()});
     }
     show_migration_plan(context, facts, plan);
     return plan.ready ? base::ExitCode::ok : base::ExitCode::no;

@@ -83,9 +83,8 @@ void note_omissions(Context& context, PlannedMigration const& planned)
         }
     }
     for (auto const& one : planned.plan.differences) {
-        if (one.impact == topology::Impact::note) {
-            context.console.note(fmt::format("{}: {}", title_of(one.object), one.text));
-        }
+        auto const text = fmt::format("{}: {}", title_of(one.object), one.text);
+        one.impact == topology::Impact::note ? context.console.note(text) : context.console.warn(text);
     }
 }
 
@@ -121,15 +120,17 @@ std::string migration_question(std::vector<std::string> const& queues, Migration
                           : fmt::format("migrate {}", what);
 }
 
-migration::Mover mover_for(output::Console& console, MigrationWay const& way)
+migration::Mover mover_for(output::Console& console, PlannedMigration const& planned)
 {
-    return {.verify = way.verify,
+    return {.verify = planned.way.verify,
+            .accepted = planned.accepted,
             .progress = [&console] { return progress_line(console, transfer::MoveOrder{}.window); },
             .report =
                 [&console](transfer::MoveReport const& report) {
                     auto text = report_text(report, output::Format::table);
                     text.pop_back();
                     console.note(text);
+                    warn_of_alterations(console, report);
                 }};
 }
 
@@ -198,7 +199,7 @@ base::ExitCode run_migration(Context& context, PlannedMigration const& planned)
         console.note(way.rollback && way.in_place ? "no interrupted migration to roll back" : "nothing to do");
         return skipped ? base::ExitCode::no : base::ExitCode::ok;
     }
-    migration::Run run(context, std::move(journal), mover_for(console, way),
+    migration::Run run(context, std::move(journal), mover_for(console, planned),
                        [&](std::string const& queue, char const* outcome) { answer_outcome(context, queue, outcome); });
     if (!context.dry_run()) {
         run.lock();

@@ -4,6 +4,7 @@
 #include "migration/plan.hpp"
 #include "session/other_session.hpp"
 
+#include <set>
 #include <string>
 #include <vector>
 
@@ -26,6 +27,7 @@ struct PlannedMigration {
     MigrationWay const& way;
     session::Session* target;              ///< null: in place
     std::vector<std::string> const& begun; ///< queues whose replacement in place was interrupted
+    std::set<std::string> accepted;
 };
 
 /// Answers --plan.

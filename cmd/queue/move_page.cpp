@@ -52,25 +52,6 @@ char const* name_of(transfer::Ending ending)
     return k_names.at(static_cast<std::size_t>(ending));
 }
 
-void tell_alterations(output::Console& console, MoveReport const& report)
-{
-    auto const& altered = report.alterations;
-    auto const warn = [&](std::uint64_t count, std::string_view what) {
-        if (count > 0 && report.tally.done > 0) {
-            console.warn(fmt::format("{} {}", messages(std::min(count, report.tally.done)), what));
-        }
-    };
-    warn(altered.routing_key, "got the name of the target queue as routing key");
-    warn(altered.cc, "lost the header CC");
-    warn(altered.user_id, "lost the user-id of another user, which takes the tag impersonator to keep");
-    warn(altered.amqp10, "came from AMQP 1.0, and lost the fields that AMQP 0-9-1 does not have");
-    if (report.tally.redelivered > 0 && report.tally.repeated == 0 && !report.copy) {
-        console.note(fmt::format("{} had been delivered before: if that was to an interrupted move, the target may "
-                                 "have duplicates",
-                                 messages(report.tally.redelivered)));
-    }
-}
-
 void explain_ending(output::Console& console, MoveReport const& report)
 {
     auto const source = title_of(report.from);
@@ -183,10 +164,29 @@ void warn_of_differences(output::Console& console, MoveReport const& report)
     }
 }
 
+void warn_of_alterations(output::Console& console, MoveReport const& report)
+{
+    auto const& altered = report.alterations;
+    auto const warn = [&](std::uint64_t count, std::string_view what) {
+        if (count > 0 && report.tally.done > 0) {
+            console.warn(fmt::format("{} {}", messages(std::min(count, report.tally.done)), what));
+        }
+    };
+    warn(altered.routing_key, "got the name of the target queue as routing key");
+    warn(altered.cc, "lost the header CC");
+    warn(altered.user_id, "lost the user-id of another user, which takes the tag impersonator to keep");
+    warn(altered.amqp10, "came from AMQP 1.0, and lost the fields that AMQP 0-9-1 does not have");
+    if (report.tally.redelivered > 0 && report.tally.repeated == 0 && !report.copy) {
+        console.note(fmt::format("{} had been delivered before: if that was to an interrupted move, the target may "
+                                 "have duplicates",
+                                 messages(report.tally.redelivered)));
+    }
+}
+
 base::ExitCode explain_rest(output::Console& console, MoveReport const& report)
 {
     auto const& tally = report.tally;
-    tell_alterations(console, report);
+    warn_of_alterations(console, report);
     if (tally.ending != transfer::Ending::complete) {
         explain_ending(console, report);
         return base::ExitCode::partial;

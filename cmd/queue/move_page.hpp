@@ -27,6 +27,9 @@ std::string preview_text(transfer::Move const& move, PreviewStyle const& style);
 /// For a move that starts: a line for each difference.
 void warn_of_differences(output::Console& console, transfer::MoveReport const& report);
 
+/// A warning for each way in which messages did not arrive as they were published.
+void warn_of_alterations(output::Console& console, transfer::MoveReport const& report);
+
 /// Says which messages were altered or are still in the source, and why; returns the exit code.
 base::ExitCode explain_rest(output::Console& console, transfer::MoveReport const& report);
 

@@ -4,6 +4,7 @@
 #include "session/connection.hpp"
 #include "topology/binding_arguments.hpp"
 #include "topology/collect.hpp"
+#include "transfer/router.hpp"
 
 #include "amqp/channel.hpp"
 #include "amqp/failure.hpp"
@@ -269,7 +270,9 @@ std::vector<topology::Binding> BrokerVhost::bindings_to(topology::Object const& 
 
 std::vector<topology::Binding> BrokerVhost::bindings(std::string const& queue)
 {
-    return bindings_to({Kind::queue, queue});
+    auto all = bindings_to({Kind::queue, queue});
+    std::erase_if(all, [](topology::Binding const& one) { return transfer::is_relay(one.source); });
+    return all;
 }
 
 void BrokerVhost::send(std::vector<topology::Binding> const& bindings, Method method)
@@ -330,7 +333,7 @@ void BrokerVhost::remove_policy(std::string const& name)
 
 Pass BrokerVhost::move(std::string const& from, std::string const& to)
 {
-    return m_mover.move(m_session, m_session, {from, to});
+    return m_mover.move(m_session, m_session, {.from = from, .to = to, .in_place = true});
 }
 
 } // namespace rmqha::migration

@@ -2,6 +2,8 @@
 
 #include "session/management.hpp"
 #include "topology/collect.hpp"
+#include "transfer/queue_facts.hpp"
+#include "transfer/router.hpp"
 
 #include "management/request.hpp"
 
@@ -26,6 +28,15 @@ management::Answer<Links> get_links(session::Management& api, std::string const&
                       api.get("/api/parameters/federation-upstream/" + within));
 }
 
+/// Without the exchanges that an interrupted move has left.
+topology::Topology lasting_topology(session::Management& api, std::string const& vhost)
+{
+    auto all = topology::get_topology(api, vhost);
+    std::erase_if(all.exchanges, [](topology::Exchange const& one) { return transfer::is_relay(one.name); });
+    std::erase_if(all.bindings, [](topology::Binding const& one) { return transfer::is_relay(one.source); });
+    return all;
+}
+
 bool may_set_policies(session::Management& api)
 {
     auto const tags = api.get(management::path::k_whoami, management::read_whoami, "user").tags;
@@ -38,8 +49,9 @@ Facts get_facts(session::Session& source, Mode mode)
 {
     session::Management api(source, k_planning_time);
     auto const& vhost = source.settings().vhost;
-    Facts facts{.mode = mode, .source = topology::get_topology(api, vhost)};
+    Facts facts{.mode = mode, .source = lasting_topology(api, vhost)};
     facts.target = facts.source;
+    facts.amqp10_clients = transfer::amqp10_connections(source);
     facts.messages = api.get(
         fmt::format("/api/queues/{}?disable_stats=true&enable_queue_totals=true", management::percent_encoded(vhost)),
         read_messages, "queues");
@@ -69,7 +81,7 @@ bool get_target(session::Session& target, Facts& facts)
                         .vhost = vhost};
         return false;
     }
-    facts.target = topology::get_topology(api, vhost);
+    facts.target = lasting_topology(api, vhost);
     if (auto const links = get_links(api, vhost); management::value_of(links) != nullptr) {
         facts.target_links = management::value_of(links)->names;
     }

@@ -54,6 +54,7 @@ struct Facts {
     /// What the target makes of a declare without x-queue-type; empty: it leaves it so, as RabbitMQ 3 does by default.
     std::string default_queue_type{};
     base::Told<bool> default_exchange_used{}; ///< in the source, by anybody, since the statistics began
+    std::size_t amqp10_clients = 0;           ///< connections to the source
     bool may_set_policies = true;
     bool relaxed = false; ///< brokers accept declares with other arguments: see k_relaxed_setting
     std::optional<std::int64_t> delivery_limit{}; ///< chosen for the quorum queues; k_unlimited: none

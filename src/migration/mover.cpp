@@ -1,8 +1,5 @@
 #include "migration/mover.hpp"
 
-#include "session/other_session.hpp"
-
-#include "base/stop.hpp"
 #include "base/units.hpp"
 
 #include <fmt/format.h>
@@ -11,11 +8,18 @@ namespace rmqha::migration {
 
 Pass Mover::move(session::Session& source, session::Session& target, Queues const& queues) const
 {
-    base::Stop stop; // a move uses it up
-    session::OtherSession there(target, {}, stop);
-    transfer::Move move(source, there, {.from = queues.from, .to = queues.to, .verify = verify, .compared = true});
-    if (move.empty()) {
-        return {};
+    transfer::Move move(source, target,
+                        {.from = queues.from,
+                         .to = queues.to,
+                         .verify = verify,
+                         .accepted = accepted,
+                         .compared = true,
+                         .same_queue = queues.in_place});
+    auto key_lost = move.report().differences;
+    std::erase_if(key_lost, [](topology::Difference const& one) { return one.key != "routing-key"; });
+    if (auto const obstacles = unaccepted(key_lost, topology::Impact::change, accepted); !obstacles.empty()) {
+        throw base::Error(base::ExitCode::denied, fmt::format("queue \"{}\": {}", queues.from, obstacles.front().text),
+                          obstacles.front().remedy + " Or add --accept routing-key. Then run the same command again.");
     }
     move.run(progress ? progress() : nullptr);
     auto const& result = move.report();
@@ -34,7 +38,7 @@ Pass Mover::move(session::Session& source, session::Session& target, Queues cons
                                       result.tally.first_failure.empty() ? "" : ": ", result.tally.first_failure),
                           "Nothing is lost. Run the same command again to continue.");
     }
-    return {.moved = result.tally.done};
+    return {.moved = result.tally.done, .target_full = result.tally.ending == transfer::Ending::target_full};
 }
 
 } // namespace rmqha::migration

@@ -17,6 +17,9 @@ namespace {
 using topology::Difference;
 using topology::Kind;
 
+/// Named, but no obstacle: nobody could avoid it, and each message still reaches one of the queues.
+constexpr auto k_consistent_hash = "x-consistent-hash";
+
 /// The arguments that every quorum queue is declared with.
 topology::Arguments added_arguments(Facts const& facts)
 {
@@ -40,6 +43,7 @@ public:
         m_plan.vhost = m_facts.source.vhost;
         sort_out_queues();
         m_facts.mode == Mode::elsewhere ? plan_elsewhere() : plan_here();
+        consider_amqp10();
         conclude();
         put_in_order();
         return std::move(m_plan);
@@ -47,6 +51,8 @@ public:
 
 private:
     std::vector<Reason>& reasons(std::string const& queue) { return m_plan.queues[m_places.at(queue)].reasons; }
+
+    Models models() const { return {m_source, *m_after}; }
 
     void sort_out_queues()
     {
@@ -82,21 +88,21 @@ private:
         for (auto& one : differences) {
             if (one.object.kind != Kind::queue || !m_places.contains(one.object.name)) {
                 one.vhost = m_facts.source.vhost;
-                if (one.key == "x-consistent-hash") { // each message still reaches one of the queues
-                    one.impact = topology::Impact::note;
+                if (one.key == k_consistent_hash) {
+                    one.impact = topology::Impact::change;
                 }
                 m_plan.differences.push_back(std::move(one));
-            } else if (auto reason = reason_of(one, m_facts)) {
+            } else if (auto reason = reason_of(one, m_facts, models())) {
                 reasons(one.object.name).push_back(std::move(*reason));
             }
         }
     }
 
-    void judge(Models const& models)
+    void judge()
     {
         for (auto const& queue : m_successors) {
             if (m_places.contains(queue.after.name)) {
-                std::ranges::move(reasons_of(queue, m_facts, models), std::back_inserter(reasons(queue.after.name)));
+                std::ranges::move(reasons_of(queue, m_facts, models()), std::back_inserter(reasons(queue.after.name)));
             }
         }
     }
@@ -127,9 +133,9 @@ private:
         m_plan.declarations = declarations_of(m_facts.target, m_successors, reach);
         m_plan.declarations.policies = needed.all();
         m_plan.policies = std::move(needed.splits);
-        topology::Model const after(with(m_facts.target, m_plan.declarations));
-        add(differences_beside(m_successors, reach, m_facts, {m_source, after}));
-        judge({m_source, after});
+        m_after.emplace(with(m_facts.target, m_plan.declarations));
+        add(differences_beside(m_successors, reach, m_facts, models()));
+        judge();
     }
 
     void plan_here()
@@ -146,9 +152,9 @@ private:
             }
         }
         m_plan.policies = std::move(needed.splits);
-        topology::Model const after(std::move(vhost));
+        auto const& after = m_after.emplace(std::move(vhost));
         add(topology::differences(m_source, after));
-        judge({m_source, after});
+        judge();
         ask_for_policies(after);
         if (m_facts.mode == Mode::in_place) {
             plan_replacements();
@@ -201,6 +207,21 @@ private:
         }
     }
 
+    /// Before RabbitMQ 3.13 the broker stores such messages in the form of AMQP 0-9-1, which a move keeps.
+    void consider_amqp10()
+    {
+        auto const version = maintenance::parse_version(m_facts.source.version);
+        if (m_facts.amqp10_clients > 0 && !m_places.empty() &&
+            (!version || version->series >= maintenance::Series{3, 13})) {
+            add({{.object = {Kind::vhost, m_facts.source.vhost},
+                  .key = "amqp-1.0",
+                  .text =
+                      "it has AMQP 1.0 clients, whose messages lose subject, to, group-sequence, absolute-expiry-time "
+                      "and the types of their IDs when they are moved",
+                  .remedy = "Pause those publishers, and let the consumers empty their queues first."}});
+        }
+    }
+
     void conclude()
     {
         for (auto& one : m_plan.queues) {
@@ -217,7 +238,9 @@ private:
             }
             m_plan.ready = m_plan.ready && (one.verdict <= Verdict::ready || (!one.is_candidate() && !m_options.named));
         }
-        m_plan.obstacles = unaccepted(m_plan.differences, topology::Impact::change, m_options.accepted);
+        auto accepted = m_options.accepted;
+        accepted.insert(k_consistent_hash);
+        m_plan.obstacles = unaccepted(m_plan.differences, topology::Impact::change, accepted);
         m_plan.ready = m_plan.ready && m_plan.obstacles.empty();
         m_plan.time_to_move =
             std::chrono::seconds(static_cast<std::int64_t>(static_cast<double>(m_plan.messages) / m_options.rate));
@@ -239,6 +262,7 @@ private:
     Facts const& m_facts;
     PlanOptions const& m_options;
     topology::Model const m_source;
+    std::optional<topology::Model> m_after; ///< the vhost of the quorum queues, when all is done
     topology::Arguments const m_added;
     std::vector<Successor> m_successors;
     std::map<std::string, std::size_t> m_places; ///< of the queues that are migrated, in m_plan.queues

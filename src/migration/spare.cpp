@@ -66,14 +66,13 @@ std::vector<topology::Difference> problems_of(topology::Queue const& queue, topo
 {
     auto const lower = [](auto const& before, auto const& after) { return after && (!before || *after < *before); };
     bool const drops = spare.overflow == topology::Overflow::drop_head && old.overflow != spare.overflow;
-    bool const sooner = drops || (spare.counts_properties && spare.overflow == topology::Overflow::drop_head);
     std::vector<std::string_view> keys;
     for (auto const& [key, applies] : std::initializer_list<std::pair<std::string_view, bool>>{
              {"expires", spare.expires.has_value()}, // no client keeps the spare queue from expiring
              {"message-ttl", lower(old.message_ttl, spare.message_ttl)},
              {"max-length", lower(old.max_length, spare.max_length) || (spare.max_length && drops)},
              {"max-length-bytes",
-              lower(old.max_length_bytes, spare.max_length_bytes) || (spare.max_length_bytes && sooner)},
+              lower(old.max_length_bytes, spare.max_length_bytes) || (spare.max_length_bytes && drops)},
              {"federation", spare.federation.has_value()}}) {
         if (applies) {
             keys.push_back(key);

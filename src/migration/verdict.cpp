@@ -196,6 +196,18 @@ private:
     std::vector<Reason> m_reasons;
 };
 
+/// Whether only an operator policy limits the size of the queue, to the same figure before and after. That guards the
+/// broker, and is no bound that an application counts on; and no move fills the queue beyond it.
+bool is_same_operator_cap(std::string const& name, Models const& models)
+{
+    auto const& queue = *models.before.queue(name);
+    auto const has_key = [](management::Policy const* one) { return one->definition.contains("max-length-bytes"); };
+    return !queue.arguments.contains("x-max-length-bytes") &&
+           std::ranges::none_of(models.before.policies().best(queue, management::PolicyKind::policy), has_key) &&
+           models.before.behavior(queue).max_length_bytes ==
+               models.after.behavior(*models.after.queue(name)).max_length_bytes;
+}
+
 } // namespace
 
 std::string_view to_string(Verdict verdict)
@@ -264,13 +276,16 @@ std::vector<Reason> reasons_of(Successor const& queue, Facts const& facts, Model
     return Judge(queue, facts, models).reasons();
 }
 
-std::optional<Reason> reason_of(topology::Difference const& difference, Facts const& facts)
+std::optional<Reason> reason_of(topology::Difference const& difference, Facts const& facts, Models const& models)
 {
     using topology::Impact;
     auto const& key = difference.key;
     if (key == "delivery-limit" ||
         (key == "max-priority" && target_version(facts).series < maintenance::Series{4, 3})) {
         return std::nullopt;
+    }
+    if (key == "max-length-bytes" && is_same_operator_cap(difference.object.name, models)) {
+        return Reason{.key = key, .text = difference.text};
     }
     bool const by_argument = key == "overflow" || key == "max-priority" || key == "expires";
     return Reason{.verdict = difference.impact == Impact::note      ? Verdict::ready

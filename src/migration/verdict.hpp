@@ -58,6 +58,6 @@ struct Models {
 std::vector<Reason> reasons_of(Successor const& queue, Facts const& facts, Models const& models);
 
 /// A difference of the model as a reason; nothing for those that reasons_of() judges itself.
-std::optional<Reason> reason_of(topology::Difference const& difference, Facts const& facts);
+std::optional<Reason> reason_of(topology::Difference const& difference, Facts const& facts, Models const& models);
 
 } // namespace rmqha::migration

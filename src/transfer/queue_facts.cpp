@@ -109,7 +109,7 @@ std::optional<std::uint64_t> ready_bytes(session::Session& session, QueueFacts c
          session.clock.sleep_until(session.clock.now() + k_pause, session.stop)) {
         auto const queue = optional_answer(session, path);
         auto const bytes = management::number(queue, "message_bytes_ready");
-        if (bytes && (facts.consumers > 0 || management::number(queue, "messages_ready") == facts.ready)) {
+        if (bytes && (facts.consumers > 0 || management::number(queue, "messages_ready") >= facts.ready)) {
             return *bytes;
         }
     }

@@ -39,7 +39,8 @@ QueueFacts inspect_for_reading(session::Session& session, Control& control, std:
 
 // What follows needs the management API, and does without an answer.
 
-/// Bytes of the ready messages. Waits until the statistics have caught up with a queue that is at rest.
+/// Bytes of the ready messages. Waits until the statistics count at least as many as `facts`, unless consumers take
+/// them.
 std::optional<std::uint64_t> ready_bytes(session::Session& session, QueueFacts const& facts);
 /// Of the session's vhost; null when it is not known.
 std::unique_ptr<topology::Model const> vhost_model(session::Session& session);

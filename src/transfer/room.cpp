@@ -18,11 +18,11 @@ RoomPlan plan_room(RoomQuestion const& question)
         return value ? std::optional(static_cast<std::uint64_t>(*value)) : std::nullopt;
     };
     if (target.overflow == topology::Overflow::drop_head) {
-        auto const guarded = [&](char const* key, std::optional<std::int64_t> value) {
-            return order.compared || topology::is_accepted(key, order.accepted) ? std::nullopt : limit(value);
-        };
-        return {guarded("max-length", target.max_length), guarded("max-length-bytes", target.max_length_bytes),
-                k_outage_timeout};
+        bool const drops_by_count = order.same_queue || topology::is_accepted("max-length", order.accepted);
+        bool const drops_by_size = (order.same_queue && !target.counts_properties) ||
+                                   topology::is_accepted("max-length-bytes", order.accepted);
+        return {drops_by_count ? std::nullopt : limit(target.max_length),
+                drops_by_size ? std::nullopt : limit(target.max_length_bytes), k_outage_timeout};
     }
     if (target.overflow == topology::Overflow::reject_publish_dlx) {
         return {.max_length = limit(target.max_length), .max_bytes = limit(target.max_length_bytes)};

@@ -12,9 +12,7 @@ add_dependencies(live_tests rmqha)
 target_compile_definitions(rmqha_test_support PRIVATE
     RMQHA_BINARY="$<TARGET_FILE:rmqha>" RMQHA_BROKERS="${PROJECT_SOURCE_DIR}/scripts/brokers" RMQHA_LIVE_STATE="${RMQHA_LIVE_STATE}")
 
-if(FALSE) # the twin is switched off until the commands pass it
-    add_subdirectory(../twin twin)
-endif()
+add_subdirectory(../twin twin)
 
 list(GET RMQHA_LIVE_VERSIONS -1 newest)
 foreach(version IN LISTS RMQHA_LIVE_VERSIONS)

@@ -251,6 +251,22 @@ TEST_CASE("what is not known is never ready", "[migration]")
     CHECK_THAT(hashed.plan().differences.front().text, Catch::Contains("order of the bindings"));
 }
 
+TEST_CASE("that RabbitMQ 4.3 counts properties is an objection for a queue's own size limit", "[migration]")
+{
+    Scene scene("4.3.6", {}, Mode::in_place);
+    auto& cap = scene.set("cap", 0, {{"max-length-bytes", "1000000000"}});
+    CHECK(scene.judged() == "meaning max-length-bytes");
+    cap.kind = management::PolicyKind::operator_policy;
+    CHECK(scene.judged() == "ready");
+}
+
+TEST_CASE("clients of AMQP 1.0 are named before their messages lose fields", "[migration]")
+{
+    Scene scene("4.2.5");
+    scene.facts.amqp10_clients = 1;
+    CHECK(keys_in(scene.plan().obstacles) == Strings{"amqp-1.0"});
+}
+
 TEST_CASE("a binding that cannot be reproduced is refused, whatever is accepted", "[migration]")
 {
     Scene scene("3.13.7");
