@@ -161,7 +161,8 @@ void ConsumeRun::look_past_paused(Handler const& handler)
 bool ConsumeRun::look_past_kept()
 {
     bool const full = m_kept == k_most_prefetch;
-    if (!m_subscribed || m_options.poll || m_options.prefetch != 0 || (m_kept > 0 && !full && !m_position.in_stream())) {
+    if (!m_subscribed || m_options.poll || m_options.prefetch != 0 ||
+        (m_kept > 0 && !full && !m_position.in_stream())) {
         return false;
     }
     m_subscribed = false;

@@ -102,7 +102,7 @@ void Move::Run::find_source_differences()
         objection && (m_order.copy || (may_give_back && !m_order.compared && m_browsing.is_marked()))) {
         m_report.differences.push_back(*objection);
     }
-    auto const clients = m_source.behavior && m_source.runs_at_least(3, 13) ? amqp10_connections(m_here) : 0;
+    auto const clients = m_source.behavior && m_source.runs_at_least(4, 0) ? amqp10_connections(m_here) : 0;
     if (clients > 0) {
         m_report.differences.push_back(
             {.object = m_source.object(),

@@ -19,7 +19,7 @@ Pump::Pump(Side source, Side target, PumpOptions options, PumpObserver observer)
     m_options.target.identify = false; // messages stay as they are
     m_options.source.encoded_properties = true;
     // Most of the CPU time goes into waking up. A pause that is short beside the time of a window costs no speed.
-    constexpr auto k_linger_per_message = std::chrono::microseconds(2);
+    constexpr auto k_linger_per_message = std::chrono::microseconds(5);
     constexpr std::size_t k_largest_window = 1000;
     m_options.source.linger = m_options.target.linger =
         k_linger_per_message * static_cast<int>(std::min(m_options.passage.window, k_largest_window));
