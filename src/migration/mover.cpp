@@ -4,6 +4,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 namespace rmqha::migration {
 
 Pass Mover::move(session::Session& source, session::Session& target, Queues const& queues) const
@@ -15,11 +17,16 @@ Pass Mover::move(session::Session& source, session::Session& target, Queues cons
                          .accepted = accepted,
                          .compared = true,
                          .same_queue = queues.in_place});
-    auto key_lost = move.report().differences;
-    std::erase_if(key_lost, [](topology::Difference const& one) { return one.key != "routing-key"; });
-    if (auto const obstacles = unaccepted(key_lost, topology::Impact::change, accepted); !obstacles.empty()) {
-        throw base::Error(base::ExitCode::denied, fmt::format("queue \"{}\": {}", queues.from, obstacles.front().text),
-                          obstacles.front().remedy + " Or add --accept routing-key. Then run the same command again.");
+    auto obstacles = move.obstacles();
+    std::ranges::copy_if(
+        move.report().differences, std::back_inserter(obstacles),
+        [&](topology::Difference const& one) { return one.key == "routing-key" && !accepted.contains(one.key); });
+    if (!obstacles.empty()) { // not topology::refuse(): queues have been declared by now
+        auto const& first = obstacles.front();
+        throw base::Error(
+            base::ExitCode::partial, fmt::format("{}: {}", title_of(first.object), first.text),
+            fmt::format("Nothing is lost. {}{}Run the same command again; to go ahead anyway, add --accept {}.",
+                        first.remedy, first.remedy.empty() ? "" : " ", first.key));
     }
     move.run(progress ? progress() : nullptr);
     auto const& result = move.report();

@@ -136,7 +136,7 @@ def _objections(plan):
     try:
         queues = json.loads(plan)["queues"]
         return [reason for queue in queues for reason in queue["reasons"]
-                if reason["verdict"] not in ("ready", "done", "stays_classic")]
+                if reason["verdict"] not in ("ready", "done", "stays-classic")]
     except (ValueError, KeyError, TypeError):
         return []
 
