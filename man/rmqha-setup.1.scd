@@ -148,7 +148,8 @@ _deleted_ and _dry_run_.
 
 Restores a backup, or definitions exported by RabbitMQ, into an empty cluster of the same or a newer version. What
 a newer version no longer accepts is left out or translated, and reported: ha-\* keys, _queue-master-locator_, and
-the queue arguments _x-queue-master-locator_, _x-queue-version_ 1 and _x-consumer-timeout_.
+the queue arguments _x-queue-master-locator_, _x-queue-version_ 1 and _x-consumer-timeout_. On RabbitMQ 4, a vhost
+without a default queue type in the backup gets classic, whatever the default of the new nodes is.
 
 Restore compares what each queue and exchange did in the version of the backup with what it will do. For example, a
 policy that only mirrored queues is left out, and a policy with a length limit that it outranked takes over. Such a

@@ -152,6 +152,12 @@ std::vector<std::string> translate(Desired& state, TranslateOptions const& optio
         translate_policy(one, rules, notes);
     }
     std::erase_if(state.policies.policies, [](policy::Policy const& one) { return one.definition.empty(); });
+    for (auto& object : state.objects) {
+        // Else it would get the default of the new nodes, and clients that name no type could not declare their queues.
+        if (object.id.kind == Kind::vhost && series_of(options.to) >= Series{4, 0}) {
+            object.fields.emplace("default_queue_type", "\"classic\"");
+        }
+    }
     if (series_of(options.to) >= Series{4, 3}) {
         for (auto& object : state.objects) {
             if (is_classic(object)) {

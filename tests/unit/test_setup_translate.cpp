@@ -41,6 +41,7 @@ TEST_CASE("a newer version gets no keys that it refuses", "[setup]")
     CHECK(state.policies.policies[1].definition == policy::PolicyDefinition{{"queue-leader-locator", "\"balanced\""}});
     CHECK(queue(state, "plain").at("arguments") == R"({"x-queue-leader-locator":"client-local"})");
     CHECK(queue(state, "ha1").at("type") == "\"classic\"");
+    CHECK(text_of(state.objects.front(), "default_queue_type") == "classic");
     CHECK(notes.size() == 6);
     state = old;
     CHECK(setup::translate(state, {.from = "3.10.8", .to = "3.10.8"}).empty());
