@@ -22,7 +22,7 @@ using amqp::NumberType;
 using Candidates = std::vector<amqp::Value>; ///< the likeliest first
 
 constexpr std::size_t k_most_combinations = 20'000;
-constexpr std::size_t k_most_nested = 256; // enough for the x-bound-from of a federation link
+constexpr std::size_t k_most_nested = 512; // enough for the x-bound-from of a federation link
 
 std::optional<std::uint32_t> hash_in(std::string const& properties_key)
 {
