@@ -117,6 +117,7 @@ bool is_classic(Object const& object)
 void translate_mirrored(Desired& state, TranslateOptions const& options, std::vector<std::string>& notes)
 {
     policy::Evaluator const evaluator(state.policies.policies, policy::rules_of(options.from));
+    bool converted = false;
     for (auto& object : state.objects) {
         if (!is_classic(object)) {
             continue;
@@ -127,10 +128,15 @@ void translate_mirrored(Desired& state, TranslateOptions const& options, std::ve
         }
         if (options.quorum) {
             make_quorum(object, notes);
+            converted = converted || !is_classic(object);
         } else {
             notes.push_back(title_of(object.id) +
                             ": was mirrored, and becomes a classic queue with one replica; see --quorum");
         }
+    }
+    if (converted) {
+        notes.emplace_back("clients that declare these quorum queues as classic ones are refused, unless rabbitmq.conf "
+                           "has quorum_queue.property_equivalence.relaxed_checks_on_redeclaration = true");
     }
 }
 
