@@ -124,6 +124,7 @@ std::string lost_line(setup::Plan const& plan)
         ++counts[object.id.kind];
     }
     std::vector<std::string> parts;
+    parts.reserve(counts.size());
     for (auto const& [kind, count] : counts) {
         parts.push_back(base::counted(count, setup::form_of(kind).word));
     }

@@ -29,9 +29,10 @@ void move_objects(std::set<Identity> const& ids, std::vector<Object>& from, std:
     if (ids.empty()) {
         return;
     }
-    auto const moved = std::ranges::stable_partition(from, [&ids](Object const& one) { return !ids.contains(one.id); });
-    std::ranges::move(moved, std::back_inserter(to));
-    from.erase(moved.begin(), moved.end());
+    auto const moved =
+        std::stable_partition(from.begin(), from.end(), [&ids](Object const& one) { return !ids.contains(one.id); });
+    std::move(moved, from.end(), std::back_inserter(to));
+    from.erase(moved, from.end());
     std::ranges::sort(to, {}, &Object::id);
 }
 

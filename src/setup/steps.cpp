@@ -231,10 +231,10 @@ private:
     void add_declarations(Batch& batch)
     {
         auto& bindings = batch[Kind::binding];
-        auto const special =
-            std::ranges::stable_partition(bindings, [this](auto const& one) { return !needs_amqp(one); });
-        std::vector<Object> const bound_by_amqp(special.begin(), special.end());
-        bindings.erase(special.begin(), special.end());
+        auto const special = std::stable_partition(bindings.begin(), bindings.end(),
+                                                   [this](auto const& one) { return !needs_amqp(one); });
+        std::vector<Object> const bound_by_amqp(special, bindings.end());
+        bindings.erase(special, bindings.end());
         for (auto const kind : {Kind::exchange, Kind::topic_permission, Kind::queue, Kind::binding}) {
             add_imports(batch[kind], m_steps.second);
         }

@@ -50,9 +50,10 @@ void add_wildcard_matches(std::vector<Binding const*> const& wildcards, std::str
 {
     for (std::size_t end = 0; end <= key.size(); ++end) {
         if (end == 0 || end == key.size() || key[end] == '.') {
-            std::ranges::copy_if(std::ranges::equal_range(wildcards, key.substr(0, end), {}, literal_prefix),
-                                 std::back_inserter(matching),
-                                 [key](Binding const* one) { return topic_matches(one->routing_key, key); });
+            auto const prefix = key.substr(0, end);
+            std::copy_if(std::ranges::lower_bound(wildcards, prefix, {}, literal_prefix),
+                         std::ranges::upper_bound(wildcards, prefix, {}, literal_prefix), std::back_inserter(matching),
+                         [key](Binding const* one) { return topic_matches(one->routing_key, key); });
         }
     }
 }
