@@ -334,8 +334,9 @@ _TO_
 *--to-origin*
 	Republish each dead letter with the exchange and routing key that it had before it was last dead-lettered (header
 	x-death). The exchange routes it to all queues that are bound now. A message that had come by CC, by BCC or by
-	an earlier move goes only to the queue in which it died; BCC is recognised only with the management API. Messages
-	without a usable x-death header stay in the queue.
+	an earlier move goes only to the queue in which it died, and so does one whose binding is gone. Messages stay in the
+	queue if they have no usable x-death header, or if a queue that they would reach is full and would drop its oldest
+	messages. BCC, bindings and limits are only known with the management API.
 
 *--accept* _KEY_
 	@help.
@@ -355,7 +356,7 @@ _TO_
 *--verify*
 	Read the target queue afterwards, and check that it holds every message that was moved, unchanged apart from the
 	list above. Skipped with a warning if the target has consumers or is a stream, or if reading could use up its
-	delivery limit: see *copy*.
+	delivery limit: that is low, or the target held messages before. See *copy*.
 
 *--follow*
 	@help.
@@ -371,7 +372,8 @@ Before RabbitMQ 4.3, a quorum queue counts that as a failed delivery, and drops 
 delivery limit (default 20 from RabbitMQ 4.0 on). So *copy* does not start if the limit is below 10, and stops when it
 finds a message within three deliveries of the limit. rmqha notes that in its state directory, and does not read the
 queue again. If the limit is not known, one earlier failed delivery is enough for this note. *--accept delivery-limit*
-overrides all this; a run that finds no such message removes the note. From RabbitMQ 4.3 on, copying does not count.
+overrides all this; a run that finds no such message removes the note. A message that is at the limit already cannot be seen without losing it: *copy* puts it in the target, says that the
+source has dropped it, and exits with 3. From RabbitMQ 4.3 on, copying does not count.
 
 ## migrate
 

@@ -187,6 +187,14 @@ base::ExitCode explain_rest(output::Console& console, MoveReport const& report)
 {
     auto const& tally = report.tally;
     warn_of_alterations(console, report);
+    if (tally.exhausted > 0) {
+        console.error(
+            fmt::format("{} had reached the delivery limit of {}, which has now dropped or dead-lettered them",
+                        messages(tally.exhausted), title_of(report.from)),
+            report.copy && tally.ending == transfer::Ending::complete && tally.failed == 0
+                ? "The target has their copies."
+                : "Raise delivery-limit before the queue is read again.");
+    }
     if (tally.ending != transfer::Ending::complete) {
         explain_ending(console, report);
         return base::ExitCode::partial;
@@ -216,7 +224,7 @@ base::ExitCode explain_rest(output::Console& console, MoveReport const& report)
                       "moving with --idle-timeout or --follow.");
         return base::ExitCode::partial;
     }
-    return base::ExitCode::ok;
+    return tally.exhausted > 0 ? base::ExitCode::partial : base::ExitCode::ok;
 }
 
 } // namespace rmqha::cmd

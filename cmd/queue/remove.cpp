@@ -168,9 +168,12 @@ std::string with_risk(std::string const& question, Consequences const& consequen
     return risk.empty() ? question : fmt::format("{}, and {}", question, risk);
 }
 
-/// Why the broker cannot even be asked; empty when it can.
+/// Why the broker is not even asked; empty when it is.
 std::string obstacle(management::Queue const& queue, RemoveOptions const& options)
 {
+    if (options.if_empty && queue.messages_unacknowledged > 0U) { // which the broker's own check overlooks
+        return "it has " + base::counted(*queue.messages_unacknowledged, "unacknowledged message");
+    }
     return management::has_address(queue.name)
                ? ""
                : fmt::format("the management API cannot address this name; run rabbitmqctl {}_queue on a node",
@@ -417,7 +420,7 @@ void add_queue_remove(Command queue)
     auto const deleting = std::make_shared<RemoveOptions>();
     auto const sub = queue.add_command("delete", "Delete queues with all their messages; asks first");
     add_queue_choice(sub, deleting->choice, "");
-    sub.add_flag("--if-empty", deleting->if_empty, "delete only if the queue has no ready messages");
+    sub.add_flag("--if-empty", deleting->if_empty, "delete only if the queue has no messages, ready or unacknowledged");
     sub.add_flag("--if-unused", deleting->if_unused, "delete only if the queue has no consumers");
     add_accept(sub, deleting->accepted);
     sub.set_examples(

@@ -62,15 +62,20 @@ std::optional<topology::Difference> Browsing::objection() const
                                 .vhost = m_facts.vhost};
 }
 
-std::optional<std::int64_t> Browsing::worn_at() const
+std::optional<std::int64_t> Browsing::dropped_at() const
 {
     if (!counts_returns()) {
         return std::nullopt;
     }
-    auto const limit = m_facts.behavior ? m_facts.behavior->delivery_limit
-                                        : topology::Policies(m_facts.version, m_facts.vhost, {})
-                                              .behavior(topology::Queue{.name = m_facts.queue.name, .type = "quorum"})
-                                              .delivery_limit;
+    return m_facts.behavior ? m_facts.behavior->delivery_limit
+                            : topology::Policies(m_facts.version, m_facts.vhost, {})
+                                  .behavior(topology::Queue{.name = m_facts.queue.name, .type = "quorum"})
+                                  .delivery_limit;
+}
+
+std::optional<std::int64_t> Browsing::worn_at() const
+{
+    auto const limit = dropped_at();
     return limit ? std::optional(*limit - k_spared_returns) : std::nullopt;
 }
 

@@ -35,6 +35,9 @@ public:
     /// A message that was given back so often is close to the limit, or to the broker's default if that is not known.
     std::optional<std::int64_t> worn_at() const;
 
+    /// A message that was given back so often does not survive the next time.
+    std::optional<std::int64_t> dropped_at() const;
+
     /// After a run: the highest x-delivery-count of the messages that went back. Returns whether the queue is marked.
     bool record(std::int64_t most_returns) const;
     void clear_mark() const;

@@ -33,7 +33,10 @@ Marks marks_of(amqp::PropertyList const& properties)
 
 } // namespace
 
-Forwarder::Forwarder(Router& router, ForwardOptions options) : m_router(router), m_options(std::move(options)) {}
+Forwarder::Forwarder(Router& router, ForwardOptions options)
+    : m_router(router), m_options(std::move(options)), m_origin_room(m_options.gauges, m_options.accepted)
+{
+}
 
 std::string Forwarder::forward(amqp::Delivery& delivery, messaging::Message& into)
 {
@@ -46,6 +49,10 @@ std::string Forwarder::forward(amqp::Delivery& delivery, messaging::Message& int
             return "not a dead letter: it has no x-death header";
         }
         origin = std::move(deaths.front());
+        if (auto hazard = take_origin_room(delivery, *origin)) {
+            m_hazard_key = m_hazard_key.empty() ? hazard->key : m_hazard_key;
+            return std::move(hazard->text);
+        }
     }
     auto const& queue = origin ? origin->queue : m_options.queue;
     auto const& key = origin ? origin->routing_keys.front() : delivery.routing_key;
@@ -95,9 +102,21 @@ bool Forwarder::returns_by_exchange(Death const& death) const
                                 .queues.contains(death.queue)) {
         return true;
     }
-    // Still bound, with another key: it came by the header BCC, which the broker does not record.
-    return std::ranges::none_of(model->bindings_to({topology::Kind::queue, death.queue}),
-                                [&](auto const* binding) { return binding->source == death.exchange; });
+    // It came by the header BCC, which the broker does not record, or by a binding that is gone.
+    return model->queue(death.queue) == nullptr;
+}
+
+std::optional<Hazard> Forwarder::take_origin_room(amqp::Delivery const& delivery, Death const& death)
+{
+    auto const* const model = m_options.model && m_options.gauges.messages ? m_options.model() : nullptr;
+    if (model == nullptr) {
+        return std::nullopt;
+    }
+    auto const queues =
+        returns_by_exchange(death)
+            ? model->route({.exchange = death.exchange, .routing_key = death.routing_keys.front()}).queues
+            : std::set{death.queue};
+    return m_origin_room.take(*model, queues, {delivery.body.size(), delivery.encoded_properties.size()});
 }
 
 bool Forwarder::may_keep(std::string_view user_id)

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "transfer/address.hpp"
+#include "transfer/origin_room.hpp"
 #include "transfer/router.hpp"
 #include "transfer/target_rules.hpp"
 
@@ -31,6 +32,7 @@ struct ForwardOptions {
     std::optional<Comparison> queues{};              ///< nothing: no Hazard is looked for
     bool checks_expiry = true;
     std::set<std::string> accepted{};
+    OriginRoom::Gauges gauges{}; ///< for dead letters that go back, when there is a model
 };
 
 /// Makes of a delivery the message that is published, with its encoded properties as they came wherever the broker
@@ -49,11 +51,13 @@ public:
 
 private:
     bool returns_by_exchange(Death const& death) const;
+    std::optional<Hazard> take_origin_room(amqp::Delivery const& delivery, Death const& death);
     bool may_keep(std::string_view user_id);
     std::optional<Hazard> hazard_of(amqp::Delivery const& delivery, Router::Way way) const;
 
     Router& m_router;
     ForwardOptions m_options;
+    OriginRoom m_origin_room;
     std::optional<bool> m_impersonator;
     Alterations m_alterations;
     std::string m_hazard_key;

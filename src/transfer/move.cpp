@@ -44,6 +44,7 @@ Move::Run::Run(session::Session& here, session::Session& there, MoveOrder order)
         auto connector = make_connector(there, fmt::format("queue {}", m_order.verb()));
         Control interruptible(connector, m_deadline);
         m_target = inspect_queue(there, interruptible, m_order.to);
+        m_target_had_messages = m_target->ready > 0;
         auto const& context = there.settings().context;
         m_report.to = {m_order.to, m_target->vhost, context == here.settings().context ? "" : context};
     }
@@ -71,6 +72,9 @@ void Move::Run::check_source() const
                                                  m_order.from)
                                    : fmt::format("queue \"{}\" has {}, which may also receive its messages",
                                                  m_order.from, base::counted(m_source.consumers, "other consumer")));
+    } else if (auto const held = m_order.compared ? 0 : unacknowledged_messages(m_here, m_source); held > 0) {
+        m_here.console.warn(fmt::format("queue \"{}\" also has {}, which rmqha cannot {}", m_order.from,
+                                        base::counted(held, "unacknowledged message"), m_order.verb()));
     }
 }
 
@@ -117,10 +121,19 @@ void Move::Run::find_source_differences()
 
 void Move::Run::find_differences()
 {
+    auto& found = m_report.differences;
     if (!m_target) {
+        if (model() == nullptr) {
+            found.push_back({.impact = topology::Impact::unknown,
+                             .object = m_source.object(),
+                             .key = k_unknown_target,
+                             .text =
+                                 "without the management API it is not known whether the queues that its dead letters "
+                                 "go back to have room for them",
+                             .vhost = m_source.vhost});
+        }
         return;
     }
-    auto& found = m_report.differences;
     if (!m_order.compared) {
         auto const more = target_differences(comparison(), is_endless() ? m_order.count : std::optional(messages()));
         found.insert(found.end(), more.begin(), more.end());

@@ -31,7 +31,7 @@ struct MoveOrder {
     /// How long a message is offered to a full target that has consumers; 0: the move ends when the target is full.
     base::milliseconds full_timeout{0};
     std::set<std::string> accepted{}; ///< keys of differences
-    bool compared = false; ///< the caller has compared the settings of source and target
+    bool compared = false;            ///< the caller has compared the settings of source and target
     /// The target stands in for the source, so what its length limits drop, those of the source would have dropped.
     bool same_queue = false;
     /// It will not run: send the broker nothing but questions. Permissions are then not tried out.

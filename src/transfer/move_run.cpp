@@ -81,7 +81,8 @@ void Move::Run::pump_all(MoveProgress const& progress)
                                    .model = [this] { return model(); },
                                    .queues = m_target ? std::optional(comparison()) : std::nullopt,
                                    .checks_expiry = !m_order.compared,
-                                   .accepted = m_order.accepted});
+                                   .accepted = m_order.accepted,
+                                   .gauges = origin_gauges()});
     auto const sum_up = [&] {
         m_report.alterations = forwarder.alterations();
         m_report.hazard_key = forwarder.hazard_key();
@@ -127,6 +128,17 @@ void Move::Run::pump_all(MoveProgress const& progress)
         tally.failed = tally.nacked = 0;
         tally.first_failure.clear();
     }
+}
+
+OriginRoom::Gauges Move::Run::origin_gauges()
+{
+    auto const messages = [this](std::string const& queue) -> std::uint64_t {
+        return m_target_control.queue_state(queue, m_source.vhost).messages;
+    };
+    return {.messages = messages, .bytes = [this, messages](std::string const& queue) {
+                return ready_bytes(m_there,
+                                   {.queue = {.name = queue}, .vhost = m_source.vhost, .ready = messages(queue)});
+            }};
 }
 
 Move::Run::Quota Move::Run::room()
@@ -197,6 +209,7 @@ PumpOptions Move::Run::pump_options(Forwarder& forwarder, Quota const& quota)
     if (m_order.copy && !accepts(Browsing::k_key)) {
         options.passage.worn_at = m_browsing.worn_at();
     }
+    options.passage.dropped_at = m_browsing.dropped_at();
     if (m_target && m_router.may_relay(m_order.to)) {
         options.target.prepare = m_router.take_declaration(m_order.to);
     }
@@ -246,6 +259,7 @@ void Move::Run::add_up(Pump const& pump)
         m_browsing.record(tally.most_returns);
     }
     tally.done += before.done;
+    tally.exhausted += before.exhausted;
     tally.repeated += before.repeated;
     tally.redelivered += before.redelivered;
     m_report.reconnects += pump.reconnects();
@@ -331,11 +345,15 @@ void Move::Run::verify()
     auto const facts = inspect_for_reading(there, control, m_order.to);
     control.disconnect();
     Browsing const browsing(facts, mark_path(there.settings(), m_order.to));
-    auto const objection = accepts(Browsing::k_key) && !m_order.compared ? std::nullopt : browsing.objection();
-    auto const reason = facts.consumers > 0 ? "it has consumers"
-                        : facts.is_stream() ? "it is a stream"
-                        : objection         ? objection->text
-                                            : "";
+    bool const may_harm = !accepts(Browsing::k_key) || m_order.compared;
+    auto const objection = may_harm ? browsing.objection() : std::nullopt;
+    auto const reason =
+        facts.consumers > 0 ? "it has consumers"
+        : facts.is_stream() ? "it is a stream"
+        : objection         ? objection->text
+        : may_harm && m_target_had_messages && browsing.counts_returns()
+            ? "reading counts as a failed delivery, and its earlier messages may be at the delivery limit"
+            : "";
     if (!reason.empty()) {
         m_here.console.warn(fmt::format("queue \"{}\" is not verified: {}", m_order.to, reason));
         return;

@@ -102,10 +102,13 @@ void Passage::take(amqp::Delivery&& delivery)
     std::lock_guard const lock(m_mutex);
     ++m_taken;
     m_tally.most_returns = std::max(m_tally.most_returns, returns);
+    // One at the limit is lost to the source whatever happens now, so a copy takes it, and all that follows, along.
+    bool const exhausted = m_options.dropped_at && returns >= *m_options.dropped_at;
+    m_tally.exhausted += exhausted ? 1U : 0U;
     if (m_closed) {
         return; // it goes back with the channel
     }
-    if (m_options.worn_at && returns >= *m_options.worn_at) {
+    if (m_options.worn_at && returns >= *m_options.worn_at && m_tally.exhausted == 0) {
         return end(Ending::worn_out);
     }
     if (!objection.empty() || (delivery.redelivered && was_copied(message))) {
@@ -115,6 +118,7 @@ void Passage::take(amqp::Delivery&& delivery)
     if (!fits(message)) {
         return end(Ending::target_full);
     }
+    m_tally.exhausted -= exhausted && !m_options.copy ? 1U : 0U;
     m_bytes += message.body.size();
     m_waiting.push_back(
         {.tag = delivery.delivery_tag, .redelivered = delivery.redelivered, .message = std::move(message)});

@@ -27,6 +27,7 @@ struct PassageOptions {
     /// more, which would have to go back.
     std::optional<std::uint64_t> count{};
     std::optional<std::int64_t> worn_at{};     ///< it ends at a message that was given back so often
+    std::optional<std::int64_t> dropped_at{};  ///< the source drops such a message when it goes back once more
     std::optional<std::uint64_t> room_bytes{}; ///< it ends at the message that exceeds so many bytes
     bool room_counts_properties = false;       ///< besides bodies
     /// Unless null, asked before each window is acknowledged: whether the target holds all that it has confirmed.
@@ -51,6 +52,7 @@ struct Tally {
     std::uint64_t nacked = 0;      ///< of the failed
     std::uint64_t repeated = 0;    ///< at most so many may be in the target twice
     std::uint64_t redelivered = 0; ///< of those published, marked by the source as delivered before
+    std::uint64_t exhausted = 0;   ///< were at the delivery limit, and went back to the source
     std::int64_t most_returns = 0; ///< the highest x-delivery-count
     std::string first_failure;     ///< why the first one failed
     Ending ending = Ending::complete;

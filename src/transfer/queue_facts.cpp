@@ -116,6 +116,21 @@ std::optional<std::uint64_t> ready_bytes(session::Session& session, QueueFacts c
     return std::nullopt;
 }
 
+std::uint64_t unacknowledged_messages(session::Session& session, QueueFacts const& facts)
+{
+    if (!facts.behavior || facts.queue.type != "classic") {
+        return 0;
+    }
+    try {
+        auto api = api_for(session, k_api_timeout);
+        auto const depth = topology::get_depth(api, facts.vhost, facts.queue.name);
+        return depth && depth->unacknowledged ? *depth->unacknowledged : 0;
+    } catch (base::Error const& error) {
+        session.console.detail(error.what());
+        return 0;
+    }
+}
+
 std::unique_ptr<topology::Model const> vhost_model(session::Session& session)
 {
     constexpr base::milliseconds k_timeout{30'000};

@@ -42,6 +42,8 @@ QueueFacts inspect_for_reading(session::Session& session, Control& control, std:
 /// Bytes of the ready messages. Waits until the statistics count at least as many as `facts`, unless consumers take
 /// them.
 std::optional<std::uint64_t> ready_bytes(session::Session& session, QueueFacts const& facts);
+/// Those that clients are seen to hold. Only a classic queue reports them as they are at this moment.
+std::uint64_t unacknowledged_messages(session::Session& session, QueueFacts const& facts);
 /// Of the session's vhost; null when it is not known.
 std::unique_ptr<topology::Model const> vhost_model(session::Session& session);
 /// Connections of the session's vhost that are seen to use AMQP 1.0.
