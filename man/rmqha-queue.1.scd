@@ -286,7 +286,8 @@ replaced by the name of the target. rmqha says so before it starts, and counts t
 for *--accept*:
 
 _max-length_, _max-length-bytes_
-	The target would drop or dead-letter its oldest messages. With a byte limit, *move* stops at the limit.
+	The target would drop or dead-letter its oldest messages. With a byte limit, *move* stops at the limit. If
+	the target's own publishers fill it during the move, rmqha can only warn of that afterwards.
 
 _message-ttl_
 	Messages would expire in the target and reach no other queue, which they would not in the source.
@@ -356,7 +357,7 @@ _TO_
 *--verify*
 	Read the target queue afterwards, and check that it holds every message that was moved, unchanged apart from the
 	list above. Skipped with a warning if the target has consumers or is a stream, or if reading could use up its
-	delivery limit: that is low, or the target held messages before. See *copy*.
+	delivery limit: that is low or not known, or the target held messages before. See *copy*.
 
 *--follow*
 	@help.
@@ -470,7 +471,7 @@ overlap, so that no message is lost, but a few can arrive twice or out of order.
 - The spare queue has no limits. Where a policy would give it some, a policy rmqha-spare-_QUEUE_ overrides it for the
   time; that needs the tag policymaker. A message whose own expiration ends there is dead-lettered as the old queue
   would have done, and its x-death header names the spare queue.
-- If the old queue cannot be emptied, it is put back into service. If the new queue is full and refuses messages, the
+- If the old queue cannot be emptied, it is put back into service, and the exit code is 69. If the new queue is full and refuses messages, the
   rest waits in the spare queue, and the exit code is 3: start the consumers, and run the command again.
 
 *In another vhost or cluster.* The classic queues stay, with their bindings.

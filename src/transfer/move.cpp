@@ -44,7 +44,7 @@ Move::Run::Run(session::Session& here, session::Session& there, MoveOrder order)
         auto connector = make_connector(there, fmt::format("queue {}", m_order.verb()));
         Control interruptible(connector, m_deadline);
         m_target = inspect_queue(there, interruptible, m_order.to);
-        m_target_had_messages = m_target->ready > 0;
+        m_target_had = m_target->ready;
         auto const& context = there.settings().context;
         m_report.to = {m_order.to, m_target->vhost, context == here.settings().context ? "" : context};
     }
@@ -105,6 +105,12 @@ void Move::Run::find_source_differences()
     if (auto const objection = m_browsing.objection();
         objection && (m_order.copy || (may_give_back && !m_order.compared && m_browsing.is_marked()))) {
         m_report.differences.push_back(*objection);
+    } else if (m_order.copy && !m_source.behavior && m_browsing.counts_returns()) {
+        m_report.differences.push_back(
+            {.object = m_source.object(),
+             .key = Browsing::k_key,
+             .text = "a copy may count as a failed delivery, and its delivery limit is not known",
+             .vhost = m_source.vhost});
     }
     auto const clients = m_source.behavior && m_source.runs_at_least(4, 0) ? amqp10_connections(m_here) : 0;
     if (clients > 0) {
@@ -144,7 +150,7 @@ void Move::Run::find_differences()
         found.push_back(std::move(difference));
     };
     if (m_room.max_bytes) {
-        m_target_bytes = ready_bytes(m_there, *m_target);
+        m_target_bytes = target_bytes();
     }
     if (m_room.max_bytes && m_target->behavior.value().overflow == topology::Overflow::drop_head) {
         add({.impact = m_target_bytes ? topology::Impact::note : topology::Impact::unknown,

@@ -53,6 +53,7 @@ void Move::Run::run(MoveProgress const& progress)
     }
     clean_up();
     count_remaining();
+    warn_if_crowded();
     if (m_order.verify && m_report.tally.failed == 0 && m_report.tally.ending != Ending::target_drops) {
         verify();
     }
@@ -96,6 +97,9 @@ void Move::Run::pump_all(MoveProgress const& progress)
             break;
         }
         bool const short_of_room = quota.messages && (!left || *quota.messages < *left);
+        if (quota.messages && !m_order.copy) { // others may publish there too: measure again before it is used up
+            quota.messages = std::min(*quota.messages, std::max<std::uint64_t>(*quota.messages / 2, m_order.window));
+        }
         quota.messages = least_of(quota.messages, left);
         auto const before = tally.done;
         try {
@@ -141,6 +145,30 @@ OriginRoom::Gauges Move::Run::origin_gauges()
             }};
 }
 
+/// Between queues that take turns, the first pass moves the backlog into an empty one. The later passes are short,
+/// and must not wait for statistics.
+std::optional<std::uint64_t> Move::Run::target_bytes()
+{
+    auto const& target = m_target.value();
+    return m_order.same_queue ? last_ready_bytes(m_there, target) : ready_bytes(m_there, target);
+}
+
+/// The room of a target is measured before each pass, and its own publishers can use it up meanwhile.
+void Move::Run::warn_if_crowded()
+{
+    auto const done = m_report.tally.done;
+    if (!m_room.max_length || done == 0 ||
+        m_target.value().behavior.value().overflow != topology::Overflow::drop_head ||
+        m_target_had + done >= *m_room.max_length) {
+        return;
+    }
+    if (m_target_control.queue_state(m_order.to, m_target->vhost).messages >= *m_room.max_length) {
+        m_here.console.warn(fmt::format("other publishers have filled queue \"{}\" to its max-length, so it may have "
+                                        "dropped its oldest messages, moved ones included",
+                                        m_order.to));
+    }
+}
+
 Move::Run::Quota Move::Run::room()
 {
     Quota quota;
@@ -152,7 +180,7 @@ Move::Run::Quota Move::Run::room()
         quota.messages = rest_of(*m_room.max_length, m_target->ready);
     }
     if (m_room.max_bytes && m_report.tally.done > 0) {
-        m_target_bytes = ready_bytes(m_there, *m_target).value_or(*m_room.max_bytes);
+        m_target_bytes = target_bytes().value_or(*m_room.max_bytes);
     }
     if (m_room.max_bytes && m_target_bytes) {
         quota.bytes = rest_of(*m_room.max_bytes, *m_target_bytes);
@@ -348,10 +376,12 @@ void Move::Run::verify()
     bool const may_harm = !accepts(Browsing::k_key) || m_order.compared;
     auto const objection = may_harm ? browsing.objection() : std::nullopt;
     auto const reason =
-        facts.consumers > 0 ? "it has consumers"
-        : facts.is_stream() ? "it is a stream"
-        : objection         ? objection->text
-        : may_harm && m_target_had_messages && browsing.counts_returns()
+        facts.consumers > 0                       ? "it has consumers"
+        : facts.is_stream()                       ? "it is a stream"
+        : objection                               ? objection->text
+        : !may_harm || !browsing.counts_returns() ? ""
+        : !facts.behavior ? "reading may count as a failed delivery, and its delivery limit is not known"
+        : m_target_had > 0
             ? "reading counts as a failed delivery, and its earlier messages may be at the delivery limit"
             : "";
     if (!reason.empty()) {

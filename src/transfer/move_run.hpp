@@ -44,6 +44,8 @@ private:
     void pump_all(MoveProgress const& progress);
     std::optional<std::uint64_t> wanted() const;
     Quota room();
+    std::optional<std::uint64_t> target_bytes();
+    void warn_if_crowded();
     OriginRoom::Gauges origin_gauges();
     messaging::ConsumeOptions reading_options(std::string const& queue);
     PumpOptions pump_options(Forwarder& forwarder, Quota const& quota);
@@ -71,7 +73,7 @@ private:
     Router m_router;
     RoomPlan m_room;
     std::optional<std::uint64_t> m_target_bytes; ///< of its ready messages, where a limit makes them matter
-    bool m_target_had_messages = false;          ///< before the move
+    std::uint64_t m_target_had = 0;              ///< messages, before the move
     bool m_target_consumed = false;              ///< so its length says nothing
     std::vector<std::uint64_t> m_published;      ///< fingerprints, to verify
     MoveReport m_report;

@@ -116,6 +116,13 @@ std::optional<std::uint64_t> ready_bytes(session::Session& session, QueueFacts c
     return std::nullopt;
 }
 
+std::uint64_t last_ready_bytes(session::Session& session, QueueFacts const& facts)
+{
+    auto const path = management::path_of("/api/queues", facts.vhost, facts.queue.name);
+    auto const bytes = management::number(optional_answer(session, path), "message_bytes_ready");
+    return facts.ready > 0 && bytes ? *bytes : 0;
+}
+
 std::uint64_t unacknowledged_messages(session::Session& session, QueueFacts const& facts)
 {
     if (!facts.behavior || facts.queue.type != "classic") {

@@ -42,6 +42,8 @@ QueueFacts inspect_for_reading(session::Session& session, Control& control, std:
 /// Bytes of the ready messages. Waits until the statistics count at least as many as `facts`, unless consumers take
 /// them.
 std::optional<std::uint64_t> ready_bytes(session::Session& session, QueueFacts const& facts);
+/// The same as the statistics have it now, which may be 5 s behind; 0 before they have any.
+std::uint64_t last_ready_bytes(session::Session& session, QueueFacts const& facts);
 /// Those that clients are seen to hold. Only a classic queue reports them as they are at this moment.
 std::uint64_t unacknowledged_messages(session::Session& session, QueueFacts const& facts);
 /// Of the session's vhost; null when it is not known.

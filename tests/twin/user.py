@@ -9,7 +9,7 @@ from dataclasses import dataclass
 
 from comparison import Difference
 
-REFUSED, INCOMPLETE, KILLED = 1, 3, -9
+REFUSED, INCOMPLETE, UNAVAILABLE, KILLED = 1, 3, 69, -9
 
 
 class NoEnd(Exception):
@@ -77,6 +77,8 @@ class User:
             reader.join()
         result = Result(process.returncode, "".join(out), "".join(err), with_worker)
         trial.log(f"$ rmqha {shlex.join(words)}\n{_compact(result.out)}{result.err}[exit {result.status}]")
+        if result.status == UNAVAILABLE and "still receives messages" in result.err:
+            result.status = INCOMPLETE  # in place: it wants the publishers to the default exchange stopped
         if ended.is_set():
             raise NoEnd(f"still running after {trial.options.timeout} s")
         self.has_killed |= result.status == KILLED
