@@ -398,7 +398,8 @@ exchange type. Messages are moved as by *move*, which lists what a consumer can 
 *clients must change*: the programs concerned are listed by user, address and connection name.++
 *would behave differently*: for example, quorum queues have other priorities before RabbitMQ 4.3.++
 *stays classic*: the queue is exclusive, auto-delete, transient or named by the broker, or it belongs to MQTT, STOMP
-	or a federation link.
+	or a federation link.++
+*not classic*: there is nothing to migrate.
 
 	A queue whose node is down is skipped, and the others are migrated; the exit code is then 3.
 
@@ -444,8 +445,8 @@ exchange type. Messages are moved as by *move*, which lists what a consumer can 
 *--resume*
 	@help.
 
-If a migration is interrupted, run the same command again: it reads from the broker where it stopped. Each step is
-recorded in *rmqha failover history*. A user can run one migration per vhost at a time.
+If a migration is interrupted, run the same command again: it reads from the broker where it stopped. *rmqha failover history*
+lists the steps that were taken. A user can run one migration per vhost at a time.
 
 *Policies.* A policy with a key that quorum queues do not accept, such as ha-mode, does not apply to them at all. They
 would lose its limits and its dead-letter exchange, and a policy that it outranked would take over. The plan shows
@@ -461,7 +462,7 @@ vhost *migrate* stops with HTTP status 500, before anything is changed.
 clients in the vhost are an objection, because their messages lose fields.
 
 *In place.* The messages go to a spare queue, _QUEUE_.rmqha, and back. Publishers to exchanges can continue: bindings
-overlap, so that no message is lost, but a few can arrive twice or out of order.
+overlap, so that no message is lost, but those published during an overlap arrive twice, and some out of order.
 
 - Consumers must be stopped. *migrate* waits 15 seconds for unacknowledged messages, then refuses and names the clients that
   hold some. A queue is deleted only when it has no messages, acknowledged or not.
@@ -546,7 +547,7 @@ if their declares are accepted.
 	has no mirrored queues. *delete*: the broker refused all.
 
 *69*
-	No node could be reached. *delete*, *purge*: no answer came, and the result is not known.
+	No node could be reached. *migrate*: a queue could not be emptied. *delete*, *purge*: no answer came, and the result is not known.
 
 *75*
 	The deadline passed.

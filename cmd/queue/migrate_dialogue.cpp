@@ -180,7 +180,7 @@ void show_migration_plan(Context& context, migration::Facts const& facts, migrat
     auto& console = context.console;
     if (!context.wants_table()) {
         console.answer(migration_json(report, context.format() == output::Format::json));
-    } else if (!plan.queues.empty()) {
+    } else if (!plan.queues.empty() || !plan.differences.empty()) {
         console.answer(migration_page(report, console.layout()));
     }
 }

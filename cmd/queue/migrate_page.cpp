@@ -29,7 +29,7 @@ output::Cell verdict_cell(Verdict verdict)
     using output::Style;
     switch (verdict) {
     case Verdict::done:
-        return {"no classic queue", Style::faint};
+        return {"not classic", Style::faint};
     case Verdict::ready:
         return {"ready", Style::good};
     case Verdict::configuration:
@@ -121,7 +121,7 @@ std::vector<std::string> settings_of(migration::Plan const& plan)
     return settings;
 }
 
-constexpr std::array k_notices{"Consumers are cancelled once, and must subscribe again.",
+constexpr std::array k_notices{"Consumers must be stopped and started again, or switched to the target.",
                                "Some messages can arrive twice, and moved messages after newer ones.",
                                "Moved messages show another exchange; their delivery counts and TTLs start again."};
 
@@ -134,7 +134,7 @@ std::string migration_page(MigrationReport const& report, output::Layout layout)
     for (auto const& one : plan.queues) {
         table.add({one.name, one.messages ? base::format_count(*one.messages) : "-", verdict_cell(one.verdict)});
     }
-    auto text = table.render(layout);
+    auto text = plan.queues.empty() ? "" : table.render(layout);
     for (auto const& shared : shared_reasons(plan)) {
         text += reason_text(shared, layout);
     }

@@ -176,17 +176,17 @@ void warn_of_alterations(output::Console& console, MoveReport const& report)
     warn(altered.cc, "lost the header CC");
     warn(altered.user_id, "lost the user-id of another user, which takes the tag impersonator to keep");
     warn(altered.amqp10, "came from AMQP 1.0, and lost the fields that AMQP 0-9-1 does not have");
-    if (report.tally.redelivered > 0 && report.tally.repeated == 0 && !report.copy) {
-        console.note(fmt::format("{} had been delivered before: if that was to an interrupted move, the target may "
-                                 "have duplicates",
-                                 messages(report.tally.redelivered)));
-    }
 }
 
 base::ExitCode explain_rest(output::Console& console, MoveReport const& report)
 {
     auto const& tally = report.tally;
     warn_of_alterations(console, report);
+    if (tally.redelivered > 0 && tally.repeated == 0 && !report.copy) {
+        console.note(fmt::format("{} had been delivered before: if that was to an interrupted move, the target may "
+                                 "have duplicates",
+                                 messages(tally.redelivered)));
+    }
     if (tally.exhausted > 0) {
         console.error(
             fmt::format("{} had reached the delivery limit of {}, which has now dropped or dead-lettered them",

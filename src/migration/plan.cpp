@@ -44,6 +44,7 @@ public:
         sort_out_queues();
         m_facts.mode == Mode::elsewhere ? plan_elsewhere() : plan_here();
         consider_amqp10();
+        name_spare_queues();
         conclude();
         put_in_order();
         return std::move(m_plan);
@@ -219,6 +220,21 @@ private:
                       "it has AMQP 1.0 clients, whose messages lose subject, to, group-sequence, absolute-expiry-time "
                       "and the types of their IDs when they are moved",
                   .remedy = "Pause those publishers, and let the consumers empty their queues first."}});
+        }
+    }
+
+    /// Only a migration in place takes the messages out of them.
+    void name_spare_queues()
+    {
+        for (auto const& queue : m_facts.source.queues) {
+            if (auto const original = original_of(queue)) {
+                add({{.impact = m_facts.mode == Mode::in_place ? topology::Impact::note : topology::Impact::loss,
+                      .object = {Kind::queue, queue.name},
+                      .key = "interrupted",
+                      .text = fmt::format(
+                          "a migration of \"{}\" in place is unfinished, and its messages may wait here", *original),
+                      .remedy = "Migrate that queue again with --in-place, or add --rollback to undo it."}});
+            }
         }
     }
 

@@ -34,7 +34,8 @@ struct Application : test::Migration {
     void bound_queue(std::string const& name, std::string const& exchange, std::string const& key,
                      json arguments = json::object())
     {
-        REQUIRE(declare(from.name(), name, classic_queue(std::move(arguments))) == 201);
+        auto const queue = classic_queue(std::move(arguments));
+        REQUIRE(declare(from.name(), name, queue) == 201);
         make("POST", "bindings", "e/" + exchange + "/q/" + name, {{"routing_key", key}});
     }
     void set_policy(std::string const& name, std::string const& pattern, int priority, json const& definition)

@@ -267,6 +267,15 @@ TEST_CASE("clients of AMQP 1.0 are named before their messages lose fields", "[m
     CHECK(keys_in(scene.plan().obstacles) == Strings{"amqp-1.0"});
 }
 
+TEST_CASE("every plan names the spare queue of an interrupted migration", "[migration]")
+{
+    auto const mode = GENERATE(Mode::in_place, Mode::elsewhere, Mode::undecided);
+    Scene scene("3.13.7", {}, mode);
+    scene.facts.source.queues.push_back({.name = "old.rmqha", .type = "quorum"});
+    CHECK(keys_in(scene.plan().differences) == Strings{"interrupted"});
+    CHECK(scene.plan().ready == (mode == Mode::in_place));
+}
+
 TEST_CASE("a binding that cannot be reproduced is refused, whatever is accepted", "[migration]")
 {
     Scene scene("3.13.7");

@@ -137,10 +137,11 @@ TEST_CASE("keys that a queue gains count like those that it loses", "[topology]"
     auto before = shop();
     before.policies = {policy_of("ha", 5, {{"ha-mode", R"("all")"}}), policy_of("cap", 0, {{"max-length", "100"}})};
     CHECK(compared(before, before).empty());
-    auto after = before;
-    after.queues.front().type = "quorum";
-    CHECK(compared(before, after) == Lines{"loss orders max-length"});
-    CHECK(compared(after, before) == Lines{"change orders max-length"});
+    auto const classic = before;
+    auto quorum = classic;
+    quorum.queues.front().type = "quorum";
+    CHECK(compared(classic, quorum) == Lines{"loss orders max-length"});
+    CHECK(compared(quorum, classic) == Lines{"change orders max-length"});
 }
 
 TEST_CASE("messages that would no longer arrive are a difference", "[topology]")
