@@ -88,7 +88,7 @@ struct Application : test::Migration {
 TEST_CASE("messages that expire while their queue is replaced are dead-lettered with their routing key", "[live][once]")
 {
     constexpr int k_messages = 600;
-    Application app({{"x-dead-letter-exchange", "amq.topic"}});
+    Application app(json{{"x-dead-letter-exchange", "amq.topic"}});
     app.bound_queue("due", "amq.topic", "job.late");
     test::RunningRmqha publishing(app.words({"publish", "-e", "work", "-r", "job.late", "--expiration", "100ms",
                                              "--rate", "100", "--lines", "-f", app.numbered_lines(k_messages)}),
@@ -110,7 +110,7 @@ TEST_CASE("messages that expire while their queue is replaced are dead-lettered 
 
 TEST_CASE("a policy's length limit drops nothing from the spare queue", "[live][once]")
 {
-    Application app({{"x-overflow", "reject-publish"}});
+    Application app(json{{"x-overflow", "reject-publish"}});
     app.send("job", 150);
     app.set_policy("cap", "^jobs", 0, {{"max-length", 100}});
     auto const migrated = app.migrate_in_place();
