@@ -9,8 +9,6 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
-#include <algorithm>
-
 namespace rmqha::migration {
 
 namespace {
@@ -57,8 +55,7 @@ bool keeps_everything(topology::QueueBehavior const& spare, topology::QueueBehav
 {
     return !spare.message_ttl && !spare.expires && !spare.has_length_limit() && !spare.delivery_limit &&
            !spare.federation && spare.dead_letter_exchange == old.dead_letter_exchange &&
-           spare.dead_letter_routing_key == old.dead_letter_routing_key &&
-           std::ranges::all_of(spare.unknown, [](auto const& one) { return one.key.starts_with("x-rmqha-"); });
+           spare.dead_letter_routing_key == old.dead_letter_routing_key && spare.unknown.empty();
 }
 
 std::vector<topology::Difference> problems_of(topology::Queue const& queue, topology::QueueBehavior const& old,
