@@ -42,6 +42,13 @@ Queue queue_in(json const& item)
             .arguments = arguments_in(item)};
 }
 
+Depth depth_in(json const& item)
+{
+    return {.ready = management::number(item, "messages_ready"),
+            .unacknowledged = management::number(item, "messages_unacknowledged"),
+            .total = management::number(item, "messages")};
+}
+
 /// Null when there is no such queue.
 json queue_object(session::Management& api, std::string const& path, std::string const& name)
 {
@@ -123,14 +130,22 @@ std::optional<Queue> get_queue(session::Management& api, std::string const& vhos
 
 std::optional<Depth> get_depth(session::Management& api, std::string const& vhost, std::string const& name)
 {
-    auto const object = queue_object(
-        api, management::path_of("/api/queues", vhost, name) + "?disable_stats=true&enable_queue_totals=true", name);
+    constexpr auto k_totals = "?disable_stats=true&enable_queue_totals=true";
+    auto const object = queue_object(api, management::path_of("/api/queues", vhost, name) + k_totals, name);
     if (object.is_null()) {
         return std::nullopt;
     }
-    return Depth{.ready = management::number(object, "messages_ready"),
-                 .unacknowledged = management::number(object, "messages_unacknowledged"),
-                 .total = management::number(object, "messages")};
+    auto depth = depth_in(object);
+    if (!depth.total) { // before RabbitMQ 3.13 only the list has them
+        auto const path = fmt::format("/api/queues/{}{}&columns=name,messages,messages_ready,messages_unacknowledged",
+                                      management::percent_encoded(vhost), k_totals);
+        management::for_each_item(api.get(path), [&](json const& item) {
+            if (!depth.total && management::text(item, "name") == name) {
+                depth = depth_in(item);
+            }
+        });
+    }
+    return depth;
 }
 
 } // namespace rmqha::topology
