@@ -92,7 +92,8 @@ QueueCounter::Current QueueCounter::count(health::Queue& queue, base::TimePoint 
     bool has_depth = read_depth(queue);
     auto const is_behind = [&] {
         return !classic && state && has_depth &&
-               (queue.messages_ready != state->messages || (state->consumers == 0 && queue.messages_unacknowledged > 0U));
+               (queue.messages_ready != state->messages ||
+                (state->consumers == 0 && queue.messages_unacknowledged > 0U));
     };
     while (is_behind() && m_context.clock.now() < tick_deadline) {
         m_context.clock.sleep_until(m_context.clock.now() + k_tick_pause, m_context.stop);

@@ -90,6 +90,7 @@ Consequences consequences_of(Context& context, std::vector<Listed> const& chosen
         return {};
     }
     std::vector<std::string> names;
+    names.reserve(chosen.size());
     for (auto const& one : chosen) {
         names.push_back(one.queue.name);
     }
@@ -145,10 +146,9 @@ std::string question(std::vector<Listed> const& chosen, bool current, RemoveOpti
         unacknowledged += held && !options.purge ? *held : 0;
         unknown += count ? 0U : 1U;
     }
-    auto const what =
-        fmt::format("{} {}", options.verb(),
-                    chosen.size() == 1 ? health::queue_label(chosen.front().queue)
-                                       : fmt::format("these {} queues", base::format_count(chosen.size())));
+    auto what = fmt::format("{} {}", options.verb(),
+                            chosen.size() == 1 ? health::queue_label(chosen.front().queue)
+                                               : fmt::format("these {} queues", base::format_count(chosen.size())));
     if (unknown == chosen.size()) {
         return what + " with an unknown number of messages";
     }
@@ -248,7 +248,8 @@ Outcome remove_agreed(session::Management& api, QueueCounter& counter, Listed co
     health::Queue queue = agreed.queue;
     counter.count(queue);
     if (auto const now = options.doomed(queue); now > most) {
-        return {.queue = queue,
+        management::Queue const& counted = queue;
+        return {.queue = counted,
                 .problem = fmt::format("it now has {}, not {}; run the command again, or use --yes for any number",
                                        base::counted(*now, "message"), base::format_count(*most)),
                 .code = base::ExitCode::no};
@@ -338,8 +339,10 @@ base::ExitCode preview(Context& context, std::vector<Listed> const& chosen, Cons
 {
     auto& console = context.console;
     std::vector<Outcome> outcomes;
+    outcomes.reserve(chosen.size());
     for (auto const& one : chosen) {
-        outcomes.push_back({.queue = one.queue, .problem = obstacle(one.queue, options)});
+        management::Queue const& queue = one.queue;
+        outcomes.push_back({.queue = queue, .problem = obstacle(queue, options)});
     }
     if (context.wants_table()) {
         console.answer(

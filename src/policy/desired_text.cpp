@@ -116,7 +116,7 @@ void refuse_repeated_members(std::string const& text, std::string const& path)
             }
             auto name = text.substr(begin + 1, at - begin - 1);
             if (name.find('\\') != std::string::npos) {
-                name = base::required_json<json>('"' + name + '"').get<std::string>();
+                name = base::required_json<json>(fmt::format("\"{}\"", name)).get<std::string>();
             }
             if (!open.back().insert(name).second) {
                 base::fail(ExitCode::data, "{}: duplicate key \"{}\" in an object", path, name);

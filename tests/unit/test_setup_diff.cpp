@@ -26,8 +26,7 @@ TEST_CASE("a diff finds the same in both directions", "[setup]")
           "vhosts = [\"v\"]\nusers = [{ name = \"u\", plain_text_password = \"p\" }]", "users = [\"u\"]",
           "vhosts = [\"v\"]\nusers = [\"u\"]\nexchanges = [\"e\"]",
           "vhosts = [\"v\"]\nusers = [\"u\"]\npermissions = [{ user = \"u\", vhost = \"other-*\" }]",
-          "vhosts = [\"v\"]\nusers = [\"u\"]\npolicies = [{name = \"p\", pattern = \"\", definition = {expires = "
-          "1}}]"}) {
+          "vhosts = [\"v\"]\nusers = [\"u\"]\npolicies = [{name=\"p\", pattern=\"\", definition={expires=1}}]"}) {
         INFO(other);
         for (auto const& compared : {diff_files(bare, other), diff_files(other, bare)}) {
             CHECK(compared.plan.changes.size() + compared.policies.changes.size() == 1);
