@@ -39,10 +39,10 @@ class Scene:
         self.version = manifest["server"]["version"]
         self.vhost = f"dry-run-{uuid.uuid4().hex[:8]}"
         self.refusing = idle_socket()
-        self.host_changes = self.work / "changes"
+        self.runs, self.host_changes = 0, self.work / "changes"
         (self.work / "answers").mkdir()
         (self.work / "hosts.json").write_text(json.dumps({
-            "rmqha": rmqha, "state": state, "name": name, "folder": str(self.folder), "changes": str(self.host_changes),
+            "rmqha": rmqha, "state": state, "name": name, "folder": str(self.folder),
             "answers": str(self.work / "answers"), "empty": str(self.work / "empty"),
             "pids": [node["pid"] for node in self.nodes]}))
         self._write_files(witness)
@@ -65,11 +65,15 @@ class Scene:
         for folder in (self.home, self.work / "state"):
             shutil.rmtree(folder, ignore_errors=True)
         shutil.copytree(self.template, self.home)
+        # A new file for each run: the ssh of a command that was killed can outlive it.
+        self.runs += 1
+        self.host_changes = self.work / f"changes-{self.runs}"
         self.host_changes.write_text("")
 
     def environment(self, home):
         return {"HOME": str(home), "TMPDIR": str(home), "XDG_STATE_HOME": str(self.work / "state"), "TERM": "xterm",
-                "PATH": f"{HERE}:{os.environ['PATH']}", "DRY_RUN_HOSTS": str(self.work / "hosts.json")}
+                "PATH": f"{HERE}:{os.environ['PATH']}", "DRY_RUN_HOSTS": str(self.work / "hosts.json"),
+                "DRY_RUN_CHANGES": str(self.host_changes)}
 
     def _management_port(self):
         return self.nodes[0]["management_port"]
