@@ -36,6 +36,9 @@ def named_in(plan):
             yield from ((one["key"], one["name"]) for one in document.get("differences", ()) if one["impact"] != "note")
             yield from ((reason["key"], queue["name"]) for queue in document.get("queues", ())
                         if isinstance(queue, dict) for reason in queue.get("reasons", ()))
+            notes = "\n".join(document.get("notes", ()))  # of a restore
+            if "clients that declare these quorum queues as classic ones are refused" in notes:
+                yield from (("declare", name) for name in re.findall(r'queue "(.+?)" in vhost .* becomes a quorum queue', notes))
 
 
 class User:
