@@ -18,7 +18,7 @@ struct AgentOptions {
 base::ExitCode attend(Context& context, AgentOptions const& options)
 {
     auto& console = context.console;
-    auto const dial = cluster::make_dial(context.settings(), context.credentials(), "bench agent");
+    auto const dial = client::make_dial(context.settings(), context.credentials(), "bench agent");
     agents::AgentWorld const world{.reach = {context.settings(), dial, context.clock},
                                    .stop = context.stop,
                                    .note = [&console](std::string const& text) { console.note(text); }};

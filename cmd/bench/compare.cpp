@@ -63,7 +63,7 @@ std::string set_queue_type(Variant& variant, std::string const& value)
 {
     std::vector<std::string> words;
     for (auto const type :
-         {trial::QueueType::quorum, trial::QueueType::classic, trial::QueueType::mirrored, trial::QueueType::stream}) {
+         {workload::QueueType::quorum, workload::QueueType::classic, workload::QueueType::mirrored, workload::QueueType::stream}) {
         words.emplace_back(to_string(type));
         if (value == words.back()) {
             variant.load.queue.type = type;
@@ -119,10 +119,10 @@ std::vector<Variant> variants_of(CompareOptions const& options)
 /// The clusters of the configuration file that are compared, by name.
 using Clusters = std::map<std::string, session::OtherCluster>;
 
-trial::Target target_of(Context& context, Clusters& clusters, std::string const& name)
+workload::Target target_of(Context& context, Clusters& clusters, std::string const& name)
 {
     if (name.empty()) {
-        return trial::target_of(context);
+        return workload::target_of(context);
     }
     auto& cluster = clusters.at(name);
     return {cluster.settings(), cluster.credentials(), context.console,

@@ -38,7 +38,7 @@ struct ConnectionsOptions {
 };
 
 /// Says beforehand what cannot go well.
-void warn_of_limits(Context& context, std::size_t count, trial::Nodes const& brokers)
+void warn_of_limits(Context& context, std::size_t count, workload::Nodes const& brokers)
 {
     auto const& addresses = context.settings().nodes;
     auto const each = count / addresses.size();
@@ -88,7 +88,7 @@ public:
                          .rate = static_cast<double>(options.rate),
                          .churn = static_cast<double>(options.churn)},
                         context.settings(),
-                        cluster::make_dial(context.settings(), context.credentials(), "bench connections"),
+                        client::make_dial(context.settings(), context.credentials(), "bench connections"),
                         context.clock)
     {
     }
@@ -127,13 +127,13 @@ private:
     }
 
     /// While the connections are kept; after a stop too.
-    trial::Nodes ask_nodes()
+    workload::Nodes ask_nodes()
     {
         m_context.console.progress("querying the nodes' memory use");
         auto const now = m_context.clock.now();
         auto const by = m_context.stop.requested() ? now + k_hurry : std::max(now + k_hurry, m_deadline);
         auto nodes = std::async(std::launch::async, [this, by, now] {
-            return trial::ask_nodes(m_context, m_never, std::min(now + k_memory_time, by));
+            return workload::ask_nodes(m_context, m_never, std::min(now + k_memory_time, by));
         });
         while (nodes.wait_for(0s) != std::future_status::ready) {
             m_connections.tend(m_context.clock.now() + 10ms);
@@ -161,7 +161,7 @@ ExitCode open_connections(Context& context, ConnectionsOptions const& options)
     console.progress("querying the nodes' memory use");
     ConnectionsReport report;
     auto const time = context.settings().deadline;
-    report.before = trial::ask_nodes(context, context.stop,
+    report.before = workload::ask_nodes(context, context.stop,
                                      context.clock.now() +
                                          std::min<base::Duration>(k_memory_time, time.value_or(2 * k_memory_time) / 2));
     warn_of_limits(context, options.count, report.before);

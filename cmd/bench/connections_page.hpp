@@ -1,6 +1,6 @@
 #pragma once
 
-#include "trial/nodes.hpp"
+#include "workload/nodes.hpp"
 
 #include "base/process.hpp"
 #include "bench/connections_result.hpp"
@@ -16,8 +16,8 @@ namespace rmqha::cmd {
 /// What `bench connections` has found.
 struct ConnectionsReport {
     bench::ConnectionsResult result;
-    trial::Nodes before; ///< any was opened
-    trial::Nodes with;   ///< them
+    workload::Nodes before; ///< any was opened
+    workload::Nodes with;   ///< them
     base::Usage client;
 };
 

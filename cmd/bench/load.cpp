@@ -70,7 +70,7 @@ bench::Load load_of(BenchLoadOptions const& options, std::vector<std::string> co
     load.consuming = {.run = run,
                       .ack_every = options.no_ack ? 0 : options.ack,
                       .prefetch = options.prefetch,
-                      .streams = options.queue.type == trial::QueueType::stream};
+                      .streams = options.queue.type == workload::QueueType::stream};
     return load;
 }
 
@@ -106,7 +106,7 @@ std::vector<bench::Setting> settings_of(BenchLoadOptions const& options, bench::
 /// What the nodes that were connected to say of themselves. Thread-safe.
 class Brokers {
 public:
-    cluster::Dial watch(cluster::Dial dial)
+    client::Dial watch(client::Dial dial)
     {
         return
             [this, dial = std::move(dial)](config::Node const& node, base::TimePoint deadline, base::Stop const& stop) {
@@ -174,7 +174,7 @@ void check(BenchLoadOptions const& options)
                                 options.ack, options.prefetch),
                     "Set --ack to at most --prefetch.");
     }
-    if (options.queue.type == trial::QueueType::stream && (options.no_ack || options.prefetch == 0)) {
+    if (options.queue.type == workload::QueueType::stream && (options.no_ack || options.prefetch == 0)) {
         throw Error(ExitCode::usage, "streams require acknowledgements and a prefetch limit",
                     "Omit --no-ack, and set --prefetch to at least 1.");
     }
@@ -199,13 +199,13 @@ void check(BenchLoadOptions const& options)
     load_of(options, {""}); // reads sizes and rates
 }
 
-bench::Result run_load(trial::Target const& target, BenchLoadOptions const& options, BenchObserver const& observer)
+bench::Result run_load(workload::Target const& target, BenchLoadOptions const& options, BenchObserver const& observer)
 {
     auto& console = target.console;
     Brokers brokers;
-    auto const dial = brokers.watch(cluster::make_dial(target.settings, target.credentials, "bench"));
+    auto const dial = brokers.watch(client::make_dial(target.settings, target.credentials, "bench"));
     auto const phase = [&](std::string const& text) { console.progress(text); };
-    trial::Queues queues(target, options.queue);
+    workload::Queues queues(target, options.queue);
     auto const load = load_of(options, queues.names());
     std::optional<agents::Crew> crew;
     if (options.agents > 0) {
@@ -255,10 +255,10 @@ void require_in_time(bench::Result const& result)
 void add_bench_kind(Command command, BenchLoadOptions& options)
 {
     command.add_choice("-t,--queue-type", options.queue.type,
-                       {{"quorum", trial::QueueType::quorum},
-                        {"classic", trial::QueueType::classic},
-                        {"mirrored", trial::QueueType::mirrored},
-                        {"stream", trial::QueueType::stream}},
+                       {{"quorum", workload::QueueType::quorum},
+                        {"classic", workload::QueueType::classic},
+                        {"mirrored", workload::QueueType::mirrored},
+                        {"stream", workload::QueueType::stream}},
                        "type of the temporary queues (default quorum)");
     auto const window = command.add_number("-w,--window", options.window, {.low = 1, .high = 1'000'000},
                                            "unconfirmed messages in flight per producer (default 1000)");

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "trial/queues.hpp"
+#include "workload/queues.hpp"
 
 #include "agents/post.hpp"
 #include "bench/body_sizes.hpp"
@@ -20,7 +20,7 @@ class Command;
 struct BenchLoadOptions {
     std::size_t producers = 1;
     std::size_t consumers = 1;
-    trial::QueueOptions queue;
+    workload::QueueOptions queue;
     bool in_turn = false; ///< each producer publishes to all queues in turn
     std::string size = "100";
     std::optional<std::string> rate;     ///< of all producers together
@@ -63,7 +63,7 @@ struct BenchObserver {
 
 /// Makes the queues, runs the load, and removes them. Progress is told on the target's console. Throws base::Error;
 /// Interrupted when stopped before anything was published: later, what there is by then is the result.
-bench::Result run_load(trial::Target const& target, BenchLoadOptions const& options,
+bench::Result run_load(workload::Target const& target, BenchLoadOptions const& options,
                        BenchObserver const& observer = {});
 
 /// Throws Error(timeout) when the target's deadline has cut the load short.

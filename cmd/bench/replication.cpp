@@ -3,8 +3,8 @@
 #include "cmd/bench/replication_page.hpp"
 #include "cmd/cli/options.hpp"
 #include "cmd/cli/runner.hpp"
-#include "trial/mirror_policy.hpp"
-#include "trial/new_replica.hpp"
+#include "workload/mirror_policy.hpp"
+#include "workload/new_replica.hpp"
 
 #include "base/error.hpp"
 #include "base/stop.hpp"
@@ -23,7 +23,7 @@ using base::ExitCode;
 namespace {
 
 struct ReplicationOptions {
-    trial::QueueType type = trial::QueueType::quorum;
+    workload::QueueType type = workload::QueueType::quorum;
     std::uint64_t depth = 100'000;
     std::string size = "1kB";
     std::size_t rounds = 3;
@@ -42,15 +42,15 @@ BenchLoadOptions filling(ReplicationOptions const& options, std::string const& q
 }
 
 /// One round, with a queue of its own.
-void measure(Context& context, ReplicationOptions const& options, trial::Target const& target,
+void measure(Context& context, ReplicationOptions const& options, workload::Target const& target,
              bench::Replication& replication)
 {
-    bool const quorum = options.type == trial::QueueType::quorum;
-    trial::Queues const queues(target, {.type = quorum ? trial::QueueType::quorum : trial::QueueType::classic,
+    bool const quorum = options.type == workload::QueueType::quorum;
+    workload::Queues const queues(target, {.type = quorum ? workload::QueueType::quorum : workload::QueueType::classic,
                                         .members = quorum ? std::optional(1) : std::nullopt});
     auto const& queue = queues.names().front();
     auto const runner = make_runner(context);
-    trial::NewReplica replica(context, *runner, {.type = options.type, .queue = queue, .deadline = target.deadline});
+    workload::NewReplica replica(context, *runner, {.type = options.type, .queue = queue, .deadline = target.deadline});
     if (replication.rounds.empty()) {
         replica.rehearse();
     }
@@ -72,9 +72,9 @@ void measure(Context& context, ReplicationOptions const& options, trial::Target 
 ExitCode replicate(Context& context, ReplicationOptions const& options)
 {
     check(filling(options, ""));
-    auto const target = trial::target_of(context);
-    if (options.type == trial::QueueType::mirrored) {
-        trial::MirrorPolicy::require_mirroring(target);
+    auto const target = workload::target_of(context);
+    if (options.type == workload::QueueType::mirrored) {
+        workload::MirrorPolicy::require_mirroring(target);
     }
     auto& console = context.console;
     bench::Replication replication{.queue_type = std::string(to_string(options.type)),
@@ -111,7 +111,7 @@ void add_bench_replication(Command bench)
     auto const command =
         bench.add_command("replication", "Measure how long a new replica of a queue takes to catch up");
     command.add_choice("-t,--queue-type", options->type,
-                       {{"quorum", trial::QueueType::quorum}, {"mirrored", trial::QueueType::mirrored}},
+                       {{"quorum", workload::QueueType::quorum}, {"mirrored", workload::QueueType::mirrored}},
                        "queue type: a quorum queue gets a second member, a classic queue a mirror (default quorum)");
     command.add_number("--depth", options->depth, {.low = 1}, "messages in the queue (default 100000)");
     command.add_text("-s,--size", options->size, "SIZE",

@@ -111,7 +111,7 @@ ExitCode run(Context& context, RunOptions const& options)
     }
     auto& console = context.console;
     Lines lines(options.csv, console);
-    auto const target = trial::target_of(context);
+    auto const target = workload::target_of(context);
     auto const result =
         run_load(target, options.load, {.interval = [&](bench::Interval const& interval) { lines.add(interval); }});
     if (context.wants_table()) {

@@ -4,7 +4,7 @@
 #include "cmd/cli/options.hpp"
 #include "cmd/cli/runner.hpp"
 #include "cmd/failover/drill_question.hpp"
-#include "trial/usage.hpp"
+#include "workload/usage.hpp"
 
 #include "base/error.hpp"
 #include "base/units.hpp"
@@ -47,7 +47,7 @@ public:
     Watch& operator=(Watch const&) = delete;
     ~Watch() { end(); }
 
-    trial::UsageSampler const& end()
+    workload::UsageSampler const& end()
     {
         m_over.request();
         if (m_thread.joinable()) {
@@ -72,15 +72,15 @@ private:
 
     base::Clock& m_clock;
     base::Stop m_over;
-    trial::UsageSampler m_usage;
+    workload::UsageSampler m_usage;
     std::thread m_thread;
 };
 
 /// In words, what has grown by more than it may, or is not known.
-std::vector<std::string> grown(trial::UsageSampler const& usage, double growth_max)
+std::vector<std::string> grown(workload::UsageSampler const& usage, double growth_max)
 {
     auto grown = bench::grown_memory(usage.usages(), growth_max);
-    if (std::ranges::all_of(usage.usages(), [](auto const& one) { return one.who == trial::UsageSampler::k_client; })) {
+    if (std::ranges::all_of(usage.usages(), [](auto const& one) { return one.who == workload::UsageSampler::k_client; })) {
         grown.push_back(fmt::format("memory use of the nodes is not known: {}",
                                     usage.problem().empty() ? "the run was too short" : usage.problem()));
     }
@@ -118,7 +118,7 @@ ExitCode stress(Context& context, StressOptions const& options)
     Watch watch(context);
     drill::RandomFaults faults(context, {.kinds = kinds, .every = options.fault_every, .hold = options.fault_hold},
                                kinds.empty() ? nullptr : make_runner(context));
-    auto const target = trial::target_of(context);
+    auto const target = workload::target_of(context);
     // What is left can be read from all nodes once no fault is there any more.
     report.result = run_load(target, options.load, {.published = [&] { faults.end(); }});
     auto const& usage = watch.end();

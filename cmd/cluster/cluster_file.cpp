@@ -60,7 +60,7 @@ void require_one_line(std::string const& place, std::string const& key, std::str
     }
 }
 
-void read_cluster_table(config::Source const& source, members::Blueprint& blueprint)
+void read_cluster_table(config::Source const& source, membership::Blueprint& blueprint)
 {
     std::vector<std::string> const known{"name", "plugins", "partition_handling"};
     for (auto const& [key, values] : source.values) {
@@ -78,9 +78,9 @@ void read_cluster_table(config::Source const& source, members::Blueprint& bluepr
     }
 }
 
-members::Blueprint blueprint_of(config::ContextEntry const& entry)
+membership::Blueprint blueprint_of(config::ContextEntry const& entry)
 {
-    members::Blueprint blueprint;
+    membership::Blueprint blueprint;
     for (auto const& [table, source] : entry.commands) {
         if (table == "cluster") {
             read_cluster_table(source, blueprint);

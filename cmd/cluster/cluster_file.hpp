@@ -1,7 +1,7 @@
 #pragma once
 
 #include "cmd/cli/command.hpp"
-#include "members/blueprint.hpp"
+#include "membership/blueprint.hpp"
 
 #include <memory>
 #include <string>
@@ -18,12 +18,12 @@ public:
 
     /// The command's, with the file's nodes in force; the command's own when the file names none.
     Context& context() { return m_own ? *m_own : m_outer; }
-    members::Blueprint const& blueprint() const noexcept { return m_blueprint; }
+    membership::Blueprint const& blueprint() const noexcept { return m_blueprint; }
 
 private:
     Context& m_outer;
     std::unique_ptr<Context> m_own;
-    members::Blueprint m_blueprint;
+    membership::Blueprint m_blueprint;
 };
 
 /// Throws Error(usage) for nodes in containers: their files come from an image or a manifest, and would be gone with

@@ -2,8 +2,8 @@
 
 #include "cmd/cli/runner.hpp"
 #include "cmd/cluster/cluster_file.hpp"
-#include "members/comparison.hpp"
-#include "members/forming.hpp"
+#include "membership/comparison.hpp"
+#include "membership/forming.hpp"
 
 #include "base/units.hpp"
 #include "output/or_null.hpp"
@@ -21,16 +21,16 @@ namespace {
 constexpr base::milliseconds k_hosts_time = std::chrono::minutes(2); ///< when no --deadline says otherwise
 
 struct FileView {
-    members::Blueprint const& cluster;
+    membership::Blueprint const& cluster;
     std::string const& path;
-    std::vector<members::Comparison> rows;
+    std::vector<membership::Comparison> rows;
 
     std::size_t differences() const
     {
         return static_cast<std::size_t>(
             std::ranges::count_if(rows, [](auto const& row) { return row.found && !row.matches(); }));
     }
-    bool matches() const { return std::ranges::all_of(rows, &members::Comparison::matches); }
+    bool matches() const { return std::ranges::all_of(rows, &membership::Comparison::matches); }
 };
 
 std::string file_page(FileView const& view, output::Layout layout)
@@ -78,13 +78,13 @@ base::ExitCode show_beside_file(Context& outer, std::string const& path)
     procedure::World const world{
         .runner = *runner, .clock = context.clock, .stop = context.stop, .deadline = context.deadline(k_hosts_time)};
     recover::Lookout lookout(world);
-    auto const facts = members::look_for_form(cluster, lookout, world);
+    auto const facts = membership::look_for_form(cluster, lookout, world);
     for (auto const& node : facts.nodes.nodes) {
         if (!node.unreached.empty()) {
             context.console.warn(fmt::format("{}: {}", node.name, node.unreached));
         }
     }
-    FileView const view{cluster, path, members::compare(cluster, facts)};
+    FileView const view{cluster, path, membership::compare(cluster, facts)};
     if (context.wants_table()) {
         context.console.answer(file_page(view, context.console.layout()));
     } else {

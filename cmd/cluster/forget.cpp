@@ -32,7 +32,7 @@ struct ForgetOptions {
 };
 
 /// What the cluster's queues have on this node; why that is not known, when it is not.
-void add_queues(Context& context, members::ForgetFacts& facts)
+void add_queues(Context& context, membership::ForgetFacts& facts)
 {
     try {
         auto collecting = health::collect_options(context, {});
@@ -47,16 +47,16 @@ void add_queues(Context& context, members::ForgetFacts& facts)
         }
         facts.has_streams = std::ranges::count(*stop_facts.snapshot.queues, "stream", &health::Queue::type) > 0;
         facts.objections =
-            members::objections_to_leaving(std::move(stop_facts), facts.leaver, facts.nodes.node(facts.leaver).serves);
+            membership::objections_to_leaving(std::move(stop_facts), facts.leaver, facts.nodes.node(facts.leaver).serves);
     } catch (Error const& error) {
         facts.no_objections = error.what();
     }
 }
 
 /// Nodes that have just started leave gaps in what the cluster reports: those are waited out until `settled`.
-void add_settled_queues(Context& context, members::ForgetFacts& facts, base::TimePoint settled)
+void add_settled_queues(Context& context, membership::ForgetFacts& facts, base::TimePoint settled)
 {
-    auto const has_gaps = [](members::ForgetFacts const& seen) {
+    auto const has_gaps = [](membership::ForgetFacts const& seen) {
         return !seen.objections ||
                std::ranges::count(*seen.objections, health::Severity::unknown, &failover::Objection::severity) > 0;
     };
@@ -90,7 +90,7 @@ ExitCode forget_node(Context& context, ForgetOptions const& options)
     auto& console = context.console;
     std::optional<base::TimePoint> settled;
     auto const look = [&] {
-        members::ForgetFacts facts{
+        membership::ForgetFacts facts{
             .nodes = recover::look_at_all(*runner, nodes, context.clock.now() + 1min, context.clock, context.stop),
             .leaver = leaver};
         auto const& node = facts.nodes.node(leaver);
@@ -105,7 +105,7 @@ ExitCode forget_node(Context& context, ForgetOptions const& options)
         add_settled_queues(context, facts, *settled);
         return facts;
     };
-    auto const outcome = members::forget(
+    auto const outcome = membership::forget(
         look, {.force = options.force},
         {.runner = *runner,
          .clock = context.clock,

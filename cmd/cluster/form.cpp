@@ -4,7 +4,7 @@
 #include "cmd/cluster/commands.hpp"
 #include "cmd/cluster/members_page.hpp"
 #include "cmd/cluster/script.hpp"
-#include "members/forming.hpp"
+#include "membership/forming.hpp"
 #include "runner/make.hpp"
 
 #include "base/error.hpp"
@@ -135,13 +135,13 @@ ExitCode form_cluster(Context& outer, FormOptions const& options)
     auto const world = work.world([&](auto const& step) {
         return context.confirmed(fmt::format("{} {}, and lose {}", step.code, step.node, step.loss));
     });
-    members::JoinWanted const wanted{.discard_data = options.discard_data};
+    membership::JoinWanted const wanted{.discard_data = options.discard_data};
     auto const end = "formed of " + base::counted(cluster.nodes.size(), "node");
     if (context.dry_run() || !options.emit.empty()) {
-        return work.show_plan(members::plan_form(cluster, wanted, world), end, options.emit);
+        return work.show_plan(membership::plan_form(cluster, wanted, world), end, options.emit);
     }
     auto const locks = lock_nodes(context);
-    auto const outcome = members::form(cluster, wanted, world);
+    auto const outcome = membership::form(cluster, wanted, world);
     for (auto const& taken : outcome.taken) {
         if (taken.step.code == "settings") {
             context.console.note("settings of members take effect at their next start: rmqha cluster rolling-restart");
@@ -169,10 +169,10 @@ ExitCode dissolve_cluster(Context& outer, FormOptions const& options)
     });
     constexpr auto* k_end = "dissolved: its nodes are stopped and empty";
     if (context.dry_run() || !options.emit.empty()) {
-        return work.show_plan(members::plan_dissolve(nodes, world), k_end, options.emit);
+        return work.show_plan(membership::plan_dissolve(nodes, world), k_end, options.emit);
     }
     auto const locks = lock_nodes(context);
-    return work.show(members::dissolve(nodes, world), k_end);
+    return work.show(membership::dissolve(nodes, world), k_end);
 }
 
 } // namespace

@@ -89,7 +89,7 @@ ExitCode join_cluster(Context& context, JoinOptions const& options)
             replicas.emplace(MembersReport::Replicas{.wanted = queues_short_of(queues_of(context, peer), joiner)});
         }
     };
-    auto const outcome = members::join(
+    auto const outcome = membership::join(
         joiner, peer, {.discard_data = options.discard_data},
         {.runner = *runner,
          .clock = context.clock,

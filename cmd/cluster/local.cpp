@@ -7,8 +7,8 @@
 
 #include "base/file.hpp"
 #include "config/configuration.hpp"
-#include "provision/manifest.hpp"
-#include "provision/ports.hpp"
+#include "local/manifest.hpp"
+#include "local/ports.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -47,7 +47,7 @@ ExitCode up(Context& context, LocalOptions const& options)
         wanted.more_settings = read_settings(options.conf);
     }
     auto const start = context.clock.now();
-    auto const cluster = in_world(context, [&](auto const& world) { return provision::bring_up(wanted, world); });
+    auto const cluster = in_world(context, [&](auto const& world) { return local::bring_up(wanted, world); });
     context.console.answer(started_view(cluster, context.clock.now() - start, context.format()));
     return ExitCode::ok;
 }
@@ -55,7 +55,7 @@ ExitCode up(Context& context, LocalOptions const& options)
 /// False when there was no such cluster.
 bool take_down(Context& context, std::string const& name)
 {
-    bool const was_there = in_world(context, [&](auto const& world) { return provision::take_down(name, world); });
+    bool const was_there = in_world(context, [&](auto const& world) { return local::take_down(name, world); });
     if (was_there) {
         context.console.note(fmt::format("cluster \"{}\" is stopped and removed", name));
     }
@@ -67,11 +67,11 @@ ExitCode down(Context& context, LocalOptions const& options)
     if (!options.all) {
         auto const name = cluster_name(context, options.name);
         if (!take_down(context, name)) {
-            provision::require_manifest(name); // throws what names the clusters there are
+            local::require_manifest(name); // throws what names the clusters there are
         }
         return ExitCode::ok;
     }
-    auto const names = provision::cluster_names();
+    auto const names = local::cluster_names();
     // Scripts that clean up after themselves have no terminal, and know what they do.
     auto const losses = ::isatty(STDIN_FILENO) == 1 ? losses_of(context, names) : "";
     if (!losses.empty() && !context.confirmed(fmt::format("remove {}", losses))) {
@@ -91,7 +91,7 @@ ExitCode down(Context& context, LocalOptions const& options)
 }
 
 /// What a local cluster's members say of each other; empty when not all of them answer, or another context is in force.
-nlohmann::ordered_json members_of_local(Context& context, provision::ClusterStatus const& status)
+nlohmann::ordered_json members_of_local(Context& context, local::ClusterStatus const& status)
 {
     auto const* const entry = context.configuration().context();
     bool const in_force = entry != nullptr && entry->local && entry->name == status.cluster.name;
@@ -109,20 +109,20 @@ ExitCode status(Context& context, LocalOptions const& options)
     if (!means_local_cluster(context, options.name)) {
         return show_members(context);
     }
-    auto const cluster = provision::require_manifest(cluster_name(context, options.name));
-    auto const status = in_world(context, [&](auto const& world) { return provision::status_of(cluster, world); });
+    auto const cluster = local::require_manifest(cluster_name(context, options.name));
+    auto const status = in_world(context, [&](auto const& world) { return local::status_of(cluster, world); });
     context.console.answer(status_view(status, context.format(), context.console, members_of_local(context, status)));
     return status.whole() ? ExitCode::ok : ExitCode::no;
 }
 
 ExitCode list(Context& context, LocalOptions const& /*none*/)
 {
-    std::vector<provision::ClusterStatus> clusters;
-    for (auto const& name : provision::cluster_names()) {
+    std::vector<local::ClusterStatus> clusters;
+    for (auto const& name : local::cluster_names()) {
         try {
-            if (auto const cluster = provision::load_manifest(name)) {
+            if (auto const cluster = local::load_manifest(name)) {
                 clusters.push_back(
-                    in_world(context, [&](auto const& world) { return provision::status_of(*cluster, world); }));
+                    in_world(context, [&](auto const& world) { return local::status_of(*cluster, world); }));
             } else {
                 context.console.warn(fmt::format("cluster \"{}\" was never started; remove what is left of it: "
                                                  "rmqha cluster down --name {}",
@@ -143,7 +143,7 @@ void add_up(LocalGroup const& group)
     group.add_name(sub);
     sub.add_number("--nodes", wanted.nodes, {.low = 1, .high = 9}, "Number of nodes, 1 to 9 (default 3)");
     sub.add_number("--base-port", wanted.base_port,
-                   {.low = provision::k_lowest_base_port, .high = provision::k_highest_base_port},
+                   {.low = local::k_lowest_base_port, .high = local::k_highest_base_port},
                    "First of 120 ports to choose from (default: a free range)");
     sub.add_text("--plugins", wanted.plugins, "A,B",
                  "Plugins to enable besides rabbitmq_management and rabbitmq_prometheus")

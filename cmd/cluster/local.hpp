@@ -5,7 +5,7 @@
 #include "cmd/cluster/views.hpp"
 
 #include "http/transport.hpp"
-#include "provision/local.hpp"
+#include "local/local.hpp"
 
 #include <memory>
 #include <optional>
@@ -16,7 +16,7 @@ namespace rmqha::cmd {
 
 /// Of the commands for clusters on this machine.
 struct LocalOptions {
-    provision::UpOptions up;
+    local::UpOptions up;
     std::optional<std::string> name;
     base::milliseconds wait = std::chrono::minutes(3);
     std::string conf; ///< file
@@ -30,13 +30,13 @@ struct LocalOptions {
 /// When a command that begins now must have ended. What a context says of that is for questions to its own nodes.
 base::TimePoint deadline_of_local(Context& context);
 
-/// Runs `act` with the world that src/provision acts in; boot progress goes to the console.
+/// Runs `act` with the world that src/local acts in; boot progress goes to the console.
 template <typename Act>
 auto in_world(Context& context, Act const& act)
 {
     auto const transport = http::make_curl_transport();
     BootView boot(context.console);
-    provision::World const world{context.clock,
+    local::World const world{context.clock,
                                  context.stop,
                                  *transport,
                                  [&](auto const& progress) { boot.show(progress); },

@@ -2,7 +2,7 @@
 #include "cmd/cluster/name.hpp"
 
 #include "base/process.hpp"
-#include "provision/manifest.hpp"
+#include "local/manifest.hpp"
 
 #include <fmt/format.h>
 
@@ -15,11 +15,11 @@ using base::ExitCode;
 
 namespace {
 
-std::vector<provision::LocalNode*> nodes_named(provision::LocalCluster& cluster, std::vector<std::string> const& words)
+std::vector<local::LocalNode*> nodes_named(local::LocalCluster& cluster, std::vector<std::string> const& words)
 {
-    std::vector<provision::LocalNode*> nodes;
+    std::vector<local::LocalNode*> nodes;
     for (auto const& word : words) {
-        auto* const node = &provision::find_node(cluster, word);
+        auto* const node = &local::find_node(cluster, word);
         if (std::ranges::find(nodes, node) == nodes.end()) {
             nodes.push_back(node);
         }
@@ -29,9 +29,9 @@ std::vector<provision::LocalNode*> nodes_named(provision::LocalCluster& cluster,
 
 ExitCode kill(Context& context, LocalOptions const& options)
 {
-    auto cluster = provision::require_manifest(cluster_name(context, options.name));
+    auto cluster = local::require_manifest(cluster_name(context, options.name));
     for (auto const* const node : nodes_named(cluster, options.words)) {
-        in_world(context, [&](auto const& world) { provision::kill_node(cluster, *node, world); });
+        in_world(context, [&](auto const& world) { local::kill_node(cluster, *node, world); });
         context.console.note(fmt::format("{} is killed", node->name));
     }
     return ExitCode::ok;
@@ -39,9 +39,9 @@ ExitCode kill(Context& context, LocalOptions const& options)
 
 ExitCode pause(Context& context, LocalOptions const& options)
 {
-    auto cluster = provision::require_manifest(cluster_name(context, options.name));
+    auto cluster = local::require_manifest(cluster_name(context, options.name));
     for (auto const* const node : nodes_named(cluster, options.words)) {
-        in_world(context, [&](auto const& world) { provision::pause_node(cluster, *node, world); });
+        in_world(context, [&](auto const& world) { local::pause_node(cluster, *node, world); });
         context.console.note(fmt::format("{} is paused", node->name));
     }
     return ExitCode::ok;
@@ -49,9 +49,9 @@ ExitCode pause(Context& context, LocalOptions const& options)
 
 ExitCode resume(Context& context, LocalOptions const& options)
 {
-    auto cluster = provision::require_manifest(cluster_name(context, options.name));
+    auto cluster = local::require_manifest(cluster_name(context, options.name));
     for (auto const* const node : nodes_named(cluster, options.words)) {
-        provision::resume_node(cluster, *node);
+        local::resume_node(cluster, *node);
         context.console.note(fmt::format("{} is resumed", node->name));
     }
     return ExitCode::ok;
@@ -59,11 +59,11 @@ ExitCode resume(Context& context, LocalOptions const& options)
 
 ExitCode stop(Context& context, LocalOptions const& options)
 {
-    auto cluster = provision::require_manifest(cluster_name(context, options.name));
+    auto cluster = local::require_manifest(cluster_name(context, options.name));
     auto const nodes = nodes_named(cluster, options.words);
     in_world(context, [&](auto const& world) { // one for all of them: they share the deadline
         for (auto* const node : nodes) {
-            provision::stop_node(cluster, *node, world);
+            local::stop_node(cluster, *node, world);
             context.console.note(fmt::format("{} is stopped", node->name));
         }
     });
@@ -72,10 +72,10 @@ ExitCode stop(Context& context, LocalOptions const& options)
 
 ExitCode restart(Context& context, LocalOptions const& options)
 {
-    auto cluster = provision::require_manifest(cluster_name(context, options.name));
+    auto cluster = local::require_manifest(cluster_name(context, options.name));
     auto const nodes = nodes_named(cluster, options.words);
-    provision::RestartOptions const how{!options.no_wait, options.wait};
-    in_world(context, [&](auto const& world) { provision::restart_nodes(cluster, nodes, how, world); });
+    local::RestartOptions const how{!options.no_wait, options.wait};
+    in_world(context, [&](auto const& world) { local::restart_nodes(cluster, nodes, how, world); });
     for (auto const* const node : nodes) {
         context.console.note(
             fmt::format("{} {}", node->name, options.no_wait ? "is starting" : "accepts clients again"));
@@ -85,20 +85,20 @@ ExitCode restart(Context& context, LocalOptions const& options)
 
 ExitCode ctl(Context& context, LocalOptions const& options)
 {
-    auto cluster = provision::require_manifest(cluster_name(context, options.name));
+    auto cluster = local::require_manifest(cluster_name(context, options.name));
     auto words = options.words;
     auto const* node = &cluster.nodes.front();
     if (options.node.starts_with("rabbitmq")) {
         words.insert(words.begin(), options.node);
     } else {
-        node = &provision::find_node(cluster, options.node);
+        node = &local::find_node(cluster, options.node);
     }
     if (words.empty()) {
         throw Error(ExitCode::usage, "no tool named",
                     "Write it after \"--\": rmqha cluster ctl 2 -- rabbitmqctl cluster_status");
     }
     auto const status =
-        base::run_attached(provision::command_of_tool(cluster, *node, words), deadline_of_local(context), context.stop);
+        base::run_attached(local::command_of_tool(cluster, *node, words), deadline_of_local(context), context.stop);
     return static_cast<ExitCode>(status); // the tool's own; sysexits.h as ours are
 }
 

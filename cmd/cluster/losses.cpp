@@ -4,8 +4,8 @@
 
 #include "base/units.hpp"
 #include "http/transport.hpp"
-#include "provision/manifest.hpp"
-#include "provision/probe.hpp"
+#include "local/manifest.hpp"
+#include "local/probe.hpp"
 
 #include <fmt/format.h>
 
@@ -20,9 +20,9 @@ std::string losses_of(Context& context, std::vector<std::string> const& names)
     auto const transport = http::make_curl_transport();
     for (auto const& name : names) {
         try {
-            auto const cluster = provision::load_manifest(name);
+            auto const cluster = local::load_manifest(name);
             auto const queues =
-                cluster ? provision::queues_of(*cluster, *transport, context.clock.now() + k_patience, context.stop)
+                cluster ? local::queues_of(*cluster, *transport, context.clock.now() + k_patience, context.stop)
                         : std::uint64_t{0}; // it never started
             if (queues != std::uint64_t{0}) {
                 losses.push_back(

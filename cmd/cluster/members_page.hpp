@@ -1,7 +1,7 @@
 #pragma once
 
 #include "cmd/cluster/script.hpp"
-#include "members/procedure.hpp"
+#include "membership/procedure.hpp"
 
 #include <nlohmann/json_fwd.hpp>
 

@@ -5,7 +5,7 @@
 #include "base/error.hpp"
 #include "base/file.hpp"
 #include "config/configuration.hpp"
-#include "provision/manifest.hpp"
+#include "local/manifest.hpp"
 
 #include <fmt/format.h>
 
@@ -63,7 +63,7 @@ bool means_local_cluster(Context& context, std::optional<std::string> const& giv
     }
     if (entry != nullptr) {
         bool const chosen = !configuration.given_context().empty() || base::environment("RMQHA_CONTEXT");
-        return !chosen && provision::load_manifest("local").has_value();
+        return !chosen && local::load_manifest("local").has_value();
     }
     try {
         return configuration.text("node").empty() && configuration.text("uri").empty();

@@ -6,8 +6,8 @@
 #include "runner/ssh.hpp"
 
 #include "failover/named_node.hpp"
-#include "provision/manifest.hpp"
-#include "provision/plan.hpp"
+#include "local/manifest.hpp"
+#include "local/plan.hpp"
 
 #include <fmt/format.h>
 
@@ -19,8 +19,8 @@ std::string node_meant(Context& context, std::vector<std::string> const& names, 
 {
     auto const& settings = context.settings();
     if (runs_local_cluster(context)) {
-        auto cluster = provision::require_manifest(settings.context);
-        return provision::find_node(cluster, word).name;
+        auto cluster = local::require_manifest(settings.context);
+        return local::find_node(cluster, word).name;
     }
     constexpr auto* k_letters = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_-.@";
     if (word.empty() || word.starts_with('-') || word.find_first_not_of(k_letters) != std::string::npos) {

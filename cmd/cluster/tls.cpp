@@ -10,9 +10,9 @@
 #include "base/error.hpp"
 #include "base/file.hpp"
 #include "base/units.hpp"
+#include "local/certificates.hpp"
 #include "management/users.hpp"
 #include "output/table.hpp"
-#include "provision/certificates.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -53,16 +53,16 @@ public:
 
     std::vector<MadeFile> make()
     {
-        provision::CertificateFiles const authority{.certificate = k_authority, .key = k_authority_key};
+        local::CertificateFiles const authority{.certificate = k_authority, .key = k_authority_key};
         require_key(authority);
         make_one(authority, false,
-                 provision::authority_command("authority of " + m_options.hosts.front(), authority, m_options.folder));
+                 local::authority_command("authority of " + m_options.hosts.front(), authority, m_options.folder));
         for (auto const& host : m_options.hosts) {
-            provision::CertificateFiles const files{.certificate = host + "/cert.pem", .key = host + "/key.pem"};
+            local::CertificateFiles const files{.certificate = host + "/cert.pem", .key = host + "/key.pem"};
             std::vector<std::string> names{host, "localhost", "127.0.0.1"}; // also for tools on the host itself
             names.insert(names.end(), m_options.names.begin(), m_options.names.end());
             make_one(files, m_options.renew,
-                     provision::certificate_command({.name = host,
+                     local::certificate_command({.name = host,
                                                      .hosts = names,
                                                      .authority = authority,
                                                      .files = files,
@@ -76,7 +76,7 @@ private:
     fs::path path_of(std::string const& file) const { return fs::path(m_options.folder) / file; }
 
     /// An authority whose key is kept elsewhere signs nothing here, and a new one would replace it everywhere.
-    void require_key(provision::CertificateFiles const& authority) const
+    void require_key(local::CertificateFiles const& authority) const
     {
         if (fs::exists(path_of(authority.certificate)) && !fs::exists(path_of(authority.key))) {
             throw Error(
@@ -86,13 +86,13 @@ private:
         }
     }
 
-    void make_one(provision::CertificateFiles const& files, bool again, base::Command const& command)
+    void make_one(local::CertificateFiles const& files, bool again, base::Command const& command)
     {
         bool const makes = again || !fs::exists(path_of(files.certificate)) || !fs::exists(path_of(files.key));
         m_files.push_back({files.certificate, makes});
         if (makes && !m_context.dry_run()) {
             base::make_folders(path_of(files.certificate).parent_path());
-            provision::make_certificate(command, m_context.clock.now() + 30s, m_context.stop);
+            local::make_certificate(command, m_context.clock.now() + 30s, m_context.stop);
         }
     }
 

@@ -13,13 +13,13 @@
 namespace rmqha::cmd {
 
 using nlohmann::ordered_json;
-using provision::NodeState;
+using local::NodeState;
 
 namespace {
 
 constexpr int k_schema_version = 1;
 
-ordered_json json_of(provision::LocalNode const& node)
+ordered_json json_of(local::LocalNode const& node)
 {
     ordered_json json{{"name", node.name},
                       {"host", "127.0.0.1"},
@@ -38,17 +38,17 @@ ordered_json json_of(provision::LocalNode const& node)
     return json;
 }
 
-ordered_json json_of(provision::NodeStatus const& status)
+ordered_json json_of(local::NodeStatus const& status)
 {
     auto json = json_of(status.node);
-    json["state"] = provision::to_string(status.state);
+    json["state"] = local::to_string(status.state);
     json["serves"] = status.serves;
     json["pid"] = status.node.pid != 0 ? ordered_json(status.node.pid) : ordered_json(nullptr);
     json["uptime_ms"] = status.node.pid != 0 ? ordered_json(status.uptime.count()) : ordered_json(nullptr);
     return json;
 }
 
-ordered_json json_of(provision::LocalCluster const& cluster)
+ordered_json json_of(local::LocalCluster const& cluster)
 {
     return {{"name", cluster.name},
             {"tls", cluster.tls},
@@ -58,11 +58,11 @@ ordered_json json_of(provision::LocalCluster const& cluster)
             {"chroot", cluster.server.chroot.empty() ? ordered_json(nullptr) : ordered_json(cluster.server.chroot)},
             {"plugins", cluster.plugins},
             {"folder", cluster.folder.string()},
-            {"context", (cluster.folder / provision::k_context_file).string()}};
+            {"context", (cluster.folder / local::k_context_file).string()}};
 }
 
 /// One word for a whole cluster.
-std::string state_of(provision::ClusterStatus const& status)
+std::string state_of(local::ClusterStatus const& status)
 {
     auto const gone = [](auto const& node) {
         return node.state == NodeState::dead || node.state == NodeState::stopped;
@@ -73,7 +73,7 @@ std::string state_of(provision::ClusterStatus const& status)
     return std::ranges::all_of(status.nodes, gone) ? "stopped" : "degraded";
 }
 
-ordered_json json_of(provision::ClusterStatus const& status)
+ordered_json json_of(local::ClusterStatus const& status)
 {
     auto json = json_of(status.cluster);
     json["state"] = state_of(status);
@@ -91,7 +91,7 @@ std::string text_of(ordered_json json, output::Format format)
     return output::to_text(versioned, format == output::Format::json);
 }
 
-output::Style style_of(provision::NodeStatus const& status)
+output::Style style_of(local::NodeStatus const& status)
 {
     switch (status.state) {
     case NodeState::running:
@@ -113,7 +113,7 @@ output::Style style_of(std::string const& cluster_state)
     return cluster_state == "stopped" ? output::Style::bad : output::Style::warning;
 }
 
-std::string server_of(provision::LocalCluster const& cluster)
+std::string server_of(local::LocalCluster const& cluster)
 {
     return cluster.server.chroot + cluster.server.home;
 }
@@ -122,14 +122,14 @@ std::string server_of(provision::LocalCluster const& cluster)
 
 BootView::BootView(output::Console& console) : m_console(console), m_rewrites(::isatty(STDERR_FILENO) == 1) {}
 
-void BootView::show(std::vector<provision::BootProgress> const& progress)
+void BootView::show(std::vector<local::BootProgress> const& progress)
 {
     std::string line;
     for (auto const& node : progress) {
-        auto const state = provision::to_string(node.state);
+        auto const state = local::to_string(node.state);
         line += fmt::format("{}{} {}", line.empty() ? "" : "  ", node.node, state);
         auto const [shown, first] = m_shown.try_emplace(node.node, node.state);
-        if (!m_rewrites && (first ? node.state != provision::BootState::starting : shown->second != node.state)) {
+        if (!m_rewrites && (first ? node.state != local::BootState::starting : shown->second != node.state)) {
             m_console.note(fmt::format("{} {}", node.node, state));
         }
         shown->second = node.state;
@@ -143,7 +143,7 @@ void BootView::warn(std::string const& text)
     m_console.warn(text);
 }
 
-std::string started_view(provision::LocalCluster const& cluster, base::Duration took, output::Format format)
+std::string started_view(local::LocalCluster const& cluster, base::Duration took, output::Format format)
 {
     if (format != output::Format::table) {
         auto json = json_of(cluster);
@@ -167,16 +167,16 @@ std::string started_view(provision::LocalCluster const& cluster, base::Duration 
     }
     if (cluster.tls) {
         text += fmt::format("authority {}, certificate of a client {}\n",
-                            (cluster.folder / provision::k_authority_file).string(),
-                            (cluster.folder / provision::k_client_certificate_file).string());
+                            (cluster.folder / local::k_authority_file).string(),
+                            (cluster.folder / local::k_client_certificate_file).string());
     }
-    text += fmt::format("user {}, password in {}\n", provision::k_user,
-                        (cluster.folder / provision::k_password_file).string());
+    text += fmt::format("user {}, password in {}\n", local::k_user,
+                        (cluster.folder / local::k_password_file).string());
     return text + fmt::format("use it:  rmqha --context {} connect\nstop it: rmqha cluster down --name {}\n",
                               cluster.name, cluster.name);
 }
 
-std::string status_view(provision::ClusterStatus const& status, output::Format format, output::Console const& console,
+std::string status_view(local::ClusterStatus const& status, output::Format format, output::Console const& console,
                         ordered_json const& more)
 {
     if (format != output::Format::table) {
@@ -200,7 +200,7 @@ std::string status_view(provision::ClusterStatus const& status, output::Format f
     for (auto const& one : status.nodes) {
         bool const lives = one.node.pid != 0;
         table.add({one.node.name,
-                   {std::string(provision::to_string(one.state)), style_of(one)},
+                   {std::string(local::to_string(one.state)), style_of(one)},
                    one.serves ? "yes" : "no",
                    lives ? std::to_string(one.node.pid) : "-",
                    std::to_string(one.node.ports.amqp),
@@ -211,7 +211,7 @@ std::string status_view(provision::ClusterStatus const& status, output::Format f
     return text + table.render(console.layout());
 }
 
-std::string list_view(std::vector<provision::ClusterStatus> const& clusters, output::Format format,
+std::string list_view(std::vector<local::ClusterStatus> const& clusters, output::Format format,
                       output::Console const& console)
 {
     if (format != output::Format::table) {

@@ -1,7 +1,7 @@
 #pragma once
 
+#include "local/local.hpp"
 #include "output/console.hpp"
-#include "provision/local.hpp"
 
 #include <nlohmann/json_fwd.hpp>
 
@@ -15,21 +15,21 @@ public:
     BootView& operator=(BootView const&) = delete;
     ~BootView() { m_console.clear_progress(); }
 
-    void show(std::vector<provision::BootProgress> const& progress);
+    void show(std::vector<local::BootProgress> const& progress);
     void warn(std::string const& text);
 
 private:
     output::Console& m_console;
     bool m_rewrites; ///< progress is shown: notes would say it twice
-    std::map<std::string, provision::BootState> m_shown;
+    std::map<std::string, local::BootState> m_shown;
 };
 
 /// The answers of `cluster up`, `status` and `list`, as text or JSON.
-std::string started_view(provision::LocalCluster const& cluster, base::Duration took, output::Format format);
+std::string started_view(local::LocalCluster const& cluster, base::Duration took, output::Format format);
 /// `more`: fields that the JSON has besides.
-std::string status_view(provision::ClusterStatus const& status, output::Format format, output::Console const& console,
+std::string status_view(local::ClusterStatus const& status, output::Format format, output::Console const& console,
                         nlohmann::ordered_json const& more);
-std::string list_view(std::vector<provision::ClusterStatus> const& clusters, output::Format format,
+std::string list_view(std::vector<local::ClusterStatus> const& clusters, output::Format format,
                       output::Console const& console);
 
 } // namespace rmqha::cmd

@@ -17,7 +17,7 @@ namespace rmqha::cmd {
 
 namespace {
 
-using cluster::Attempt;
+using client::Attempt;
 using nlohmann::ordered_json;
 using output::Align;
 using output::Style;
@@ -76,7 +76,7 @@ ordered_json to_json(Attempt const& attempt)
     return result;
 }
 
-std::string score_text(cluster::NodeScore const& score)
+std::string score_text(client::NodeScore const& score)
 {
     std::string text = std::to_string(score.score);
     for (auto const& deduction : score.deductions) {
@@ -129,8 +129,8 @@ base::ExitCode connect_once(Context& context, ConnectOptions const& options)
 {
     auto const deadline = deadline_after_login(context, k_connect_time);
     std::string why;
-    auto connector = make_connector(context, "connect", [&](cluster::ConnectionEvent const& event) {
-        if (event.kind == cluster::ConnectionEvent::Kind::connected) {
+    auto connector = make_connector(context, "connect", [&](client::ConnectionEvent const& event) {
+        if (event.kind == client::ConnectionEvent::Kind::connected) {
             why = event.text;
         }
     });
@@ -205,7 +205,7 @@ base::ExitCode probe_all(Context& context)
     if (up > 0) {
         return base::ExitCode::partial;
     }
-    throw cluster::error_of_failures(attempts);
+    throw client::error_of_failures(attempts);
 }
 
 base::ExitCode spread(Context& context, std::uint64_t count)

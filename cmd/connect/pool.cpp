@@ -4,7 +4,7 @@
 
 #include "base/process.hpp"
 #include "base/units.hpp"
-#include "cluster/pool.hpp"
+#include "client/pool.hpp"
 #include "output/json.hpp"
 #include "output/table.hpp"
 #include "output/text.hpp"
@@ -16,8 +16,8 @@ namespace rmqha::cmd {
 
 namespace {
 
-using cluster::PoolEvent;
-using cluster::PoolSummary;
+using client::PoolEvent;
+using client::PoolSummary;
 using nlohmann::ordered_json;
 using output::Align;
 
@@ -30,7 +30,7 @@ double milliseconds(base::Duration duration)
 
 ordered_json json_of(PoolEvent const& event)
 {
-    ordered_json json = {{"event", cluster::to_string(event.kind)},
+    ordered_json json = {{"event", client::to_string(event.kind)},
                          {"time", base::format_time(event.time)},
                          {"connection", event.number},
                          {"node", event.node.empty() ? ordered_json(nullptr) : ordered_json(event.node)},
@@ -63,7 +63,7 @@ std::string line_of(PoolEvent const& event)
     if (event.after) {
         text += fmt::format("{}after {}", text.empty() ? "" : ", ", base::format_duration(*event.after));
     }
-    auto const word = event.kind == PoolEvent::Kind::given_up ? "given up" : cluster::to_string(event.kind);
+    auto const word = event.kind == PoolEvent::Kind::given_up ? "given up" : client::to_string(event.kind);
     return fmt::format("{} {:<8} {:>4}  {}{}{}\n", base::format_time(event.time), word, event.number, event.node,
                        event.node.empty() || text.empty() ? "" : ": ", output::escaped(text));
 }
@@ -164,7 +164,7 @@ std::string progress_of(PoolSummary const& summary, std::optional<base::Duration
     return text;
 }
 
-void run(cluster::Pool& pool, Context& context, PoolPage& page, PoolOptions const& options)
+void run(client::Pool& pool, Context& context, PoolPage& page, PoolOptions const& options)
 {
     constexpr auto k_turn = std::chrono::milliseconds(200); // between looks at what to show
     auto& clock = context.clock;
@@ -201,9 +201,9 @@ base::ExitCode keep_pool(Context& context, PoolOptions const& options)
 {
     base::allow_open_files(options.size + k_other_files);
     PoolPage page(context);
-    cluster::Pool pool({.size = options.size, .endless = context.settings().connection_attempts == 0},
+    client::Pool pool({.size = options.size, .endless = context.settings().connection_attempts == 0},
                        {.make_connector =
-                            [&](base::Stop& stop, cluster::Observer also) {
+                            [&](base::Stop& stop, client::Observer also) {
                                 return make_quiet_connector(context, "connect", stop, std::move(also));
                             },
                         .clock = context.clock,

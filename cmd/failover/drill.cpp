@@ -62,7 +62,7 @@ std::vector<drill::FaultKind> faults_of(DrillOptions const& options)
 /// What can be known before anything is asked of the cluster.
 void check(DrillOptions const& options)
 {
-    if (options.queue.transient && options.queue.type == trial::QueueType::quorum) {
+    if (options.queue.transient && options.queue.type == workload::QueueType::quorum) {
         throw Error(ExitCode::usage, "--transient: a quorum queue is always durable", "Add --queue-type classic.");
     }
     if (!options.report.empty()) {
@@ -224,9 +224,9 @@ Option add_load(Command sub, DrillOptions& options)
 {
     auto& load = options.round.load;
     sub.add_choice("--queue-type", options.queue.type,
-                   {{"quorum", trial::QueueType::quorum},
-                    {"classic", trial::QueueType::classic},
-                    {"mirrored", trial::QueueType::mirrored}},
+                   {{"quorum", workload::QueueType::quorum},
+                    {"classic", workload::QueueType::classic},
+                    {"mirrored", workload::QueueType::mirrored}},
                    "type of the temporary queue to publish to (default quorum)");
     sub.add_flag("--transient", options.queue.transient, "make the classic or mirrored queue transient");
     sub.add_flag("--transient-messages", options.transient_messages, "publish transient messages");

@@ -1,8 +1,8 @@
 #include "cmd/cli/options.hpp"
 #include "cmd/monitor/commands.hpp"
 #include "cmd/monitor/diff_page.hpp"
-#include "moments/recording.hpp"
-#include "moments/taking.hpp"
+#include "recording/recording.hpp"
+#include "recording/taking.hpp"
 #include "session/connection.hpp"
 
 #include "base/units.hpp"
@@ -15,8 +15,8 @@ namespace rmqha::cmd {
 namespace {
 
 using base::ExitCode;
-using moments::Recording;
-using moments::When;
+using recording::Recording;
+using recording::When;
 
 constexpr base::milliseconds k_diff_time = std::chrono::seconds(10);
 
@@ -30,7 +30,7 @@ struct DiffOptions {
 /// The moment meant by `text`, or by `otherwise` when that is empty.
 When when_of(std::string const& option, std::string const& text, char const* otherwise, Context& context)
 {
-    auto const when = moments::parse_when(text.empty() ? otherwise : text, context.clock.wall());
+    auto const when = recording::parse_when(text.empty() ? otherwise : text, context.clock.wall());
     if (!when) {
         throw base::Error(ExitCode::usage, fmt::format("{}: \"{}\" is not a snapshot", option, text),
                           "Use first, last, a position (2, -2), a time (2026-01-31T12:00:00Z) or an age (90s, 2h).");
@@ -46,10 +46,10 @@ void tell_damage(Context& context, std::string const& path, Recording const& rec
     }
 }
 
-moments::Moment now(Context& context)
+recording::Moment now(Context& context)
 {
     auto const deadline = deadline_after_login(context, k_diff_time);
-    moments::Moments moments(context, {});
+    recording::Moments moments(context, {});
     auto moment = moments.take(deadline - health::k_last_words);
     if (auto const& why = moments.not_reached()) {
         throw base::Error(*why);
@@ -79,7 +79,7 @@ ExitCode diff(Context& context, DiffOptions const& options)
         comparison.after = second.moment(to);
         comparison.after_from = options.after;
     }
-    comparison.difference = moments::difference_of(comparison.before, comparison.after);
+    comparison.difference = recording::difference_of(comparison.before, comparison.after);
     auto& console = context.console;
     switch (context.format()) {
     case output::Format::table:

@@ -15,12 +15,12 @@ namespace rmqha::cmd {
 namespace {
 
 using Json = nlohmann::ordered_json;
-using moments::Change;
+using recording::Change;
 using output::Style;
 
 constexpr std::size_t k_most_of_a_kind = 20;
 
-std::string moment_text(char const* mark, moments::Moment const& moment, std::string const& from)
+std::string moment_text(char const* mark, recording::Moment const& moment, std::string const& from)
 {
     auto const name = moment.cluster.empty() ? moment.context : moment.cluster;
     return fmt::format("{} {}  {}{}: {} score {}\n", mark, base::format_time(moment.time),
@@ -28,7 +28,7 @@ std::string moment_text(char const* mark, moments::Moment const& moment, std::st
                        name.empty() ? "cluster" : output::escaped(name), output::escaped(moment.state), moment.score);
 }
 
-Json moment_json(moments::Moment const& moment, std::string const& from)
+Json moment_json(recording::Moment const& moment, std::string const& from)
 {
     return {{"time", base::format_time(moment.time)},
             {"from", from},

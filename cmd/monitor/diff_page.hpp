@@ -1,6 +1,6 @@
 #pragma once
 
-#include "moments/difference.hpp"
+#include "recording/difference.hpp"
 
 #include "output/layout.hpp"
 
@@ -11,11 +11,11 @@ namespace rmqha::cmd {
 
 /// Everything `monitor diff` has to tell; text and JSON are made of the same value.
 struct Comparison {
-    moments::Moment before;
-    moments::Moment after;
+    recording::Moment before;
+    recording::Moment after;
     std::string before_from; ///< the file, or "now"
     std::string after_from;
-    moments::Difference difference;
+    recording::Difference difference;
 };
 
 /// Both moments, then what changed, at most twenty of a kind. Pure.

@@ -26,7 +26,7 @@ Json end_to_end_json(health::EndToEnd const& probe)
     return json;
 }
 
-Json node_json(health::Node const& node, cluster::NodeScore const& score)
+Json node_json(health::Node const& node, client::NodeScore const& score)
 {
     Json deductions = Json::array();
     for (auto const& deduction : score.deductions) {

@@ -1,7 +1,7 @@
 #include "cmd/cli/options.hpp"
 #include "cmd/monitor/commands.hpp"
-#include "moments/recording.hpp"
-#include "moments/taking.hpp"
+#include "recording/recording.hpp"
+#include "recording/taking.hpp"
 
 #include <algorithm>
 #include <memory>
@@ -60,19 +60,19 @@ private:
                            : m_context.console.warn("recorded without all data: " + reason);
             m_reason = reason;
         }
-        auto const line = moments::to_line(moment);
+        auto const line = recording::to_line(moment);
         if (m_options.output.empty()) {
             m_context.console.answer(line);
             m_context.console.flush();
         } else {
-            moments::append_line(m_options.output, line);
+            recording::append_line(m_options.output, line);
         }
         ++m_written;
     }
 
     Context& m_context;
     RecordOptions const& m_options;
-    moments::Moments m_moments;
+    recording::Moments m_moments;
     std::int64_t m_written = 0;
     std::string m_reason; ///< why nobody answered the last time
 };

@@ -2,7 +2,7 @@
 
 #include "session/management.hpp"
 
-#include "cluster/connector.hpp"
+#include "client/connector.hpp"
 #include "health/snapshot.hpp"
 
 #include <optional>
@@ -33,7 +33,7 @@ private:
 
     Context& m_context;
     session::Management m_api;
-    std::optional<cluster::Attempt> m_attempt;
+    std::optional<client::Attempt> m_attempt;
     bool m_amqp_failed = false;
     bool m_api_failed = false;
 };

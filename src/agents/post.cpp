@@ -23,7 +23,7 @@ constexpr auto k_retry_delay = 200ms;
 
 } // namespace
 
-cluster::Connector Reach::connector(base::Stop& stop) const
+client::Connector Reach::connector(base::Stop& stop) const
 {
     return {settings, {.dial = dial, .clock = clock, .stop = stop}};
 }

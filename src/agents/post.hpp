@@ -2,7 +2,7 @@
 
 #include "base/fd.hpp"
 #include "base/stop.hpp"
-#include "cluster/connector.hpp"
+#include "client/connector.hpp"
 
 #include <cstddef>
 #include <cstdint>
@@ -23,11 +23,11 @@ namespace rmqha::agents {
 /// The cluster, and how it is connected to.
 struct Reach {
     config::Settings settings;
-    cluster::Dial dial;
+    client::Dial dial;
     base::Clock& clock;
     base::TimePoint deadline = base::k_never; ///< of declare()
 
-    cluster::Connector connector(base::Stop& stop) const;
+    client::Connector connector(base::Stop& stop) const;
     /// Makes a queue; the connection over which it did. Throws base::Error, Interrupted.
     std::unique_ptr<amqp::Channel> declare(amqp::QueueSpec queue, base::Stop& stop) const;
 };

@@ -55,7 +55,7 @@ private:
     bool m_left = false;    ///< and has the answer
 };
 
-Connections::Connections(Options const& options, config::Settings const& settings, cluster::Dial dial,
+Connections::Connections(Options const& options, config::Settings const& settings, client::Dial dial,
                          base::Clock& clock)
     : m_options(options),
       m_patience(settings.connection_timeout),

@@ -20,7 +20,7 @@ public:
         double churn = 0;  ///< closed and opened again a second while held
     };
     /// Begins to open them. `settings` as for Dialling.
-    Connections(Options const& options, config::Settings const& settings, cluster::Dial dial, base::Clock& clock);
+    Connections(Options const& options, config::Settings const& settings, client::Dial dial, base::Clock& clock);
     Connections(Connections const&) = delete;
     Connections& operator=(Connections const&) = delete;
     ~Connections();

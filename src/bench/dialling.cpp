@@ -15,7 +15,7 @@ constexpr auto k_quarantine = 5s; // a node that failed comes after the others f
 
 } // namespace
 
-Dialling::Dialling(config::Settings const& settings, cluster::Dial dial, base::Clock& clock)
+Dialling::Dialling(config::Settings const& settings, client::Dial dial, base::Clock& clock)
     : m_settings(settings), m_dial(std::move(dial)), m_clock(clock)
 {
 }
@@ -23,7 +23,7 @@ Dialling::Dialling(config::Settings const& settings, cluster::Dial dial, base::C
 std::vector<config::Node> Dialling::order()
 {
     std::lock_guard const lock(m_mutex);
-    std::vector<cluster::Candidate> candidates;
+    std::vector<client::Candidate> candidates;
     for (auto const& node : m_settings.nodes) {
         auto const failed = m_failed.find(config::label(node));
         candidates.push_back(
@@ -32,13 +32,13 @@ std::vector<config::Node> Dialling::order()
     auto const strategy =
         m_settings.strategy == config::Strategy::health_based ? config::Strategy::round_robin : m_settings.strategy;
     std::vector<config::Node> nodes;
-    for (auto const index : cluster::selection_order(candidates, strategy, m_rotation, m_random)) {
+    for (auto const index : client::selection_order(candidates, strategy, m_rotation, m_random)) {
         nodes.push_back(m_settings.nodes[index]);
     }
     return nodes;
 }
 
-void Dialling::note(cluster::Attempt const& attempt)
+void Dialling::note(client::Attempt const& attempt)
 {
     std::lock_guard const lock(m_mutex);
     if (attempt.failure) {
@@ -48,7 +48,7 @@ void Dialling::note(cluster::Attempt const& attempt)
     }
 }
 
-cluster::Attempt Dialling::try_node(config::Node const& node, Client& client, base::Stop const& stop) const
+client::Attempt Dialling::try_node(config::Node const& node, Client& client, base::Stop const& stop) const
 {
     auto const deadline = m_clock.now() + m_settings.connection_timeout;
     auto attempt = m_dial(node, deadline, stop);
@@ -64,11 +64,11 @@ cluster::Attempt Dialling::try_node(config::Node const& node, Client& client, ba
     return attempt;
 }
 
-cluster::Attempt Dialling::connect(Client& client, bool again, base::Stop const& stop)
+client::Attempt Dialling::connect(Client& client, bool again, base::Stop const& stop)
 {
     base::milliseconds pause = k_shortest_pause;
     for (int round = 1;; ++round) {
-        std::vector<cluster::Attempt> failed;
+        std::vector<client::Attempt> failed;
         for (auto const& node : order()) {
             auto attempt = try_node(node, client, stop);
             note(attempt);
@@ -81,7 +81,7 @@ cluster::Attempt Dialling::connect(Client& client, bool again, base::Stop const&
             std::ranges::all_of(failed, [](auto const& one) { return one.failure->retry() == amqp::Retry::never; });
         bool const enough = !again && m_settings.connection_attempts != 0 && round >= m_settings.connection_attempts;
         if (hopeless || enough) {
-            throw cluster::error_of_failures(failed);
+            throw client::error_of_failures(failed);
         }
         m_clock.sleep_until(m_clock.now() + pause, stop);
         pause = std::min<base::milliseconds>(2 * pause, k_longest_pause);

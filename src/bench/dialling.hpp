@@ -1,8 +1,8 @@
 #pragma once
 
 #include "bench/client.hpp"
-#include "cluster/connector.hpp"
-#include "cluster/selection.hpp"
+#include "client/connector.hpp"
+#include "client/selection.hpp"
 
 #include <map>
 #include <mutex>
@@ -17,23 +17,23 @@ class Dialling {
 public:
     /// `strategy` as for selection_order(), except that health_based is taken for round_robin: all nodes have their
     /// share.
-    Dialling(config::Settings const& settings, cluster::Dial dial, base::Clock& clock);
+    Dialling(config::Settings const& settings, client::Dial dial, base::Clock& clock);
 
     /// Tries all nodes, the settings' connection_attempts times, or without end when it had been connected before.
     /// Pauses begin at a millisecond, since somebody measures how long this takes. Throws base::Error naming every node
     /// and its reason, at once for what fails alike on every node; Interrupted.
-    cluster::Attempt connect(Client& client, bool again, base::Stop const& stop);
+    client::Attempt connect(Client& client, bool again, base::Stop const& stop);
 
 private:
     std::vector<config::Node> order();
-    void note(cluster::Attempt const& attempt);
-    cluster::Attempt try_node(config::Node const& node, Client& client, base::Stop const& stop) const;
+    void note(client::Attempt const& attempt);
+    client::Attempt try_node(config::Node const& node, Client& client, base::Stop const& stop) const;
 
     config::Settings const m_settings;
-    cluster::Dial const m_dial;
+    client::Dial const m_dial;
     base::Clock& m_clock;
     std::mutex m_mutex; ///< of what follows
-    cluster::Rotation m_rotation;
+    client::Rotation m_rotation;
     std::mt19937_64 m_random{std::random_device{}()};
     std::map<std::string, base::TimePoint> m_failed; ///< by label: the last time, unless it worked since
 };

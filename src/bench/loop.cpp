@@ -50,7 +50,7 @@ Loop::Loop(std::vector<Client*> const& clients, int diallers, World world)
     for (auto* const client : clients) {
         m_lines.push_back(std::make_unique<Line>(Line{.number = m_lines.size(), .client = client}));
     }
-    m_diallers = std::make_unique<cluster::Diallers>(
+    m_diallers = std::make_unique<client::Diallers>(
         [this](base::Stop& stop) {
             return [this, &stop](std::size_t number, std::string& /*why*/) {
                 auto const& line = *m_lines[number];

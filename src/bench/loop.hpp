@@ -2,7 +2,7 @@
 
 #include "base/fd.hpp"
 #include "bench/dialling.hpp"
-#include "cluster/diallers.hpp"
+#include "client/diallers.hpp"
 
 #include <functional>
 #include <memory>
@@ -81,7 +81,7 @@ private:
     std::uint64_t m_losses = 0;
     base::Duration m_busy{};
     base::TimePoint m_since; ///< when the last wait ended
-    std::unique_ptr<cluster::Diallers> m_diallers;
+    std::unique_ptr<client::Diallers> m_diallers;
 };
 
 } // namespace rmqha::bench

@@ -21,7 +21,7 @@ base::Duration interval_of(double rate) noexcept
     return std::chrono::duration_cast<base::Duration>(std::chrono::duration<double>(1 / rate));
 }
 
-Openings::Openings(cluster::Dial dial, double rate, base::Clock& clock)
+Openings::Openings(client::Dial dial, double rate, base::Clock& clock)
     : m_dial(std::move(dial)),
       m_interval(rate > 0 ? interval_of(rate) : base::Duration{}),
       m_clock(clock),
@@ -38,7 +38,7 @@ base::TimePoint Openings::next_turn()
     return turn;
 }
 
-cluster::Attempt Openings::dial(config::Node const& node, base::TimePoint deadline, base::Stop const& stop)
+client::Attempt Openings::dial(config::Node const& node, base::TimePoint deadline, base::Stop const& stop)
 {
     auto const patience = deadline - m_clock.now();
     if (m_interval > base::Duration::zero()) {

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "bench/connections_result.hpp"
-#include "cluster/connector.hpp"
+#include "client/connector.hpp"
 
 #include <mutex>
 
@@ -14,10 +14,10 @@ base::Duration interval_of(double rate) noexcept;
 class Openings {
 public:
     /// `rate`: tries a second; 0: as fast as it goes.
-    Openings(cluster::Dial dial, double rate, base::Clock& clock);
+    Openings(client::Dial dial, double rate, base::Clock& clock);
 
     /// As `dial` does; waiting for its turn takes nothing from the time until the deadline.
-    cluster::Attempt dial(config::Node const& node, base::TimePoint deadline, base::Stop const& stop);
+    client::Attempt dial(config::Node const& node, base::TimePoint deadline, base::Stop const& stop);
 
     /// Times from now on are of connections opened again.
     void begin_again();
@@ -28,7 +28,7 @@ public:
 private:
     base::TimePoint next_turn();
 
-    cluster::Dial const m_dial;
+    client::Dial const m_dial;
     base::Duration const m_interval; ///< between two tries
     base::Clock& m_clock;
     mutable std::mutex m_mutex; ///< of what follows

@@ -3,7 +3,7 @@
 #include "bench/load.hpp"
 #include "bench/part.hpp"
 #include "bench/result.hpp"
-#include "cluster/connector.hpp"
+#include "client/connector.hpp"
 
 #include <functional>
 #include <optional>
@@ -14,7 +14,7 @@ namespace rmqha::bench {
 /// What a run connects with, and whom it tells.
 struct RunWorld {
     config::Settings const& settings;
-    cluster::Dial dial;
+    client::Dial dial;
     base::Clock& clock;
     base::Stop& stop;                         ///< ends the run early: what there is by then is its result
     base::TimePoint deadline = base::k_never; ///< does so, too

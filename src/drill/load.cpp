@@ -79,9 +79,9 @@ private:
         }
     }
 
-    void note(cluster::ConnectionEvent const& event)
+    void note(client::ConnectionEvent const& event)
     {
-        using Kind = cluster::ConnectionEvent::Kind;
+        using Kind = client::ConnectionEvent::Kind;
         if (event.kind == Kind::connected && m_trace.home.empty()) {
             m_trace.home = event.node;
         }
@@ -112,7 +112,7 @@ private:
     std::atomic<std::uint64_t> m_done{0};
     Trace m_trace; ///< the thread's, until finish()
     std::set<std::uint64_t> m_failed;
-    cluster::Connector m_connector;
+    client::Connector m_connector;
     messaging::Publisher m_publisher;
     Numbered m_source;
     std::thread m_thread;
@@ -187,7 +187,7 @@ private:
     Arrivals& m_arrivals;
     base::Stop& m_stop;
     Consumed m_consumed; ///< the thread's, until finish()
-    cluster::Connector m_connector;
+    client::Connector m_connector;
     std::thread m_thread;
 };
 

@@ -4,7 +4,7 @@
 #include "drill/trace.hpp"
 
 #include "base/stop.hpp"
-#include "cluster/connector.hpp"
+#include "client/connector.hpp"
 #include "messaging/publisher.hpp"
 
 #include <functional>
@@ -15,7 +15,7 @@
 namespace rmqha::drill {
 
 /// A connector that prefers the node of that index, then the others in their order.
-using Connect = std::function<cluster::Connector(std::size_t node, base::Stop& stop, cluster::Observer observer)>;
+using Connect = std::function<client::Connector(std::size_t node, base::Stop& stop, client::Observer observer)>;
 
 struct LoadOptions {
     std::string queue;

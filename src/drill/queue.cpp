@@ -1,7 +1,7 @@
 #include "drill/queue.hpp"
 
 #include "session/connection.hpp"
-#include "trial/mirror_policy.hpp"
+#include "workload/mirror_policy.hpp"
 
 #include "base/error.hpp"
 #include "base/random.hpp"
@@ -57,8 +57,8 @@ Queue::Queue(session::Session& session, session::Management& api, QueueOptions c
       m_name(std::move(name)),
       m_path(management::path_of("/api/queues", session.settings().vhost, m_name))
 {
-    if (options.type == trial::QueueType::mirrored) {
-        m_policy = std::make_unique<trial::MirrorPolicy>(trial::target_of(session), m_name);
+    if (options.type == workload::QueueType::mirrored) {
+        m_policy = std::make_unique<workload::MirrorPolicy>(workload::target_of(session), m_name);
     }
 }
 
@@ -86,7 +86,7 @@ Queue::~Queue()
 void Queue::declare()
 {
     amqp::QueueSpec spec{.name = m_name, .durable = !m_options.transient};
-    spec.arguments.push_back({"x-queue-type", {m_options.type == trial::QueueType::quorum ? "quorum" : "classic"}});
+    spec.arguments.push_back({"x-queue-type", {m_options.type == workload::QueueType::quorum ? "quorum" : "classic"}});
     auto const deadline = m_session.clock.now() + k_patience;
     auto connector = make_connector(m_session, "failover drill");
     auto attempt = connector.connect(deadline);

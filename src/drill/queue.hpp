@@ -2,19 +2,19 @@
 
 #include "session/management.hpp"
 #include "session/session.hpp"
-#include "trial/queue_type.hpp"
+#include "workload/queue_type.hpp"
 
 #include <memory>
 #include <string>
 
-namespace rmqha::trial {
+namespace rmqha::workload {
 class MirrorPolicy;
 }
 
 namespace rmqha::drill {
 
 struct QueueOptions {
-    trial::QueueType type = trial::QueueType::quorum; ///< no stream
+    workload::QueueType type = workload::QueueType::quorum; ///< no stream
     bool transient = false;                           ///< classic and mirrored: not durable
 };
 
@@ -44,7 +44,7 @@ private:
     std::string const m_name;
     std::string const m_path;
     bool m_asked_for = false; ///< else there is none to remove
-    std::unique_ptr<trial::MirrorPolicy> m_policy;
+    std::unique_ptr<workload::MirrorPolicy> m_policy;
 };
 
 } // namespace rmqha::drill

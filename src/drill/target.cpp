@@ -158,11 +158,11 @@ Connect make_connect(session::Session& session, Memory const& memory)
     settings.strategy = config::Strategy::in_order;
     settings.connection_attempts = 0;
     return [settings, credentials = session.credentials(), &session, &memory](std::size_t node, base::Stop& stop,
-                                                                              cluster::Observer observer) {
+                                                                              client::Observer observer) {
         auto preferring = settings;
         auto& nodes = preferring.nodes;
         std::ranges::rotate(nodes, nodes.begin() + static_cast<std::ptrdiff_t>(node % nodes.size()));
-        return cluster::Connector(preferring, {.dial = cluster::make_dial(preferring, credentials, "failover drill"),
+        return client::Connector(preferring, {.dial = client::make_dial(preferring, credentials, "failover drill"),
                                                .state_file = memory.path(),
                                                .clock = session.clock,
                                                .stop = stop,

@@ -8,7 +8,7 @@
 #include "base/process.hpp"
 #include "base/stop.hpp"
 #include "base/units.hpp"
-#include "cluster/node_state.hpp"
+#include "client/node_state.hpp"
 #include "failover/event_text.hpp"
 #include "health/snapshots.hpp"
 #include "health/unreached.hpp"
@@ -127,15 +127,15 @@ void Actor::quarantine(Watched const& node)
     if (!down && !ours) {
         return;
     }
-    cluster::NodeStateFile file(cluster::NodeStateFile::path_for(m_session.settings().nodes));
-    file.update([&](cluster::SharedState& state) {
+    client::NodeStateFile file(client::NodeStateFile::path_for(m_session.settings().nodes));
+    file.update([&](client::SharedState& state) {
         if (down) {
             auto& record = state.nodes[node.address];
             record.failures = std::max(record.failures, 1);
             record.quarantined_until = m_session.clock.wall() + k_quarantine;
             record.reason = node.why;
         } else {
-            cluster::record_success(state, node.address);
+            client::record_success(state, node.address);
         }
     });
     ours = down;

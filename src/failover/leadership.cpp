@@ -37,7 +37,7 @@ config::Settings settings_to_join(config::Settings settings)
     return settings;
 }
 
-Leadership::Leadership(cluster::Connector& connector, base::Clock& clock, base::Stop const& stop, std::string holder,
+Leadership::Leadership(client::Connector& connector, base::Clock& clock, base::Stop const& stop, std::string holder,
                        LeadershipTimes const& times)
     : m_connector(connector), m_clock(clock), m_stop(stop), m_holder(std::move(holder)), m_times(times)
 {

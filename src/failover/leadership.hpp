@@ -2,7 +2,7 @@
 
 #include "amqp/channel.hpp"
 #include "base/clock.hpp"
-#include "cluster/connector.hpp"
+#include "client/connector.hpp"
 #include "failover/ledger.hpp"
 
 #include <optional>
@@ -46,7 +46,7 @@ config::Settings settings_to_join(config::Settings settings);
 class Leadership final : public Ledger, private amqp::Listener {
 public:
     /// `holder` tells this controller apart from every other there is or was.
-    Leadership(cluster::Connector& connector, base::Clock& clock, base::Stop const& stop, std::string holder,
+    Leadership(client::Connector& connector, base::Clock& clock, base::Stop const& stop, std::string holder,
                LeadershipTimes const& times = {});
     ~Leadership() override;
 
@@ -93,12 +93,12 @@ private:
         Token token;
     };
 
-    cluster::Connector& m_connector;
+    client::Connector& m_connector;
     base::Clock& m_clock;
     base::Stop const& m_stop;
     std::string const m_holder;
     LeadershipTimes const m_times;
-    cluster::Attempt m_at;    ///< the connection
+    client::Attempt m_at;    ///< the connection
     std::vector<Held> m_held; ///< tokens that are ours until acknowledged
     std::optional<Token> m_token;
     base::TimePoint m_recorded{}; ///< when the token was written last

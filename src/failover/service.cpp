@@ -6,7 +6,7 @@
 #include "base/process.hpp"
 #include "base/random.hpp"
 #include "base/stop.hpp"
-#include "cluster/connector.hpp"
+#include "client/connector.hpp"
 #include "failover/leadership.hpp"
 #include "failover/memory.hpp"
 #include "health/alerts.hpp"
@@ -40,11 +40,11 @@ base::milliseconds time_to_see(ServiceOptions const& options)
     return options.interval * options.controller.watch.down_after;
 }
 
-std::unique_ptr<cluster::Connector> make_leader_connector(session::Session& session)
+std::unique_ptr<client::Connector> make_leader_connector(session::Session& session)
 {
     auto const settings = settings_to_join(session.settings());
-    return std::make_unique<cluster::Connector>(
-        settings, cluster::Connector::World{.dial = cluster::make_dial(settings, session.credentials(), "failover run"),
+    return std::make_unique<client::Connector>(
+        settings, client::Connector::World{.dial = client::make_dial(settings, session.credentials(), "failover run"),
                                             .clock = session.clock,
                                             .stop = session.stop});
 }
@@ -230,7 +230,7 @@ private:
     health::Snapshots m_with_queues;
     Actor m_actor;
     Alerts m_alerts;
-    std::unique_ptr<cluster::Connector> m_connector;
+    std::unique_ptr<client::Connector> m_connector;
     std::unique_ptr<Ledger> m_ledger;
     Leadership* m_leadership = nullptr; ///< the ledger, when there may be others
     std::optional<Controller> m_controller;

@@ -13,9 +13,9 @@ std::optional<double> share(std::optional<std::uint64_t> part, std::optional<std
     return static_cast<double>(*part) / static_cast<double>(*whole);
 }
 
-cluster::NodeFigures figures_of(Node const& node)
+client::NodeFigures figures_of(Node const& node)
 {
-    cluster::NodeFigures figures;
+    client::NodeFigures figures;
     figures.up = node.up() && node.state != NodeState::unreachable;
     figures.draining = node.state == NodeState::draining;
     figures.memory_used = share(node.memory_used, node.memory_limit);
@@ -31,7 +31,7 @@ cluster::NodeFigures figures_of(Node const& node)
 
 } // namespace
 
-std::vector<cluster::NodeScore> node_scores_of(Snapshot const& snapshot)
+std::vector<client::NodeScore> node_scores_of(Snapshot const& snapshot)
 {
     std::optional<base::Duration> best;
     for (Node const& node : snapshot.nodes) {
@@ -39,9 +39,9 @@ std::vector<cluster::NodeScore> node_scores_of(Snapshot const& snapshot)
             best = std::min(best.value_or(node.amqp.took), node.amqp.took);
         }
     }
-    std::vector<cluster::NodeScore> scores;
+    std::vector<client::NodeScore> scores;
     for (Node const& node : snapshot.nodes) {
-        scores.push_back(cluster::node_score(figures_of(node), best));
+        scores.push_back(client::node_score(figures_of(node), best));
     }
     return scores;
 }

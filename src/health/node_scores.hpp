@@ -1,6 +1,6 @@
 #pragma once
 
-#include "cluster/node_score.hpp"
+#include "client/node_score.hpp"
 #include "health/snapshot.hpp"
 
 #include <vector>
@@ -8,6 +8,6 @@
 namespace rmqha::health {
 
 /// Each node's own score, in the snapshot's order: the one `health_based` selection goes by. Pure.
-std::vector<cluster::NodeScore> node_scores_of(Snapshot const& snapshot);
+std::vector<client::NodeScore> node_scores_of(Snapshot const& snapshot);
 
 } // namespace rmqha::health

@@ -19,7 +19,7 @@ constexpr std::uint16_t k_most_prefetch = 65535; ///< of the protocol
 
 } // namespace
 
-ConsumeRun::ConsumeRun(cluster::Connector& connector, ConsumeOptions const& options,
+ConsumeRun::ConsumeRun(client::Connector& connector, ConsumeOptions const& options,
                        std::function<void(std::string const&)> note, base::Stop& stop)
     : m_connector(connector), m_options(options), m_note(std::move(note)), m_stop(stop), m_position(options.offset)
 {

@@ -19,7 +19,7 @@ namespace rmqha::messaging {
 /// waits, consume_fates.cpp what becomes of messages: verdicts, lost connections and channels, the end.
 class ConsumeRun final : public amqp::Listener {
 public:
-    ConsumeRun(cluster::Connector& connector, ConsumeOptions const& options,
+    ConsumeRun(client::Connector& connector, ConsumeOptions const& options,
                std::function<void(std::string const&)> note, base::Stop& stop);
 
     void run(Handler& handler);
@@ -93,13 +93,13 @@ private:
     void wind_down(Handler& handler, bool patiently);
     void settle(Handler& handler, base::TimePoint end, bool heed_stop);
 
-    cluster::Connector& m_connector;
+    client::Connector& m_connector;
     ConsumeOptions const m_options;
     std::function<void(std::string const&)> const m_note;
     base::Stop& m_stop;
     base::Stop const m_unheard; ///< never requested: for what is done after a stop
 
-    cluster::Attempt m_at; ///< the connection in use
+    client::Attempt m_at; ///< the connection in use
     bool m_connected_once = false;
     bool m_told = false; ///< verdicts were sent over it
     bool m_subscribed = false;

@@ -6,7 +6,7 @@
 
 namespace rmqha::messaging {
 
-Consumer::Consumer(cluster::Connector& connector, ConsumeOptions const& options,
+Consumer::Consumer(client::Connector& connector, ConsumeOptions const& options,
                    std::function<void(std::string const&)> note, base::Stop& stop)
     : m_run(std::make_unique<ConsumeRun>(connector, options, std::move(note), stop))
 {

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "base/clock.hpp"
-#include "cluster/connector.hpp"
+#include "client/connector.hpp"
 #include "messaging/sink.hpp"
 #include "messaging/stream_offset.hpp"
 
@@ -72,7 +72,7 @@ struct ConsumeSummary {
 /// most some 64 MiB of messages are held. Not thread-safe.
 class Consumer {
 public:
-    Consumer(cluster::Connector& connector, ConsumeOptions const& options, std::function<void(std::string const&)> note,
+    Consumer(client::Connector& connector, ConsumeOptions const& options, std::function<void(std::string const&)> note,
              base::Stop& stop);
     ~Consumer();
 

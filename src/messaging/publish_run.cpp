@@ -17,7 +17,7 @@ constexpr std::size_t k_most_bytes = 64U << 20U;     ///< of bodies under way: b
 
 } // namespace
 
-PublishRun::PublishRun(cluster::Connector& connector, PublishOptions const& options, PublishObserver observer,
+PublishRun::PublishRun(client::Connector& connector, PublishOptions const& options, PublishObserver observer,
                        base::Stop& stop)
     : m_connector(connector),
       m_options(options),

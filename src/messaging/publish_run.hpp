@@ -18,7 +18,7 @@ namespace rmqha::messaging {
 /// publish_fates.cpp what becomes of messages: confirms, returns, blocks, lost connections and channels.
 class PublishRun final : public amqp::Listener {
 public:
-    PublishRun(cluster::Connector& connector, PublishOptions const& options, PublishObserver observer,
+    PublishRun(client::Connector& connector, PublishOptions const& options, PublishObserver observer,
                base::Stop& stop);
 
     void run(Source& source, Checkpoint* checkpoint);
@@ -108,14 +108,14 @@ private:
     /// After a failure already on its way: one more is only told.
     void save_checkpoint_if_possible() const;
 
-    cluster::Connector& m_connector;
+    client::Connector& m_connector;
     PublishOptions const m_options;
     PublishObserver const m_observer;
     base::Stop& m_stop;
     std::string const m_run; ///< makes message ids unique across runs
 
     Checkpoint* m_checkpoint = nullptr;
-    cluster::Attempt m_at; ///< the connection in use
+    client::Attempt m_at; ///< the connection in use
     bool m_connected_once = false;
     bool m_prepared = false;
     ConfirmWindow m_window;

@@ -23,7 +23,7 @@ std::string_view to_string(Fate fate)
     return "unknown";
 }
 
-Publisher::Publisher(cluster::Connector& connector, PublishOptions const& options, PublishObserver observer,
+Publisher::Publisher(client::Connector& connector, PublishOptions const& options, PublishObserver observer,
                      base::Stop& stop)
     : m_run(std::make_unique<PublishRun>(connector, options, std::move(observer), stop))
 {

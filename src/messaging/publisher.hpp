@@ -1,7 +1,7 @@
 #pragma once
 
 #include "base/clock.hpp"
-#include "cluster/connector.hpp"
+#include "client/connector.hpp"
 #include "messaging/source.hpp"
 
 #include <cstdint>
@@ -92,7 +92,7 @@ class PublishRun;
 /// lost is sent again over the next, in its order. Not thread-safe.
 class Publisher {
 public:
-    Publisher(cluster::Connector& connector, PublishOptions const& options, PublishObserver observer, base::Stop& stop);
+    Publisher(client::Connector& connector, PublishOptions const& options, PublishObserver observer, base::Stop& stop);
     ~Publisher();
 
     /// Returns when the source is at its end and every fate known. Throws base::Interrupted when stopped, base::Error

@@ -1,6 +1,6 @@
 #include "policy/loss_figures.hpp"
 
-#include "cluster/connector.hpp"
+#include "client/connector.hpp"
 #include "management/fields.hpp"
 #include "output/console.hpp"
 #include "policy/losses.hpp"
@@ -60,8 +60,8 @@ void add_counted(session::Session& session, Contents& contents)
         auto settings = session.settings();
         settings.vhost = vhost;
         try {
-            cluster::Connector connector(settings,
-                                         {.dial = cluster::make_dial(settings, session.credentials(), "policy"),
+            client::Connector connector(settings,
+                                         {.dial = client::make_dial(settings, session.credentials(), "policy"),
                                           .clock = session.clock,
                                           .stop = session.stop});
             auto const attempt = connector.connect(deadline);

@@ -5,10 +5,10 @@
 #include "base/error.hpp"
 #include "base/shell.hpp"
 #include "http/transport.hpp"
-#include "provision/local.hpp"
-#include "provision/manifest.hpp"
-#include "provision/plan.hpp"
-#include "provision/processes.hpp"
+#include "local/local.hpp"
+#include "local/manifest.hpp"
+#include "local/plan.hpp"
+#include "local/processes.hpp"
 
 #include <fmt/format.h>
 
@@ -19,13 +19,13 @@ namespace {
 /// Looks at the cluster's manifest anew each time: others restart its nodes too.
 class ClusterRunner final : public Runner {
 public:
-    explicit ClusterRunner(std::string cluster) : m_name(std::move(cluster)) { provision::require_manifest(m_name); }
+    explicit ClusterRunner(std::string cluster) : m_name(std::move(cluster)) { local::require_manifest(m_name); }
 
     base::Finished run(std::string const& node, Job const& job, base::Stop const& stop) override
     {
-        auto cluster = provision::require_manifest(m_name);
+        auto cluster = local::require_manifest(m_name);
         auto command = is_broker_tool(job.argv.at(0))
-                           ? provision::command_of_tool(cluster, provision::find_node(cluster, node), job.argv)
+                           ? local::command_of_tool(cluster, local::find_node(cluster, node), job.argv)
                            : base::Command{.argv = job.argv};
         command.input = job.input;
         command.own_session = true;
@@ -34,44 +34,44 @@ public:
 
     void act(std::string const& node, Act act, base::TimePoint /*deadline*/, base::Stop const& stop) override
     {
-        auto cluster = provision::require_manifest(m_name);
-        auto& one = provision::find_node(cluster, node);
-        provision::World const world{m_clock, stop, *m_transport};
+        auto cluster = local::require_manifest(m_name);
+        auto& one = local::find_node(cluster, node);
+        local::World const world{m_clock, stop, *m_transport};
         switch (act) {
         case Act::start:
-            if (!provision::machine_of(provision::processes_of(cluster.id, one.name))) {
-                provision::restart_nodes(cluster, {&one}, {.wait = false}, world);
+            if (!local::machine_of(local::processes_of(cluster.id, one.name))) {
+                local::restart_nodes(cluster, {&one}, {.wait = false}, world);
             }
             break;
         case Act::stop:
-            return provision::stop_node(cluster, one, world);
+            return local::stop_node(cluster, one, world);
         case Act::kill:
-            return provision::kill_node(cluster, one, world);
+            return local::kill_node(cluster, one, world);
         case Act::pause:
-            return provision::pause_node(cluster, one, world);
+            return local::pause_node(cluster, one, world);
         case Act::resume:
-            return provision::resume_node(cluster, one);
+            return local::resume_node(cluster, one);
         }
     }
 
     ProcessState state(std::string const& node, base::TimePoint /*deadline*/, base::Stop const& /*stop*/) override
     {
-        auto cluster = provision::require_manifest(m_name);
+        auto cluster = local::require_manifest(m_name);
         auto const machine =
-            provision::machine_of(provision::processes_of(cluster.id, provision::find_node(cluster, node).name));
+            local::machine_of(local::processes_of(cluster.id, local::find_node(cluster, node).name));
         return !machine ? ProcessState::stopped : machine->paused ? ProcessState::paused : ProcessState::running;
     }
 
     Places places(std::string const& node) const override
     {
-        auto cluster = provision::require_manifest(m_name);
-        auto const& one = provision::find_node(cluster, node);
+        auto cluster = local::require_manifest(m_name);
+        auto const& one = local::find_node(cluster, node);
         auto const& folder = cluster.folder;
-        return {.log = folder / provision::log_file_of(one),
-                .output = folder / provision::output_file_of(one),
+        return {.log = folder / local::log_file_of(one),
+                .output = folder / local::output_file_of(one),
                 .data = folder / "data" / one.name,
-                .cookie = folder / provision::cookie_file_of(one),
-                .settings = folder / provision::settings_folder_of(one) / "90-rmqha.conf"};
+                .cookie = folder / local::cookie_file_of(one),
+                .settings = folder / local::settings_folder_of(one) / "90-rmqha.conf"};
     }
 
     std::unique_ptr<Stream> read(std::string const& node, std::string const& path, std::uint64_t most) override

@@ -1,6 +1,6 @@
 #include "session/connection.hpp"
 
-#include "cluster/node_figures.hpp"
+#include "client/node_figures.hpp"
 #include "output/console.hpp"
 
 #include <fmt/format.h>
@@ -9,9 +9,9 @@ namespace rmqha::session {
 
 namespace {
 
-std::string text_of(cluster::ConnectionEvent const& event)
+std::string text_of(client::ConnectionEvent const& event)
 {
-    using Kind = cluster::ConnectionEvent::Kind;
+    using Kind = client::ConnectionEvent::Kind;
     switch (event.kind) {
     case Kind::connected:
         return fmt::format("connected to {} ({})", event.node, event.text);
@@ -28,21 +28,21 @@ std::string text_of(cluster::ConnectionEvent const& event)
     return {};
 }
 
-void tell(output::Console& console, cluster::ConnectionEvent const& event)
+void tell(output::Console& console, client::ConnectionEvent const& event)
 {
-    using Kind = cluster::ConnectionEvent::Kind;
+    using Kind = client::ConnectionEvent::Kind;
     bool const grave = event.kind != Kind::connected && event.kind != Kind::failed;
     grave ? console.note(text_of(event)) : console.detail(text_of(event));
 }
 
-cluster::Connector make_connector(Session& session, std::string const& command, base::Stop& stop,
-                                  cluster::Observer observer)
+client::Connector make_connector(Session& session, std::string const& command, base::Stop& stop,
+                                  client::Observer observer)
 {
     auto const& settings = session.settings();
     auto const& credentials = session.credentials();
     return {settings,
-            {.dial = cluster::make_dial(settings, credentials, command),
-             .figures = cluster::make_figures_source(settings, credentials),
+            {.dial = client::make_dial(settings, credentials, command),
+             .figures = client::make_figures_source(settings, credentials),
              .clock = session.clock,
              .stop = stop,
              .observer = std::move(observer)}};
@@ -57,10 +57,10 @@ base::TimePoint deadline_after_login(Session& session, base::milliseconds defaul
     return session.deadline(default_time);
 }
 
-cluster::Connector make_connector(Session& session, std::string const& command, cluster::Observer also)
+client::Connector make_connector(Session& session, std::string const& command, client::Observer also)
 {
     return make_connector(session, command, session.stop,
-                          [&console = session.console, also = std::move(also)](cluster::ConnectionEvent const& event) {
+                          [&console = session.console, also = std::move(also)](client::ConnectionEvent const& event) {
                               tell(console, event);
                               if (also) {
                                   also(event);
@@ -68,12 +68,12 @@ cluster::Connector make_connector(Session& session, std::string const& command, 
                           });
 }
 
-cluster::Connector make_quiet_connector(Session& session, std::string const& command, base::Stop& stop,
-                                        cluster::Observer also)
+client::Connector make_quiet_connector(Session& session, std::string const& command, base::Stop& stop,
+                                        client::Observer also)
 {
     return make_connector(session, command, stop,
-                          [&console = session.console, also = std::move(also)](cluster::ConnectionEvent const& event) {
-                              using Kind = cluster::ConnectionEvent::Kind;
+                          [&console = session.console, also = std::move(also)](client::ConnectionEvent const& event) {
+                              using Kind = client::ConnectionEvent::Kind;
                               if (event.kind != Kind::connected && event.kind != Kind::lost) {
                                   console.detail(text_of(event));
                               }

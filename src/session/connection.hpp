@@ -2,7 +2,7 @@
 
 #include "session/session.hpp"
 
-#include "cluster/connector.hpp"
+#include "client/connector.hpp"
 
 #include <string>
 
@@ -18,10 +18,10 @@ base::TimePoint deadline_after_login(Session& session, base::milliseconds defaul
 
 /// A connector for the session's settings and credentials; `command` shows in the connections' names. What happens to
 /// its connections is told on stderr (lost and waiting as notes, tries as details), and to `also` if that is given.
-cluster::Connector make_connector(Session& session, std::string const& command, cluster::Observer also = {});
+client::Connector make_connector(Session& session, std::string const& command, client::Observer also = {});
 
 /// The same, to be stopped by `stop`, for who tells of its connections itself: details alone are told on stderr.
-cluster::Connector make_quiet_connector(Session& session, std::string const& command, base::Stop& stop,
-                                        cluster::Observer also);
+client::Connector make_quiet_connector(Session& session, std::string const& command, base::Stop& stop,
+                                        client::Observer also);
 
 } // namespace rmqha::session

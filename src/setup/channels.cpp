@@ -1,7 +1,7 @@
 #include "setup/channels.hpp"
 
 #include "amqp/failure.hpp"
-#include "cluster/connector.hpp"
+#include "client/connector.hpp"
 
 #include <algorithm>
 
@@ -26,7 +26,7 @@ void Channels::open(std::string const& vhost)
     auto settings = m_session.settings();
     settings.vhost = vhost;
     try {
-        cluster::Connector connector(settings, {.dial = cluster::make_dial(settings, m_session.credentials(), "setup"),
+        client::Connector connector(settings, {.dial = client::make_dial(settings, m_session.credentials(), "setup"),
                                                 .clock = m_session.clock,
                                                 .stop = m_session.stop});
         m_channel = connector.connect(amqp_deadline(m_session)).channel;

@@ -7,7 +7,7 @@
 
 namespace rmqha::transfer {
 
-Control::Control(cluster::Connector& connector, base::TimePoint deadline) : m_connector(connector), m_deadline(deadline)
+Control::Control(client::Connector& connector, base::TimePoint deadline) : m_connector(connector), m_deadline(deadline)
 {
 }
 

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "amqp/failure.hpp"
-#include "cluster/connector.hpp"
+#include "client/connector.hpp"
 
 #include <functional>
 #include <memory>
@@ -16,7 +16,7 @@ class Control {
 public:
     using Request = std::function<void(amqp::Channel&, base::TimePoint deadline)>;
 
-    explicit Control(cluster::Connector& connector, base::TimePoint deadline = base::k_never);
+    explicit Control(client::Connector& connector, base::TimePoint deadline = base::k_never);
     Control(Control const&) = delete;
     Control& operator=(Control const&) = delete;
     ~Control() { disconnect(); }
@@ -33,7 +33,7 @@ public:
     std::string const& version() const noexcept { return m_version; }
 
 private:
-    cluster::Connector& m_connector;
+    client::Connector& m_connector;
     base::TimePoint m_deadline;
     std::unique_ptr<amqp::Channel> m_channel;
     bool m_closed = false; ///< the channel, by the broker

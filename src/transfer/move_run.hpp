@@ -62,8 +62,8 @@ private:
     MoveOrder const m_order;
     base::TimePoint const m_deadline;
     base::Stop m_never; ///< relays are removed, and confirmed messages checked, after an interrupt too
-    cluster::Connector m_source_connector;
-    cluster::Connector m_target_connector;
+    client::Connector m_source_connector;
+    client::Connector m_target_connector;
     Control m_source_control;
     Control m_target_control;
     QueueFacts const m_source;

@@ -11,7 +11,7 @@ namespace rmqha::transfer {
 
 /// A cluster, and what ends the waits of its connector.
 struct Side {
-    cluster::Connector& connector;
+    client::Connector& connector;
     base::Stop& stop;
 };
 

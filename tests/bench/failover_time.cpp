@@ -121,7 +121,7 @@ private:
     std::string m_node;
     std::string m_error;
     std::atomic<bool> m_enough{false};
-    cluster::Connector m_connector;
+    client::Connector m_connector;
     messaging::Publisher m_publisher;
     std::thread m_thread;
 };

@@ -3,7 +3,7 @@
 #include "base/file.hpp"
 #include "base/shell.hpp"
 #include "config/node.hpp"
-#include "provision/plan.hpp"
+#include "local/plan.hpp"
 #include "support/brokers.hpp"
 
 #include <fmt/format.h>
@@ -39,14 +39,14 @@ exec unshare --mount --propagation private sh -c '
 
 } // namespace
 
-RemoteHosts::RemoteHosts(std::vector<provision::LocalCluster> clusters)
+RemoteHosts::RemoteHosts(std::vector<local::LocalCluster> clusters)
     : m_clusters(std::move(clusters)), m_server(m_folder.path().string())
 {
     std::string hosts;
     for (auto const& cluster : m_clusters) {
         for (auto const& node : cluster.nodes) {
             auto const etc = m_folder / fmt::format("etc{}", node.number);
-            auto const settings = cluster.folder / provision::settings_folder_of(node);
+            auto const settings = cluster.folder / local::settings_folder_of(node);
             std::filesystem::create_directories(etc);
             std::filesystem::create_directories(settings);
             std::filesystem::create_directory_symlink(settings, etc / "conf.d");
@@ -73,7 +73,7 @@ RemoteHosts::RemoteHosts(std::vector<provision::LocalCluster> clusters)
 std::vector<std::string> RemoteHosts::options(int gone) const
 {
     std::string hosts;
-    std::vector<std::string> options{"--runner-sudo", "--user", provision::k_user};
+    std::vector<std::string> options{"--runner-sudo", "--user", local::k_user};
     for (auto const& cluster : m_clusters) {
         for (auto const& node : cluster.nodes) {
             auto const host = fmt::format("mq{}", node.number);
@@ -90,7 +90,7 @@ std::vector<std::string> RemoteHosts::options(int gone) const
     auto const& folder = m_clusters.front().folder;
     for (auto const& word :
          {std::string("--runner-ssh-config"), m_server.client_configuration(hosts), std::string("--runner-log-folder"),
-          (folder / "log").string(), std::string("--password-file"), (folder / provision::k_password_file).string()}) {
+          (folder / "log").string(), std::string("--password-file"), (folder / local::k_password_file).string()}) {
         options.push_back(word);
     }
     return options;

@@ -2,7 +2,7 @@
 
 #include "live/ssh_server.hpp"
 
-#include "provision/local_cluster.hpp"
+#include "local/local_cluster.hpp"
 #include "support/temporary_folder.hpp"
 
 #include <string>
@@ -16,14 +16,14 @@ namespace rmqha::test {
 class RemoteHosts {
 public:
     /// Several when nodes of several versions are to meet. The first one's user logs in.
-    explicit RemoteHosts(std::vector<provision::LocalCluster> clusters);
+    explicit RemoteHosts(std::vector<local::LocalCluster> clusters);
 
     /// What makes rmqha see the nodes so, whatever follows. No login gets through to the host with the number
     /// `gone`.
     std::vector<std::string> options(int gone = 0) const;
 
 private:
-    std::vector<provision::LocalCluster> m_clusters;
+    std::vector<local::LocalCluster> m_clusters;
     TemporaryFolder m_folder;
     SshServer m_server;
 };

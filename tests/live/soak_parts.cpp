@@ -31,13 +31,13 @@ void Events::note(std::string const& text)
     ++m_counts[kind];
 }
 
-cluster::Observer Events::observer()
+client::Observer Events::observer()
 {
-    return [this](cluster::ConnectionEvent const& event) {
-        if (event.kind == cluster::ConnectionEvent::Kind::lost) {
+    return [this](client::ConnectionEvent const& event) {
+        if (event.kind == client::ConnectionEvent::Kind::lost) {
             ++m_losses;
             note("lost: " + event.text);
-        } else if (event.kind == cluster::ConnectionEvent::Kind::waiting) {
+        } else if (event.kind == client::ConnectionEvent::Kind::waiting) {
             note(event.text);
         }
     };

@@ -19,7 +19,7 @@ namespace rmqha::test {
 class Events {
 public:
     void note(std::string const& text);
-    cluster::Observer observer();
+    client::Observer observer();
     std::map<std::string, std::uint64_t> counts() const;
     unsigned losses() const { return m_losses; } ///< of connections
 
@@ -65,7 +65,7 @@ private:
     std::atomic<bool> m_ended{false};
     std::set<std::uint64_t> m_failed;
     std::string m_error;
-    cluster::Connector m_connector;
+    client::Connector m_connector;
     messaging::Publisher m_publisher;
     std::thread m_thread;
 };
@@ -89,7 +89,7 @@ private:
     Events m_events;
     std::string m_error;
     base::Stop m_never;
-    cluster::Connector m_connector;
+    client::Connector m_connector;
     messaging::Consumer m_consumer;
     std::thread m_thread;
 };

@@ -4,7 +4,7 @@
 
 #include "base/file.hpp"
 #include "base/shell.hpp"
-#include "provision/plan.hpp"
+#include "local/plan.hpp"
 #include "support/brokers.hpp"
 #include "support/catch.hpp"
 #include "support/own_cluster.hpp"
@@ -73,7 +73,7 @@ public:
             text = replaced(text, fmt::format("node=rabbit{}", i + 1),
                             fmt::format("node={}", base::shell_word(m_nodes[i])));
         }
-        text = replaced(text, "user=ops", fmt::format("user={} password_file={}", provision::k_user, password()));
+        text = replaced(text, "user=ops", fmt::format("user={} password_file={}", local::k_user, password()));
         text = replaced(text, "runner.user=admin",
                         fmt::format("runner.kind=ssh runner.ssh_config={} runner.log_folder={}", m_ssh_config, logs()));
         auto const next = test::server_of("3.10");
@@ -84,7 +84,7 @@ public:
 
 private:
     std::string logs() const { return (m_own.cluster().folder / "log").string(); }
-    std::string password() const { return (m_own.cluster().folder / provision::k_password_file).string(); }
+    std::string password() const { return (m_own.cluster().folder / local::k_password_file).string(); }
 
     test::OwnCluster m_own{test::server_under_test(), {"--nodes", "4"}};
     test::RemoteHosts m_hosts{{m_own.cluster()}};

@@ -2,9 +2,9 @@
 
 #include "base/error.hpp"
 #include "base/file.hpp"
-#include "provision/manifest.hpp"
-#include "provision/probe.hpp"
-#include "provision/processes.hpp"
+#include "local/manifest.hpp"
+#include "local/probe.hpp"
+#include "local/processes.hpp"
 #include "support/brokers.hpp"
 #include "support/catch.hpp"
 #include "support/terminal.hpp"
@@ -27,13 +27,13 @@ namespace {
 /// A cluster of the test's own, of the version under test; taken down at the end whatever happens.
 class OwnCluster {
 public:
-    explicit OwnCluster(provision::Server const& server) : m_server(server), m_name(test::unique_name("own")) {}
+    explicit OwnCluster(local::Server const& server) : m_server(server), m_name(test::unique_name("own")) {}
     OwnCluster(OwnCluster const&) = delete;
     OwnCluster& operator=(OwnCluster const&) = delete;
     ~OwnCluster() { command("down"); }
 
     std::string const& name() const { return m_name; }
-    fs::path folder() const { return provision::clusters_home() / m_name; }
+    fs::path folder() const { return local::clusters_home() / m_name; }
 
     std::vector<std::string> up_words(int nodes) const
     {
@@ -54,7 +54,7 @@ public:
     nlohmann::json status() const { return nlohmann::json::parse(command("status", {"--format", "json"}).output); }
 
 private:
-    provision::Server m_server;
+    local::Server m_server;
     std::string m_name;
 };
 
@@ -103,7 +103,7 @@ bool mounted(std::string const& folder)
 }
 
 /// Beside the cluster under test, on ports of its own.
-void check_list(OwnCluster const& own, provision::Server const& server)
+void check_list(OwnCluster const& own, local::Server const& server)
 {
     auto const other = base::environment("RMQHA_TEST_CLUSTER").value();
     std::map<std::string, nlohmann::json> by_name;
@@ -132,8 +132,8 @@ TEST_CASE("a cluster comes up, is listed, refused twice, goes down without a tra
         CAPTURE(round, up.output, up.errors);
         REQUIRE(up.status == 0);
         CHECK_THAT(up.output, Contains("1 node of RabbitMQ " + server.version));
-        auto const id = provision::require_manifest(own.name()).id;
-        CHECK_FALSE(provision::processes_of(id).empty());
+        auto const id = local::require_manifest(own.name()).id;
+        CHECK_FALSE(local::processes_of(id).empty());
 
         auto const again = own.up(1);
         CHECK(again.status == 69);
@@ -143,7 +143,7 @@ TEST_CASE("a cluster comes up, is listed, refused twice, goes down without a tra
         auto const down = own.command("down");
         CAPTURE(down.errors);
         CHECK(down.status == 0);
-        CHECK(provision::processes_of(id).empty());
+        CHECK(local::processes_of(id).empty());
         CHECK_FALSE(fs::exists(own.folder()));
         CHECK_FALSE(mounted(server.chroot.empty() ? "/nothing" : server.chroot));
     }
@@ -187,11 +187,11 @@ TEST_CASE("a node starts with the settings of cluster init, and calls none of th
 TEST_CASE("the cluster's folder is closed to others, and guest cannot log in", "[live]")
 {
     test::LiveCluster live;
-    auto const folder = provision::clusters_home() / live.name();
+    auto const folder = local::clusters_home() / live.name();
     CHECK((fs::status(folder).permissions() & (fs::perms::group_all | fs::perms::others_all)) == fs::perms::none);
     CHECK((fs::status(folder / "home/rabbit1/.erlang.cookie").permissions() & fs::perms::mask) ==
           fs::perms::owner_read);
-    CHECK_FALSE(base::readable_by_others(folder / provision::k_password_file));
+    CHECK_FALSE(base::readable_by_others(folder / local::k_password_file));
     CHECK(live.manage(1, "GET", "/api/whoami").status == 200);
     auto const guest = live.tool(1, {"rabbitmqctl", "-q", "list_users"});
     CHECK_THAT(guest, Contains("rmqha") && !Contains("guest"));
@@ -227,8 +227,8 @@ TEST_CASE("kill, pause, resume and restart leave a node in the state they promis
     REQUIRE(run("kill", "2").status == 0);
     CHECK(second().at("state") == "dead");
     CHECK(second().at("pid").is_null());
-    auto const manifest = provision::require_manifest(live.name());
-    CHECK(provision::processes_of(manifest.id, "rabbit2@localhost").empty());
+    auto const manifest = local::require_manifest(live.name());
+    CHECK(local::processes_of(manifest.id, "rabbit2@localhost").empty());
     CHECK(run("kill", "2").status == 69);
     CHECK(run("pause", "2").status == 69);
 
@@ -243,7 +243,7 @@ TEST_CASE("killing cluster up with SIGKILL at any moment leaves what cluster dow
 {
     auto const server = test::server_under_test();
     OwnCluster const own(server);
-    auto const manifest = [&]() { return provision::load_manifest(own.name()); };
+    auto const manifest = [&]() { return local::load_manifest(own.name()); };
     auto const moment = GENERATE(0, 1, 2, 3, 4);
     auto const reached = [&]() -> bool {
         base::Stop const never;
@@ -258,7 +258,7 @@ TEST_CASE("killing cluster up with SIGKILL at any moment leaves what cluster dow
             return manifest() && manifest()->nodes[0].pid != 0;
         default:
             return manifest() &&
-                   provision::amqp_answers(manifest()->nodes, std::chrono::steady_clock::now() + 1s, never)[0];
+                   local::amqp_answers(manifest()->nodes, std::chrono::steady_clock::now() + 1s, never)[0];
         }
     };
     CAPTURE(moment);
@@ -272,7 +272,7 @@ TEST_CASE("killing cluster up with SIGKILL at any moment leaves what cluster dow
     CHECK(down.status == 0);
     CHECK_FALSE(fs::exists(own.folder()));
     if (left) {
-        CHECK(provision::processes_of(left->id).empty());
+        CHECK(local::processes_of(left->id).empty());
     }
     CHECK_FALSE(mounted(server.chroot.empty() ? "/nothing" : server.chroot));
 }
@@ -284,15 +284,15 @@ TEST_CASE("interrupting cluster up stops what it started and ends with the signa
     OwnCluster const own(server);
     Underway underway(own.up_words(2));
     auto const started = [&] {
-        auto const cluster = provision::load_manifest(own.name());
+        auto const cluster = local::load_manifest(own.name());
         return cluster && cluster->nodes[1].pid != 0;
     };
     REQUIRE(test::wait_until(3min, started));
-    auto const id = provision::require_manifest(own.name()).id;
+    auto const id = local::require_manifest(own.name()).id;
     auto const status = underway.end(signal);
     CAPTURE(underway.said());
     CHECK(status == 128 + signal);
-    CHECK(provision::processes_of(id).empty());
+    CHECK(local::processes_of(id).empty());
     CHECK_FALSE(fs::exists(own.folder()));
 }
 
@@ -302,11 +302,11 @@ TEST_CASE("a cluster whose processes are gone is told apart from a running one",
     OwnCluster const own(server);
     REQUIRE(own.up(1).status == 0);
     REQUIRE(own.command("kill", {"1"}).status == 0);
-    auto const cluster = provision::require_manifest(own.name());
+    auto const cluster = local::require_manifest(own.name());
     CHECK(own.status().at("state") == "stopped");
-    provision::send_signal(cluster.id, provision::processes_of(cluster.id),
+    local::send_signal(cluster.id, local::processes_of(cluster.id),
                            SIGKILL); // the port mapper, as a reboot would
-    REQUIRE(test::wait_until(3min, [&] { return provision::processes_of(cluster.id).empty(); }));
+    REQUIRE(test::wait_until(3min, [&] { return local::processes_of(cluster.id).empty(); }));
     auto const again = own.up(1);
     CHECK(again.status == 69);
     CHECK_THAT(again.errors, Contains("stopped") && Contains("cluster restart --name " + own.name() + " 1\n") &&
@@ -325,20 +325,20 @@ TEST_CASE("a node that ends while it boots fails cluster up, and nothing is left
     OwnCluster const own(server);
     Underway underway(own.up_words(1));
     auto const pid = [&] {
-        auto const cluster = provision::load_manifest(own.name());
+        auto const cluster = local::load_manifest(own.name());
         return cluster ? cluster->nodes[0].pid : 0;
     };
     REQUIRE(test::wait_until(3min, [&] { return pid() != 0; }));
-    auto const id = provision::require_manifest(own.name()).id;
+    auto const id = local::require_manifest(own.name()).id;
     // As if it had ended by itself. Its scripts start one program after the other: what a look misses would boot on.
-    REQUIRE(test::wait_until(3min, [&] { return !provision::processes_of(id, "rabbit1@localhost").empty(); }));
+    REQUIRE(test::wait_until(3min, [&] { return !local::processes_of(id, "rabbit1@localhost").empty(); }));
     base::SystemClock clock;
     base::Stop const never;
-    provision::stop_processes(id, {.node = "rabbit1@localhost"}, clock, never);
+    local::stop_processes(id, {.node = "rabbit1@localhost"}, clock, never);
     auto const status = underway.end(0);
     CAPTURE(underway.said());
     CHECK(status == 69);
-    CHECK(provision::processes_of(id).empty());
+    CHECK(local::processes_of(id).empty());
     CHECK_FALSE(fs::exists(own.folder()));
 }
 
@@ -346,7 +346,7 @@ TEST_CASE("cluster down --all asks on a terminal before it removes queues", "[ow
 {
     auto const server = test::server_under_test();
     // Apart from the clusters of other tests, and where scripts/test finds it, should this test not come to its end.
-    auto const home = provision::clusters_home().parent_path().parent_path() / "users" / test::unique_name("all");
+    auto const home = local::clusters_home().parent_path().parent_path() / "users" / test::unique_name("all");
     std::vector<std::string> const apart{"XDG_STATE_HOME=" + (home / "state").string(),
                                          "XDG_CONFIG_HOME=" + (home / "config").string()};
     OwnCluster const own(server);
@@ -375,7 +375,7 @@ TEST_CASE("an ordinary user has clusters of their own, and a chroot is root's", 
     fs::create_directory(home);
     fs::permissions(home, fs::perms::all);
     // Where scripts/test finds it, should this test not come to its end.
-    auto const users = provision::clusters_home().parent_path().parent_path() / "users";
+    auto const users = local::clusters_home().parent_path().parent_path() / "users";
     fs::create_directories(users);
     fs::create_directory_symlink(home, users / home.filename());
     fs::copy_file(test::rmqha_binary(), home / "rmqha"); // the build may be in a folder that only root may enter

@@ -14,7 +14,7 @@ using Catch::Contains;
 
 namespace {
 
-std::string local(std::uint16_t port)
+std::string loopback(std::uint16_t port)
 {
     return "127.0.0.1:" + std::to_string(port);
 }
@@ -120,15 +120,15 @@ TEST_CASE("each way a connection can fail has its own words and exit code", "[li
     test::BlackHole const hole;
     std::vector<std::string> const impatient{"--connection-timeout", "1s"};
     Case const cases[] = {
-        {"refused", connect_to(cluster, local(test::refusing_port())), 69, "connection refused"},
-        {"silent", connect_to(cluster, local(silent.port()), impatient), 75, "no AMQP greeting in time"},
-        {"black hole", connect_to(cluster, local(hole.port()), impatient), 75, "connecting timed out"},
-        {"closing", connect_to(cluster, local(closing.port())), 69, "before its AMQP greeting"},
+        {"refused", connect_to(cluster, loopback(test::refusing_port())), 69, "connection refused"},
+        {"silent", connect_to(cluster, loopback(silent.port()), impatient), 75, "no AMQP greeting in time"},
+        {"black hole", connect_to(cluster, loopback(hole.port()), impatient), 75, "connecting timed out"},
+        {"closing", connect_to(cluster, loopback(closing.port())), 69, "before its AMQP greeting"},
         {"unknown host", connect_to(cluster, "no-such-host.invalid"), 68, "host name"},
         {"wrong password", connect_to(cluster, node, {}, "wrong"), 77, "login refused"},
         {"missing vhost", connect_to(cluster, node, {"--vhost", "nosuch"}), 77, "vhost nosuch not found"},
-        {"HTTP", connect_to(cluster, local(http.port())), 76, "uses HTTP"},
-        {"management port", connect_to(cluster, local(cluster.node(1).management_port), impatient), 75,
+        {"HTTP", connect_to(cluster, loopback(http.port())), 76, "uses HTTP"},
+        {"management port", connect_to(cluster, loopback(cluster.node(1).management_port), impatient), 75,
          "management port"},
         {"TLS to a plain port", connect_to(cluster, node, {"--tls"}), 76, "TLS"},
     };
@@ -145,7 +145,7 @@ TEST_CASE("what one process learns of a node the next one heeds, however damaged
 {
     test::LiveCluster const cluster;
     test::TemporaryFolder const folder;
-    auto const refusing = local(test::refusing_port());
+    auto const refusing = loopback(test::refusing_port());
     auto const connect = [&] {
         return test::run_rmqha(
             {"connect", "-v", "--node", refusing, "--node", config::label(cluster.node(1)), "--user",

@@ -2,8 +2,8 @@
 #include "live/remote_hosts.hpp"
 
 #include "base/file.hpp"
-#include "provision/manifest.hpp"
-#include "provision/plan.hpp"
+#include "local/manifest.hpp"
+#include "local/plan.hpp"
 #include "support/brokers.hpp"
 #include "support/catch.hpp"
 #include "support/own_cluster.hpp"
@@ -41,19 +41,19 @@ public:
     }
 
     std::string const& name() const { return m_own.name(); }
-    provision::LocalCluster const& cluster() const { return m_own.cluster(); }
+    local::LocalCluster const& cluster() const { return m_own.cluster(); }
     std::filesystem::path file() const { return m_folder / "prod.toml"; }
     std::filesystem::path folder() const { return m_folder.path(); }
 
     std::string log(int number) const
     {
         auto const& node = cluster().nodes.at(static_cast<std::size_t>(number) - 1);
-        return base::read_file(cluster().folder / provision::log_file_of(node)).value_or("");
+        return base::read_file(cluster().folder / local::log_file_of(node)).value_or("");
     }
     std::string cookie(int number) const
     {
         auto const& node = cluster().nodes.at(static_cast<std::size_t>(number) - 1);
-        return base::read_file(cluster().folder / provision::cookie_file_of(node)).value_or("");
+        return base::read_file(cluster().folder / local::cookie_file_of(node)).value_or("");
     }
 
 private:

@@ -5,8 +5,8 @@
 #include "base/random.hpp"
 #include "base/stop.hpp"
 #include "config/node.hpp"
-#include "provision/manifest.hpp"
-#include "provision/plan.hpp"
+#include "local/manifest.hpp"
+#include "local/plan.hpp"
 #include "support/brokers.hpp"
 #include "support/catch.hpp"
 #include "support/own_cluster.hpp"
@@ -27,21 +27,21 @@ namespace {
 /// A node of another version that the cluster's nodes can meet: it has their cookie and their port mapper.
 class Stranger {
 public:
-    Stranger(provision::LocalCluster cluster, provision::Server server) : m_cluster(std::move(cluster))
+    Stranger(local::LocalCluster cluster, local::Server server) : m_cluster(std::move(cluster))
     {
-        auto const cookie = base::read_file(m_cluster.folder / provision::cookie_file_of(m_cluster.nodes.front()));
+        auto const cookie = base::read_file(m_cluster.folder / local::cookie_file_of(m_cluster.nodes.front()));
         m_cluster.name = test::unique_name("stranger");
-        m_cluster.folder = provision::clusters_home() / m_cluster.name;
+        m_cluster.folder = local::clusters_home() / m_cluster.name;
         m_cluster.server = std::move(server);
-        m_cluster.nodes = {provision::nodes_of(3, m_cluster.base_port, m_cluster.plugins).back()};
-        for (auto const& file : provision::files_of(m_cluster, {cookie.value(), base::random_word(20)})) {
+        m_cluster.nodes = {local::nodes_of(3, m_cluster.base_port, m_cluster.plugins).back()};
+        for (auto const& file : local::files_of(m_cluster, {cookie.value(), base::random_word(20)})) {
             std::filesystem::create_directories((m_cluster.folder / file.path).parent_path());
             base::write_file(m_cluster.folder / file.path, file.content, file.mode);
         }
         for (auto const* const folder : {"data", "log"}) {
             std::filesystem::create_directories(m_cluster.folder / folder);
         }
-        provision::write_manifest(m_cluster);
+        local::write_manifest(m_cluster);
         auto const started = test::run_rmqha({"cluster", "restart", "--name", m_cluster.name, "3"});
         INFO(started.errors);
         REQUIRE(started.status == 0);
@@ -51,32 +51,32 @@ public:
     ~Stranger()
     {
         test::run_rmqha({"cluster", "kill", "--name", m_cluster.name, "3"});
-        provision::remove_folder(m_cluster);
+        local::remove_folder(m_cluster);
     }
 
-    provision::LocalCluster const& cluster() const { return m_cluster; }
+    local::LocalCluster const& cluster() const { return m_cluster; }
 
 private:
-    provision::LocalCluster m_cluster;
+    local::LocalCluster m_cluster;
 };
 
 constexpr auto* k_seed = "rabbit1@localhost";
 
 /// The last node of `cluster` gets a queue with a message in it.
-void leave_message(provision::LocalCluster const& cluster)
+void leave_message(local::LocalCluster const& cluster)
 {
     auto const node = config::to_text({.host = "127.0.0.1", .port = cluster.nodes.back().ports.amqp});
     for (Words words :
          {Words{"queue", "declare", "mine", "--type", "classic"}, Words{"publish", "-r", "mine", "kept"}}) {
-        words.insert(words.begin(), {"--node", node, "--user", provision::k_user, "--password-file",
-                                     (cluster.folder / provision::k_password_file).string()});
+        words.insert(words.begin(), {"--node", node, "--user", local::k_user, "--password-file",
+                                     (cluster.folder / local::k_password_file).string()});
         auto const done = test::run_rmqha(words);
         INFO(done.errors);
         REQUIRE(done.status == 0);
     }
 }
 
-void check_message_kept(provision::LocalCluster const& cluster)
+void check_message_kept(local::LocalCluster const& cluster)
 {
     CHECK_THAT(
         test::run_tool(cluster.name, cluster.nodes.back().name, {"rabbitmqctl", "list_queues", "name", "messages"}),
@@ -94,7 +94,7 @@ json join_seed(Words reach, Words const& joiner_and_options, int status)
 }
 
 /// The version under test and another one, in both orders.
-std::pair<provision::Server, provision::Server> seed_and_joiner()
+std::pair<local::Server, local::Server> seed_and_joiner()
 {
     auto const one = test::server_under_test();
     auto const other = test::server_of(one.version.starts_with("4.0") ? "3.10" : "4.0");
@@ -102,7 +102,7 @@ std::pair<provision::Server, provision::Server> seed_and_joiner()
 }
 
 /// The joiner is the last node of `joiners`.
-void check_series_refused(Words const& reach, test::OwnCluster const& own, provision::LocalCluster const& joiners)
+void check_series_refused(Words const& reach, test::OwnCluster const& own, local::LocalCluster const& joiners)
 {
     auto const& joiner = joiners.nodes.back().name;
     leave_message(joiners);

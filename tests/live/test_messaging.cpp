@@ -37,7 +37,7 @@ struct Bench {
         REQUIRE(declared.status == 0);
     }
 
-    cluster::Connector connector(cluster::Observer observer = {}) const
+    client::Connector connector(client::Observer observer = {}) const
     {
         auto& self = const_cast<Bench&>(*this);
         return test::make_live_connector(cluster, self.clock, self.stop, {.observer = std::move(observer)});
@@ -158,7 +158,7 @@ private:
     std::string m_notes;
     std::exception_ptr m_error;
     std::atomic<bool> m_enough{false};
-    cluster::Connector m_connector;
+    client::Connector m_connector;
     messaging::Publisher m_publisher;
     std::thread m_thread;
 };
@@ -226,8 +226,8 @@ TEST_CASE("a consumer goes on over another node when its own is killed", "[clust
     Bench bench;
     Publishing(bench, 0, k_messages - 1, {}).wait();
     std::string node;
-    auto connector = bench.connector([&](cluster::ConnectionEvent const& event) {
-        if (event.kind == cluster::ConnectionEvent::Kind::connected) {
+    auto connector = bench.connector([&](client::ConnectionEvent const& event) {
+        if (event.kind == client::ConnectionEvent::Kind::connected) {
             node = event.node;
         }
     });

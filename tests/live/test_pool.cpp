@@ -1,5 +1,5 @@
-#include "cluster/node_figures.hpp"
-#include "cluster/pool.hpp"
+#include "client/node_figures.hpp"
+#include "client/pool.hpp"
 #include "support/brokers.hpp"
 #include "support/catch.hpp"
 
@@ -12,7 +12,7 @@
 using namespace rmqha;
 using namespace std::chrono_literals;
 using Catch::Contains;
-using cluster::PoolEvent;
+using client::PoolEvent;
 
 namespace {
 
@@ -34,14 +34,14 @@ public:
         settings.retry_delay = 200ms;
         settings.heartbeat = options.heartbeat;
         settings.vhost = options.vhost;
-        auto const make = [this, settings, &cluster](base::Stop& stop, cluster::Observer observer) {
-            return cluster::Connector(settings, {.dial = cluster::make_dial(settings, cluster.credentials(), m_command),
+        auto const make = [this, settings, &cluster](base::Stop& stop, client::Observer observer) {
+            return client::Connector(settings, {.dial = client::make_dial(settings, cluster.credentials(), m_command),
                                                  .clock = m_clock,
                                                  .stop = stop,
                                                  .observer = std::move(observer)});
         };
-        m_pool.emplace(cluster::Pool::Options{.size = options.size},
-                       cluster::Pool::World{.make_connector = make,
+        m_pool.emplace(client::Pool::Options{.size = options.size},
+                       client::Pool::World{.make_connector = make,
                                             .clock = m_clock,
                                             .stop = m_stop,
                                             .observer = [this](PoolEvent const& event) { m_events.push_back(event); }});
@@ -51,7 +51,7 @@ public:
     ~LivePool() { m_pool->close(); }
 
     /// Keeps the pool until this holds of it; false after two minutes.
-    bool hold_until(std::function<bool(cluster::PoolSummary const&)> const& holds)
+    bool hold_until(std::function<bool(client::PoolSummary const&)> const& holds)
     {
         auto const give_up_at = std::chrono::steady_clock::now() + 2min;
         while (!holds(m_pool->summary())) {
@@ -70,7 +70,7 @@ public:
                              [&](auto const& event) { return event.kind == kind; });
         return found;
     }
-    cluster::Pool& pool() { return *m_pool; }
+    client::Pool& pool() { return *m_pool; }
     /// In the connections' names, different for every pool.
     std::string const& command() const { return m_command; }
 
@@ -79,7 +79,7 @@ private:
     base::SystemClock m_clock;
     base::Stop m_stop;
     std::vector<PoolEvent> m_events;
-    std::optional<cluster::Pool> m_pool;
+    std::optional<client::Pool> m_pool;
 };
 
 /// The management API's connections of this pool: their names, as it calls them.
@@ -165,9 +165,9 @@ TEST_CASE("what a killed and a paused node held of a pool goes to the others, wh
 {
     test::LiveCluster cluster;
     LivePool pool(cluster, {.size = 9});
-    auto const on = [](cluster::PoolSummary const& summary, config::Node const& node) {
+    auto const on = [](client::PoolSummary const& summary, config::Node const& node) {
         auto const found = summary.nodes.find(config::label(node));
-        return found != summary.nodes.end() ? found->second : cluster::PoolSummary::Share{};
+        return found != summary.nodes.end() ? found->second : client::PoolSummary::Share{};
     };
     REQUIRE(on(pool.pool().summary(), cluster.node(2)).open == 3);
     cluster.kill(2);

@@ -1,5 +1,5 @@
 #include "base/file.hpp"
-#include "provision/plan.hpp"
+#include "local/plan.hpp"
 #include "support/brokers.hpp"
 #include "support/catch.hpp"
 #include "support/own_cluster.hpp"
@@ -23,7 +23,7 @@ char const* const k_node = "rabbit2@localhost";
 /// A cluster of three whose nodes are broken for good.
 class Scene {
 public:
-    explicit Scene(provision::Server const& server) : m_own(server, {"--nodes", "3"}) {}
+    explicit Scene(local::Server const& server) : m_own(server, {"--nodes", "3"}) {}
 
     std::string const& name() const { return m_own.name(); }
     std::filesystem::path folder() const { return m_own.cluster().folder; }
@@ -87,7 +87,7 @@ TEST_CASE("a cluster is recovered from what befalls its nodes", "[own]")
     {
         INFO("a node is killed, and its cookie changed");
         scene.kill("2");
-        auto const cookie = scene.folder() / provision::cookie_file_of({.number = 2});
+        auto const cookie = scene.folder() / local::cookie_file_of({.number = 2});
         base::write_file(cookie, "ANOTHER", 0400);
         auto const shown = scene.try_to_recover({"rabbit2", "--dry-run"});
         CHECK(shown.status == 0);

@@ -1,7 +1,7 @@
 // Nodes that only ssh leads to are broken, mended, recovered, repaired and read like those of a local cluster.
 #include "live/remote_hosts.hpp"
 
-#include "provision/manifest.hpp"
+#include "local/manifest.hpp"
 #include "support/brokers.hpp"
 #include "support/catch.hpp"
 
@@ -16,7 +16,7 @@ namespace {
 
 struct Remote {
     test::LiveCluster cluster;
-    test::RemoteHosts hosts{{provision::require_manifest(cluster.name())}};
+    test::RemoteHosts hosts{{local::require_manifest(cluster.name())}};
 
     base::Finished rmqha(std::vector<std::string> const& arguments) const
     {

@@ -31,7 +31,7 @@ namespace {
 /// Three nodes of the test's own, restarted in turn.
 class Restarted {
 public:
-    explicit Restarted(provision::Server const& server) : m_own(server, {"--nodes", "3"}) {}
+    explicit Restarted(local::Server const& server) : m_own(server, {"--nodes", "3"}) {}
 
     base::Finished run(Words words) const
     {
@@ -46,8 +46,8 @@ public:
         return json::parse(done.output);
     }
     std::string const& name() const { return m_own.name(); }
-    provision::LocalCluster const& cluster() const { return m_own.cluster(); }
-    std::string install_command(provision::Server const& next) const { return m_own.install_command(next); }
+    local::LocalCluster const& cluster() const { return m_own.cluster(); }
+    std::string install_command(local::Server const& next) const { return m_own.install_command(next); }
     std::filesystem::path conf(int number) const
     {
         return m_own.cluster().folder / fmt::format("rabbit{}.conf", number);
@@ -69,7 +69,7 @@ public:
         options.publish.rate = 167;
         options.publish.connection_attempts = 0;
         m_load = std::make_unique<drill::Load>(
-            [this](std::size_t node, base::Stop& stop, cluster::Observer observer) {
+            [this](std::size_t node, base::Stop& stop, client::Observer observer) {
                 auto const number = [node](std::size_t offset) { return static_cast<int>((node + offset) % 3 + 1); };
                 return test::make_live_connector(m_cluster, m_clock, stop,
                                                  {.strategy = config::Strategy::in_order,

@@ -1,5 +1,5 @@
 #include "base/file.hpp"
-#include "provision/manifest.hpp"
+#include "local/manifest.hpp"
 #include "support/brokers.hpp"
 #include "support/catch.hpp"
 #include "support/own_cluster.hpp"
@@ -20,11 +20,11 @@ using Words = std::vector<std::string>;
 /// A node of the test's own with TLS.
 class TlsNode {
 public:
-    explicit TlsNode(provision::Server const& server) : m_node(server, {"--tls"}) {}
+    explicit TlsNode(local::Server const& server) : m_node(server, {"--tls"}) {}
 
     std::string const& name() const { return m_node.name(); }
     std::string file(char const* which) const { return (m_node.cluster().folder / which).string(); }
-    provision::NodePorts const& ports() const { return m_node.ports(); }
+    local::NodePorts const& ports() const { return m_node.ports(); }
 
     /// `--node` and the options for TLS towards it; `host` is in its certificate.
     Words over_tls(std::string const& host = "localhost") const
@@ -32,17 +32,17 @@ public:
         return {"--node",
                 fmt::format("{}:{},management={},prometheus={}", host, ports().amqp_tls, ports().management_tls,
                             ports().prometheus_tls),
-                "--tls", "--cacert", file(provision::k_authority_file)};
+                "--tls", "--cacert", file(local::k_authority_file)};
     }
     /// RabbitMQ 3.8 offers no TLS 1.3 unless told to, and answers plain text on a TLS port with a reset.
     bool is_old() const { return m_node.cluster().server.version.starts_with("3.8"); }
     Words password() const
     {
-        return {"--user", provision::k_user, "--password-file", file(provision::k_password_file)};
+        return {"--user", local::k_user, "--password-file", file(local::k_password_file)};
     }
     Words certificate() const
     {
-        return {"--cert", file(provision::k_client_certificate_file), "--key", file(provision::k_client_key_file)};
+        return {"--cert", file(local::k_client_certificate_file), "--key", file(local::k_client_key_file)};
     }
 
     /// Certificate and key that the node's listeners show.
@@ -52,19 +52,19 @@ public:
     };
     Shown shown() const
     {
-        return {base::read_file(file(provision::k_node_certificate_file)).value(),
-                base::read_file(file(provision::k_node_key_file)).value()};
+        return {base::read_file(file(local::k_node_certificate_file)).value(),
+                base::read_file(file(local::k_node_key_file)).value()};
     }
     void show(Certificate const& certificate) const
     {
-        certificate.write(file(provision::k_node_certificate_file));
-        certificate.write_key(file(provision::k_node_key_file));
+        certificate.write(file(local::k_node_certificate_file));
+        certificate.write_key(file(local::k_node_key_file));
         show(shown());
     }
     void show(Shown const& wanted) const
     {
-        base::write_file(file(provision::k_node_certificate_file), wanted.certificate);
-        base::write_file(file(provision::k_node_key_file), wanted.key);
+        base::write_file(file(local::k_node_certificate_file), wanted.certificate);
+        base::write_file(file(local::k_node_key_file), wanted.key);
         eval("ssl:clear_pem_cache().");
     }
 
@@ -141,18 +141,18 @@ void check_clients(TlsNode const& node)
 {
     auto const trusted = node.over_tls();
     check_refused(run({"connect"}, {trusted,
-                                    {"--cert", node.file(provision::k_node_certificate_file), "--key",
-                                     node.file(provision::k_node_key_file)}}),
+                                    {"--cert", node.file(local::k_node_certificate_file), "--key",
+                                     node.file(local::k_node_key_file)}}),
                   77, "mechanism EXTERNAL");
     test::TemporaryFolder const folder;
-    Certificate const stranger({.name = provision::k_user});
+    Certificate const stranger({.name = local::k_user});
     stranger.write(folder / "stranger.pem");
     stranger.write_key(folder / "stranger-key.pem");
     Words const strange{"--cert", (folder / "stranger.pem").string(), "--key", (folder / "stranger-key.pem").string()};
     check_refused(run({"connect"}, {trusted, strange}), 76, "the server refused the TLS handshake");
     check_refused(run({"connect"}, {trusted,
-                                    {"--cert", node.file(provision::k_client_certificate_file), "--key",
-                                     node.file(provision::k_node_key_file)}}),
+                                    {"--cert", node.file(local::k_client_certificate_file), "--key",
+                                     node.file(local::k_node_key_file)}}),
                   78, "does not belong to the certificate");
     check_refused(run({"policy", "list"}, {trusted, node.certificate()}), 77, "user or password refused");
     CHECK_THAT(run({"policy", "list"}, {trusted, node.certificate()}).errors,
@@ -223,7 +223,7 @@ void check_expiry(TlsNode const& node)
                                     Contains("certificate for AMQP and the management API expires in"));
     }
     node.show(kept);
-    auto const well = check(node.file(provision::k_authority_file));
+    auto const well = check(node.file(local::k_authority_file));
     INFO(well.output);
     CHECK(well.status == 0);
 }
@@ -236,7 +236,7 @@ void check_versions(TlsNode const& node)
         CAPTURE(version);
         node.listen(++port, version);
         Words const there{"--node", fmt::format("localhost:{}", port), "--tls", "--cacert",
-                          node.file(provision::k_authority_file)};
+                          node.file(local::k_authority_file)};
         auto const connected = run({"connect", "--format", "json"}, {there, node.certificate()});
         CHECK_THAT(encryption_of(connected), Contains(fmt::format("TLSv{}", version)));
         auto const refused = run({"connect"}, {there, node.password()});

@@ -3,12 +3,12 @@
 #include "base/error.hpp"
 #include "base/file.hpp"
 #include "base/process.hpp"
-#include "cluster/node_state.hpp"
+#include "client/node_state.hpp"
 #include "failover/memory.hpp"
-#include "provision/manifest.hpp"
-#include "provision/plan.hpp"
-#include "provision/ports.hpp"
-#include "provision/server.hpp"
+#include "local/manifest.hpp"
+#include "local/plan.hpp"
+#include "local/ports.hpp"
+#include "local/server.hpp"
 
 #include <fmt/format.h>
 
@@ -63,20 +63,20 @@ std::string expression_of(std::vector<std::string> const& argv)
 }
 
 /// As `rabbitmqctl eval`, in a hundredth of its time.
-base::Finished evaluate(provision::LocalCluster const& cluster, provision::LocalNode const& node,
+base::Finished evaluate(local::LocalCluster const& cluster, local::LocalNode const& node,
                         std::string const& expression, base::TimePoint deadline, base::Stop const& stop)
 {
-    auto const cookie = base::read_file(cluster.folder / provision::cookie_file_of(node)).value();
+    auto const cookie = base::read_file(cluster.folder / local::cookie_file_of(node)).value();
     // A system need not have an Erlang: the server has its own.
     auto const& root = cluster.server.chroot;
-    std::vector<std::string> argv{"env", "PATH=" + provision::search_path(cluster.server) + ":/usr/sbin"};
+    std::vector<std::string> argv{"env", "PATH=" + local::search_path(cluster.server) + ":/usr/sbin"};
     if (!root.empty() && std::filesystem::exists(root + "/usr/bin/erl_call")) {
         argv.insert(argv.end(), {"chroot", root});
     }
     // By a name of its own: a node that has yet to notice the end of the last call refuses another of the same name.
     argv.insert(argv.end(), {"erl_call", "-c", cookie, "-h", unique_name("call"), "-sname", node.name, "-e"});
     auto result = base::run({.argv = std::move(argv),
-                             .environment = {fmt::format("ERL_EPMD_PORT={}", provision::epmd_port(cluster.base_port))},
+                             .environment = {fmt::format("ERL_EPMD_PORT={}", local::epmd_port(cluster.base_port))},
                              .input = expression + "\n"},
                             deadline, stop);
     result.status = result.output.starts_with("{ok,") ? 0 : 1;
@@ -124,31 +124,31 @@ base::Finished run_rmqha(std::vector<std::string> const& arguments, std::vector<
     return base::run(command, std::chrono::steady_clock::now() + 15min, never);
 }
 
-provision::Server server_under_test()
+local::Server server_under_test()
 {
-    return provision::require_manifest(cluster_under_test()).server;
+    return local::require_manifest(cluster_under_test()).server;
 }
 
-provision::Server server_of(std::string const& version)
+local::Server server_of(std::string const& version)
 {
     base::Stop const never;
     auto const told = base::run({.argv = {RMQHA_BROKERS, version}}, std::chrono::steady_clock::now() + 15min, never);
     std::istringstream words(told.output); // --server PATH --chroot FOLDER
-    provision::ServerChoice choice;
+    local::ServerChoice choice;
     for (std::string option, value; words >> option >> value;) {
         (option == "--chroot" ? choice.chroot : choice.path) = value;
     }
-    return provision::find_server(choice);
+    return local::find_server(choice);
 }
 
 LiveCluster::LiveCluster() : LiveCluster(cluster_under_test()) {}
 
 LiveCluster::LiveCluster(std::string const& name)
-    : m_transport(http::make_curl_transport()), m_cluster(provision::require_manifest(name))
+    : m_transport(http::make_curl_transport()), m_cluster(local::require_manifest(name))
 {
-    auto password = base::read_file(m_cluster.folder / provision::k_password_file).value_or("");
+    auto password = base::read_file(m_cluster.folder / local::k_password_file).value_or("");
     password.erase(password.find_last_not_of('\n') + 1);
-    m_credentials = {provision::k_user, password, false};
+    m_credentials = {local::k_user, password, false};
     for (auto const& node : m_cluster.nodes) {
         m_nodes.push_back({.host = "127.0.0.1",
                            .port = node.ports.amqp,
@@ -159,9 +159,9 @@ LiveCluster::LiveCluster(std::string const& name)
     // What earlier tests have learnt of its nodes is none of this one's business, nor what one that was killed has
     // left.
     std::error_code ignored;
-    std::filesystem::remove(cluster::NodeStateFile::path_for(m_nodes), ignored);
+    std::filesystem::remove(client::NodeStateFile::path_for(m_nodes), ignored);
     std::filesystem::remove(failover::Memory::path_for(m_nodes), ignored);
-    act([&](auto const& world) { m_disturbed = !provision::status_of(m_cluster, world).whole(); });
+    act([&](auto const& world) { m_disturbed = !local::status_of(m_cluster, world).whole(); });
     restore();
 }
 
@@ -179,8 +179,8 @@ template <typename Act>
 void LiveCluster::act(Act const& action)
 {
     m_disturbed = true;
-    m_cluster = provision::require_manifest(m_cluster.name); // a process id may have changed since
-    provision::World const world{.clock = m_clock,
+    m_cluster = local::require_manifest(m_cluster.name); // a process id may have changed since
+    local::World const world{.clock = m_clock,
                                  .stop = m_stop,
                                  .transport = *m_transport,
                                  .warn = [](auto const& text) { std::fprintf(stderr, "%s\n", text.c_str()); }};
@@ -195,28 +195,28 @@ std::string LiveCluster::management_url(int number) const
 void LiveCluster::kill(int number)
 {
     act([&](auto const& world) {
-        provision::kill_node(m_cluster, m_cluster.nodes.at(static_cast<std::size_t>(number) - 1), world);
+        local::kill_node(m_cluster, m_cluster.nodes.at(static_cast<std::size_t>(number) - 1), world);
     });
 }
 
 void LiveCluster::pause(int number)
 {
     act([&](auto const& world) {
-        provision::pause_node(m_cluster, m_cluster.nodes.at(static_cast<std::size_t>(number) - 1), world);
+        local::pause_node(m_cluster, m_cluster.nodes.at(static_cast<std::size_t>(number) - 1), world);
     });
 }
 
 void LiveCluster::resume(int number)
 {
     act([&](auto const&) {
-        provision::resume_node(m_cluster, m_cluster.nodes.at(static_cast<std::size_t>(number) - 1));
+        local::resume_node(m_cluster, m_cluster.nodes.at(static_cast<std::size_t>(number) - 1));
     });
 }
 
 void LiveCluster::restart(int number)
 {
     act([&](auto const& world) {
-        provision::restart_nodes(m_cluster, {&m_cluster.nodes.at(static_cast<std::size_t>(number) - 1)},
+        local::restart_nodes(m_cluster, {&m_cluster.nodes.at(static_cast<std::size_t>(number) - 1)},
                                  {.patience = k_boot_time}, world);
     });
 }
@@ -228,32 +228,32 @@ void LiveCluster::restore()
     }
     act([&](auto const& world) {
         auto const restart_where = [&](auto const& broken) {
-            auto const status = provision::status_of(m_cluster, world);
-            std::vector<provision::LocalNode*> nodes;
+            auto const status = local::status_of(m_cluster, world);
+            std::vector<local::LocalNode*> nodes;
             for (std::size_t i = 0; i < status.nodes.size(); ++i) {
                 if (broken(status.nodes[i])) {
                     nodes.push_back(&m_cluster.nodes[i]);
                 }
             }
             if (!nodes.empty()) {
-                provision::restart_nodes(m_cluster, nodes, {.patience = k_boot_time}, world);
+                local::restart_nodes(m_cluster, nodes, {.patience = k_boot_time}, world);
             }
         };
         auto const gone = [](auto const& node) {
-            return node.state == provision::NodeState::dead || node.state == provision::NodeState::stopped;
+            return node.state == local::NodeState::dead || node.state == local::NodeState::stopped;
         };
-        for (auto const& node : provision::status_of(m_cluster, world).nodes) {
-            if (node.state == provision::NodeState::paused) {
-                provision::resume_node(m_cluster, node.node);
+        for (auto const& node : local::status_of(m_cluster, world).nodes) {
+            if (node.state == local::NodeState::paused) {
+                local::resume_node(m_cluster, node.node);
             }
         }
         restart_where(gone);
         try {
-            provision::await_cluster(m_cluster, 3min, world);
+            local::await_cluster(m_cluster, 3min, world);
         } catch (base::Error const&) { // the last resort: RabbitMQ stopped within a node, nodes that gave each other up
             restart_where([](auto const& node) { return !node.serves; });
             restart_where([&](auto const& node) { return node.node.number > 1; });
-            provision::await_cluster(m_cluster, 3min, world);
+            local::await_cluster(m_cluster, 3min, world);
         }
     });
     m_disturbed = false;
@@ -290,7 +290,7 @@ std::string LiveCluster::tool(int number, std::vector<std::string> const& argv)
     auto const deadline = m_clock.now() + 5min;
     auto const expression = expression_of(argv);
     auto const finished = expression.empty()
-                              ? base::run(provision::command_of_tool(m_cluster, one, argv), deadline, m_stop)
+                              ? base::run(local::command_of_tool(m_cluster, one, argv), deadline, m_stop)
                               : evaluate(m_cluster, one, expression, deadline, m_stop);
     if (finished.status != 0) {
         throw std::runtime_error(
@@ -360,7 +360,7 @@ TemporaryVhost::TemporaryVhost(LiveCluster& cluster) : m_cluster(cluster), m_nam
     };
     auto const path = "/api/vhosts/" + m_name;
     put(path, "{}");
-    put(fmt::format("/api/permissions/{}/{}", m_name, provision::k_user),
+    put(fmt::format("/api/permissions/{}/{}", m_name, local::k_user),
         R"({"configure":".*","write":".*","read":".*"})");
     // It is usable on a node once that node says so itself.
     auto const stopped = [&] {

@@ -6,7 +6,7 @@
 #include "base/stop.hpp"
 #include "config/node.hpp"
 #include "http/transport.hpp"
-#include "provision/local.hpp"
+#include "local/local.hpp"
 
 #include <functional>
 #include <memory>
@@ -28,9 +28,9 @@ base::Finished run_rmqha(std::vector<std::string> const& arguments, std::vector<
 std::string rmqha_binary();
 
 /// The broker that the tests are about, for clusters of a test's own: theirs is not touched.
-provision::Server server_under_test();
+local::Server server_under_test();
 /// Another version that scripts/brokers knows: "4.0". The first time it is fetched.
-provision::Server server_of(std::string const& version);
+local::Server server_of(std::string const& version);
 
 /// A cluster on this machine; if no other is named, the one under test, which a ctest fixture started and
 /// RMQHA_TEST_CLUSTER names. Nodes are numbered from 1. What another test left broken is made whole at first, and what
@@ -48,7 +48,7 @@ public:
     std::string const& name() const { return m_cluster.name; }
     /// "3.10.8"
     std::string const& version() const { return m_cluster.server.version; }
-    provision::Server const& server() const { return m_cluster.server; }
+    local::Server const& server() const { return m_cluster.server; }
     std::vector<config::Node> const& nodes() const { return m_nodes; }
     config::Node const& node(int number) const { return m_nodes.at(static_cast<std::size_t>(number) - 1); }
     base::Credentials const& credentials() const { return m_credentials; }
@@ -77,7 +77,7 @@ private:
     base::SystemClock m_clock;
     base::Stop m_stop;
     std::unique_ptr<http::Transport> m_transport;
-    provision::LocalCluster m_cluster;
+    local::LocalCluster m_cluster;
     std::vector<config::Node> m_nodes;
     base::Credentials m_credentials;
     bool m_disturbed = false;

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "base/stop.hpp"
-#include "cluster/connector.hpp"
+#include "client/connector.hpp"
 #include "support/fake_channel.hpp"
 #include "support/manual_clock.hpp"
 #include "support/temporary_folder.hpp"
@@ -24,11 +24,11 @@ public:
     ManualClock clock;
     std::vector<std::string> dialled; ///< hosts, in order
 
-    cluster::Connector& connector() { return *m_connector; }
+    client::Connector& connector() { return *m_connector; }
 
 private:
     TemporaryFolder m_folder;
-    std::unique_ptr<cluster::Connector> m_connector;
+    std::unique_ptr<client::Connector> m_connector;
 };
 
 inline FakeCluster::FakeCluster(int nodes)
@@ -39,7 +39,7 @@ inline FakeCluster::FakeCluster(int nodes)
         settings.nodes.push_back({.host = "n" + std::to_string(i), .port = 5672});
     }
     auto const dial = [this](config::Node const& node, base::TimePoint, base::Stop const& stop_seen) {
-        cluster::Attempt attempt{.node = node};
+        client::Attempt attempt{.node = node};
         dialled.push_back(node.host);
         attempt.failure = on_dial ? on_dial(node) : std::nullopt;
         if (!attempt.failure) {
@@ -47,9 +47,9 @@ inline FakeCluster::FakeCluster(int nodes)
         }
         return attempt;
     };
-    m_connector = std::make_unique<cluster::Connector>(
+    m_connector = std::make_unique<client::Connector>(
         settings,
-        cluster::Connector::World{.dial = dial, .state_file = m_folder / "state.json", .clock = clock, .stop = stop});
+        client::Connector::World{.dial = dial, .state_file = m_folder / "state.json", .clock = clock, .stop = stop});
 }
 
 } // namespace rmqha::test

@@ -1,6 +1,6 @@
 #include "support/live_connector.hpp"
 
-#include "cluster/node_figures.hpp"
+#include "client/node_figures.hpp"
 
 #include <utility>
 
@@ -8,7 +8,7 @@ namespace rmqha::test {
 
 using namespace std::chrono_literals;
 
-cluster::Connector make_live_connector(LiveCluster const& cluster, base::Clock& clock, base::Stop& stop,
+client::Connector make_live_connector(LiveCluster const& cluster, base::Clock& clock, base::Stop& stop,
                                        LiveConnectorOptions options)
 {
     config::Settings settings;
@@ -25,9 +25,9 @@ cluster::Connector make_live_connector(LiveCluster const& cluster, base::Clock& 
     settings.connection_attempts = options.connection_attempts;
     settings.retry_delay = 200ms;
     return {settings,
-            {.dial = cluster::make_dial(settings, cluster.credentials(), "test"),
-             .figures = options.figures ? cluster::make_figures_source(settings, cluster.credentials())
-                                        : cluster::FiguresSource{},
+            {.dial = client::make_dial(settings, cluster.credentials(), "test"),
+             .figures = options.figures ? client::make_figures_source(settings, cluster.credentials())
+                                        : client::FiguresSource{},
              .clock = clock,
              .stop = stop,
              .observer = std::move(options.observer)}};

@@ -1,8 +1,8 @@
 #include "support/own_cluster.hpp"
 
 #include "base/file.hpp"
-#include "provision/manifest.hpp"
-#include "provision/plan.hpp"
+#include "local/manifest.hpp"
+#include "local/plan.hpp"
 #include "support/brokers.hpp"
 #include "support/catch.hpp"
 
@@ -31,7 +31,7 @@ std::string run_tool(std::string const& cluster, std::string const& node, std::v
     return run(words);
 }
 
-OwnCluster::OwnCluster(provision::Server const& server, std::vector<std::string> const& options)
+OwnCluster::OwnCluster(local::Server const& server, std::vector<std::string> const& options)
     : m_name(unique_name("own"))
 {
     std::vector<std::string> words{"cluster", "up",     "--name", m_name,     "--nodes",
@@ -41,7 +41,7 @@ OwnCluster::OwnCluster(provision::Server const& server, std::vector<std::string>
     }
     words.insert(words.end(), options.begin(), options.end());
     run(words);
-    m_cluster = provision::require_manifest(m_name);
+    m_cluster = local::require_manifest(m_name);
 }
 
 OwnCluster::~OwnCluster()
@@ -62,7 +62,7 @@ void OwnCluster::isolate(std::string const& node) const
     base::write_file(file, kept);
 }
 
-std::string OwnCluster::install_command(provision::Server const& next) const
+std::string OwnCluster::install_command(local::Server const& next) const
 {
     auto const replaced = [](std::string const& key, std::string const& before, std::string const& after) {
         return fmt::format(R"(s#"{0}": "{1}"#"{0}": "{2}"#;)", key, before, after);
@@ -89,7 +89,7 @@ void OwnCluster::separate() const
     for (auto const& node : m_cluster.nodes) {
         isolate(node.name);
         wipe(node.name);
-        auto const cookie = m_cluster.folder / provision::cookie_file_of(node);
+        auto const cookie = m_cluster.folder / local::cookie_file_of(node);
         std::filesystem::remove(cookie);
         base::write_file(cookie, fmt::format("COOKIE{}", node.number), 0400);
     }

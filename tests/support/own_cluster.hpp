@@ -1,6 +1,6 @@
 #pragma once
 
-#include "provision/local_cluster.hpp"
+#include "local/local_cluster.hpp"
 
 #include <string>
 #include <vector>
@@ -16,14 +16,14 @@ std::string run_tool(std::string const& cluster, std::string const& node, std::v
 class OwnCluster {
 public:
     /// `options`: further ones of `cluster up`.
-    explicit OwnCluster(provision::Server const& server, std::vector<std::string> const& options = {});
+    explicit OwnCluster(local::Server const& server, std::vector<std::string> const& options = {});
     OwnCluster(OwnCluster const&) = delete;
     OwnCluster& operator=(OwnCluster const&) = delete;
     ~OwnCluster();
 
     std::string const& name() const { return m_name; } ///< of the cluster, and of its context
-    provision::LocalCluster const& cluster() const { return m_cluster; }
-    provision::NodePorts const& ports() const { return m_cluster.nodes.front().ports; }
+    local::LocalCluster const& cluster() const { return m_cluster; }
+    local::NodePorts const& ports() const { return m_cluster.nodes.front().ports; }
 
     /// run_tool() against the first node.
     void tool(std::vector<std::string> const& argv) const { run_tool(m_name, "1", argv); }
@@ -32,7 +32,7 @@ public:
     /// cluster of its own.
     void isolate(std::string const& node) const;
     /// What a package's upgrade does on a host: from now on nodes start as `next`.
-    std::string install_command(provision::Server const& next) const;
+    std::string install_command(local::Server const& next) const;
     /// Deletes what a stopped node has stored.
     void wipe(std::string const& node) const;
     /// Starts a node, and waits until it serves, with or without the others.
@@ -44,7 +44,7 @@ private:
     void await_startup(std::string const& node) const;
 
     std::string m_name;
-    provision::LocalCluster m_cluster;
+    local::LocalCluster m_cluster;
 };
 
 } // namespace rmqha::test

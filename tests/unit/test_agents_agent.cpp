@@ -18,7 +18,7 @@ TEST_CASE("an agent that is refused for long gives up, and one that is let in ag
     base::Stop stop;
     std::function<std::optional<Kind>()> refusal;
     auto const dial = [&](config::Node const& node, base::TimePoint /*deadline*/, base::Stop const& stop_seen) {
-        cluster::Attempt attempt{.node = node};
+        client::Attempt attempt{.node = node};
         if (auto const kind = refusal()) {
             attempt.failure = amqp::Failure(*kind, "not now");
         } else {

@@ -42,7 +42,7 @@ TEST_CASE("the queue of a group is not waited for beyond the deadline", "[agents
     settings.connection_timeout = 24h; // or it would end without the deadline, too
     base::SystemClock clock;
     base::Stop stop;
-    agents::Reach const reach{settings, cluster::make_dial(settings, {.user = "u", .password = "p"}, "test"), clock,
+    agents::Reach const reach{settings, client::make_dial(settings, {.user = "u", .password = "p"}, "test"), clock,
                               clock.now() + 100ms};
     CHECK(test::error_of([&] { agents::open_group("group", reach, stop); }).code() == base::ExitCode::timeout);
 }

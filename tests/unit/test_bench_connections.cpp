@@ -26,7 +26,7 @@ struct World {
     explicit World(std::vector<std::uint16_t> const& ports) : settings(test::settings_for(ports)) {}
     bench::Connections open(bench::Connections::Options const& options)
     {
-        return {options, settings, cluster::make_dial(settings, {.user = "u", .password = "p"}, "test"), clock};
+        return {options, settings, client::make_dial(settings, {.user = "u", .password = "p"}, "test"), clock};
     }
 
     config::Settings settings;
@@ -125,7 +125,7 @@ TEST_CASE("connections are opened at a pace, and failures counted by node and re
         [&](config::Node const& node, base::TimePoint deadline, base::Stop const& /*stop*/) {
             CHECK(deadline - clock.now() == 3s);
             dialled.push_back(clock.now() - begin);
-            cluster::Attempt attempt{.node = node};
+            client::Attempt attempt{.node = node};
             attempt.timings = {.dns = 5s, .tcp = 1ms, .tls = 2ms, .login = 4ms};
             if (node.host == "b") {
                 attempt.failure = amqp::Failure(amqp::FailureKind::refused, "connection refused");

@@ -82,7 +82,7 @@ struct RunTest {
     bench::Result run()
     {
         return bench::run(load, {.settings = settings,
-                                 .dial = cluster::make_dial(settings, {.user = "u", .password = "p"}, "test"),
+                                 .dial = client::make_dial(settings, {.user = "u", .password = "p"}, "test"),
                                  .clock = clock,
                                  .stop = stop,
                                  .note = note,
@@ -204,7 +204,7 @@ TEST_CASE("a run that finds no node says so, and one that is stopped tells what 
     world.load.count.reset();
     world.load.warm_up = 0s;
     world.load.duration = 1h;
-    auto const dial = cluster::make_dial(world.settings, {.user = "u", .password = "p"}, "test");
+    auto const dial = client::make_dial(world.settings, {.user = "u", .password = "p"}, "test");
     auto const result = bench::run(world.load, {.settings = world.settings,
                                                 .dial = dial,
                                                 .clock = world.clock,

@@ -56,9 +56,9 @@ TEST_CASE("nothing is broken while an alarm blocks publishers", "[drill]")
     test::TemporaryFolder const folder;
     auto const settings = test::settings_for({server.port()});
     base::SystemClock system;
-    auto const connect = [&](std::size_t, base::Stop& stop, cluster::Observer observer) {
-        return cluster::Connector(settings,
-                                  {.dial = cluster::make_dial(settings, {.user = "u", .password = "p"}, "test"),
+    auto const connect = [&](std::size_t, base::Stop& stop, client::Observer observer) {
+        return client::Connector(settings,
+                                  {.dial = client::make_dial(settings, {.user = "u", .password = "p"}, "test"),
                                    .state_file = folder / "state.json",
                                    .clock = system,
                                    .stop = stop,

@@ -1,4 +1,4 @@
-#include "cluster/node_state.hpp"
+#include "client/node_state.hpp"
 #include "failover/actor.hpp"
 #include "support/catch.hpp"
 #include "support/fake_context.hpp"
@@ -196,8 +196,8 @@ TEST_CASE("commands of the same state folder avoid a node while it is down, unle
     test::Variable const state("XDG_STATE_HOME", home.path().string());
     test::FakeContext context({{.host = "a", .port = 5672, .name = {}}, {.host = "b", .port = 5672, .name = {}}});
     auto const avoided = [&] {
-        auto const known = cluster::NodeStateFile(cluster::NodeStateFile::path_for(context.settings().nodes)).read();
-        return cluster::quarantined(known, "b:5672", context.clock.wall());
+        auto const known = client::NodeStateFile(client::NodeStateFile::path_for(context.settings().nodes)).read();
+        return client::quarantined(known, "b:5672", context.clock.wall());
     };
     failover::Watched watched;
     watched.address = "b:5672";

@@ -53,12 +53,12 @@ struct LeaderScene {
 };
 
 /// Connects to the scene's broker, as one of that version.
-cluster::Connector connector_to(LeaderScene& scene, std::string const& version, test::TemporaryFolder const& folder)
+client::Connector connector_to(LeaderScene& scene, std::string const& version, test::TemporaryFolder const& folder)
 {
     config::Settings settings;
     settings.nodes = {{.host = "n1", .port = 5672}};
     auto const dial = [&scene, version](config::Node const& node, base::TimePoint, base::Stop const& seen) {
-        cluster::Attempt attempt{.node = node};
+        client::Attempt attempt{.node = node};
         attempt.server.emplace().version = version;
         attempt.channel = std::make_unique<FakeChannel>(scene.cluster.broker, seen);
         return attempt;
@@ -239,7 +239,7 @@ TEST_CASE("a controller joins by another node when the first refuses its login",
     settings.strategy = config::Strategy::in_order;
     settings.nodes = {{.host = "n1", .port = 5672}, {.host = "n2", .port = 5672}};
     auto const dial = [&](config::Node const& node, base::TimePoint, base::Stop const& seen) {
-        cluster::Attempt attempt{.node = node};
+        client::Attempt attempt{.node = node};
         if (node.host == "n1") {
             attempt.failure = amqp::Failure(amqp::FailureKind::denied, "no");
         } else {
@@ -247,7 +247,7 @@ TEST_CASE("a controller joins by another node when the first refuses its login",
         }
         return attempt;
     };
-    cluster::Connector connector(
+    client::Connector connector(
         failover::settings_to_join(settings),
         {.dial = dial, .state_file = folder / "state.json", .clock = scene.clock, .stop = scene.cluster.stop});
     Leadership leadership(connector, scene.clock, scene.cluster.stop, "me",

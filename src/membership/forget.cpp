@@ -1,0 +1,272 @@
+#include "membership/forget.hpp"
+
+#include "base/units.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <map>
+
+namespace rmqha::membership {
+namespace {
+
+using health::Severity;
+using recover::contains;
+using recover::Node;
+using recover::Step;
+using recover::Stuck;
+using Words = std::vector<std::string>;
+
+constexpr std::size_t k_most_queues = 5;
+
+/// Whether the queue has a majority now, and has one of its other members once this one was taken from it.
+bool can_shrink(health::Queue const& queue, health::Snapshot const& snapshot, std::string const& node)
+{
+    if ((queue.type != "quorum" && queue.type != "stream") || !contains(queue.members, node)) {
+        return false;
+    }
+    auto const has_majority = [](std::size_t online, std::size_t members) {
+        return members > 0 && online >= members / 2 + 1;
+    };
+    auto const& known = queue.online ? *queue.online : queue.members;
+    std::size_t online = 0;
+    for (auto const& member : known) {
+        online += member != node && snapshot.running.contains(member) ? 1U : 0U;
+    }
+    auto const members = queue.members.size();
+    return has_majority(online + (contains(known, node) ? 1U : 0U), members) && has_majority(online, members - 1);
+}
+
+/// Stopping a node that is down costs nothing, but removing it costs the copies that it would come back with.
+void count_copies_in(health::Snapshot& snapshot, std::string const& node)
+{
+    snapshot.running.insert(node);
+    if (!snapshot.queues) {
+        return;
+    }
+    for (auto& queue : *snapshot.queues) {
+        if (queue.online && contains(queue.members, node) && !contains(*queue.online, node)) {
+            queue.online->push_back(node);
+        }
+    }
+}
+
+/// The one to ask for the others: of those that serve and count the leaver in, else of all that serve.
+Node const* speaker_of(ForgetFacts const& facts)
+{
+    auto const serving = facts.nodes.serving(facts.leaver);
+    auto const found =
+        std::ranges::find_if(serving, [&](Node const* node) { return contains(node->members, facts.leaver); });
+    return found != serving.end() ? *found : serving.empty() ? nullptr : serving.front();
+}
+
+/// "2 queues would have no majority: queue "a" in vhost "/", ..."
+std::string text_of(std::vector<failover::Objection> const& objections)
+{
+    std::map<std::string, Words> by_code;
+    for (auto const& objection : objections) {
+        by_code[objection.code].push_back(objection.queue.empty() ? objection.reason : objection.object);
+    }
+    Words texts;
+    for (auto& [code, queues] : by_code) {
+        bool const lost = code == "STOP-QUEUE-OFFLINE"; // until the node is back, says can-stop
+        auto const what = lost ? fmt::format("{} with no other copy would be deleted",
+                                             queues.size() == 1 ? "1 queue" : fmt::format("{} queues", queues.size()))
+                               : failover::summary_of(code, queues.size());
+        bool const more = queues.size() > k_most_queues;
+        queues.resize(std::min(queues.size(), k_most_queues));
+        texts.push_back(fmt::format("{}: {}{}", what, fmt::join(queues, ", "), more ? ", ..." : ""));
+    }
+    return fmt::format("{}", fmt::join(texts, "; "));
+}
+
+std::optional<Stuck> objection_of(ForgetFacts const& facts)
+{
+    if (!facts.objections) {
+        return Stuck{facts.leaver, "it is not known what queues would lose with it: " + facts.no_objections,
+                     "Make sure that this user can query the management API. To remove it anyway: --force"};
+    }
+    if (facts.objections->empty()) {
+        return std::nullopt;
+    }
+    auto const first =
+        facts.nodes.node(facts.leaver).serves
+            ? fmt::format("For what to do about each, see: rmqha failover can-stop {} --strict", facts.leaver)
+            : "Bring back the nodes that are down first: rmqha failover recover NODE";
+    return Stuck{facts.leaver, text_of(*facts.objections), first + "\nTo remove it anyway: --force"};
+}
+
+/// RabbitMQ's own commands refuse a node that does not run: `rabbitmq-queues shrink` on 4.3, and `rabbitmq-streams
+/// delete_replica` on 3.10. The functions behind them do not.
+constexpr auto* k_shrink_quorum_queues = "rabbit_quorum_queue:shrink_all(binary_to_atom(_1, utf8)).";
+/// The coordinator of streams drops a former member by itself only minutes later, and needs its vote until then.
+constexpr auto* k_shrink_streams =
+    "Node = binary_to_atom(_1, utf8), [rabbit_stream_coordinator:delete_replica(Id, Node) || "
+    "Q <- rabbit_amqqueue:list(), amqqueue:get_type(Q) == rabbit_stream_queue, "
+    "#{name := Id, nodes := Nodes} <- [amqqueue:get_type_state(Q)], lists:member(Node, Nodes)], "
+    "catch ra:remove_member({rabbit_stream_coordinator, node()}, {rabbit_stream_coordinator, Node}).";
+constexpr auto* k_count_remains =
+    "Node = binary_to_atom(_1, utf8), length([Q || Q <- rabbit_amqqueue:list(), "
+    "#{nodes := Nodes} <- [amqqueue:get_type_state(Q)], "
+    "case is_map(Nodes) of true -> is_map_key(Node, Nodes); false -> lists:member(Node, Nodes) end]).";
+
+recover::Command evaluation(char const* expression, Node const& peer, std::string const& leaver)
+{
+    return {peer.name, Words{"rabbitmqctl", "eval", expression, "--", leaver}};
+}
+
+/// On RabbitMQ 3.10, forgetting a node leaves its replicas of streams.
+void shrink_streams(Step& step, ForgetFacts const& facts, Node const& peer)
+{
+    if (facts.has_streams != false) {
+        step.commands.push_back(evaluation(k_shrink_streams, peer, facts.leaver));
+    }
+}
+
+Step leave(ForgetFacts const& facts, Node const& peer)
+{
+    auto const& leaver = facts.nodes.node(facts.leaver);
+    Step step{.code = "leave",
+              .node = leaver.name,
+              .reason = fmt::format("to leave the cluster of {}", peer.name),
+              .loss = {},
+              .commands = {}};
+    if (leaver.serves) { // with its own vote queues lose no majority
+        step.commands.push_back({peer.name, Words{"rabbitmq-queues", "shrink", leaver.name}});
+        shrink_streams(step, facts, peer);
+        step.commands.push_back({leaver.name, Words{"rabbitmqctl", "stop_app"}});
+    }
+    step.commands.push_back({peer.name, Words{"rabbitmqctl", "forget_cluster_node", leaver.name}});
+    if (!leaver.serves) {
+        shrink_streams(step, facts, peer);
+    }
+    if (leaver.unreached.empty() && leaver.process == runner::ProcessState::running) {
+        step.loss = fmt::format("all data on {}", leaver.name);
+        step.commands.push_back({leaver.name, Words{"rabbitmqctl", "reset"}});
+        if (facts.finds_back) {
+            step.commands.push_back({leaver.name, runner::Act::stop});
+            step.commands.push_back({leaver.name, Words{"rm", "-f", "--", leaver.places.settings}});
+        }
+    } else {
+        step.loss = fmt::format("the membership of {}, which cannot start again with the data it has", leaver.name);
+    }
+    return step;
+}
+
+/// For a node that is no member any more.
+recover::Decision shrink_step(ForgetFacts const& facts, Node const& peer, recover::Tried const& tried)
+{
+    auto const& leaver = facts.leaver;
+    if (facts.remains && *facts.remains == 0) {
+        return recover::Done{};
+    }
+    if (facts.remains && facts.just_changed) {
+        return recover::Wait{leaver, "queues still list it as a member"};
+    }
+    if (tried.contains("shrink", leaver)) {
+        return facts.remains
+                   ? Stuck{leaver, "it is still a member of " + base::counted(*facts.remains, "queue"),
+                           "Find them with rmqha queue list --all-vhosts. A queue needs a majority to lose a member."}
+                   : Stuck{leaver, "it has left the cluster, but it is not known whether queues still list it",
+                           "Run the same command again to check."};
+    }
+    Step step{.code = "shrink",
+              .node = leaver,
+              .reason = facts.remains ? "queues still count it as a member" : "queues may still count it as a member",
+              .loss = {},
+              .commands = {evaluation(k_shrink_quorum_queues, peer, leaver)}};
+    shrink_streams(step, facts, peer);
+    return step;
+}
+
+} // namespace
+
+std::optional<Stuck> without_majority(Node const& peer, std::string const& leaver)
+{
+    auto const khepri = peer.feature_flags.find("khepri_db");
+    auto const left = peer.running.size() - (contains(peer.running, leaver) ? 1U : 0U);
+    auto const members = peer.members.size();
+    if (khepri == peer.feature_flags.end() || !khepri->second || members <= 2 || left >= members / 2 + 1) {
+        return std::nullopt;
+    }
+    Stuck stuck{peer.name,
+                fmt::format("only {} of {} members could decide on it, but the metadata store needs {}", left, members,
+                            members / 2 + 1),
+                "Bring back another member first: rmqha failover recover NODE"};
+    if (left == 1) {
+        stuck.remedy += fmt::format("\nIf all others are permanently lost, continue with {} alone; they must never "
+                                    "start again with their old data:",
+                                    peer.name);
+        stuck.commands = {
+            {peer.name, runner::Act::stop},
+            {peer.name, runner::Act::start},
+            {peer.name, Words{"rabbitmqctl", "force_standalone_khepri_boot"}},
+            {peer.name,
+             Words{"rabbitmqctl", "eval", "rabbit_quorum_queue:force_all_queues_shrink_member_to_current_member()."}}};
+    }
+    return stuck;
+}
+
+std::vector<failover::Objection> objections_to_leaving(failover::StopFacts facts, std::string const& node, bool runs)
+{
+    auto& queues = facts.snapshot.queues;
+    if (queues && runs) {
+        std::erase_if(*queues, [&](health::Queue const& queue) { return can_shrink(queue, facts.snapshot, node); });
+    }
+    if (!runs) {
+        count_copies_in(facts.snapshot, node);
+    }
+    std::vector<failover::Objection> objections;
+    failover::add_unknown_objections(facts, objections);
+    failover::add_queue_objections(facts, {.nodes = {node}, .strict = true}, objections);
+    std::erase_if(objections, [](failover::Objection const& objection) {
+        bool const counts = objection.severity == Severity::critical || objection.severity == Severity::unknown;
+        return !counts || objection.code == "STOP-QUEUE-DELETED"; // transient queues end with any restart, too
+    });
+    return objections;
+}
+
+std::optional<recover::Command> count_of_remains(ForgetFacts const& facts)
+{
+    auto const* const peer = speaker_of(facts);
+    if (peer == nullptr || contains(peer->members, facts.leaver)) {
+        return std::nullopt;
+    }
+    return evaluation(k_count_remains, *peer, facts.leaver);
+}
+
+recover::Decision forget_step(ForgetFacts const& facts, ForgetWanted const& wanted, recover::Tried const& tried)
+{
+    auto const& leaver = facts.nodes.node(facts.leaver);
+    auto const* const peer = speaker_of(facts);
+    if (peer == nullptr) {
+        return Stuck{leaver.name, "no other member of its cluster is running, or none can be reached",
+                     "Bring the others back first: rmqha failover recover --cluster"};
+    }
+    if (!contains(peer->members, leaver.name)) {
+        return shrink_step(facts, *peer, tried);
+    }
+    if (tried.contains("leave", leaver.name)) {
+        return recover::Wait{leaver.name, fmt::format("{} still lists it as a member", peer->name)};
+    }
+    if (auto const stuck = without_majority(*peer, leaver.name)) {
+        return *stuck;
+    }
+    if (!leaver.unreached.empty() && (contains(peer->running, leaver.name) || facts.seen.contains(leaver.name))) {
+        return Stuck{leaver.name, "it is running, and rmqha cannot stop it: " + leaver.unreached,
+                     "Stop it by hand, or let rmqha log in on its host, and try again."};
+    }
+    if (leaver.process == runner::ProcessState::paused) {
+        return Stuck{leaver.name, "its process is paused", "Resume it first:", {{leaver.name, runner::Act::resume}}};
+    }
+    if (leaver.process == runner::ProcessState::running && leaver.life.state == recover::Life::State::boots) {
+        return recover::Wait{leaver.name, leaver.name + " is starting"};
+    }
+    if (auto const stuck = objection_of(facts); stuck && !wanted.force) {
+        return *stuck;
+    }
+    return leave(facts, *peer);
+}
+
+} // namespace rmqha::membership

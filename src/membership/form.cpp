@@ -1,0 +1,295 @@
+#include "membership/form.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+
+namespace rmqha::membership {
+namespace {
+
+using procedure::Command;
+using recover::contains;
+using recover::Decision;
+using recover::Node;
+using recover::Step;
+using recover::Stuck;
+using runner::Act;
+using runner::ProcessState;
+using Words = std::vector<std::string>;
+
+bool is_alone(Node const& node)
+{
+    return node.members.size() < 2;
+}
+
+/// The cookie that the node should have; `of` tells where from.
+struct Cookie {
+    std::string of;
+    std::string text;
+};
+
+Cookie cookie_for_all(FormFacts const& facts, Blueprint const& cluster, std::string const& new_cookie,
+                      recover::Tried const& tried)
+{
+    auto const& first = first_member(facts, cluster);
+    bool const same =
+        std::ranges::all_of(facts.nodes.nodes, [&](Node const& node) { return node.cookie == first.cookie; });
+    bool const settled = same || !is_alone(first) || tried.contains("configure", first.name);
+    return settled ? Cookie{first.name, first.cookie} : Cookie{procedure::k_new_cookie, new_cookie};
+}
+
+/// A file that only the node's own user can read. It is there at once, or not at all.
+void add_file(std::vector<Command>& commands, Node const& node, std::string const& text)
+{
+    auto const& file = node.places.settings;
+    auto const fresh = file + ".new";
+    commands.push_back({node.name, Words{"mkdir", "-p", file.substr(0, file.rfind('/'))}});
+    commands.push_back({node.name, Words{"install", "-m", "600", "/dev/null", fresh}});
+    commands.push_back({node.name, Words{"chown", "--reference=" + node.places.cookie, fresh}});
+    commands.push_back({node.name, Words{"dd", "of=" + fresh, "conv=fsync", "status=none"}, {}, text});
+    commands.push_back({node.name, Words{"mv", "-fT", fresh, file}});
+}
+
+/// What the clients of a node lose that restarts.
+std::string loss_by_restart(FormFacts const& facts, Node const& node)
+{
+    auto const holdings = facts.holdings.find(node.name);
+    auto const held = holdings == facts.holdings.end() ? "" : to_text(holdings->second);
+    return held.empty() ? "" : fmt::format("the connections of {}, which restarts (it holds {})", node.name, held);
+}
+
+std::optional<Step> settings_step(FormFacts const& facts, Blueprint const& cluster, Node const& node,
+                                  Cookie const& cookie)
+{
+    auto const wanted = settings_text(cluster, facts.versions.at(node.name));
+    auto const found = facts.settings.find(node.name);
+    bool const is_set = found != facts.settings.end() && found->second == wanted;
+    if (!is_alone(node)) {
+        Step step{.code = "settings", .node = node.name, .reason = "its settings differ", .loss = {}, .commands = {}};
+        add_file(step.commands, node, wanted);
+        return is_set ? std::nullopt : std::optional(step);
+    }
+    bool const other_cookie = node.cookie != cookie.text;
+    if (is_set && !other_cookie) {
+        return std::nullopt;
+    }
+    Step step{.code = "configure",
+              .node = node.name,
+              .reason = is_set         ? "its Erlang cookie differs"
+                        : other_cookie ? "its settings and its Erlang cookie differ"
+                                       : "its settings differ",
+              .loss = loss_by_restart(facts, node),
+              .commands = {}};
+    if (node.process != ProcessState::stopped) {
+        step.commands.push_back({node.name, Act::stop}); // its tools need the cookie that it was started with
+    }
+    if (other_cookie) {
+        recover::add_cookie(step.commands, node, cookie.of, cookie.text);
+    }
+    if (!is_set) {
+        add_file(step.commands, node, wanted);
+    }
+    step.commands.push_back({node.name, Act::start});
+    return step;
+}
+
+std::optional<Step> plugins_step(FormFacts const& facts, Blueprint const& cluster, Node const& node)
+{
+    auto const& enabled = facts.plugins.at(node.name);
+    Words missing;
+    std::ranges::copy_if(cluster.plugins, std::back_inserter(missing),
+                         [&](auto const& plugin) { return !enabled.contains(plugin); });
+    if (missing.empty()) {
+        return std::nullopt;
+    }
+    Words argv{"rabbitmq-plugins", "enable"};
+    argv.insert(argv.end(), missing.begin(), missing.end());
+    return Step{.code = "plugins",
+                .node = node.name,
+                .reason = fmt::format("to enable {}", fmt::join(missing, ", ")),
+                .loss = {},
+                .commands = {{node.name, argv}}};
+}
+
+/// What it takes for the node to run, by itself or among the members of its cluster.
+Decision starting_step(FormFacts const& facts, Node const& node, recover::Tried const& tried)
+{
+    recover::Facts own{.nodes = {node}, .stamp = facts.nodes.stamp};
+    for (auto const& other : facts.nodes.nodes) {
+        if (other.name != node.name && (contains(other.members, node.name) || contains(node.members, other.name))) {
+            own.nodes.push_back(other);
+        }
+    }
+    if (!is_alone(node) && own.serving().empty()) { // one that lost its first joiner pauses itself, as a minority
+        auto decision = recover::step_for_dead_cluster(own, {}, tried);
+        return std::holds_alternative<Stuck>(decision)
+                   ? Stuck{node.name, "it is a member of a cluster that is down",
+                           "Bring that back first: rmqha failover recover --cluster"}
+                   : decision;
+    }
+    return recover::step_for_node(own, node.name, tried);
+}
+
+/// Starts a node that may have died as it joined the first member. That one restarts itself then, as a minority, and
+/// with Mnesia its boot does not go on until the joiner has reported how their last transaction ended.
+std::optional<Step> start_of_dead_joiner(FormFacts const& facts, Blueprint const& cluster, Cookie const& cookie,
+                                         recover::Tried const& tried)
+{
+    for (auto const& node : facts.nodes.nodes) {
+        bool const dead = node.process == ProcessState::stopped && !tried.started.contains(node.name);
+        bool const may_have_joined = node.outlived_by && node.members.size() <= 2;
+        if (dead && may_have_joined && !settings_step(facts, cluster, node, cookie)) {
+            return Step{.code = "start",
+                        .node = node.name,
+                        .reason = "not running, and another node may be waiting for it",
+                        .loss = {},
+                        .commands = {{node.name, Act::start}}};
+        }
+    }
+    return std::nullopt;
+}
+
+void expect_configured(FormFacts& facts, Blueprint const& cluster, Step const& step, std::string const& new_cookie)
+{
+    auto& node = facts.nodes.node(step.node);
+    if (step.code == "plugins") {
+        facts.plugins[node.name].insert(cluster.plugins.begin(), cluster.plugins.end());
+        return;
+    }
+    facts.settings[node.name] = settings_text(cluster, facts.versions.at(node.name));
+    for (auto const& command : step.commands) {
+        if (!command.cookie_of.empty()) {
+            node.cookie = command.cookie_of == procedure::k_new_cookie ? new_cookie : command.input;
+        }
+    }
+}
+
+void expect_joined(FormFacts& facts, std::string const& joiner, std::string const& peer)
+{
+    auto names = facts.nodes.node(peer).members;
+    names.push_back(joiner);
+    for (auto const& name : names) {
+        if (std::ranges::count(facts.nodes.nodes, name, &Node::name) > 0) {
+            auto& node = facts.nodes.node(name);
+            node.members = node.running = names;
+        }
+    }
+}
+
+} // namespace
+
+Node const& first_member(FormFacts const& facts, Blueprint const& cluster)
+{
+    for (auto const& name : cluster.nodes) {
+        auto const& node = facts.nodes.node(name);
+        if (node.serves && !is_alone(node)) {
+            return node;
+        }
+    }
+    return facts.nodes.node(cluster.nodes.front());
+}
+
+std::optional<Step> urgent_step(FormFacts const& facts, Blueprint const& cluster)
+{
+    for (auto const& node : facts.nodes.nodes) {
+        if (auto step = half_join_step(node, first_member(facts, cluster), facts.nodes.stamp)) {
+            return step;
+        }
+    }
+    return std::nullopt;
+}
+
+Decision prepare_step(FormFacts const& facts, Blueprint const& cluster, std::string const& new_cookie,
+                      recover::Tried const& tried)
+{
+    if (auto const undo = urgent_step(facts, cluster)) {
+        return *undo;
+    }
+    for (auto const& node : facts.nodes.nodes) {
+        if (!node.unreached.empty()) {
+            return Stuck{node.name, node.unreached, "Bring its host back, or let rmqha log in there, and try again."};
+        }
+        if (node.cookie.empty() && node.process == ProcessState::stopped && !tried.contains("start", node.name)) {
+            return starting_step(facts, node, tried); // Erlang makes one when there is none
+        }
+        if (node.cookie.empty()) {
+            return Stuck{node.name, "its Erlang cookie cannot be read: " + node.places.cookie,
+                         "Install RabbitMQ there first. If it is installed, the login may need --runner-sudo."};
+        }
+    }
+    auto const cookie = cookie_for_all(facts, cluster, new_cookie, tried);
+    std::vector<std::string> names{first_member(facts, cluster).name}; // the others get its cookie
+    std::ranges::copy_if(cluster.nodes, std::back_inserter(names), [&](auto const& name) { return name != names[0]; });
+    for (auto const& name : names) {
+        auto const& node = facts.nodes.node(name);
+        if (auto const step = settings_step(facts, cluster, node, cookie)) {
+            return *step;
+        }
+        if (!node.serves) {
+            auto const decision = starting_step(facts, node, tried);
+            bool const waits = std::holds_alternative<recover::Wait>(decision);
+            auto const start = waits ? start_of_dead_joiner(facts, cluster, cookie, tried) : std::nullopt;
+            return start ? *start : decision;
+        }
+        if (auto const step = plugins_step(facts, cluster, node)) {
+            return *step;
+        }
+    }
+    return recover::Done{};
+}
+
+std::string next_joiner(FormFacts const& facts, Blueprint const& cluster)
+{
+    auto const& first = first_member(facts, cluster);
+    auto const found = std::ranges::find_if(cluster.nodes, [&](std::string const& name) {
+        return name != first.name &&
+               !(contains(first.running, name) && contains(facts.nodes.node(name).members, first.name));
+    });
+    return found == cluster.nodes.end() ? "" : *found;
+}
+
+Decision final_step(FormFacts const& facts, Blueprint const& cluster)
+{
+    for (auto const& member : first_member(facts, cluster).members) {
+        if (!contains(cluster.nodes, member)) {
+            return Stuck{member, "it is a member of the cluster, and not in its file",
+                         fmt::format("Add it to the file, or remove it: rmqha cluster forget {}", member)};
+        }
+    }
+    return recover::Done{};
+}
+
+std::vector<Decision> foreseen_steps(FormFacts facts, Blueprint const& cluster, JoinWanted const& wanted)
+{
+    std::string const new_cookie = "a new one";
+    recover::Tried tried;
+    std::vector<Decision> steps;
+    for (;;) {
+        auto decision = prepare_step(facts, cluster, new_cookie, tried);
+        auto const joiner = next_joiner(facts, cluster);
+        if (std::holds_alternative<recover::Done>(decision)) {
+            auto const& first = first_member(facts, cluster);
+            decision =
+                joiner.empty()
+                    ? final_step(facts, cluster)
+                    : join_step({.joiner = facts.nodes.node(joiner), .peer = first, .holdings = facts.holdings[joiner]},
+                                wanted, {});
+        }
+        steps.push_back(decision);
+        auto const* const step = std::get_if<Step>(&decision);
+        if (step == nullptr) {
+            return steps;
+        }
+        tried.add(step->code, step->node, {});
+        if (step->code == "join") {
+            expect_joined(facts, joiner, first_member(facts, cluster).name);
+        } else if (step->code == "configure" || step->code == "settings" || step->code == "plugins") {
+            expect_configured(facts, cluster, *step, new_cookie);
+        } else { // what a node that does not run is and holds shows once it does
+            return steps;
+        }
+    }
+}
+
+} // namespace rmqha::membership

@@ -1,0 +1,121 @@
+#include "membership/work.hpp"
+
+#include "recover/look.hpp"
+
+#include "base/error.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace rmqha::membership {
+
+using namespace std::chrono_literals;
+using recover::Step;
+
+namespace {
+
+constexpr auto k_look_time = 1min; // for all that is asked of the hosts
+constexpr int k_attempts = 3;      // a node that has just died still runs by its peers' word
+
+} // namespace
+
+std::optional<recover::Stuck> MemberWork::take(Step const& step)
+{
+    procedure::run_commands(step.commands, m_world, m_never);
+    return std::nullopt;
+}
+
+recover::Decision Joining::next()
+{
+    auto facts = look();
+    auto decision = join_step(facts, m_wanted, m_lookout.tried());
+    auto const* const step = std::get_if<Step>(&decision);
+    if (step == nullptr || step->code != "join") {
+        return decision;
+    }
+    facts.reached = reaches_peer();
+    return join_step(facts, m_wanted, m_lookout.tried());
+}
+
+std::optional<recover::Stuck> Joining::take(Step const& step)
+{
+    try {
+        return MemberWork::take(step);
+    } catch (base::Error const& error) {
+        if (step.code != "join") {
+            throw;
+        }
+        throw base::Error(error.code(), fmt::format("{}\n{}", error.what(), undo()), error.hint());
+    }
+}
+
+JoinFacts Joining::look()
+{
+    auto const deadline = m_world.clock.now() + k_look_time;
+    auto const nodes = m_lookout.look({m_joiner, m_peer});
+    JoinFacts facts{.joiner = nodes.node(m_joiner), .peer = nodes.node(m_peer), .stamp = nodes.stamp};
+    if (!facts.joiner.serves || recover::contains(facts.joiner.members, m_peer)) {
+        return facts;
+    }
+    try {
+        facts.holdings = ask_for_holdings(m_world.runner, m_joiner, deadline, m_world.stop);
+    } catch (base::Error const& error) {
+        facts.no_holdings = error.what();
+    }
+    return facts;
+}
+
+/// Nodes of two clusters that have met stay connected, and mix their figures: so only those that fit are to meet.
+bool Joining::reaches_peer() const
+{
+    auto const answer = m_world.runner.run(
+        m_joiner,
+        {.argv = {"rabbitmqctl", "eval", ping_of(m_peer)}, .input = {}, .deadline = m_world.clock.now() + k_look_time},
+        m_world.stop);
+    return answer.output.starts_with("pong");
+}
+
+/// Returns how the joiner was left.
+std::string Joining::undo() const
+{
+    auto step = undo_step(m_joiner, m_peer);
+    auto const seen = recover::look_at(m_world.runner, m_peer, m_world.clock.now() + k_look_time, m_never);
+    bool const member = !seen.serves || recover::contains(seen.members, m_joiner);
+    if (member) { // started again, it might find the cluster by itself, and join it
+        step.commands.pop_back();
+    } else { // it was refused, and has what it had
+        step.commands.erase(step.commands.begin(), step.commands.end() - 1);
+    }
+    m_world.begins(step);
+    std::string problem;
+    for (auto const& command : step.commands) { // whatever fails, the next ones help all the same
+        if (auto const failure = try_repeatedly(command); !failure.empty()) {
+            problem = failure;
+        }
+    }
+    if (!problem.empty()) {
+        return fmt::format("not all of it could be undone ({}): remove it with rmqha cluster forget {}", problem,
+                           m_joiner);
+    }
+    return member ? m_joiner + " was removed again; it is empty, and RabbitMQ is stopped there"
+                  : m_joiner + " runs again as before";
+}
+
+/// Returns why the last attempt failed; empty: one did not.
+std::string Joining::try_repeatedly(recover::Command const& command) const
+{
+    std::string problem;
+    for (int attempt = 0; attempt < k_attempts; ++attempt) {
+        try {
+            procedure::run_commands({command}, m_world, m_never);
+            return {};
+        } catch (base::Error const& error) {
+            problem = error.what();
+        }
+        m_world.clock.sleep_until(m_world.clock.now() + 1s, m_never);
+    }
+    return problem;
+}
+
+} // namespace rmqha::membership

@@ -1,0 +1,50 @@
+#pragma once
+
+#include "membership/join.hpp"
+#include "procedure/procedure.hpp"
+#include "recover/lookout.hpp"
+
+#include "base/stop.hpp"
+
+#include <string>
+
+namespace rmqha::membership {
+
+/// Steps of members are short, and half of one is worse than none: an interruption waits until they have ended.
+class MemberWork : public procedure::Work {
+public:
+    explicit MemberWork(procedure::World const& world) : m_world(world), m_lookout(world) {}
+
+    std::optional<recover::Stuck> take(recover::Step const& step) override;
+    void ended(recover::Step const& step) override { m_lookout.ended(step); }
+
+protected:
+    procedure::World const& m_world;
+    recover::Lookout m_lookout;
+    base::Stop const m_never;
+};
+
+/// A node that joins the cluster of a peer. A join that fails half-way is undone.
+class Joining final : public MemberWork {
+public:
+    Joining(std::string joiner, std::string peer, JoinWanted const& wanted, procedure::World const& world)
+        : MemberWork(world), m_joiner(std::move(joiner)), m_peer(std::move(peer)), m_wanted(wanted)
+    {
+    }
+
+    std::string const& joiner() const noexcept { return m_joiner; }
+    recover::Decision next() override;
+    std::optional<recover::Stuck> take(recover::Step const& step) override;
+
+private:
+    JoinFacts look();
+    bool reaches_peer() const;
+    std::string undo() const;
+    std::string try_repeatedly(recover::Command const& command) const;
+
+    std::string m_joiner;
+    std::string m_peer;
+    JoinWanted m_wanted;
+};
+
+} // namespace rmqha::membership

@@ -1,0 +1,242 @@
+#include "membership/dissolve.hpp"
+#include "membership/form.hpp"
+
+#include "support/catch.hpp"
+#include "support/recover_samples.hpp"
+
+using namespace rmqha;
+using namespace rmqha::test;
+using Catch::Contains;
+using membership::FormFacts;
+using recover::Step;
+using recover::Stuck;
+using Lines = std::vector<std::string>;
+
+namespace {
+
+membership::Blueprint const k_blueprint{.name = "prod", .nodes = {k_a, k_b, k_c}, .plugins = {"rabbitmq_management"}};
+
+/// Three hosts on which RabbitMQ was installed, and nothing else done.
+FormFacts fresh_hosts()
+{
+    FormFacts facts{.nodes = well_cluster()};
+    for (auto& node : facts.nodes.nodes) {
+        node.members = node.running = {node.name};
+        node.cookie = "COOKIE" + node.name;
+        node.version = "4.2.1";
+        node.erlang = "27.1";
+        node.feature_flags = {{"khepri_db", true}};
+        node.places.settings = "/etc/rabbitmq/conf.d/90-rmqha.conf";
+        facts.versions[node.name] = node.version;
+        facts.plugins[node.name] = {};
+        facts.holdings[node.name] = {};
+    }
+    return facts;
+}
+
+/// "configure rabbit@a", ...
+Lines planned(FormFacts const& facts, membership::JoinWanted const& wanted = {})
+{
+    Lines lines;
+    for (auto const& decision : membership::foreseen_steps(facts, k_blueprint, wanted)) {
+        if (auto const* const step = std::get_if<Step>(&decision)) {
+            lines.push_back(step->code + " " + step->node);
+        } else if (auto const* const stuck = std::get_if<Stuck>(&decision)) {
+            lines.push_back("stuck " + stuck->node + ": " + stuck->reason);
+        }
+    }
+    return lines;
+}
+
+/// As the steps leave them.
+FormFacts formed()
+{
+    auto facts = fresh_hosts();
+    for (auto& node : facts.nodes.nodes) {
+        node.members = node.running = {k_a, k_b, k_c};
+        node.cookie = "shared";
+        facts.settings[node.name] = membership::settings_text(k_blueprint, node.version);
+        facts.plugins[node.name] = {"rabbitmq_management", "rabbitmq_shovel"};
+    }
+    facts.holdings.clear();
+    return facts;
+}
+
+} // namespace
+
+TEST_CASE("fresh hosts are configured, and then join one after the other", "[members]")
+{
+    CHECK(planned(fresh_hosts()) == Lines{"configure rabbit@a", "plugins rabbit@a", "configure rabbit@b",
+                                          "plugins rabbit@b", "configure rabbit@c", "plugins rabbit@c", "join rabbit@b",
+                                          "join rabbit@c"});
+    CHECK(planned(formed()).empty());
+}
+
+TEST_CASE("a half-done join is undone before anything else", "[members]")
+{
+    auto facts = fresh_hosts();
+    kill(facts.nodes, k_b);
+    facts.nodes.node(k_a).members = {k_a, k_b};
+    CHECK(planned(facts).at(0) == "settings rabbit@a");
+    facts.nodes.node(k_b).life.join = recover::Life::Join::begun;
+    CHECK(planned(facts) == Lines{"undo rabbit@b"});
+}
+
+TEST_CASE("a joiner that died is started while the first node boots, which may wait for it", "[members]")
+{
+    auto facts = formed();
+    for (auto& node : facts.nodes.nodes) {
+        node.members = node.running = {node.name};
+    }
+    kill(facts.nodes, k_b);
+    auto& joiner = facts.nodes.node(k_b);
+    joiner.outlived_by = joiner.members = {k_b};
+    auto& first = facts.nodes.node(k_a);
+    first.serves = false;
+    first.life.state = recover::Life::State::boots;
+    CHECK(planned(facts) == Lines{"start rabbit@b"});
+
+    recover::Tried tried;
+    SECTION("but only once")
+    {
+        tried.add("start", k_b, {});
+    }
+    SECTION("but not before it is configured")
+    {
+        facts.settings.erase(k_b);
+    }
+    SECTION("but not a member of a larger cluster, which starts in order")
+    {
+        joiner.members = {k_b, k_c, "rabbit@d"};
+    }
+    CHECK(std::holds_alternative<recover::Wait>(membership::prepare_step(facts, k_blueprint, "NEW", tried)));
+}
+
+TEST_CASE("a cluster gets one cookie, made new unless there is one already", "[members]")
+{
+    auto facts = fresh_hosts();
+    auto const cookies = [&](recover::Tried const& tried) {
+        auto const step = std::get<Step>(membership::prepare_step(facts, k_blueprint, "NEW", tried));
+        Lines found;
+        for (auto const& command : step.commands) {
+            if (!command.cookie_of.empty()) {
+                found.push_back(step.node + " gets that of " + command.cookie_of + ": " + command.input);
+            }
+        }
+        return found;
+    };
+    CHECK(cookies({}) == Lines{"rabbit@a gets that of new: NEW"});
+    recover::Tried tried;
+    tried.add("configure", k_a, {});
+    facts.nodes.node(k_a).cookie = "NEW";
+    facts.settings[k_a] = membership::settings_text(k_blueprint, "4.2.1");
+    facts.plugins[k_a] = {"rabbitmq_management"};
+    CHECK(cookies(tried) == Lines{"rabbit@b gets that of rabbit@a: NEW"});
+
+    facts = fresh_hosts(); // two of them are a cluster
+    for (auto const* const name : {k_b, k_c}) {
+        facts.nodes.node(name).members = facts.nodes.node(name).running = {k_b, k_c};
+        facts.nodes.node(name).cookie = "theirs";
+        facts.settings[name] = membership::settings_text(k_blueprint, "4.2.1");
+        facts.plugins[name] = {"rabbitmq_management"};
+    }
+    CHECK(cookies({}) == Lines{"rabbit@a gets that of rabbit@b: theirs"});
+}
+
+TEST_CASE("members of a cluster are not restarted for new settings", "[members]")
+{
+    auto facts = formed();
+    facts.settings[k_b] = "old";
+    CHECK(planned(facts) == Lines{"settings rabbit@b"});
+    auto const step = std::get<Step>(membership::prepare_step(facts, k_blueprint, "NEW", {}));
+    for (auto const& command : step.commands) {
+        CHECK(std::holds_alternative<Lines>(command.what));
+    }
+}
+
+TEST_CASE("what nodes hold is not lost without a word", "[members]")
+{
+    auto facts = fresh_hosts();
+    facts.holdings[k_a].queues = facts.holdings[k_b].queues = {"orders"};
+    auto const first = std::get<Step>(membership::prepare_step(facts, k_blueprint, "NEW", {}));
+    CHECK_THAT(first.loss, Contains("connections of rabbit@a")); // its data stays, as it is the first
+    CHECK_THAT(planned(facts).back(), Contains("stuck rabbit@b: it would lose its data: 1 queue (orders)"));
+    CHECK(planned(facts, {.discard_data = true}).back() == "join rabbit@c");
+}
+
+TEST_CASE("whatever stands in the way of a cluster is named", "[members]")
+{
+    auto facts = formed();
+    SECTION("a host that cannot be reached")
+    {
+        facts.nodes.node(k_b).unreached = "no route to host";
+        CHECK(planned(facts) == Lines{"stuck rabbit@b: no route to host"});
+    }
+    SECTION("a cookie that cannot be read")
+    {
+        facts.nodes.node(k_b).cookie.clear();
+        CHECK_THAT(planned(facts).back(), Contains("cookie cannot be read"));
+        kill(facts.nodes, k_b); // a new one is made when it starts
+        CHECK(planned(facts) == Lines{"start rabbit@b"});
+    }
+    SECTION("a cluster that is down")
+    {
+        for (auto const* const name : {k_a, k_b, k_c}) {
+            kill(facts.nodes, name);
+        }
+        CHECK(planned(facts) == Lines{"start rabbit@c"}); // which stopped last
+        recover::Tried tried;
+        for (auto const* const name : {k_a, k_b, k_c}) {
+            tried.add("start", name, {});
+            tried.add("restart", name, {});
+        }
+        auto const decision = membership::prepare_step(facts, k_blueprint, "new", tried);
+        REQUIRE(std::holds_alternative<Stuck>(decision));
+        CHECK_THAT(std::get<Stuck>(decision).reason, Contains("a cluster that is down"));
+    }
+    SECTION("a member that the file does not have")
+    {
+        for (auto& node : facts.nodes.nodes) {
+            node.members.emplace_back("rabbit@d");
+        }
+        CHECK_THAT(planned(facts).back(),
+                   Contains("stuck rabbit@d: it is a member of the cluster, and not in its file"));
+    }
+}
+
+TEST_CASE("settings are those that the version knows, and the user's win", "[members]")
+{
+    auto blueprint = k_blueprint;
+    blueprint.settings["cluster_name"] = "other";
+    auto const text = membership::settings_text(blueprint, "4.2.1");
+    CHECK_THAT(text, Contains("cluster_formation.classic_config.nodes.3 = rabbit@c\n"));
+    CHECK_THAT(text, Contains("cluster_partition_handling = pause_minority\n"));
+    CHECK_THAT(text, Contains("target_cluster_size_hint = 3\n"));
+    CHECK_THAT(text, Contains("cluster_name = other\n") && !Contains("prod"));
+    CHECK_THAT(membership::settings_text(blueprint, "4.3.0"), !Contains("partition_handling"));
+    CHECK_THAT(membership::settings_text(blueprint, "3.8.9"), !Contains("target_cluster_size_hint"));
+}
+
+TEST_CASE("a cluster is dissolved from its last node to its first", "[members]")
+{
+    auto facts = well_cluster();
+    Lines verbs;
+    for (auto const& decision : membership::foreseen_dissolve(facts, "1 queue")) {
+        auto const* const step = std::get_if<Step>(&decision);
+        for (std::size_t i = 0; step != nullptr && i < step->commands.size(); ++i) {
+            auto const* const argv = std::get_if<Lines>(&step->commands[i].what);
+            verbs.push_back(step->commands[i].node + ": " + (argv == nullptr ? "stop" : argv->at(1)));
+        }
+    }
+    CHECK(verbs == Lines{"rabbit@a: shrink", "rabbit@c: stop_app", "rabbit@a: forget_cluster_node", "rabbit@c: reset",
+                         "rabbit@c: stop", "rabbit@c: -rf", "rabbit@a: shrink", "rabbit@b: stop_app",
+                         "rabbit@a: forget_cluster_node", "rabbit@b: reset", "rabbit@b: stop", "rabbit@b: -rf",
+                         "rabbit@a: stop_app", "rabbit@a: reset", "rabbit@a: stop", "rabbit@a: -rf"});
+    kill(facts, k_b);
+    facts.node(k_b).has_data = true;
+    facts.node(k_c).members = {k_a, k_b, k_c, "rabbit@d"};
+    CHECK(std::get<Stuck>(membership::dissolve_step(facts, "")).node == "rabbit@d");
+    facts.node(k_c).members = {k_c};
+    kill(facts, k_c);
+    CHECK_THAT(std::get<Stuck>(membership::dissolve_step(facts, "")).reason, Contains("does not run"));
+}
