@@ -4,6 +4,7 @@
 #include "cmd/cli/tree.hpp"
 #include "session/management.hpp"
 
+#include "base/encoding.hpp"
 #include "base/process.hpp"
 
 #include <CLI/CLI.hpp>
@@ -42,12 +43,12 @@ std::string path_to(std::string const& kind, std::string const& prefix, std::str
     if (kind == "nodes") {
         return "/api/nodes?columns=name";
     }
-    auto const list = fmt::format("/api/{}/{}", kind, management::percent_encoded(vhost));
+    auto const list = fmt::format("/api/{}/{}", kind, base::percent_encoded(vhost));
     if (kind != "queues" && kind != "exchanges") {
         return list; // there are few
     }
     return fmt::format("{}?page=1&page_size={}&use_regex=true&name={}&columns=name", list, k_most_names,
-                       management::percent_encoded(beginning_with(prefix)));
+                       base::percent_encoded(beginning_with(prefix)));
 }
 
 base::ExitCode print_names(Context& context, std::string const& kind, std::string const& prefix)

@@ -8,7 +8,7 @@ namespace rmqha::cmd {
 
 procedure::Journal journal_of(Context& context, std::string event)
 {
-    return {failover::History(failover::History::default_file()), cluster_label(context.settings()), std::move(event)};
+    return {base::History(base::History::default_file()), cluster_label(context.settings()), std::move(event)};
 }
 
 std::vector<base::FileLock> lock_nodes(Context& context)

@@ -7,8 +7,8 @@
 #include "base/error.hpp"
 #include "base/file.hpp"
 #include "config/configuration.hpp"
-#include "failover/named_node.hpp"
 #include "failover/sightings.hpp"
+#include "health/named_node.hpp"
 #include "health/snapshots.hpp"
 
 #include <fmt/format.h>
@@ -125,7 +125,7 @@ std::string known_node(Context& context, std::vector<std::string> const& names, 
         node.name = names[i];
         nodes.nodes.push_back(std::move(node));
     }
-    return failover::named_node(nodes, word).name;
+    return health::named_node(nodes, word).name;
 }
 
 std::vector<std::string> known_names(Context& context)

@@ -6,10 +6,10 @@
 #include "base/error.hpp"
 #include "base/units.hpp"
 #include "config/configuration.hpp"
-#include "failover/stop_answer.hpp"
 #include "health/unreached.hpp"
 #include "output/or_null.hpp"
 #include "output/text.hpp"
+#include "safety/stop_answer.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -44,19 +44,19 @@ void require_stoppable(Context& context, BrokerAccess& access, std::string const
     auto const judge = [&] {
         auto const facts = access.brokers().ask();
         fail_unless_reached(facts.snapshot);
-        return failover::answer_of(facts, {.nodes = {node}});
+        return safety::answer_of(facts, {.nodes = {node}});
     };
     auto answer = judge();
     // Nodes that have just started, and queues that elect a leader, need some seconds to say all.
     for (auto const until = context.clock.now() + k_settling_time;
-         answer.verdict == failover::Verdict::unknown && context.clock.now() < until; answer = judge()) {
+         answer.verdict == safety::Verdict::unknown && context.clock.now() < until; answer = judge()) {
         context.clock.sleep_until(context.clock.now() + k_settling_time / 10, context.stop);
     }
-    if (answer.verdict == failover::Verdict::yes) {
+    if (answer.verdict == safety::Verdict::yes) {
         return;
     }
     auto const& worst = answer.objections.front(); // a verdict that is not yes has one
-    auto const refused = answer.verdict == failover::Verdict::no;
+    auto const refused = answer.verdict == safety::Verdict::no;
     throw Error(refused ? ExitCode::no : ExitCode::partial,
                 fmt::format("{} {}: {}: {}", node,
                             refused ? "must not go into maintenance now" : "may not be safe to put into maintenance",

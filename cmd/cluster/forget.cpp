@@ -38,7 +38,7 @@ void add_queues(Context& context, membership::ForgetFacts& facts)
         auto collecting = health::collect_options(context, {});
         collecting.deadline = context.clock.now() + k_stop_facts_time;
         auto const transport = http::make_curl_transport();
-        auto stop_facts = failover::collect_stop_facts(collecting, *transport, context.stop);
+        auto stop_facts = safety::collect_stop_facts(collecting, *transport, context.stop);
         fail_unless_reached(stop_facts.snapshot);
         facts.seen = stop_facts.snapshot.running;
         if (!stop_facts.snapshot.queues) {
@@ -58,7 +58,7 @@ void add_settled_queues(Context& context, membership::ForgetFacts& facts, base::
 {
     auto const has_gaps = [](membership::ForgetFacts const& seen) {
         return !seen.objections ||
-               std::ranges::count(*seen.objections, health::Severity::unknown, &failover::Objection::severity) > 0;
+               std::ranges::count(*seen.objections, health::Severity::unknown, &safety::Objection::severity) > 0;
     };
     auto const without_queues = facts;
     add_queues(context, facts);

@@ -19,7 +19,7 @@ namespace {
 using base::Error;
 using base::ExitCode;
 
-constexpr maintenance::Series k_oldest{3, 10}; ///< whose rabbitmq.conf takes all that is written here
+constexpr release::Series k_oldest{3, 10}; ///< whose rabbitmq.conf takes all that is written here
 
 struct InitOptions {
     std::string name = "rabbitmq";
@@ -38,14 +38,14 @@ struct InitOptions {
     DeploymentOptions deployment;
 };
 
-maintenance::Series series_wanted(std::string const& text)
+release::Series series_wanted(std::string const& text)
 {
-    auto const all = maintenance::releases();
+    auto const all = release::releases();
     if (text.empty()) {
         return all.back().series;
     }
-    auto const version = maintenance::parse_version(text);
-    if (!version || version->patch || maintenance::find_release(version->series) == nullptr ||
+    auto const version = release::parse_version(text);
+    if (!version || version->patch || release::find_release(version->series) == nullptr ||
         version->series < k_oldest) {
         throw Error(ExitCode::usage,
                     fmt::format("--release \"{}\": not a release series from {} to {}", text, to_string(k_oldest),

@@ -5,7 +5,7 @@
 #include "runner/host_access.hpp"
 #include "runner/ssh.hpp"
 
-#include "failover/named_node.hpp"
+#include "health/named_node.hpp"
 #include "local/manifest.hpp"
 #include "local/plan.hpp"
 
@@ -32,7 +32,7 @@ std::string node_meant(Context& context, std::vector<std::string> const& names, 
         if (names[i] == word) {
             return word;
         }
-        if (failover::may_mean(word, names[i]) || failover::may_mean(word, config::label(settings.nodes.at(i)))) {
+        if (health::may_mean(word, names[i]) || health::may_mean(word, config::label(settings.nodes.at(i)))) {
             meant.push_back(names[i]);
         }
     }

@@ -61,7 +61,7 @@ std::vector<std::string> nodes_to_restart(BrokerAccess const& access, RollingOpt
 }
 
 /// The cluster may have members that nobody configured: restarted it would not be then.
-void require_all_members(failover::StopFacts const& facts, std::vector<std::string> const& known)
+void require_all_members(safety::StopFacts const& facts, std::vector<std::string> const& known)
 {
     auto const* const members = value_of(facts.members);
     if (members == nullptr) {
@@ -78,7 +78,7 @@ void require_all_members(failover::StopFacts const& facts, std::vector<std::stri
 }
 
 /// `stopped`: by an upgrade that is gone on with.
-void require_upgradable(Context& context, maintenance::Version const& to, std::set<std::string> const& stopped)
+void require_upgradable(Context& context, release::Version const& to, std::set<std::string> const& stopped)
 {
     auto const report = ask_for_upgrade(context, {.to = to, .without = stopped});
     if (report.upgrade.verdict != maintenance::Verdict::yes) {
@@ -148,7 +148,7 @@ std::vector<std::string> typed_commands(runner::Runner const& runner, RollingOpt
     return lines;
 }
 
-RollingReport planned(BrokerAccess& access, failover::StopFacts const& facts, RollingWanted const& wanted,
+RollingReport planned(BrokerAccess& access, safety::StopFacts const& facts, RollingWanted const& wanted,
                       RollingOptions const& options)
 {
     RollingReport report{.dry_run = true, .plan = {}, .restarted = {}, .nodes = wanted.nodes.size(), .stuck = {}};
@@ -158,8 +158,8 @@ RollingReport planned(BrokerAccess& access, failover::StopFacts const& facts, Ro
         plan.done = node != facts.snapshot.nodes.end() &&
                     maintenance::is_restarted(*node, facts.snapshot.taken, wanted) == true;
         if (!plan.done) {
-            auto const answer = failover::answer_of(facts, {.nodes = {name}, .lag_max = wanted.lag_max});
-            if (answer.verdict != failover::Verdict::yes) {
+            auto const answer = safety::answer_of(facts, {.nodes = {name}, .lag_max = wanted.lag_max});
+            if (answer.verdict != safety::Verdict::yes) {
                 plan.obstacle =
                     fmt::format("{}: {}", answer.objections.front().object, answer.objections.front().reason);
             }
@@ -171,7 +171,7 @@ RollingReport planned(BrokerAccess& access, failover::StopFacts const& facts, Ro
 }
 
 /// Without rmqha the broker's own word has to do for each node.
-Script script_for(BrokerAccess& access, RollingReport const& plan, failover::StopFacts const& facts,
+Script script_for(BrokerAccess& access, RollingReport const& plan, safety::StopFacts const& facts,
                   RollingOptions const& options)
 {
     auto const& runner = access.runner();

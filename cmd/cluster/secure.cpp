@@ -1,10 +1,10 @@
-#include "audit/password.hpp"
 #include "cmd/cli/own_text.hpp"
 #include "cmd/cli/secret_files.hpp"
 #include "cmd/cluster/commands.hpp"
 #include "cmd/monitor/audit_page.hpp"
 #include "cmd/setup/answer.hpp"
 #include "cmd/setup/commands.hpp"
+#include "management/password.hpp"
 
 #include "base/file.hpp"
 #include "base/json.hpp"
@@ -104,7 +104,7 @@ NewUser user_for(Context& context, std::vector<User> const& users, NewUser user)
         user.password = base::random_word(k_letters);
         user.is_new = true;
     }
-    if (there != users.end() && !user.password.empty() && audit::has_password(*there, user.password) == false) {
+    if (there != users.end() && !user.password.empty() && management::has_password(*there, user.password) == false) {
         throw Error(
             ExitCode::config,
             fmt::format("user \"{}\" exists, and its password is not the one in {}", user.name, user.file.string()),

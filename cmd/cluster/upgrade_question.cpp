@@ -54,15 +54,15 @@ settings_of_nodes(Context& context, std::vector<std::string> const& nodes, base:
 
 } // namespace
 
-maintenance::Version version_wanted(std::string const& text)
+release::Version version_wanted(std::string const& text)
 {
-    auto const version = maintenance::parse_version(text);
+    auto const version = release::parse_version(text);
     if (!version) {
         throw Error(ExitCode::usage, fmt::format("--to: \"{}\" is not a version", text),
                     "Write it as 4.2, or 4.2.1 for one release.");
     }
-    if (maintenance::find_release(version->series) == nullptr) {
-        auto const known = maintenance::releases();
+    if (release::find_release(version->series) == nullptr) {
+        auto const known = release::releases();
         throw Error(ExitCode::usage, fmt::format("--to: RabbitMQ {} is not known to this rmqha", text),
                     fmt::format("It knows upgrades up to {}.", to_string(known.back().series)));
     }

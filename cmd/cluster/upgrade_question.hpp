@@ -10,10 +10,10 @@ namespace rmqha::cmd {
 class Context;
 
 /// The version given as --to. Throws Error(usage) for one that is none, or that rmqha knows no upgrade to.
-maintenance::Version version_wanted(std::string const& text);
+release::Version version_wanted(std::string const& text);
 
 struct UpgradeQuestion {
-    maintenance::Version to;
+    release::Version to;
     std::string conf{};              ///< a node's rabbitmq.conf to judge by instead of reading those of the nodes
     std::set<std::string> without{}; ///< nodes that are down for this very upgrade
 };

@@ -3,6 +3,7 @@
 #include "cmd/connect/pool.hpp"
 #include "session/connection.hpp"
 
+#include "base/encoding.hpp"
 #include "base/units.hpp"
 #include "management/request.hpp"
 #include "output/table.hpp"
@@ -113,9 +114,9 @@ std::string describe(Attempt const& attempt, std::string const& why, bool verifi
 /// A URI for scripts that want the chosen node. Without the password: it would end up in logs and process lists.
 std::string uri_of(config::Settings const& settings, Attempt const& attempt)
 {
-    auto const user = settings.login_given ? management::percent_encoded(settings.user) + "@" : "";
+    auto const user = settings.login_given ? base::percent_encoded(settings.user) + "@" : "";
     return fmt::format("{}://{}{}/{}", settings.tls.enabled ? "amqps" : "amqp", user, config::label(attempt.node),
-                       management::percent_encoded(settings.vhost));
+                       base::percent_encoded(settings.vhost));
 }
 
 void close(Attempt& attempt)

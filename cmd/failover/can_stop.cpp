@@ -7,7 +7,7 @@
 #include "queues/listing.hpp"
 #include "session/connection.hpp"
 
-#include "failover/named_node.hpp"
+#include "health/named_node.hpp"
 #include "health/snapshots.hpp"
 #include "health/unreached.hpp"
 
@@ -18,14 +18,14 @@ namespace rmqha::cmd {
 namespace {
 
 using base::ExitCode;
-using failover::Verdict;
+using safety::Verdict;
 
 /// Listing ten thousand queues takes longer than a question of health, and with a node that hangs ten seconds more.
 constexpr base::milliseconds k_can_stop_time = std::chrono::seconds(20);
 
 struct CanStopOptions {
     std::vector<std::string> nodes;
-    failover::StopQuestion question;
+    safety::StopQuestion question;
     std::vector<std::string> environments;
     std::size_t limit = 10;
 };
@@ -73,21 +73,21 @@ void ask_for_stream_members(Context& context, health::Snapshot& snapshot)
         auto const told = ask_local_node(
             context, snapshot,
             {"rabbitmq-streams", "-q", "stream_status", "--vhost", queue.vhost, queue.name, "--formatter", "json"});
-        if (!told || !failover::read_stream_status(*told, queue)) {
+        if (!told || !safety::read_stream_status(*told, queue)) {
             return; // nor would it be of the next one
         }
     }
 }
 
-bool depends_on_partition_handling(failover::Survival const& survival, std::vector<failover::StopAnswer> const& answers)
+bool depends_on_partition_handling(safety::Survival const& survival, std::vector<safety::StopAnswer> const& answers)
 {
-    auto const open = [](std::vector<failover::Objection> const& objections) {
-        return std::ranges::any_of(objections, [](failover::Objection const& one) {
-            return one.code == failover::k_partition_handling && one.severity == health::Severity::unknown;
+    auto const open = [](std::vector<safety::Objection> const& objections) {
+        return std::ranges::any_of(objections, [](safety::Objection const& one) {
+            return one.code == safety::k_partition_handling && one.severity == health::Severity::unknown;
         });
     };
-    return std::ranges::any_of(survival.losses, open, &failover::Survival::Loss::objections) ||
-           std::ranges::any_of(answers, open, &failover::StopAnswer::objections);
+    return std::ranges::any_of(survival.losses, open, &safety::Survival::Loss::objections) ||
+           std::ranges::any_of(answers, open, &safety::StopAnswer::objections);
 }
 
 /// Which nodes are asked about, each set of them on its own.
@@ -105,20 +105,20 @@ std::vector<std::set<std::string>> chosen_nodes(health::Snapshot const& snapshot
     }
     chosen.emplace_back();
     for (std::string const& word : options.nodes) {
-        chosen.front().insert(failover::named_node(snapshot, word).label());
+        chosen.front().insert(health::named_node(snapshot, word).label());
     }
     return chosen;
 }
 
-void judge(CanStopReport& report, failover::StopFacts const& facts, CanStopOptions const& options)
+void judge(CanStopReport& report, safety::StopFacts const& facts, CanStopOptions const& options)
 {
     auto question = options.question;
     report.answers.clear();
     for (auto const& nodes : chosen_nodes(facts.snapshot, options)) {
         question.nodes = nodes;
-        report.answers.push_back(failover::answer_of(facts, question));
+        report.answers.push_back(safety::answer_of(facts, question));
     }
-    report.survival = failover::survival_of(facts, options.question);
+    report.survival = safety::survival_of(facts, options.question);
 }
 
 ExitCode can_stop(Context& context, CanStopOptions const& options)
@@ -133,7 +133,7 @@ ExitCode can_stop(Context& context, CanStopOptions const& options)
     collecting.deadline = deadline - health::k_last_words;
     auto const taken = context.clock.wall();
     auto const transport = http::make_curl_transport();
-    auto facts = failover::collect_stop_facts(collecting, *transport, context.stop);
+    auto facts = safety::collect_stop_facts(collecting, *transport, context.stop);
     fail_unless_reached(facts.snapshot);
     facts.partition_handling = partition_handling(environments);
     ask_for_stream_members(context, facts.snapshot);

@@ -19,7 +19,7 @@ char const* word_of(health::NodeState state)
     return k_states.at(static_cast<std::size_t>(state));
 }
 
-Json objections_json(std::vector<failover::Objection> const& objections)
+Json objections_json(std::vector<safety::Objection> const& objections)
 {
     Json list = Json::array();
     for (auto const& one : objections) {
@@ -37,7 +37,7 @@ Json objections_json(std::vector<failover::Objection> const& objections)
     return list;
 }
 
-Json answer_json(failover::StopAnswer const& answer)
+Json answer_json(safety::StopAnswer const& answer)
 {
     Json nodes = Json::array();
     for (auto const& node : answer.nodes) {
@@ -51,7 +51,7 @@ Json answer_json(failover::StopAnswer const& answer)
         {"nodes", nodes}, {"verdict", to_string(answer.verdict)}, {"objections", objections_json(answer.objections)}};
 }
 
-Json survival_json(failover::Survival const& survival)
+Json survival_json(safety::Survival const& survival)
 {
     Json losses = Json::array();
     for (auto const& loss : survival.losses) {

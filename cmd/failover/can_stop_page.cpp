@@ -13,10 +13,10 @@
 namespace rmqha::cmd {
 namespace {
 
-using failover::Objection;
-using failover::StopAnswer;
-using failover::Stopping;
-using failover::Verdict;
+using safety::Objection;
+using safety::StopAnswer;
+using safety::Stopping;
+using safety::Verdict;
 using health::Severity;
 using output::Align;
 using output::Cell;
@@ -121,7 +121,7 @@ std::string group_text(Group const& group, std::size_t limit, output::Layout lay
     if (group.size() == 1) {
         text += line(fmt::format("{} {}: {}", first.code, first.object, first.reason));
     } else {
-        text += line(fmt::format("{}: {}", first.code, failover::summary_of(first.code, group.size())));
+        text += line(fmt::format("{}: {}", first.code, safety::summary_of(first.code, group.size())));
         for (std::size_t i = 0; i < std::min(limit, group.size()); ++i) {
             text += std::string(k_text_column, ' ') + line(group[i]->object + ": " + group[i]->reason);
         }
@@ -169,7 +169,7 @@ std::string because_of(StopAnswer const& answer)
         // Besides a no, only what says no; besides "unknown", what is not known.
         bool const weighs = answer.verdict != Verdict::no || group.front()->severity == Severity::critical;
         if (tells && weighs && parts.size() < k_most) {
-            parts.push_back(failover::summary_of(group.front()->code, group.size()));
+            parts.push_back(safety::summary_of(group.front()->code, group.size()));
         }
     }
     return parts.empty() ? "-" : fmt::format("{}", fmt::join(parts, "; "));
@@ -210,7 +210,7 @@ std::vector<Objection> about_the_cluster(CanStopReport const& report)
     return shared;
 }
 
-std::string survival_line(failover::Survival const& survival, output::Layout layout)
+std::string survival_line(safety::Survival const& survival, output::Layout layout)
 {
     std::string const lead = "survives the loss of any one node: ";
     auto const verdict =

@@ -2,8 +2,8 @@
 
 #include "cmd/monitor/page.hpp"
 
-#include "failover/stop_answer.hpp"
 #include "output/layout.hpp"
+#include "safety/stop_answer.hpp"
 
 #include <chrono>
 #include <string>
@@ -19,13 +19,13 @@ struct CanStopReport {
     base::Duration took{};
     bool each = false;                         ///< no node was named: there is an answer for each on its own
     bool strict = false;                       ///< as asked
-    std::vector<failover::StopAnswer> answers; ///< one, unless `each`
-    failover::Survival survival;
+    std::vector<safety::StopAnswer> answers; ///< one, unless `each`
+    safety::Survival survival;
     std::size_t limit = 10; ///< objections of a kind that the page has room for
 };
 
 /// No when any answer is no, else unknown when any is.
-failover::Verdict verdict_of(CanStopReport const& report);
+safety::Verdict verdict_of(CanStopReport const& report);
 
 /// The verdict, what the stop does in any case, and what speaks against it, each kind with what to do; without a named
 /// node a row for each, and what goes for all. Pure.

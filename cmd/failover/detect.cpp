@@ -2,8 +2,8 @@
 #include "cmd/failover/commands.hpp"
 #include "cmd/failover/detect_page.hpp"
 
+#include "base/event_log.hpp"
 #include "failover/event_text.hpp"
-#include "failover/history.hpp"
 #include "health/snapshots.hpp"
 #include "health/unreached.hpp"
 
@@ -25,7 +25,7 @@ constexpr base::milliseconds k_lock_time{1000};
 failover::SeenUp seen_up(DetectReport const& report)
 {
     try {
-        return any_failed(report) ? failover::seen_up(failover::History(failover::History::default_file()))
+        return any_failed(report) ? failover::seen_up(base::History(base::History::default_file()))
                                   : failover::SeenUp{};
     } catch (base::Error const&) { // nobody has written it, or not for us
         return {};
@@ -36,7 +36,7 @@ failover::SeenUp seen_up(DetectReport const& report)
 void record_changes(Context& context, DetectReport const& report)
 {
     try {
-        failover::History const history(failover::History::default_file());
+        base::History const history(base::History::default_file());
         for (auto const& event : failover::changes_in(report.sightings, report.detection.nodes, report.taken)) {
             history.append(failover::event_line(event, cluster_label(context.settings())));
         }
@@ -53,7 +53,7 @@ ExitCode detect(Context& context, DetectOptions const& options)
                         .cluster = snapshot.cluster_name,
                         .taken = snapshot.taken,
                         .took = snapshot.took,
-                        .detection = failover::detect(snapshot),
+                        .detection = health::detect(snapshot),
                         .sightings = {}};
     failover::SightingsFile file(failover::SightingsFile::path_for(settings.nodes));
     report.sightings =

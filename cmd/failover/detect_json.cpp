@@ -18,10 +18,10 @@ Json time_json(std::optional<Time> const& time)
     return time ? Json(base::format_time(*time)) : Json(nullptr);
 }
 
-Json node_json(failover::Detected const& one, DetectReport const& report)
+Json node_json(health::Detected const& one, DetectReport const& report)
 {
     Json peers = Json::array();
-    for (failover::PeerWord const& peer : one.peers) {
+    for (health::PeerWord const& peer : one.peers) {
         peers.push_back(
             {{"node", peer.node}, {"running", output::or_null<Json>(peer.running)}, {"erlang_connected", output::or_null<Json>(peer.connected)}});
     }
@@ -56,7 +56,7 @@ Json node_json(failover::Detected const& one, DetectReport const& report)
 std::string detect_json(DetectReport const& report, bool indented)
 {
     Json nodes = Json::array();
-    for (failover::Detected const& one : report.detection.nodes) {
+    for (health::Detected const& one : report.detection.nodes) {
         nodes.push_back(node_json(one, report));
     }
     Json unknown = Json::array();

@@ -13,9 +13,9 @@
 namespace rmqha::cmd {
 namespace {
 
-using failover::Condition;
-using failover::Detected;
-using failover::PeerWord;
+using health::Condition;
+using health::Detected;
+using health::PeerWord;
 using output::Align;
 using output::Cell;
 using output::Style;
@@ -93,8 +93,8 @@ std::string headline(DetectReport const& report, PageOptions const& options)
              : fmt::format("{}", fmt::join(parts, ", "));
     std::string text = fmt::format("{}: {}\n", output::escaped(name), verdict);
     auto const& cut_off = report.detection.cut_off;
-    if (cut_off.chance != failover::CutOff::Chance::no) {
-        auto const* const what = cut_off.chance == failover::CutOff::Chance::likely
+    if (cut_off.chance != health::CutOff::Chance::no) {
+        auto const* const what = cut_off.chance == health::CutOff::Chance::likely
                                      ? "probably this host is cut off, not the nodes: "
                                      : "possibly this host is cut off, not the nodes: ";
         text += "  " + wrapped(output::escaped(what + cut_off.reason), options.layout.width, 2) + "\n";

@@ -15,7 +15,7 @@ struct DetectReport {
     std::string cluster;
     std::chrono::system_clock::time_point taken{};
     base::Duration took{};
-    failover::Detection detection;
+    health::Detection detection;
     failover::Sightings sightings; ///< this look included
 };
 

@@ -1,12 +1,12 @@
-#include "cmd/failover/commands.hpp"
 #include "cmd/cli/options.hpp"
+#include "cmd/failover/commands.hpp"
 
 #include "base/error.hpp"
+#include "base/event_log.hpp"
 #include "base/json.hpp"
 #include "base/units.hpp"
-#include "failover/detection.hpp"
-#include "failover/history.hpp"
-#include "failover/named_node.hpp"
+#include "health/detection.hpp"
+#include "health/named_node.hpp"
 #include "output/json.hpp"
 #include "output/table.hpp"
 
@@ -51,11 +51,11 @@ std::deque<ordered_json> events_of(HistoryOptions const& options, std::chrono::s
 {
     auto const since = options.since.empty() ? std::chrono::system_clock::time_point{} : since_of(options.since, now);
     std::deque<ordered_json> events;
-    failover::History(failover::History::default_file()).read([&](std::string_view line) {
+    base::History(base::History::default_file()).read([&](std::string_view line) {
         auto event = base::parsed_json<ordered_json>(line);
         auto const time = event.is_object() ? base::parse_time(text_of(event, "time")) : std::nullopt;
         if (!time || *time < since ||
-            !(options.about.empty() || failover::may_mean(options.about, text_of(event, "node")))) {
+            !(options.about.empty() || health::may_mean(options.about, text_of(event, "node")))) {
             return;
         }
         events.push_back(std::move(event));
@@ -77,7 +77,7 @@ std::string table_of(std::deque<ordered_json> const& events, output::Layout layo
         auto const from = text_of(event, "from");
         auto const reason = text_of(event, "reason");
         auto const kind = text_of(event, "event");
-        auto const condition = failover::condition_of(text_of(event, "to"));
+        auto const condition = health::condition_of(text_of(event, "to"));
         auto const style = (condition && failed(*condition)) || kind == "held" || kind == "trouble"
                                ? output::Style::bad
                                : output::Style::plain;

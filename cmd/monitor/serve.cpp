@@ -4,8 +4,8 @@
 #include "cmd/monitor/rules.hpp"
 #include "cmd/monitor/serve_options.hpp"
 
+#include "alerts/alerts.hpp"
 #include "base/units.hpp"
-#include "health/alerts.hpp"
 #include "health/prometheus.hpp"
 #include "health/snapshots.hpp"
 #include "health/unreached.hpp"
@@ -61,7 +61,7 @@ private:
     void collect(base::TimePoint deadline)
     {
         auto snapshot = m_snapshots.take(deadline);
-        snapshot.unsynced_since = health::unsynced_since(m_counted);
+        snapshot.unsynced_since = alerts::unsynced_since(m_counted);
         auto const why = why_not_reached(snapshot);
         tell(why ? why->what() : std::string());
         auto report = report_of(snapshot, why);
@@ -69,7 +69,7 @@ private:
                                                        .problem = why ? why->what() : std::string(),
                                                        .ended = m_context.clock.now()});
         report.snapshot = collected.latest->snapshot;
-        health::compare(m_counted, report, !why);
+        alerts::compare(m_counted, report, !why);
         // Before the alerts: load balancers do not wait for commands. Until these are told anew, who could not be told
         // the last time stays in the figures.
         auto const found = report.findings.size();
@@ -152,7 +152,7 @@ private:
     serve::Board& m_board;
     health::Snapshots m_snapshots;
     std::string m_problem;
-    health::CountedFindings m_counted;     ///< up to the last collection
+    alerts::CountedFindings m_counted;     ///< up to the last collection
     health::CheckState m_uptimes;          ///< of the nodes, when they last told them; nothing else of it
     std::vector<health::Notice> m_notices; ///< commands have not taken them yet
     std::set<std::string> m_untold;        ///< troubles with alerts that the log tells already

@@ -37,7 +37,7 @@ void check(MigrateOptions const& options)
         throw base::Error(base::ExitCode::usage, "queue migrate: no action given",
                           "Start with --plan; then choose --in-place, --to-vhost or --to-context.");
     }
-    if (!options.version.empty() && !maintenance::parse_version(options.version)) {
+    if (!options.version.empty() && !release::parse_version(options.version)) {
         throw base::Error(base::ExitCode::usage,
                           fmt::format("--to-version: \"{}\" is not a RabbitMQ version", options.version),
                           "Write it as 4.3 or 4.3.6.");

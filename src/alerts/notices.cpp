@@ -1,8 +1,8 @@
 #include "alerts/notices.hpp"
 
+#include "alerts/alerts.hpp"
 #include "base/json.hpp"
 #include "base/units.hpp"
-#include "health/alerts.hpp"
 #include "health/finding_json.hpp"
 
 #include <fmt/format.h>
@@ -25,7 +25,7 @@ health::Notice notice(health::Report const& report, char const* status, Json con
                     {"status", status},          {"finding", finding}};
     auto const code = finding.at("code").get<std::string>();
     auto const object = finding.at("object").get<std::string>();
-    auto const shared = health::alert_object(object, cause);
+    auto const shared = alert_object(object, cause);
     return {.command = {},
             .code = code,
             .object = object,
@@ -46,13 +46,13 @@ std::vector<health::Notice> notices_of(health::Report const& report)
         there.emplace(finding.code, finding.object);
     }
     for (auto const& finding : report.begun) {
-        if (health::counts(finding) && !there.contains({finding.code, finding.object})) {
+        if (counts(finding) && !there.contains({finding.code, finding.object})) {
             notices.push_back(notice(report, "firing", finding_json(finding), finding.cause));
             notices.back().severity = finding.severity;
         }
     }
     for (auto const& finding : report.findings) {
-        if (health::counts(finding)) {
+        if (counts(finding)) {
             there.emplace(finding.code, finding.object);
         }
     }

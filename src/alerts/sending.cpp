@@ -2,8 +2,8 @@
 
 #include "alerts/hooks.hpp"
 
+#include "alerts/alerts.hpp"
 #include "config/option_file.hpp"
-#include "health/alerts.hpp"
 #include "http/transport.hpp"
 
 #include <fmt/format.h>
@@ -63,7 +63,7 @@ std::vector<health::Finding> tell_alertmanagers(session::Session& session, Recei
         auto const base = url.substr(0, url.find_last_not_of('/') + 1);
         requests.push_back({.method = "POST",
                             .url = base + "/api/v2/alerts",
-                            .body = health::alerts_json(report, receivers.lifetime),
+                            .body = alerts_json(report, receivers.lifetime),
                             .tls = {.cacert = receivers.cacert},
                             .connect_timeout = k_alertmanager_time});
     }

@@ -1,5 +1,5 @@
 #include "audit/judging.hpp"
-#include "audit/password.hpp"
+#include "management/password.hpp"
 
 #include "base/units.hpp"
 
@@ -77,7 +77,7 @@ Findings default_password(Facts const& facts)
         if (user.password_hash.empty()) {
             continue; // no login by password
         }
-        auto const guessable = has_guessable_password(user);
+        auto const guessable = management::has_guessable_password(user);
         if (!guessable) {
             unknown.add(user_label(user.name));
         } else if (*guessable) {

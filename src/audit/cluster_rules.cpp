@@ -1,5 +1,5 @@
 #include "audit/judging.hpp"
-#include "audit/support_ends.hpp"
+#include "release/support_ends.hpp"
 
 #include "base/units.hpp"
 
@@ -162,7 +162,7 @@ Findings version_ended(Facts const& facts)
     }
     Findings findings;
     for (auto const& [version, nodes] : versions) {
-        auto const support = support_of(version);
+        auto const support = release::support_of(version);
         if (!support.ends) {
             findings.push_back(nodes.finding(k_code, Severity::unknown,
                                              fmt::format("RabbitMQ {}: end of support not known to this version of "

@@ -1,5 +1,6 @@
 #include "base/encoding.hpp"
 
+#include <fmt/format.h>
 #include <openssl/evp.h>
 
 namespace rmqha::base {
@@ -52,6 +53,20 @@ std::optional<std::string> from_base64(std::string_view text)
     }
     bytes.resize(bytes.size() - padding);
     return to_base64(bytes) == text ? std::optional(bytes) : std::nullopt; // bits beyond the last byte must be zero
+}
+
+std::string percent_encoded(std::string_view text)
+{
+    std::string encoded;
+    for (char const c : text) {
+        auto const octet = static_cast<unsigned char>(c);
+        if (std::isalnum(octet) != 0 || std::string_view("-._~").find(c) != std::string_view::npos) {
+            encoded += c;
+        } else {
+            encoded += fmt::format("%{:02X}", static_cast<unsigned>(octet));
+        }
+    }
+    return encoded;
 }
 
 std::string hashed(Hash hash, std::string_view bytes)

@@ -11,6 +11,9 @@ std::string to_base64(std::string_view bytes);
 /// Nothing when the text is not exactly that.
 std::optional<std::string> from_base64(std::string_view text);
 
+/// `text` as a part of a URI: everything but letters, digits and -._~ becomes %XX.
+std::string percent_encoded(std::string_view text);
+
 enum class Hash { md5, sha256, sha512 };
 /// The digest's bytes.
 std::string hashed(Hash hash, std::string_view bytes);

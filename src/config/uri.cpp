@@ -312,18 +312,4 @@ std::string without_passwords(std::string_view text)
     return result += text;
 }
 
-std::string percent_encoded(std::string_view text)
-{
-    std::string encoded;
-    for (char const c : text) {
-        auto const octet = static_cast<unsigned char>(c);
-        if (std::isalnum(octet) != 0 || std::string_view("-._~").find(c) != std::string_view::npos) {
-            encoded += c;
-        } else {
-            encoded += fmt::format("%{:02X}", static_cast<unsigned>(octet));
-        }
-    }
-    return encoded;
-}
-
 } // namespace rmqha::config

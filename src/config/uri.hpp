@@ -24,7 +24,4 @@ std::string redacted(std::string_view uri);
 /// Any text with the passwords of the URLs in it blotted out, rather too much than too little.
 std::string without_passwords(std::string_view text);
 
-/// `text` as a part of a URI: everything but letters, digits and -._~ becomes %XX.
-std::string percent_encoded(std::string_view text);
-
 } // namespace rmqha::config

@@ -10,7 +10,7 @@
 namespace rmqha::deploy {
 namespace {
 
-using maintenance::Series;
+using release::Series;
 
 constexpr Series k_without_size_hint{3, 8};
 constexpr Series k_khepri_only{4, 3}; ///< decides by majority, and has no other handling of partitions

@@ -6,10 +6,10 @@ namespace rmqha::deploy {
 
 /// The settings by which nodes of these names find each other, also one that has lost its disk: keys with their values.
 std::vector<std::pair<std::string, std::string>> peer_settings(std::vector<std::string> const& nodes,
-                                                               maintenance::Series series);
+                                                               release::Series series);
 
 /// Whether its nodes have a choice of what to do in a network partition.
-bool handles_partitions(maintenance::Series series);
+bool handles_partitions(release::Series series);
 
 /// A rabbitmq.conf that all nodes share.
 std::string broker_conf(Cluster const& cluster);

@@ -9,7 +9,7 @@
 namespace rmqha::deploy {
 namespace {
 
-constexpr maintenance::Series k_without_mirrors{4, 0};
+constexpr release::Series k_without_mirrors{4, 0};
 
 constexpr std::string_view k_secrets =
     R"(# Made once for this cluster: keep it out of repositories. A new cookie would need all nodes to restart together.

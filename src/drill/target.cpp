@@ -3,7 +3,7 @@
 #include "base/error.hpp"
 #include "base/file.hpp"
 #include "base/random.hpp"
-#include "failover/named_node.hpp"
+#include "health/named_node.hpp"
 #include "health/unreached.hpp"
 
 #include <fmt/format.h>
@@ -96,7 +96,7 @@ std::string Target::meant() const
     return m_options.on == "leader"     ? "the leader of the test queue " + any
            : m_options.on == "follower" ? "a follower of the test queue " + any
            : m_options.on == "random"   ? "a random node " + any
-           : m_options.exec.empty()     ? failover::named_node(m_cluster, m_options.on).label()
+           : m_options.exec.empty()     ? health::named_node(m_cluster, m_options.on).label()
                                         : m_options.on;
 }
 
@@ -109,7 +109,7 @@ std::string Target::choose(std::string const& leader)
         return m_nodes.at(std::uniform_int_distribution<std::size_t>(0, m_nodes.size() - 1)(m_random));
     }
     if (m_options.on != "follower") {
-        return m_options.exec.empty() ? failover::named_node(m_cluster, m_options.on).label() : m_options.on;
+        return m_options.exec.empty() ? health::named_node(m_cluster, m_options.on).label() : m_options.on;
     }
     auto const follower = std::ranges::find_if(m_nodes, [&](auto const& name) { return name != leader; });
     if (follower == m_nodes.end()) {

@@ -44,7 +44,7 @@ Actor::Actor(session::Session& session, ActOptions const& options)
     : m_session(session),
       m_options(options),
       m_balancers(options.haproxy.begin(), options.haproxy.end()),
-      m_history(History::default_file())
+      m_history(base::History::default_file())
 {
     for (auto const& balancer : m_balancers) {
         balancer.check_place();

@@ -3,9 +3,9 @@
 #include "session/session.hpp"
 
 #include "base/clock.hpp"
+#include "base/event_log.hpp"
 #include "failover/controller.hpp"
 #include "failover/haproxy.hpp"
-#include "failover/history.hpp"
 
 #include <map>
 #include <string>
@@ -60,7 +60,7 @@ private:
     session::Session& m_session;
     ActOptions const& m_options;
     std::vector<Haproxy> m_balancers;
-    History m_history;
+    base::History m_history;
     std::map<std::string, bool> m_quarantined;           ///< by address: by us
     std::map<std::string, base::TimePoint> m_left_alone; ///< balancers that took all the time they had, until when
     std::map<std::string, std::string> m_troubles;       ///< by subject: told last

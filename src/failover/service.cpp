@@ -2,6 +2,7 @@
 
 #include "alerts/notices.hpp"
 
+#include "alerts/alerts.hpp"
 #include "base/file.hpp"
 #include "base/process.hpp"
 #include "base/random.hpp"
@@ -9,7 +10,6 @@
 #include "client/connector.hpp"
 #include "failover/leadership.hpp"
 #include "failover/memory.hpp"
-#include "health/alerts.hpp"
 #include "health/report.hpp"
 #include "health/snapshots.hpp"
 #include "health/unreached.hpp"
@@ -64,7 +64,7 @@ public:
                                           health::rules_of(m_session.settings()));
         report.context = cluster_label(m_session.settings());
         auto const why = why_not_reached(snapshot);
-        health::compare(m_counted, report, !why);
+        alerts::compare(m_counted, report, !why);
         report.untold = std::move(m_notices);
         alerts::add_notices(report, m_options.commands);
         for (auto const& problem :
@@ -80,7 +80,7 @@ public:
 private:
     session::Session& m_session;
     alerts::Receivers const& m_options;
-    health::CountedFindings m_counted;
+    alerts::CountedFindings m_counted;
     std::vector<health::Notice> m_notices; ///< commands have not taken them yet
 };
 

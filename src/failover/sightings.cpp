@@ -31,9 +31,9 @@ Time time_of(Json const& json, char const* key)
     return *time;
 }
 
-Condition condition_in(Json const& json, char const* key)
+health::Condition condition_in(Json const& json, char const* key)
 {
-    auto const condition = condition_of(json.at(key).get<std::string>());
+    auto const condition = health::condition_of(json.at(key).get<std::string>());
     if (!condition) {
         throw Damaged{};
     }
@@ -67,7 +67,7 @@ std::string key_of(health::Node const& node)
     return node.address.empty() ? node.name : node.address;
 }
 
-SeenUp seen_up(History const& history)
+SeenUp seen_up(base::History const& history)
 {
     SeenUp up;
     history.read([&](std::string_view line) {
@@ -82,7 +82,7 @@ SeenUp seen_up(History const& history)
     return up;
 }
 
-void add_look(Sightings& sightings, std::vector<Detected> const& nodes, Time taken, SeenUp const& up)
+void add_look(Sightings& sightings, std::vector<health::Detected> const& nodes, Time taken, SeenUp const& up)
 {
     taken = in_ms(taken);
     if (taken < sightings.updated - k_slowest) {
@@ -91,7 +91,7 @@ void add_look(Sightings& sightings, std::vector<Detected> const& nodes, Time tak
         return;
     }
     sightings.updated = taken;
-    for (Detected const& one : nodes) {
+    for (health::Detected const& one : nodes) {
         auto const [found, fresh] = sightings.nodes.try_emplace(key_of(one.node));
         Sighting& sighting = found->second;
         auto const name = one.node.name.empty() ? sighting.name : one.node.name;
@@ -113,7 +113,7 @@ void add_look(Sightings& sightings, std::vector<Detected> const& nodes, Time tak
     std::erase_if(sightings.nodes, [&](auto const& entry) { return entry.second.seen < taken - k_forgotten_after; });
 }
 
-std::optional<Time> since(Detected const& node, Sightings const& sightings, Time taken)
+std::optional<Time> since(health::Detected const& node, Sightings const& sightings, Time taken)
 {
     auto const found = sightings.nodes.find(key_of(node.node));
     bool const seen = found != sightings.nodes.end() && found->second.condition == node.condition;
@@ -121,16 +121,16 @@ std::optional<Time> since(Detected const& node, Sightings const& sightings, Time
         return seen ? std::optional(found->second.since) : std::nullopt;
     }
     auto const started = taken - *node.node.uptime;
-    if (node.condition == Condition::running) {
+    if (node.condition == health::Condition::running) {
         return seen && found->second.otherwise ? std::max(started, found->second.since) : started;
     }
     return seen ? std::optional(std::max(started, found->second.since)) : std::nullopt;
 }
 
-std::vector<Event> changes_in(Sightings const& sightings, std::vector<Detected> const& nodes, Time taken)
+std::vector<Event> changes_in(Sightings const& sightings, std::vector<health::Detected> const& nodes, Time taken)
 {
     std::vector<Event> changes;
-    for (Detected const& one : nodes) {
+    for (health::Detected const& one : nodes) {
         auto const found = sightings.nodes.find(key_of(one.node));
         if (found != sightings.nodes.end() && found->second.otherwise && found->second.since == in_ms(taken)) {
             changes.push_back({.at = taken,
@@ -190,7 +190,7 @@ std::filesystem::path SightingsFile::path_for(std::vector<config::Node> const& n
     return base::state_home() / "failover" / ("seen-" + config::file_name(nodes));
 }
 
-Sightings SightingsFile::add(std::vector<Detected> const& nodes, Time taken, base::TimePoint deadline, SeenUp const& up)
+Sightings SightingsFile::add(std::vector<health::Detected> const& nodes, Time taken, base::TimePoint deadline, SeenUp const& up)
 {
     Sightings sightings;
     try {

@@ -1,10 +1,10 @@
 #pragma once
 
 #include "base/clock.hpp"
+#include "base/event_log.hpp"
 #include "config/node.hpp"
 #include "failover/controller.hpp"
-#include "failover/detection.hpp"
-#include "failover/history.hpp"
+#include "health/detection.hpp"
 
 #include <chrono>
 #include <filesystem>
@@ -18,10 +18,10 @@ namespace rmqha::failover {
 /// Since when a node has been as it is, as looks up to now have seen it. What happened between two looks nobody knows:
 /// it has become so between `otherwise` and `since`.
 struct Sighting {
-    Condition condition = Condition::running;
+    health::Condition condition = health::Condition::running;
     std::chrono::system_clock::time_point since{}; ///< the first look that saw it so, without one since that did not
     std::optional<std::chrono::system_clock::time_point> otherwise{}; ///< the last look before, which did not
-    Condition before = Condition::running;                            ///< and saw this instead
+    health::Condition before = health::Condition::running;                            ///< and saw this instead
     std::chrono::system_clock::time_point seen{};                     ///< the last look
     std::string name{}; ///< Erlang name, as last told: when all nodes are down nobody tells it
 
@@ -42,21 +42,21 @@ std::string key_of(health::Node const& node);
 using SeenUp = std::map<std::string, std::chrono::system_clock::time_point>;
 
 /// As the controllers of this user have written it into the history. Throws Error(config).
-SeenUp seen_up(History const& history);
+SeenUp seen_up(base::History const& history);
 
 /// Adds a look taken at `taken`. A failed node that was `up` since the last one has failed anew. One that is older than
 /// the last, of a slower process, changes nothing; but when the clock was set back by more than an hour all begins
 /// anew. Nodes not seen for 30 days are forgotten. Pure.
-void add_look(Sightings& sightings, std::vector<Detected> const& nodes, std::chrono::system_clock::time_point taken,
+void add_look(Sightings& sightings, std::vector<health::Detected> const& nodes, std::chrono::system_clock::time_point taken,
               SeenUp const& up = {});
 
 /// Since when the node has been as it is, for people: a node that runs tells itself since when, unless it has been seen
 /// otherwise later than that (its Erlang has run on). Nothing without a look of that kind. Pure.
-std::optional<std::chrono::system_clock::time_point> since(Detected const& node, Sightings const& sightings,
+std::optional<std::chrono::system_clock::time_point> since(health::Detected const& node, Sightings const& sightings,
                                                            std::chrono::system_clock::time_point taken);
 
 /// The nodes that the look at `taken`, the last one, saw otherwise than the one before did. Pure.
-std::vector<Event> changes_in(Sightings const& sightings, std::vector<Detected> const& nodes,
+std::vector<Event> changes_in(Sightings const& sightings, std::vector<health::Detected> const& nodes,
                               std::chrono::system_clock::time_point taken);
 
 /// The file's text read; nothing when it is damaged or of another version. Throws nothing.
@@ -73,7 +73,7 @@ public:
 
     /// Adds a look to those in the file, as add_look() does, and returns them all. When the file cannot be read,
     /// written or, until the deadline, locked, there is this look alone, and a note says why. Throws nothing.
-    Sightings add(std::vector<Detected> const& nodes, std::chrono::system_clock::time_point taken,
+    Sightings add(std::vector<health::Detected> const& nodes, std::chrono::system_clock::time_point taken,
                   base::TimePoint deadline, SeenUp const& up = {});
 
     std::vector<std::string> const& notes() const noexcept { return m_notes; }

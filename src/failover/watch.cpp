@@ -1,6 +1,6 @@
 #include "failover/watch.hpp"
 
-#include "failover/detection.hpp"
+#include "health/detection.hpp"
 #include "health/node_scores.hpp"
 
 #include <fmt/format.h>
@@ -23,7 +23,7 @@ constexpr std::array<std::pair<Standing, std::string_view>, 3> k_standing_words{
 
 Standing seen(health::Node const& node, health::Snapshot const& snapshot)
 {
-    if (refuses_login(node, snapshot)) {
+    if (health::refuses_login(node, snapshot)) {
         return Standing::down;
     }
     switch (node.state) {
@@ -92,7 +92,7 @@ Look Watch::look(health::Snapshot const& snapshot)
         watched.name = node.label();
         watched.state = node.state;
         watched.why =
-            refuses_login(node, snapshot) ? "refuses a login that other nodes accept: " + node.amqp.reason : node.why;
+            health::refuses_login(node, snapshot) ? "refuses a login that other nodes accept: " + node.amqp.reason : node.why;
         watched.score = scores[i].score;
         if (!look.held.empty()) {
             look.nodes.push_back(watched);

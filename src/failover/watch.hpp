@@ -9,6 +9,7 @@
 #include <vector>
 
 /// Nodes that fail: seen, decided on, acted upon.
+/// Nodes that fail: since when, and what is done about it.
 namespace rmqha::failover {
 
 /// How a node counts, once it has been seen so often enough.

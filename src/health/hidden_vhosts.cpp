@@ -1,5 +1,6 @@
 #include "health/hidden_vhosts.hpp"
 
+#include "base/encoding.hpp"
 #include "health/members.hpp"
 
 #include <algorithm>
@@ -22,7 +23,7 @@ management::Answer<std::set<std::string>> hidden_among(std::vector<std::string> 
     for (std::size_t first = 0; first < vhosts.size(); first += k_together) {
         std::vector<std::string> paths;
         for (auto i = first; i < std::min(first + k_together, vhosts.size()); ++i) {
-            paths.push_back(management::path::k_policies + ("/" + management::percent_encoded(vhosts[i])));
+            paths.push_back(management::path::k_policies + ("/" + base::percent_encoded(vhosts[i])));
         }
         auto const results = asker.ask(paths);
         for (std::size_t i = 0; i < results.size(); ++i) {

@@ -26,10 +26,10 @@ std::optional<std::string> ask_for_partition_handling(runner::Runner& runner, st
     }
 }
 
-failover::StopFacts Brokers::ask()
+safety::StopFacts Brokers::ask()
 {
     m_options.deadline = m_world.clock.now() + k_broker_time;
-    auto facts = failover::collect_stop_facts(m_options, m_world.transport, m_world.stop);
+    auto facts = safety::collect_stop_facts(m_options, m_world.transport, m_world.stop);
     facts.snapshot.taken = m_world.clock.wall();
     auto const* const khepri = value_of(facts.khepri);
     auto const& running = facts.snapshot.running;

@@ -3,7 +3,7 @@
 #include "runner/runner.hpp"
 
 #include "base/clock.hpp"
-#include "failover/stop_facts.hpp"
+#include "safety/stop_facts.hpp"
 
 #include <optional>
 #include <string>
@@ -29,7 +29,7 @@ public:
     Brokers(health::CollectOptions options, World world) : m_options(std::move(options)), m_world(world) {}
 
     /// Nodes that do not answer are part of it. Throws Interrupted.
-    failover::StopFacts ask();
+    safety::StopFacts ask();
 
 private:
     health::CollectOptions m_options;

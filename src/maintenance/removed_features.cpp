@@ -15,17 +15,17 @@ using audit::Finding;
 using audit::Seen;
 using health::Severity;
 
-constexpr Series k_without_mirrors{4, 0};
-constexpr Series k_denies_features{4, 3}; // as its modules declare them: these were only deprecated before
+constexpr release::Series k_without_mirrors{4, 0};
+constexpr release::Series k_denies_features{4, 3}; // as its modules declare them: these were only deprecated before
 
 /// How policies are judged by a release: as by its latest patch.
-policy::Rules rules_of(Release const& release)
+policy::Rules rules_of(release::Release const& release)
 {
     return policy::rules_of(to_string(release.series) + ".99");
 }
 
 /// Whether `release` is the first that `series` holds for, on the way from `before`.
-bool begins(Series series, Release const& before, Release const& release)
+bool begins(release::Series series, release::Release const& before, release::Release const& release)
 {
     return before.series < series && series <= release.series;
 }
@@ -46,7 +46,7 @@ void add_mirrors(std::vector<management::Policy> const& policies, std::vector<Fi
     }
 }
 
-void add_policy_keys(UpgradeFacts const& facts, Release const& before, Release const& release,
+void add_policy_keys(UpgradeFacts const& facts, release::Release const& before, release::Release const& release,
                      std::vector<Finding>& out)
 {
     auto const now = rules_of(before);
@@ -139,17 +139,17 @@ void add_amqp_1_0(UpgradeFacts const& facts, std::vector<Finding>& out)
     }
 }
 
-bool is_removed(Setting const& setting, RemovedSetting const& removed)
+bool is_removed(Setting const& setting, release::RemovedSetting const& removed)
 {
     bool const same =
         removed.key.starts_with('*') ? setting.key.ends_with(removed.key.substr(1)) : setting.key == removed.key;
     return same && (removed.value.empty() || setting.value == removed.value);
 }
 
-void add_settings(UpgradeFacts const& facts, Release const& before, Release const& release, std::vector<Finding>& out)
+void add_settings(UpgradeFacts const& facts, release::Release const& before, release::Release const& release, std::vector<Finding>& out)
 {
     auto const* const settings = value_of(facts.settings);
-    for (auto const& one : releases()) {
+    for (auto const& one : release::releases()) {
         if (one.settings.empty() || !begins(one.series, before, release)) {
             continue;
         }
@@ -198,7 +198,7 @@ void add_not_seen(UpgradeFacts const& facts, std::vector<Finding>& out)
 
 } // namespace
 
-void add_removed_features(UpgradeFacts const& facts, Release const& before, Release const& release,
+void add_removed_features(UpgradeFacts const& facts, release::Release const& before, release::Release const& release,
                           std::vector<Finding>& out)
 {
     add_settings(facts, before, release, out);

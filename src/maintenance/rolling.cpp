@@ -96,9 +96,9 @@ RollingDecision decide_on(RollingFacts const& facts, RollingWanted const& wanted
                             "See what starts and stops it on its host."},
                     .returning = true};
     }
-    failover::StopQuestion const question{.nodes = {name}, .strict = false, .lag_max = wanted.lag_max};
-    auto const answer = failover::answer_of(facts.brokers, question);
-    if (answer.verdict == failover::Verdict::yes) {
+    safety::StopQuestion const question{.nodes = {name}, .strict = false, .lag_max = wanted.lag_max};
+    auto const answer = safety::answer_of(facts.brokers, question);
+    if (answer.verdict == safety::Verdict::yes) {
         return step("restart", name, "clients and leaders move to the other nodes");
     }
     auto const& worst = answer.objections.front(); // a verdict that is not yes has one
@@ -112,7 +112,7 @@ RollingDecision decide_on(RollingFacts const& facts, RollingWanted const& wanted
 std::optional<bool> is_restarted(Node const& node, Wall now, RollingWanted const& wanted)
 {
     if (wanted.to) {
-        auto const version = parse_version(node.version);
+        auto const version = release::parse_version(node.version);
         return version ? std::optional(wanted.to->includes(*version)) : std::nullopt;
     }
     return node.uptime ? std::optional(now - *node.uptime > wanted.since) : std::nullopt;

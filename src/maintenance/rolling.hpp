@@ -1,9 +1,9 @@
 #pragma once
 
-#include "maintenance/releases.hpp"
 #include "recover/decision.hpp"
+#include "release/releases.hpp"
 
-#include "failover/stop_answer.hpp"
+#include "safety/stop_answer.hpp"
 
 #include <chrono>
 #include <optional>
@@ -20,12 +20,12 @@ using Wall = std::chrono::system_clock::time_point;
 struct RollingWanted {
     std::vector<std::string> nodes;  ///< Erlang names, in this order
     Wall since{};                    ///< a node that has booted later was restarted
-    std::optional<Version> to;       ///< of an upgrade: a node that runs this is done, and no other
-    std::uint64_t lag_max = 100'000; ///< see failover::StopQuestion
+    std::optional<release::Version> to;       ///< of an upgrade: a node that runs this is done, and no other
+    std::uint64_t lag_max = 100'000; ///< see safety::StopQuestion
 };
 
 struct RollingFacts {
-    failover::StopFacts brokers;
+    safety::StopFacts brokers;
     std::set<std::string> stopped;   ///< nodes that this restart has stopped and not seen serve since
     std::set<std::string> restarted; ///< nodes that this very process has restarted
     std::set<std::string> started{}; ///< and those that it had started before it was interrupted

@@ -199,8 +199,8 @@ private:
             return Stuck{node, fmt::format("in maintenance mode it still has {}", text_of(load)),
                          "Its log says why they stay."};
         }
-        auto const answer = failover::answer_of(m_facts.brokers, {.nodes = {node}, .lag_max = m_wanted.lag_max});
-        if (answer.verdict == failover::Verdict::yes) {
+        auto const answer = safety::answer_of(m_facts.brokers, {.nodes = {node}, .lag_max = m_wanted.lag_max});
+        if (answer.verdict == safety::Verdict::yes) {
             return std::nullopt;
         }
         auto const& worst = answer.objections.front();

@@ -18,8 +18,8 @@ constexpr auto* k_whole_cluster = "cluster";
 
 /// The versions of the nodes that run, the oldest and the newest.
 struct Range {
-    Version oldest;
-    Version newest;
+    release::Version oldest;
+    release::Version newest;
 };
 
 /// Nothing when a node does not report its version, which `out` then says.
@@ -34,7 +34,7 @@ std::optional<Range> versions_of(UpgradeFacts const& facts, std::vector<Finding>
     audit::Seen down;
     audit::Seen silent;
     for (auto const& node : *nodes) {
-        if (auto const version = parse_version(node.version)) {
+        if (auto const version = release::parse_version(node.version)) {
             range = range ? Range{std::min(range->oldest, *version), std::max(range->newest, *version)}
                           : Range{*version, *version};
         } else {
@@ -63,7 +63,7 @@ Finding about_cluster(std::string code, Severity severity, std::string evidence,
 }
 
 /// What keeps the upgrade from having any next step.
-void add_obstacles(Range const& range, Version const& to, std::vector<Finding>& out)
+void add_obstacles(Range const& range, release::Version const& to, std::vector<Finding>& out)
 {
     if (to.series < range.newest.series || (to.patch && to.series == range.newest.series && to < range.newest)) {
         out.push_back(about_cluster("UPGRADE-BACK", Severity::critical,
@@ -80,7 +80,7 @@ void add_obstacles(Range const& range, Version const& to, std::vector<Finding>& 
     }
 }
 
-void add_patch(Version const& oldest, Release const& release, std::vector<Finding>& out)
+void add_patch(release::Version const& oldest, release::Release const& release, std::vector<Finding>& out)
 {
     for (auto const& from : release.from) {
         if (from.series == oldest.series && from.patch && oldest.patch.value_or(0) < *from.patch) {
@@ -100,12 +100,12 @@ std::string state_of(std::vector<management::FeatureFlag> const& flags, std::str
 }
 
 /// Flags that must be on before nodes of this release start, this release's and those of the ones before.
-void add_flags(UpgradeFacts const& facts, Release const& release, std::vector<Finding>& out)
+void add_flags(UpgradeFacts const& facts, release::Release const& release, std::vector<Finding>& out)
 {
     std::vector<std::string> off;
     std::vector<std::string> unheard;
     auto const* const flags = value_of(facts.flags);
-    for (auto const& one : releases()) {
+    for (auto const& one : release::releases()) {
         if (one.series > release.series) {
             break;
         }
@@ -150,7 +150,7 @@ void add_flags(UpgradeFacts const& facts, Release const& release, std::vector<Fi
 }
 
 /// Of a later step: flags that the running version may not even have.
-void add_flags_to_come(UpgradeFacts const& facts, Release const& release, std::vector<Finding>& out)
+void add_flags_to_come(UpgradeFacts const& facts, release::Release const& release, std::vector<Finding>& out)
 {
     audit::Seen missing;
     auto const* const flags = value_of(facts.flags);
@@ -166,17 +166,17 @@ void add_flags_to_come(UpgradeFacts const& facts, Release const& release, std::v
     }
 }
 
-void add_khepri(UpgradeFacts const& facts, Release const& before, std::vector<Finding>& out)
+void add_khepri(UpgradeFacts const& facts, release::Release const& before, std::vector<Finding>& out)
 {
     auto const* const flags = value_of(facts.flags);
-    if (before.series == Series{3, 13} && flags != nullptr && state_of(*flags, "khepri_db") == "enabled") {
+    if (before.series == release::Series{3, 13} && flags != nullptr && state_of(*flags, "khepri_db") == "enabled") {
         out.push_back(about_cluster("UPGRADE-KHEPRI", Severity::critical,
                                     "it runs on the Khepri of 3.13, which no later release can read",
                                     "set up a new cluster and move queues and clients there (blue-green deployment)"));
     }
 }
 
-void add_erlang(UpgradeFacts const& facts, Release const& release, std::vector<Finding>& out)
+void add_erlang(UpgradeFacts const& facts, release::Release const& release, std::vector<Finding>& out)
 {
     auto const major = base::parse_integer(facts.erlang.substr(0, facts.erlang.find('.')), 0, 1000);
     if (major && (*major < release.erlang_first || *major > release.erlang_last)) {
@@ -187,12 +187,12 @@ void add_erlang(UpgradeFacts const& facts, Release const& release, std::vector<F
     }
 }
 
-std::vector<UpgradeStep> steps_of(UpgradeFacts const& facts, Version const& oldest, Series to)
+std::vector<UpgradeStep> steps_of(UpgradeFacts const& facts, release::Version const& oldest, release::Series to)
 {
     std::vector<UpgradeStep> steps;
-    auto const* before = find_release(oldest.series);
-    for (auto const& series : path_of_upgrade(oldest.series, to)) {
-        auto const* const release = find_release(series);
+    auto const* before = release::find_release(oldest.series);
+    for (auto const& series : release::path_of_upgrade(oldest.series, to)) {
+        auto const* const release = release::find_release(series);
         UpgradeStep step{.release = release, .findings = {}};
         if (steps.empty()) {
             add_patch(oldest, *release, step.findings);
@@ -223,7 +223,7 @@ Verdict verdict_on(Upgrade const& upgrade)
 
 } // namespace
 
-Upgrade upgrade_of(UpgradeFacts const& facts, Version const& to)
+Upgrade upgrade_of(UpgradeFacts const& facts, release::Version const& to)
 {
     Upgrade upgrade{.from = {}, .to = to, .steps = {}, .findings = {}};
     auto const range = versions_of(facts, upgrade.findings);
@@ -233,7 +233,7 @@ Upgrade upgrade_of(UpgradeFacts const& facts, Version const& to)
     upgrade.from = to_string(range->oldest);
     upgrade.done = to.includes(range->oldest) && to.includes(range->newest);
     add_obstacles(*range, to, upgrade.findings);
-    if (find_release(range->oldest.series) == nullptr) {
+    if (release::find_release(range->oldest.series) == nullptr) {
         upgrade.findings.push_back(about_cluster("UPGRADE-VERSION", Severity::unknown,
                                                  fmt::format("this rmqha knows no upgrade from {}", upgrade.from),
                                                  "see the upgrade guide on rabbitmq.com"));

@@ -1,19 +1,20 @@
 #pragma once
 
 #include "audit/rules.hpp"
-#include "maintenance/releases.hpp"
+#include "release/releases.hpp"
 
-#include "failover/stop_answer.hpp"
 #include "management/answer.hpp"
 #include "management/users.hpp"
+#include "safety/stop_answer.hpp"
 
 #include <set>
 #include <string>
 #include <vector>
 
+/// Nodes taken out of service for a while and back: upgrades, maintenance mode, one restart after the other.
 namespace rmqha::maintenance {
 
-using failover::Verdict;
+using safety::Verdict;
 using management::Answer;
 
 /// A line of a node's rabbitmq.conf that some release no longer takes.
@@ -43,14 +44,14 @@ struct UpgradeFacts {
 
 /// One release series on the way, and what has to be done before it.
 struct UpgradeStep {
-    Release const* release = nullptr;
+    release::Release const* release = nullptr;
     /// CRITICAL: must be done first. UNKNOWN: could not be asked. WARNING: to be known.
     std::vector<audit::Finding> findings;
 };
 
 struct Upgrade {
     std::string from; ///< version of the oldest node; empty: not known
-    Version to;
+    release::Version to;
     std::vector<UpgradeStep> steps;       ///< none within a series
     std::vector<audit::Finding> findings; ///< on the upgrade as a whole
     /// Whether the next step can be taken now; of a later one only its findings tell.
@@ -59,10 +60,10 @@ struct Upgrade {
 };
 
 /// Pure.
-Upgrade upgrade_of(UpgradeFacts const& facts, Version const& to);
+Upgrade upgrade_of(UpgradeFacts const& facts, release::Version const& to);
 
 /// What the release no longer takes and this cluster uses. Appends.
-void add_removed_features(UpgradeFacts const& facts, Release const& before, Release const& release,
+void add_removed_features(UpgradeFacts const& facts, release::Release const& before, release::Release const& release,
                           std::vector<audit::Finding>& out);
 
 } // namespace rmqha::maintenance

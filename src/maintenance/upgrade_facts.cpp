@@ -74,8 +74,8 @@ std::string_view trimmed(std::string_view text)
 
 bool is_removed_somewhere(std::string_view key)
 {
-    return std::ranges::any_of(releases(), [key](Release const& release) {
-        return std::ranges::any_of(release.settings, [key](RemovedSetting const& removed) {
+    return std::ranges::any_of(release::releases(), [key](release::Release const& release) {
+        return std::ranges::any_of(release.settings, [key](release::RemovedSetting const& removed) {
             return removed.key.starts_with('*') ? key.ends_with(removed.key.substr(1)) : key == removed.key;
         });
     });

@@ -1,5 +1,6 @@
 #include "management/request.hpp"
 
+#include "base/encoding.hpp"
 #include "management/types.hpp"
 
 #include <fmt/core.h>
@@ -29,24 +30,9 @@ http::Request request(bool tls, config::Node const& node, config::Service const&
 
 } // namespace
 
-std::string percent_encoded(std::string_view text)
-{
-    std::string encoded;
-    for (char const c : text) {
-        auto const byte = static_cast<unsigned char>(c);
-        bool const plain = byte < 0x80 && std::isalnum(byte) != 0;
-        if (plain || c == '-' || c == '.' || c == '_' || c == '~') {
-            encoded += c;
-        } else {
-            encoded += fmt::format("%{:02X}", byte);
-        }
-    }
-    return encoded;
-}
-
 std::string path_of(std::string_view kind, std::string_view vhost, std::string_view name)
 {
-    return fmt::format("{}/{}/{}", kind, percent_encoded(vhost), percent_encoded(name));
+    return fmt::format("{}/{}/{}", kind, base::percent_encoded(vhost), base::percent_encoded(name));
 }
 
 std::string path_of(Queue const& queue)

@@ -18,9 +18,6 @@ struct Access {
     base::milliseconds connect_timeout{3000};
 };
 
-/// `text` fit for one segment of a path or a query value: everything but letters, digits and "-._~" as %XX.
-std::string percent_encoded(std::string_view text);
-
 /// Where something of a vhost is: path_of("/api/queues", "/", "orders") is "/api/queues/%2F/orders".
 std::string path_of(std::string_view kind, std::string_view vhost, std::string_view name);
 /// "/api/queues/%2F/orders".

@@ -8,8 +8,8 @@ namespace rmqha::membership {
 
 std::string settings_text(Blueprint const& cluster, std::string const& version)
 {
-    auto const known = maintenance::parse_version(version);
-    auto const series = known ? known->series : maintenance::releases().back().series;
+    auto const known = release::parse_version(version);
+    auto const series = known ? known->series : release::releases().back().series;
     auto const peers = deploy::peer_settings(cluster.nodes, series);
     std::map<std::string, std::string> settings(peers.begin(), peers.end());
     settings["cluster_name"] = cluster.name;

@@ -62,7 +62,7 @@ Node const* speaker_of(ForgetFacts const& facts)
 }
 
 /// "2 queues would have no majority: queue "a" in vhost "/", ..."
-std::string text_of(std::vector<failover::Objection> const& objections)
+std::string text_of(std::vector<safety::Objection> const& objections)
 {
     std::map<std::string, Words> by_code;
     for (auto const& objection : objections) {
@@ -73,7 +73,7 @@ std::string text_of(std::vector<failover::Objection> const& objections)
         bool const lost = code == "STOP-QUEUE-OFFLINE"; // until the node is back, says can-stop
         auto const what = lost ? fmt::format("{} with no other copy would be deleted",
                                              queues.size() == 1 ? "1 queue" : fmt::format("{} queues", queues.size()))
-                               : failover::summary_of(code, queues.size());
+                               : safety::summary_of(code, queues.size());
         bool const more = queues.size() > k_most_queues;
         queues.resize(std::min(queues.size(), k_most_queues));
         texts.push_back(fmt::format("{}: {}{}", what, fmt::join(queues, ", "), more ? ", ..." : ""));
@@ -208,7 +208,7 @@ std::optional<Stuck> without_majority(Node const& peer, std::string const& leave
     return stuck;
 }
 
-std::vector<failover::Objection> objections_to_leaving(failover::StopFacts facts, std::string const& node, bool runs)
+std::vector<safety::Objection> objections_to_leaving(safety::StopFacts facts, std::string const& node, bool runs)
 {
     auto& queues = facts.snapshot.queues;
     if (queues && runs) {
@@ -217,10 +217,10 @@ std::vector<failover::Objection> objections_to_leaving(failover::StopFacts facts
     if (!runs) {
         count_copies_in(facts.snapshot, node);
     }
-    std::vector<failover::Objection> objections;
-    failover::add_unknown_objections(facts, objections);
-    failover::add_queue_objections(facts, {.nodes = {node}, .strict = true}, objections);
-    std::erase_if(objections, [](failover::Objection const& objection) {
+    std::vector<safety::Objection> objections;
+    safety::add_unknown_objections(facts, objections);
+    safety::add_queue_objections(facts, {.nodes = {node}, .strict = true}, objections);
+    std::erase_if(objections, [](safety::Objection const& objection) {
         bool const counts = objection.severity == Severity::critical || objection.severity == Severity::unknown;
         return !counts || objection.code == "STOP-QUEUE-DELETED"; // transient queues end with any restart, too
     });

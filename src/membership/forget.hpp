@@ -3,7 +3,7 @@
 #include "recover/decision.hpp"
 
 #include "base/told.hpp"
-#include "failover/stop_answer.hpp"
+#include "safety/stop_answer.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -20,7 +20,7 @@ struct ForgetFacts {
     bool finds_back = false;    ///< it has the settings of `cluster form`: started anew, it would join again by itself
 
     /// What speaks against its leaving, see objections_to_leaving(); nothing when the queues are not known.
-    base::Told<std::vector<failover::Objection>> objections;
+    base::Told<std::vector<safety::Objection>> objections;
     std::string no_objections;         ///< why they are not known
     base::Told<std::uint64_t> remains; ///< queues and streams that still count the leaver as a member
     base::Told<bool> has_streams;      ///< the cluster
@@ -29,7 +29,7 @@ struct ForgetFacts {
 
 /// What a queue would lose for good with this node: its majority, or its only copy. `runs`: the node is there to hand
 /// over its memberships in order, which takes no majority from a queue that has one with and without it. Pure.
-std::vector<failover::Objection> objections_to_leaving(failover::StopFacts facts, std::string const& node, bool runs);
+std::vector<safety::Objection> objections_to_leaving(safety::StopFacts facts, std::string const& node, bool runs);
 
 /// What prints ForgetFacts::remains; nothing while the leaver is a member. It reads the broker's database: the
 /// management API of RabbitMQ 3.10 lists former members of streams for minutes. Pure.

@@ -8,6 +8,7 @@
 
 #include "amqp/channel.hpp"
 #include "amqp/failure.hpp"
+#include "base/encoding.hpp"
 #include "base/json.hpp"
 #include "base/units.hpp"
 #include "management/request.hpp"
@@ -180,7 +181,7 @@ void BrokerVhost::wait_until_unused(std::string const& queue)
         if (waited >= k_acknowledgement_time) {
             auto const holders =
                 read_holders(m_api.get(fmt::format("/api/vhosts/{}/channels?columns=name,user,messages_unacknowledged",
-                                                   management::percent_encoded(m_vhost))));
+                                                   base::percent_encoded(m_vhost))));
             throw base::Error(
                 base::ExitCode::no, fmt::format("{} has {}", queue_title(queue), held),
                 fmt::format("They would be lost with the queue. {}Run the same command again when they are "

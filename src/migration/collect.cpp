@@ -5,6 +5,7 @@
 #include "transfer/queue_facts.hpp"
 #include "transfer/router.hpp"
 
+#include "base/encoding.hpp"
 #include "management/request.hpp"
 
 #include <fmt/format.h>
@@ -23,7 +24,7 @@ constexpr auto k_node_settings = "/api/overview?columns=rates_mode,disable_stats
 
 management::Answer<Links> get_links(session::Management& api, std::string const& vhost)
 {
-    auto const within = management::percent_encoded(vhost);
+    auto const within = base::percent_encoded(vhost);
     return read_links(api.get("/api/parameters/shovel/" + within),
                       api.get("/api/parameters/federation-upstream/" + within));
 }
@@ -53,7 +54,7 @@ Facts get_facts(session::Session& source, Mode mode)
     facts.target = facts.source;
     facts.amqp10_clients = transfer::amqp10_connections(source);
     facts.messages = api.get(
-        fmt::format("/api/queues/{}?disable_stats=true&enable_queue_totals=true", management::percent_encoded(vhost)),
+        fmt::format("/api/queues/{}?disable_stats=true&enable_queue_totals=true", base::percent_encoded(vhost)),
         read_messages, "queues");
     auto const connections = api.get(management::path::k_connections);
     auto const settings = api.get(k_node_settings);

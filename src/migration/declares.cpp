@@ -27,7 +27,7 @@ bool has_same_arguments(Successor const& queue)
 std::optional<Reason> declare_objection(Successor const& queue, Facts const& facts)
 {
     auto const version = target_version(facts);
-    if (version < maintenance::Version{{3, 11}, 16}) {
+    if (version < release::Version{{3, 11}, 16}) {
         return Reason{.verdict = Verdict::clients,
                       .key = "declare",
                       .text = "programs that declare it must do so with x-queue-type quorum, or passively"};

@@ -46,7 +46,7 @@ private:
             if (m_behavior.priorities > 1) {
                 add({.key = "priority", .text = "messages with a higher priority property will be delivered first"});
             }
-        } else if (m_version.series < maintenance::Series{4, 3}) {
+        } else if (m_version.series < release::Series{4, 3}) {
             add({.verdict = Verdict::meaning,
                  .key = "x-max-priority",
                  .text = m_behavior.priorities > 1
@@ -140,7 +140,7 @@ private:
                  .remedy = "This requires a user with the tag monitoring."});
             return;
         }
-        bool const per_consumer = m_version.series >= maintenance::Series{4, 3};
+        bool const per_consumer = m_version.series >= release::Series{4, 3};
         judge_consumers_that([](Subscriber const& one) { return one.global_prefetch; },
                              {.verdict = per_consumer ? Verdict::ready : Verdict::clients,
                               .key = "global-prefetch",
@@ -153,7 +153,7 @@ private:
                               .key = "exclusive-consumer",
                               .text = "an exclusive consumer would no longer be alone",
                               .remedy = "Use a single active consumer (x-single-active-consumer)."});
-        if (m_version.series < maintenance::Series{4, 0}) {
+        if (m_version.series < release::Series{4, 0}) {
             judge_consumers_that([](Subscriber const& one) { return one.cancels_on_failover; },
                                  {.verdict = Verdict::clients,
                                   .key = "x-cancel-on-ha-failover",
@@ -192,7 +192,7 @@ private:
     Facts const& m_facts;
     Models const& m_models;
     topology::QueueBehavior const m_behavior; ///< of the quorum queue
-    maintenance::Version const m_version;
+    release::Version const m_version;
     std::vector<Reason> m_reasons;
 };
 
@@ -231,10 +231,10 @@ std::string_view to_string(Verdict verdict)
     return "unknown";
 }
 
-maintenance::Version target_version(Facts const& facts)
+release::Version target_version(Facts const& facts)
 {
-    constexpr maintenance::Series k_newest{99, 0};
-    return maintenance::parse_version(facts.target.version).value_or(maintenance::Version{k_newest, std::nullopt});
+    constexpr release::Series k_newest{99, 0};
+    return release::parse_version(facts.target.version).value_or(release::Version{k_newest, std::nullopt});
 }
 
 std::vector<Reason> reasons_to_stay(topology::Queue const& queue, Facts const& facts,
@@ -281,7 +281,7 @@ std::optional<Reason> reason_of(topology::Difference const& difference, Facts co
     using topology::Impact;
     auto const& key = difference.key;
     if (key == "delivery-limit" ||
-        (key == "max-priority" && target_version(facts).series < maintenance::Series{4, 3})) {
+        (key == "max-priority" && target_version(facts).series < release::Series{4, 3})) {
         return std::nullopt;
     }
     if (key == "max-length-bytes" && is_same_operator_cap(difference.object.name, models)) {

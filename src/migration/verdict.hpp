@@ -1,8 +1,8 @@
 #pragma once
 
-#include "maintenance/releases.hpp"
 #include "migration/facts.hpp"
 #include "migration/policies.hpp"
+#include "release/releases.hpp"
 #include "topology/difference.hpp"
 
 #include <set>
@@ -40,7 +40,7 @@ struct Reason {
 inline constexpr auto k_queue_down = "down";
 
 /// Of the brokers where the quorum queues will be; an unreadable one counts as the newest.
-maintenance::Version target_version(Facts const& facts);
+release::Version target_version(Facts const& facts);
 
 /// Why a classic queue cannot be a quorum queue at all; empty when it can. A queue of a plugin can only when
 /// "plugin-queue" is accepted. Pure.

@@ -1,5 +1,6 @@
 #include "policy/requests.hpp"
 
+#include "base/encoding.hpp"
 #include "base/json.hpp"
 #include "base/stop.hpp"
 #include "output/console.hpp"
@@ -30,7 +31,7 @@ std::string path_of(Policy const& policy)
 std::string within(std::string path, std::optional<std::string> const& vhost)
 {
     if (vhost) {
-        path.insert(std::min(path.find('?'), path.size()), "/" + management::percent_encoded(*vhost));
+        path.insert(std::min(path.find('?'), path.size()), "/" + base::percent_encoded(*vhost));
     }
     return path;
 }

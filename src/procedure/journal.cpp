@@ -18,7 +18,7 @@ std::string told_text(ordered_json const& line, char const* key)
 
 } // namespace
 
-Journal::Journal(failover::History history, std::string cluster, std::string event)
+Journal::Journal(base::History history, std::string cluster, std::string event)
     : m_history(std::move(history)), m_cluster(std::move(cluster)), m_event(std::move(event))
 {
 }

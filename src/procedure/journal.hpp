@@ -1,6 +1,6 @@
 #pragma once
 
-#include "failover/history.hpp"
+#include "base/event_log.hpp"
 
 #include <chrono>
 #include <functional>
@@ -15,7 +15,7 @@ public:
     using Wall = std::chrono::system_clock::time_point;
 
     /// `event`: "recovery", "rolling-restart", ...; those of one kind know nothing of the others.
-    Journal(failover::History history, std::string cluster, std::string event);
+    Journal(base::History history, std::string cluster, std::string event);
 
     struct Line {
         std::string node; ///< empty: it is about all of the cluster
@@ -31,7 +31,7 @@ public:
     bool is_unfinished(std::string const& node = {}) const;
 
 private:
-    failover::History m_history;
+    base::History m_history;
     std::string m_cluster;
     std::string m_event;
 };

@@ -2,6 +2,7 @@
 
 #include "setup/state.hpp"
 
+#include "base/encoding.hpp"
 #include "base/json.hpp"
 #include "management/fields.hpp"
 #include "management/problem.hpp"
@@ -53,7 +54,7 @@ bool count_vhost(session::Management& api, Channels& channels, std::string const
                  std::function<bool(std::string const&)> const& is_wanted,
                  std::function<void(std::string const&, MessageCount)> const& take)
 {
-    auto const result = api.get("/api/queues/" + management::percent_encoded(vhost) + k_totals, k_count_time);
+    auto const result = api.get("/api/queues/" + base::percent_encoded(vhost) + k_totals, k_count_time);
     return is_missing(result) || !management::for_each_item(result, [&](nlohmann::json const& queue) {
                if (auto const name = management::text(queue, "name"); is_wanted(name)) {
                    take(name, count_listed(queue, vhost, channels));

@@ -1,6 +1,6 @@
 #include "setup/password.hpp"
 
-#include "audit/password.hpp"
+#include "management/password.hpp"
 
 #include "base/encoding.hpp"
 #include "base/random.hpp"
@@ -36,7 +36,7 @@ void settle_passwords(std::vector<Object>& wanted, std::vector<Object> const& ac
             stored.password_hash = text_of(*there, "password_hash");
             stored.hashing = text_of(*there, "hashing_algorithm");
         }
-        bool const same = audit::has_password(stored, password) == true;
+        bool const same = management::has_password(stored, password) == true;
         user.fields["password_hash"] = canonical(same ? stored.password_hash : password_hash(salt(), password));
         user.fields["hashing_algorithm"] = canonical(same ? stored.hashing : "rabbit_password_hashing_sha256");
     }

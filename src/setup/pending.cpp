@@ -5,6 +5,7 @@
 #include "setup/pruning.hpp"
 #include "setup/state.hpp"
 
+#include "base/encoding.hpp"
 #include "base/file.hpp"
 
 #include <algorithm>
@@ -14,7 +15,7 @@ namespace rmqha::setup {
 
 std::filesystem::path pending_file(ClusterState const& cluster)
 {
-    return base::state_home() / "setup" / ("pending-" + management::percent_encoded(cluster.id) + ".json");
+    return base::state_home() / "setup" / ("pending-" + base::percent_encoded(cluster.id) + ".json");
 }
 
 std::vector<Object> read_pending(ClusterState const& cluster)

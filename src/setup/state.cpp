@@ -6,6 +6,7 @@
 #include "setup/topologies.hpp"
 #include "topology/collect.hpp"
 
+#include "base/encoding.hpp"
 #include "base/json.hpp"
 #include "management/fields.hpp"
 #include "management/problem.hpp"
@@ -89,7 +90,7 @@ void read_clients(session::Management& api, ClusterState& cluster, std::string c
 {
     auto& state = cluster.setup;
     auto const path = [&vhost](char const* list) {
-        return fmt::format("/api/{}/{}?disable_stats=true", list, management::percent_encoded(vhost));
+        return fmt::format("/api/{}/{}?disable_stats=true", list, base::percent_encoded(vhost));
     };
     std::set<std::string> exclusive;
     for (auto const& queue : api.get(path("queues"), topology::read_queues, "queues")) {

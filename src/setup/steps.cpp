@@ -5,6 +5,7 @@
 #include "setup/ownership.hpp"
 #include "setup/pruning.hpp"
 
+#include "base/encoding.hpp"
 #include "base/json.hpp"
 
 #include <fmt/format.h>
@@ -18,7 +19,7 @@ namespace rmqha::setup {
 namespace {
 
 using management::path_of;
-using management::percent_encoded;
+using base::percent_encoded;
 using management::Write;
 using nlohmann::json;
 using nlohmann::ordered_json;
@@ -28,7 +29,7 @@ constexpr std::size_t k_at_once = 100;
 
 std::string within(std::string const& kind, std::string const& name)
 {
-    return kind + "/" + percent_encoded(name);
+    return kind + "/" + base::percent_encoded(name);
 }
 
 /// The properties_key of a binding without arguments. Source: rabbit_mgmt_format:pack_binding_props/2.
@@ -36,7 +37,7 @@ std::string plain_key(std::string const& routing_key)
 {
     std::string key;
     for (char const letter : routing_key) {
-        key += letter == ' ' ? "+" : letter == '~' ? "%7E" : percent_encoded(std::string(1, letter));
+        key += letter == ' ' ? "+" : letter == '~' ? "%7E" : base::percent_encoded(std::string(1, letter));
     }
     return key.empty() ? "~" : key;
 }

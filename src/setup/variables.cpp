@@ -2,6 +2,7 @@
 
 #include "setup/secrets.hpp"
 
+#include "base/encoding.hpp"
 #include "base/error.hpp"
 #include "base/json.hpp"
 #include "base/spelling.hpp"
@@ -51,7 +52,7 @@ std::string encoded_for(std::string const& value, std::string_view before, std::
     before.remove_prefix(before.find("//") + 2);
     auto const has = [&before](char c) { return before.find(c) != std::string_view::npos; };
     auto const unless_valid = [&value](std::string_view allowed) {
-        return is_encoded(value, allowed) ? value : management::percent_encoded(value);
+        return is_encoded(value, allowed) ? value : base::percent_encoded(value);
     };
     if (has('?')) {
         return before[before.find_last_of("?&=")] == '=' ? unless_valid("/:@") : value;

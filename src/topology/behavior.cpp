@@ -1,6 +1,6 @@
 #include "topology/behavior.hpp"
 
-#include "maintenance/releases.hpp"
+#include "release/releases.hpp"
 
 #include "base/units.hpp"
 #include "policy/in_force.hpp"
@@ -41,9 +41,9 @@ bool is_one_of(auto const& list, std::string_view word)
     return std::ranges::find(list, word) != list.end();
 }
 
-bool is_at_least(std::string const& version, maintenance::Series series)
+bool is_at_least(std::string const& version, release::Series series)
 {
-    auto const parsed = maintenance::parse_version(version);
+    auto const parsed = release::parse_version(version);
     return !parsed || parsed->series >= series;
 }
 

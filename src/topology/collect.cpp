@@ -2,6 +2,7 @@
 
 #include "session/management.hpp"
 
+#include "base/encoding.hpp"
 #include "base/json.hpp"
 #include "management/fields.hpp"
 #include "management/problem.hpp"
@@ -110,7 +111,7 @@ management::Answer<std::vector<Binding>> read_bindings(http::Result const& resul
 Topology get_topology(session::Management& api, std::string const& vhost)
 {
     auto const path = [&](char const* kind) {
-        return fmt::format("/api/{}/{}?disable_stats=true", kind, management::percent_encoded(vhost));
+        return fmt::format("/api/{}/{}?disable_stats=true", kind, base::percent_encoded(vhost));
     };
     Topology topology{.version = {}, .vhost = vhost};
     topology.policies = policy::get_policies(api, vhost);
@@ -138,7 +139,7 @@ std::optional<Depth> get_depth(session::Management& api, std::string const& vhos
     auto depth = depth_in(object);
     if (!depth.total) { // before RabbitMQ 3.13 only the list has them
         auto const path = fmt::format("/api/queues/{}{}&columns=name,messages,messages_ready,messages_unacknowledged",
-                                      management::percent_encoded(vhost), k_totals);
+                                      base::percent_encoded(vhost), k_totals);
         management::for_each_item(api.get(path), [&](json const& item) {
             if (!depth.total && management::text(item, "name") == name) {
                 depth = depth_in(item);

@@ -1,10 +1,11 @@
 #include "transfer/queue_facts.hpp"
 
-#include "maintenance/releases.hpp"
+#include "release/releases.hpp"
 #include "session/management.hpp"
 #include "topology/collect.hpp"
 #include "transfer/control.hpp"
 
+#include "base/encoding.hpp"
 #include "base/json.hpp"
 #include "management/fields.hpp"
 #include "output/console.hpp"
@@ -59,8 +60,8 @@ std::string probed_type(Control& control, std::string const& queue)
 
 bool QueueFacts::runs_at_least(int major, int minor) const
 {
-    auto const parsed = maintenance::parse_version(version);
-    return !parsed || parsed->series >= maintenance::Series{major, minor};
+    auto const parsed = release::parse_version(version);
+    return !parsed || parsed->series >= release::Series{major, minor};
 }
 
 QueueFacts inspect_queue(session::Session& session, Control& control, std::string const& name)
@@ -154,7 +155,7 @@ std::size_t amqp10_connections(session::Session& session)
 {
     auto const connections =
         optional_answer(session, fmt::format("/api/vhosts/{}/connections?columns=protocol",
-                                             management::percent_encoded(session.settings().vhost)));
+                                             base::percent_encoded(session.settings().vhost)));
     if (!connections.is_array()) {
         return 0;
     }

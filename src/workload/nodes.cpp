@@ -1,5 +1,6 @@
 #include "workload/nodes.hpp"
 
+#include "base/encoding.hpp"
 #include "base/error.hpp"
 #include "management/answer.hpp"
 #include "management/client.hpp"
@@ -36,7 +37,7 @@ Nodes ask_nodes(session::Session& session, base::Stop const& stop, base::TimePoi
             if (!node.running) {
                 continue;
             }
-            auto const path = fmt::format("/api/nodes/{}/memory", management::percent_encoded(node.name));
+            auto const path = fmt::format("/api/nodes/{}/memory", base::percent_encoded(node.name));
             auto const memory = management::read_node_memory(client.get(path, deadline));
             if (auto const* const known = management::value_of(memory)) {
                 result.nodes[node.name] = {.memory = *known, .free_files = free_files_of(node)};

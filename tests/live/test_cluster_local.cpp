@@ -153,8 +153,8 @@ TEST_CASE("a cluster comes up, is listed, refused twice, goes down without a tra
 TEST_CASE("a node starts with the settings of cluster init, and calls none of them deprecated", "[own]")
 {
     auto const server = test::server_under_test();
-    auto const series = maintenance::parse_version(server.version)->series;
-    if (series < maintenance::Series{3, 10}) {
+    auto const series = release::parse_version(server.version)->series;
+    if (series < release::Series{3, 10}) {
         return; // older than what cluster init writes for
     }
     OwnCluster const own(server);

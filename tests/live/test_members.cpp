@@ -65,7 +65,7 @@ TEST_CASE("a node leaves its cluster, and joins it again without what it had sin
     rmqha({"cluster", "join", "3", "--to", "1", "--resume"}, 1);
     rmqha({"cluster", "ctl", "1", "--", "rabbitmq-queues", "delete_member", "orders", "rabbit3@localhost"}, 0);
     REQUIRE(test::wait_until(std::chrono::minutes(1), [&] { return members() == 2; }));
-    procedure::Journal(failover::History(failover::History::default_file()), own.name(), "join")
+    procedure::Journal(base::History(base::History::default_file()), own.name(), "join")
         .write({.node = "rabbit3@localhost", .to = "replicas", .state = "begun"}, std::chrono::system_clock::now());
     rmqha({"cluster", "join", "3", "--to", "1", "--resume"}, 0);
     CHECK(members() == 3);

@@ -1,3 +1,4 @@
+#include "base/encoding.hpp"
 #include "management/answer.hpp"
 #include "management/request.hpp"
 #include "policy/effective.hpp"
@@ -104,7 +105,7 @@ public:
             auto const name = fmt::format("{}.{}-{}", random.one_of(k_words), random.one_of(k_words), i);
             auto const* const type = i % 5 == 3 ? "quorum" : i % 5 == 4 ? fifth : "classic";
             auto const made =
-                put(1 + i % 3, fmt::format("/api/queues/{}/{}", m_vhost.name(), management::percent_encoded(name)),
+                put(1 + i % 3, fmt::format("/api/queues/{}/{}", m_vhost.name(), base::percent_encoded(name)),
                     fmt::format(R"({{"durable":true,"arguments":{{"x-queue-type":"{}"}}}})", type));
             REQUIRE((made == 201 || made == 204));
         }

@@ -1,5 +1,6 @@
 #include "live/exporter.hpp"
 
+#include "base/encoding.hpp"
 #include "base/file.hpp"
 #include "base/process.hpp"
 #include "base/stop.hpp"
@@ -45,7 +46,7 @@ public:
     /// What an instant query gives: an array of series; null when it is refused or nobody answers.
     json query(std::string const& expression) const
     {
-        auto const answer = ask("query?query=" + management::percent_encoded(expression));
+        auto const answer = ask("query?query=" + base::percent_encoded(expression));
         return answer.is_object() && answer.value("status", "") == "success" ? answer.at("data").at("result") : json();
     }
 

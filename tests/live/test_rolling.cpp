@@ -1,8 +1,8 @@
 #include "drill/load.hpp"
 #include "live/remote_hosts.hpp"
 
+#include "base/event_log.hpp"
 #include "base/file.hpp"
-#include "failover/history.hpp"
 #include "support/brokers.hpp"
 #include "support/catch.hpp"
 #include "support/live_connector.hpp"
@@ -157,7 +157,7 @@ TEST_CASE("a rolling restart that is killed within and after each step is gone o
     test::TemporaryFolder const folder;
     auto const steps = [&] { // begun or done
         int lines = 0;
-        failover::History(failover::History::default_file()).read([&](std::string_view line) {
+        base::History(base::History::default_file()).read([&](std::string_view line) {
             bool const ours = line.find(cluster.name()) != std::string_view::npos; // other tests write there, too
             lines += ours && line.find("\"state\":") != std::string_view::npos ? 1 : 0;
         });

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "failover/stop_answer.hpp"
+#include "safety/stop_answer.hpp"
 #include "support/health_samples.hpp"
 
 #include <algorithm>
@@ -10,9 +10,9 @@
 namespace rmqha::test {
 
 /// Three nodes that run, one quorum queue on all of them, Mnesia, and everything could be asked.
-inline failover::StopFacts stop_facts()
+inline safety::StopFacts stop_facts()
 {
-    failover::StopFacts facts;
+    safety::StopFacts facts;
     facts.user = "ops";
     facts.snapshot = healthy_snapshot();
     facts.members = std::set<std::string>{"r1@h1", "r2@h2", "r3@h3"};
@@ -34,9 +34,9 @@ inline health::Queue classic_queue(std::string const& name)
 }
 
 /// The one objection of this code, if there is exactly one.
-inline failover::Objection const* only(std::vector<failover::Objection> const& objections, std::string const& code)
+inline safety::Objection const* only(std::vector<safety::Objection> const& objections, std::string const& code)
 {
-    auto const is = [&](failover::Objection const& objection) { return objection.code == code; };
+    auto const is = [&](safety::Objection const& objection) { return objection.code == code; };
     auto const found = std::ranges::find_if(objections, is);
     return std::ranges::count_if(objections, is) == 1 ? &*found : nullptr;
 }

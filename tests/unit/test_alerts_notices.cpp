@@ -1,6 +1,6 @@
 #include "alerts/notices.hpp"
 
-#include "health/alerts.hpp"
+#include "alerts/alerts.hpp"
 #include "support/catch.hpp"
 
 #include <nlohmann/json.hpp>
@@ -45,11 +45,11 @@ TEST_CASE("a command is not told that a problem has gone which has only changed,
     critical.severity = health::Severity::critical;
     auto unknown = warning;
     unknown.severity = health::Severity::unknown;
-    health::CountedFindings counted;
+    alerts::CountedFindings counted;
     auto const told = [&](std::vector<health::Finding> const& findings) {
         health::Report report;
         report.findings = findings;
-        health::compare(counted, report, true);
+        alerts::compare(counted, report, true);
         std::vector<std::string> notices;
         for (auto const& notice : alerts::notices_of(report)) {
             auto const read = nlohmann::json::parse(notice.text);

@@ -1,4 +1,4 @@
-#include "audit/password.hpp"
+#include "management/password.hpp"
 
 #include "support/audit_samples.hpp"
 #include "support/catch.hpp"
@@ -61,9 +61,9 @@ TEST_CASE("hashes of all kinds are read as the broker makes them")
          {"c2FsdI9u/W8MXXTIi8mC1uYlCFeM4Ykx8LZIYi/KZkB/Dr3I6ZdrANB/ic62bLVzIoEmGHvGehfcfUHcjtI8DG2qsh8=",
           "rabbit_password_hashing_sha512"}}));
     management::User const user{"guest", {}, hash, kind};
-    CHECK(audit::has_password(user, "guest") == true);
-    CHECK(audit::has_password(user, "Guest") == false);
-    CHECK(audit::has_guessable_password(user) == true);
+    CHECK(management::has_password(user, "guest") == true);
+    CHECK(management::has_password(user, "Guest") == false);
+    CHECK(management::has_guessable_password(user) == true);
 }
 
 TEST_CASE("administrators with client connections are found, but not those that monitor")

@@ -1,4 +1,4 @@
-#include "audit/support_ends.hpp"
+#include "release/support_ends.hpp"
 
 #include "support/audit_samples.hpp"
 #include "support/catch.hpp"
@@ -119,18 +119,18 @@ TEST_CASE("a version whose support has ended is found from the day after on")
 TEST_CASE("the support of series is known by their two numbers")
 {
     using namespace std::chrono;
-    CHECK(audit::support_of("3.8.35").ends == sys_days(2022y / July / 31));
-    CHECK(audit::support_of("3.7.28").ends == sys_days(2022y / July / 31));
-    CHECK(audit::support_of("2.8.7").ends == sys_days(2022y / July / 31));
-    CHECK(audit::support_of("3.13.0-rc.1").ends == sys_days(2024y / September / 17));
-    CHECK(audit::support_of("4.1.8").ends == sys_days(2026y / January / 31));
-    CHECK(audit::support_of("4.2.0").ends == sys_days(2026y / July / 31));
-    CHECK(audit::support_of("4.3.6").ends == sys_days(2026y / November / 30));
-    CHECK(audit::support_of("3.10.8").series == "3.10");
-    CHECK(audit::support_of("4.10.1").series == "4.10");
-    CHECK_FALSE(audit::support_of("4.10.1").ends);
+    CHECK(release::support_of("3.8.35").ends == sys_days(2022y / July / 31));
+    CHECK(release::support_of("3.7.28").ends == sys_days(2022y / July / 31));
+    CHECK(release::support_of("2.8.7").ends == sys_days(2022y / July / 31));
+    CHECK(release::support_of("3.13.0-rc.1").ends == sys_days(2024y / September / 17));
+    CHECK(release::support_of("4.1.8").ends == sys_days(2026y / January / 31));
+    CHECK(release::support_of("4.2.0").ends == sys_days(2026y / July / 31));
+    CHECK(release::support_of("4.3.6").ends == sys_days(2026y / November / 30));
+    CHECK(release::support_of("3.10.8").series == "3.10");
+    CHECK(release::support_of("4.10.1").series == "4.10");
+    CHECK_FALSE(release::support_of("4.10.1").ends);
     for (auto const* const odd : {"", "4", "x.y", "v4.0", "4.", ".3"}) {
-        CHECK_FALSE(audit::support_of(odd).ends);
+        CHECK_FALSE(release::support_of(odd).ends);
     }
 }
 

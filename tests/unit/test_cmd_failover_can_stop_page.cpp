@@ -8,12 +8,12 @@
 using namespace rmqha;
 using namespace std::chrono_literals;
 using Catch::Contains;
-using failover::Verdict;
+using safety::Verdict;
 
 namespace {
 
 /// The answer for these together or, with none, for each of the three on its own.
-cmd::CanStopReport report_of(failover::StopFacts const& facts, std::set<std::string> const& nodes)
+cmd::CanStopReport report_of(safety::StopFacts const& facts, std::set<std::string> const& nodes)
 {
     cmd::CanStopReport report{.context = "test",
                               .cluster = "prod",
@@ -21,18 +21,18 @@ cmd::CanStopReport report_of(failover::StopFacts const& facts, std::set<std::str
                               .took = 42ms,
                               .each = nodes.empty(),
                               .answers = {},
-                              .survival = failover::survival_of(facts, {})};
+                              .survival = safety::survival_of(facts, {})};
     if (!nodes.empty()) {
-        report.answers.push_back(failover::answer_of(facts, {.nodes = nodes}));
+        report.answers.push_back(safety::answer_of(facts, {.nodes = nodes}));
         return report;
     }
     for (auto const& node : facts.snapshot.nodes) {
-        report.answers.push_back(failover::answer_of(facts, {.nodes = {node.label()}}));
+        report.answers.push_back(safety::answer_of(facts, {.nodes = {node.label()}}));
     }
     return report;
 }
 
-failover::StopFacts with_queues(int count)
+safety::StopFacts with_queues(int count)
 {
     auto facts = test::stop_facts();
     facts.snapshot.queues->clear();

@@ -20,7 +20,7 @@ cmd::DetectReport report_of(health::Snapshot const& snapshot)
                              .cluster = snapshot.cluster_name,
                              .taken = k_taken,
                              .took = snapshot.took,
-                             .detection = failover::detect(snapshot),
+                             .detection = health::detect(snapshot),
                              .sightings = {}};
     failover::add_look(report.sightings, report.detection.nodes, k_taken);
     return report;
@@ -31,9 +31,9 @@ cmd::DetectReport one_down()
 {
     auto snapshot = test::healthy_snapshot();
     failover::Sightings before;
-    add_look(before, failover::detect(snapshot).nodes, k_taken - 75s);
+    add_look(before, health::detect(snapshot).nodes, k_taken - 75s);
     test::take_down(snapshot, 2);
-    add_look(before, failover::detect(snapshot).nodes, k_taken - 70s);
+    add_look(before, health::detect(snapshot).nodes, k_taken - 70s);
     auto report = report_of(snapshot);
     add_look(before, report.detection.nodes, k_taken);
     report.sightings = before;

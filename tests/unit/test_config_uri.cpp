@@ -1,3 +1,4 @@
+#include "base/encoding.hpp"
 #include "base/error.hpp"
 #include "config/uri.hpp"
 #include "support/catch.hpp"
@@ -50,7 +51,7 @@ TEST_CASE("parts of a URI are percent-decoded", "[config]")
     CHECK(values.at("user").front() == "o@ps");
     CHECK(values.at("uri_password").front() == "p:a/s%?");
     CHECK(values.at("vhost").front() == "a/b");
-    CHECK(config::percent_encoded("a/b ü~") == "a%2Fb%20%C3%BC~");
+    CHECK(base::percent_encoded("a/b ü~") == "a%2Fb%20%C3%BC~");
 }
 
 TEST_CASE("several URIs give several nodes, repeated or apart by commas or blanks", "[config]")

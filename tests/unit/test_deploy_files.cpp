@@ -14,7 +14,7 @@ using Catch::Contains;
 
 namespace {
 
-deploy::Cluster cluster_of(std::vector<std::string> hosts, maintenance::Series series = {4, 2})
+deploy::Cluster cluster_of(std::vector<std::string> hosts, release::Series series = {4, 2})
 {
     return {.name = "mq", .series = series, .hosts = std::move(hosts), .plugins = {}, .memory = 1024ULL * 1024 * 1024};
 }
@@ -63,7 +63,7 @@ TEST_CASE("what a cluster survives: a majority is needed, and zones hold parts o
 
 TEST_CASE("rabbitmq.conf has what its release takes")
 {
-    auto const conf = [](maintenance::Series series) {
+    auto const conf = [](release::Series series) {
         return deploy::broker_conf(cluster_of({"a", "b", "c"}, series));
     };
     CHECK_THAT(conf({3, 10}),

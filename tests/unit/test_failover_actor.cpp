@@ -157,7 +157,7 @@ TEST_CASE("what HAProxy refuses is told once for each node, however often it is 
         }
     }
     int told = 0;
-    failover::History(failover::History::default_file()).read([&](auto const& /*line*/) { ++told; });
+    base::History(base::History::default_file()).read([&](auto const& /*line*/) { ++told; });
     CHECK(told == 4); // that it cannot move traffic, and that it cannot weigh
 }
 
@@ -170,7 +170,7 @@ TEST_CASE("that all nodes refuse the user is told once while it lasts", "[failov
     failover::Actor actor(context, options);
     auto const told = [&] {
         int lines = 0;
-        failover::History(failover::History::default_file()).read([&](auto const& /*line*/) { ++lines; });
+        base::History(base::History::default_file()).read([&](auto const& /*line*/) { ++lines; });
         return lines;
     };
     auto const well = test::healthy_snapshot();

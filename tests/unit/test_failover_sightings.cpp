@@ -11,7 +11,7 @@
 using namespace rmqha;
 using namespace std::chrono_literals;
 using Catch::Contains;
-using failover::Condition;
+using health::Condition;
 using failover::Sightings;
 using Time = std::chrono::system_clock::time_point;
 
@@ -23,9 +23,9 @@ Time at(std::chrono::seconds second)
 }
 
 /// Node r1 in this condition, as a look sees it.
-std::vector<failover::Detected> seen(Condition condition)
+std::vector<health::Detected> seen(Condition condition)
 {
-    failover::Detected one;
+    health::Detected one;
     one.node = test::healthy_node(1);
     one.node.uptime.reset();
     one.condition = condition;
@@ -58,7 +58,7 @@ TEST_CASE("a node is as it is since the first look that saw it so, and the last 
 TEST_CASE("a node that a controller saw up between two looks has failed anew")
 {
     test::TemporaryFolder const folder;
-    failover::History const history(folder / "events");
+    base::History const history(folder / "events");
     history.append(R"({"time":"2023-11-14T22:13:25.000Z","event":"standing","node":"r1@h1","from":"down","to":"up"})");
     history.append(R"({"time":"2023-11-14T22:13:28.000Z","event":"standing","node":"r1@h1","from":"up","to":"down"})");
     history.append(R"({"to":"up")"); // cut short

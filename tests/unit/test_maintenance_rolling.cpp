@@ -8,6 +8,7 @@
 
 using namespace rmqha;
 using namespace rmqha::maintenance;
+using namespace rmqha::release;
 using namespace std::chrono_literals;
 using Catch::Contains;
 
@@ -162,7 +163,7 @@ TEST_CASE("the load of a node in maintenance tells what moves away, and what doe
 TEST_CASE("the journal knows an unfinished restart, and the nodes that it had stopped", "[maintenance]")
 {
     test::TemporaryFolder const folder;
-    failover::History const history(folder.path() / "events.ndjson");
+    base::History const history(folder.path() / "events.ndjson");
     procedure::Journal const journal(history, "prod", "rolling-restart");
     auto const start = Wall{} + 1000h;
     CHECK_FALSE(unfinished(journal, start));

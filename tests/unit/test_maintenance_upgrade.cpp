@@ -8,6 +8,7 @@
 
 using namespace rmqha;
 using namespace rmqha::maintenance;
+using namespace rmqha::release;
 using Catch::Contains;
 using health::Severity;
 

@@ -1,3 +1,4 @@
+#include "base/encoding.hpp"
 #include "management/request.hpp"
 #include "support/catch.hpp"
 
@@ -19,9 +20,9 @@ config::Node node_at(std::string const& host)
 
 TEST_CASE("names are percent-encoded as one segment")
 {
-    CHECK(percent_encoded("/") == "%2F");
-    CHECK(percent_encoded("a-b_c.d~1") == "a-b_c.d~1");
-    CHECK(percent_encoded("x y%z?\xC3\xA9") == "x%20y%25z%3F%C3%A9");
+    CHECK(base::percent_encoded("/") == "%2F");
+    CHECK(base::percent_encoded("a-b_c.d~1") == "a-b_c.d~1");
+    CHECK(base::percent_encoded("x y%z?\xC3\xA9") == "x%20y%25z%3F%C3%A9");
 }
 
 TEST_CASE("management requests carry credentials, metrics requests do not")

@@ -85,7 +85,7 @@ struct WorkScene {
     test::ManualClock clock;
     base::Stop stop;
     test::TemporaryFolder folder;
-    procedure::Journal journal{failover::History(folder / "events"), "prod", "work"};
+    procedure::Journal journal{base::History(folder / "events"), "prod", "work"};
     bool agrees = true;
     base::Duration answer_time = 0s;
     Lines asked;

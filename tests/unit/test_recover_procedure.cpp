@@ -96,7 +96,7 @@ public:
     ManualClock clock;
     base::Stop stop;
     TemporaryFolder folder;
-    failover::History history{folder / "events"};
+    base::History history{folder / "events"};
     procedure::Journal journal{history, "prod", "recovery"};
     bool agrees = true;
     std::function<void()> asked = [] {};

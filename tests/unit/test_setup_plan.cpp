@@ -1,4 +1,4 @@
-#include "audit/password.hpp"
+#include "management/password.hpp"
 #include "setup/export.hpp"
 #include "setup/password.hpp"
 #include "setup/plugins.hpp"
@@ -213,7 +213,7 @@ TEST_CASE("a password that is there already changes nothing", "[setup]")
     setup::settle_passwords(first.objects, {}, salt);
     auto const hash = first.objects.front().fields.at("password_hash");
     CHECK(hash == "\"" + setup::password_hash("salt", "one") + "\"");
-    CHECK(audit::has_password({.name = "u",
+    CHECK(management::has_password({.name = "u",
                                .tags = {},
                                .password_hash = setup::password_hash("salt", "one"),
                                .hashing = "rabbit_password_hashing_sha256"},

@@ -1,0 +1,254 @@
+#include "health/detection.hpp"
+#include "health/permissions.hpp"
+#include "safety/stop_answer.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <iterator>
+
+namespace rmqha::safety {
+namespace {
+
+using health::Node;
+using health::NodeState;
+using health::Severity;
+
+constexpr auto* k_cluster = "cluster";
+
+bool has_streams(health::Snapshot const& snapshot)
+{
+    return snapshot.queues &&
+           std::ranges::any_of(*snapshot.queues, [](health::Queue const& queue) { return queue.type == "stream"; });
+}
+
+/// What too few nodes mean, with definitions in Mnesia: that depends on how it deals with partitions.
+void add_minority(StopFacts const& facts, std::string const& how_many, std::vector<Objection>& out)
+{
+    auto const& handling = facts.partition_handling;
+    if (handling == "pause_minority") {
+        out.push_back({.code = k_partition_handling,
+                       .severity = Severity::critical,
+                       .object = k_cluster,
+                       .reason = how_many + ": with cluster_partition_handling pause_minority they would pause, too",
+                       .remedy = "stop fewer nodes at once, or bring others back first"});
+    } else if (!handling || handling->find("pause_if_all_down") != std::string::npos) { // it comes with a list
+        out.push_back({.code = k_partition_handling,
+                       .severity = Severity::unknown,
+                       .object = k_cluster,
+                       .reason = handling ? how_many + ": with pause_if_all_down it depends on which it lists"
+                                          : how_many + ": with cluster_partition_handling pause_minority they would "
+                                                       "pause, too, and the broker does not report it over HTTP",
+                       .remedy = "rabbitmqctl environment --formatter json | rmqha failover can-stop --environment -"});
+    }
+}
+
+void add_alarms(Node const& node, bool stops, std::vector<Objection>& out)
+{
+    std::vector<std::string> alarms;
+    if (node.memory_alarm == true) {
+        alarms.emplace_back("memory");
+    }
+    if (node.disk_alarm == true) {
+        alarms.emplace_back("disk");
+    }
+    if (alarms.empty()) {
+        return;
+    }
+    out.push_back(
+        {.code = "STOP-ALARM",
+         .severity = stops ? Severity::warning : Severity::critical,
+         .object = node.label(),
+         .reason = fmt::format("{} alarm: publishers in the whole cluster are blocked{}", fmt::join(alarms, " and "),
+                               stops ? ", until this node stops" : "; it can take over nothing"),
+         .remedy = "to see memory and disk space there: rmqha monitor status"});
+}
+
+/// Nodes may all run while the coordinator of streams lacks a member: one killed soon after the first stream was
+/// declared comes back without.
+void add_stream_coordinator(StopFacts const& facts, StopQuestion const& question, std::vector<Objection>& out)
+{
+    for (std::string const& node : question.nodes) {
+        if (facts.needed_by_streams.contains(node) && has_streams(facts.snapshot)) {
+            out.push_back({.code = "STOP-STREAM-COORDINATOR",
+                           .severity = Severity::critical,
+                           .object = k_cluster,
+                           .reason = fmt::format("without {} the stream coordinator would lose its majority: streams "
+                                                 "could not elect leaders",
+                                                 node),
+                           .remedy = "first restart the node whose member is missing; to find it: rabbitmq-streams "
+                                     "coordinator_status"});
+            return;
+        }
+    }
+}
+
+} // namespace
+
+std::set<std::string> staying(health::Snapshot const& snapshot, StopQuestion const& question)
+{
+    auto stays = snapshot.running;
+    for (std::string const& node : question.nodes) {
+        stays.erase(node);
+    }
+    for (Node const& node : snapshot.nodes) {
+        if (node.state == NodeState::draining || health::may_be_draining(node, snapshot)) {
+            stays.erase(node.name);
+        }
+    }
+    return stays;
+}
+
+void add_cluster_objections(StopFacts const& facts, StopQuestion const& question, std::vector<Objection>& out)
+{
+    auto const& snapshot = facts.snapshot;
+    auto const stays = staying(snapshot, question);
+    if (stays.empty()) {
+        out.push_back({.code = "STOP-NO-NODE-LEFT",
+                       .severity = Severity::critical,
+                       .object = k_cluster,
+                       .reason = "no node would be left that runs",
+                       .remedy = "stop fewer nodes at once, or bring others back first",
+                       .left = 0,
+                       .needed = 1});
+        return;
+    }
+    if (std::ranges::none_of(snapshot.nodes, [&](Node const& node) {
+            return stays.contains(node.name) && node.state == NodeState::running;
+        })) {
+        out.push_back(
+            {.code = "STOP-NO-NODE-LEFT",
+             .severity = Severity::unknown,
+             .object = k_cluster,
+             .reason = fmt::format("those that would be left cannot be reached from here: {}", fmt::join(stays, ", ")),
+             .remedy = "ask from a host that reaches them"});
+    }
+    auto const* const members = value_of(facts.members);
+    auto const all = members != nullptr ? members->size() : snapshot.nodes.size();
+    auto const needed = all / 2 + 1;
+    if (stays.size() >= needed) {
+        add_stream_coordinator(facts, question, out);
+        return;
+    }
+    auto const how_many = fmt::format("{} of {} nodes would be left, majority is {}", stays.size(), all, needed);
+    auto const add = [&](char const* code, Severity severity, std::string const& reason) {
+        out.push_back({.code = code,
+                       .severity = severity,
+                       .object = k_cluster,
+                       .reason = how_many + reason,
+                       .remedy = "stop fewer nodes at once, or bring others back first",
+                       .left = stays.size(),
+                       .needed = needed});
+    };
+    auto const* const khepri = value_of(facts.khepri);
+    if (khepri == nullptr) {
+        add("STOP-METADATA-MAJORITY", Severity::unknown,
+            ", which the metadata store needs if it is Khepri, and that is not known: " +
+                problem_of(facts.khepri)->reason);
+    } else if (*khepri) {
+        add("STOP-METADATA-MAJORITY", Severity::critical,
+            ": without it Khepri changes nothing, and no queue, user or policy can be made");
+    } else {
+        add_minority(facts, how_many, out);
+    }
+    if (has_streams(snapshot)) {
+        add("STOP-STREAM-COORDINATOR", Severity::critical,
+            ": without it streams have no coordinator, and elect no leaders");
+    }
+}
+
+void add_present_objections(StopFacts const& facts, StopQuestion const& question, std::vector<Objection>& out)
+{
+    auto const& snapshot = facts.snapshot;
+    for (Node const& node : snapshot.nodes) {
+        bool const stops = question.nodes.contains(node.label());
+        add_alarms(node, stops, out);
+        if (node.partitions && !node.partitions->empty()) {
+            out.push_back({.code = "STOP-PARTITION",
+                           .severity = Severity::critical,
+                           .object = node.label(),
+                           .reason = fmt::format("partitioned from {}", fmt::join(*node.partitions, ", ")),
+                           .remedy = "end the partition first: rmqha monitor views"});
+        }
+        auto const warn = [&](char const* code, std::string const& reason) {
+            if (!stops) {
+                out.push_back({.code = code,
+                               .severity = Severity::warning,
+                               .object = node.label(),
+                               .reason = reason,
+                               .remedy = {}});
+            }
+        };
+        switch (node.state) {
+        case NodeState::down:
+        case NodeState::silent:
+            warn("STOP-NODE-DOWN", "it is gone already: " + node.why);
+            break;
+        case NodeState::draining:
+            warn("STOP-NODE-DRAINING", "it is in maintenance mode, may stop at any moment, and counts as gone");
+            break;
+        case NodeState::unreachable:
+            warn("STOP-NODE-UNREACHABLE",
+                 health::may_be_draining(node, snapshot)
+                     ? node.why + "; all its ports are closed, as in maintenance mode, and it counts as gone"
+                     : node.why);
+            break;
+        case NodeState::running:
+            break;
+        }
+    }
+    std::vector<health::Finding> findings;
+    health::add_cluster_findings(snapshot, findings);
+    for (auto const& finding : findings) {
+        if (finding.code == "VIEWS-DISAGREE") {
+            out.push_back({.code = "STOP-PARTITION",
+                           .severity = Severity::critical,
+                           .object = k_cluster,
+                           .reason = finding.evidence,
+                           .remedy = finding.remedy});
+        }
+    }
+    for (health::Gap const& gap : snapshot.gaps) {
+        if (gap.code == "ALARM-MEMORY" && !gap.skipped) {
+            out.push_back({.code = "STOP-NOT-KNOWN",
+                           .severity = Severity::unknown,
+                           .object = gap.object,
+                           .reason = gap.reason,
+                           .remedy = gap.remedy});
+        }
+    }
+}
+
+void add_unknown_objections(StopFacts const& facts, std::vector<Objection>& out)
+{
+    auto const add = [&](std::string const& object, std::string const& reason, std::string const& remedy) {
+        out.push_back({.code = "STOP-NOT-KNOWN",
+                       .severity = Severity::unknown,
+                       .object = object,
+                       .reason = reason,
+                       .remedy = remedy});
+    };
+    for (health::Gap const& gap : facts.snapshot.gaps) {
+        if (gap.code == "REPLICA-LAGGING") { // brokers' own checks go without: a yes is not worth less
+            out.push_back({.code = "STOP-QUEUE-CATCHING-UP",
+                           .severity = Severity::skipped,
+                           .object = gap.object,
+                           .reason = gap.reason,
+                           .remedy = gap.remedy});
+        } else if (!gap.skipped && !gap.partial && // hidden vhosts: see below
+                   (gap.code == "QUEUE-DOWN" || gap.code == "PARTITION" || gap.code == "VIEWS-DISAGREE")) {
+            add(gap.object, gap.reason, gap.remedy);
+        }
+    }
+    if (auto const* const problem = problem_of(facts.members)) {
+        add(k_cluster, "the number of its nodes is not known: " + problem->reason, {});
+    }
+    if (auto const* const problem = problem_of(facts.hidden_vhosts)) {
+        add("vhosts", "whether this user sees all of them is not known: " + problem->reason, {});
+    } else if (auto const& hidden = *value_of(facts.hidden_vhosts); !hidden.empty()) {
+        add("vhosts", fmt::format("this user may not see the queues of {}", fmt::join(hidden, ", ")),
+            health::permission_remedy(facts.user));
+    }
+}
+
+} // namespace rmqha::safety
