@@ -143,7 +143,7 @@ target_link_libraries(rmqha_cmd PUBLIC rmqha_lib PRIVATE CLI11::CLI11)
 target_compile_options(rmqha_lib PRIVATE $<$<CONFIG:Release>:-O1>)
 target_compile_options(rmqha_cmd PRIVATE $<$<CONFIG:Release>:-Og>) # options and pages: a fifth less time than -O1
 if(NOT CMAKE_BUILD_TYPE STREQUAL "Debug")
-    compile_together(rmqha_cmd cmd/ cli bench monitor failover queue policy setup "connect|publish|consume" "cluster|context")
+    compile_together(rmqha_cmd cmd/ cli page bench monitor failover queue policy setup "connect|publish|consume" "cluster|context")
 endif()
 
 # Reading the same headers again for each group takes a sixth of the time. A compiler cache would not know what they hold.

@@ -4,7 +4,6 @@
 
 namespace rmqha::cmd {
 
-void add_bench(Command root);
 void add_bench_run(Command bench);
 void add_bench_compare(Command bench);
 void add_bench_replication(Command bench);

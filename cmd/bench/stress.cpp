@@ -1,9 +1,9 @@
 #include "cmd/bench/commands.hpp"
 #include "cmd/bench/load.hpp"
 #include "cmd/bench/stress_page.hpp"
+#include "cmd/cli/drill_question.hpp"
 #include "cmd/cli/options.hpp"
 #include "cmd/cli/runner.hpp"
-#include "cmd/failover/drill_question.hpp"
 #include "workload/usage.hpp"
 
 #include "base/error.hpp"

@@ -75,6 +75,7 @@ void add_policy(Command root);
 void add_queue(Command root);
 void add_monitor(Command root);
 void add_failover(Command root);
+void add_bench(Command root);
 void add_cluster(Command root);
 void add_context(Command root);
 void add_completion(Command root);

@@ -1,6 +1,5 @@
 #include "cmd/cli/program.hpp"
 
-#include "cmd/bench/commands.hpp"
 #include "cmd/cli/command.hpp"
 #include "cmd/cli/help.hpp"
 #include "cmd/cli/misspelt_variables.hpp"

@@ -1,9 +1,9 @@
 #include "cmd/cli/procedures.hpp"
+#include "cmd/cli/rules.hpp"
 #include "cmd/cli/runner.hpp"
 #include "cmd/cluster/commands.hpp"
 #include "cmd/cluster/members_page.hpp"
 #include "cmd/cluster/node_meant.hpp"
-#include "cmd/monitor/rules.hpp"
 #include "cmd/queue/commands.hpp"
 
 #include "health/snapshots.hpp"

@@ -1,7 +1,7 @@
 #include "cmd/cluster/members_page.hpp"
 
 #include "cmd/cli/command.hpp"
-#include "cmd/failover/recover_page.hpp"
+#include "cmd/page/steps.hpp"
 
 #include "base/units.hpp"
 #include "output/json.hpp"

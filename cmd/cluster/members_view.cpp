@@ -1,8 +1,8 @@
 #include "cmd/cluster/members_view.hpp"
 
 #include "cmd/cli/command.hpp"
-#include "cmd/monitor/parts.hpp"
-#include "cmd/monitor/parts_json.hpp"
+#include "cmd/page/parts.hpp"
+#include "cmd/page/parts_json.hpp"
 #include "session/connection.hpp"
 
 #include "base/units.hpp"

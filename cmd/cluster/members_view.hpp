@@ -1,6 +1,6 @@
 #pragma once
 
-#include "cmd/monitor/page.hpp"
+#include "cmd/page/status.hpp"
 
 #include "base/clock.hpp"
 #include "base/error.hpp"

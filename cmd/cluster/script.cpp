@@ -1,7 +1,7 @@
 #include "cmd/cluster/script.hpp"
 
 #include "cmd/cli/options.hpp"
-#include "cmd/failover/recover_page.hpp"
+#include "cmd/page/steps.hpp"
 
 #include "base/units.hpp"
 #include "output/text.hpp"

@@ -1,9 +1,8 @@
 #include "cmd/cli/own_text.hpp"
 #include "cmd/cli/secret_files.hpp"
 #include "cmd/cluster/commands.hpp"
-#include "cmd/monitor/audit_page.hpp"
-#include "cmd/setup/answer.hpp"
-#include "cmd/setup/commands.hpp"
+#include "cmd/page/audit.hpp"
+#include "cmd/page/setup_answer.hpp"
 #include "management/password.hpp"
 
 #include "base/file.hpp"

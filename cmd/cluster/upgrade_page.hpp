@@ -1,6 +1,6 @@
 #pragma once
 
-#include "cmd/monitor/page.hpp"
+#include "cmd/page/status.hpp"
 #include "maintenance/upgrade.hpp"
 
 #include "output/layout.hpp"

@@ -1,6 +1,6 @@
 #include "cmd/failover/can_stop_page.hpp"
 
-#include "cmd/monitor/parts.hpp"
+#include "cmd/page/parts.hpp"
 
 #include "base/units.hpp"
 #include "output/text.hpp"

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "cmd/monitor/page.hpp"
+#include "cmd/page/status.hpp"
 
 #include "output/layout.hpp"
 #include "safety/stop_answer.hpp"

@@ -1,5 +1,5 @@
 #include "cmd/failover/detect_page.hpp"
-#include "cmd/monitor/parts_json.hpp"
+#include "cmd/page/parts_json.hpp"
 
 #include "base/units.hpp"
 #include "output/json.hpp"

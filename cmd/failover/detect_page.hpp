@@ -1,6 +1,6 @@
 #pragma once
 
-#include "cmd/monitor/page.hpp"
+#include "cmd/page/status.hpp"
 
 #include "failover/sightings.hpp"
 

@@ -3,6 +3,7 @@
 #include "cmd/cli/runner.hpp"
 #include "cmd/failover/commands.hpp"
 #include "cmd/failover/recover_page.hpp"
+#include "cmd/page/steps.hpp"
 #include "recover/look.hpp"
 
 #include "base/error.hpp"

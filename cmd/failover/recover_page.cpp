@@ -1,35 +1,11 @@
 #include "cmd/failover/recover_page.hpp"
 
-#include "base/shell.hpp"
-
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
 namespace rmqha::cmd {
 
 using nlohmann::ordered_json;
-
-std::vector<std::string> command_lines(std::vector<recover::Command> const& commands, runner::Runner const& runner)
-{
-    std::vector<std::string> lines;
-    for (auto const& command : commands) {
-        if (auto const* const act = std::get_if<runner::Act>(&command.what)) {
-            lines.push_back(runner.describe(command.node, *act));
-            continue;
-        }
-        std::string input;
-        if (command.cookie_of == procedure::k_new_cookie) {
-            input = "LC_ALL=C tr -dc A-Z0-9 </dev/urandom | head -c 32 | ";
-        } else if (command.cookie_of.empty() && !command.input.empty()) {
-            input = fmt::format("printf %s {} | ", base::shell_word(command.input));
-        } else if (!command.cookie_of.empty()) {
-            auto const file = runner.places(command.cookie_of).cookie;
-            input = runner.describe(command.cookie_of, std::vector<std::string>{"cat", file}) + " | ";
-        }
-        lines.push_back(input + runner.describe(command.node, std::get<std::vector<std::string>>(command.what)));
-    }
-    return lines;
-}
 
 std::string recovery_page(RecoveryReport const& report)
 {

@@ -9,9 +9,6 @@
 
 namespace rmqha::cmd {
 
-/// The command lines, as a person would type them.
-std::vector<std::string> command_lines(std::vector<recover::Command> const& commands, runner::Runner const& runner);
-
 /// What a recovery has done, or in a dry run would do.
 struct RecoveryReport {
     struct Entry {

@@ -1,6 +1,6 @@
+#include "cmd/cli/alerts.hpp"
 #include "cmd/cli/options.hpp"
 #include "cmd/failover/commands.hpp"
-#include "cmd/monitor/alerts.hpp"
 
 #include "base/stop.hpp"
 #include "base/units.hpp"

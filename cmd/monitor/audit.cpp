@@ -1,8 +1,8 @@
 #include "audit/collect.hpp"
 #include "cmd/cli/environment_files.hpp"
 #include "cmd/cli/options.hpp"
-#include "cmd/monitor/audit_page.hpp"
 #include "cmd/monitor/commands.hpp"
+#include "cmd/page/audit.hpp"
 #include "session/connection.hpp"
 
 #include "health/snapshots.hpp"

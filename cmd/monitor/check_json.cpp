@@ -1,6 +1,6 @@
 #include "cmd/monitor/check_json.hpp"
 
-#include "cmd/monitor/parts_json.hpp"
+#include "cmd/page/parts_json.hpp"
 
 #include "base/units.hpp"
 #include "health/finding_json.hpp"

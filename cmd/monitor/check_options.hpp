@@ -1,7 +1,7 @@
 #pragma once
 
-#include "cmd/monitor/alerts.hpp"
-#include "cmd/monitor/rules.hpp"
+#include "cmd/cli/alerts.hpp"
+#include "cmd/cli/rules.hpp"
 
 #include "config/node.hpp"
 

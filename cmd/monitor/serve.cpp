@@ -1,7 +1,7 @@
 #include "alerts/notices.hpp"
 #include "cmd/cli/options.hpp"
+#include "cmd/cli/rules.hpp"
 #include "cmd/monitor/commands.hpp"
-#include "cmd/monitor/rules.hpp"
 #include "cmd/monitor/serve_options.hpp"
 
 #include "alerts/alerts.hpp"

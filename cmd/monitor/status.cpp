@@ -1,7 +1,7 @@
 #include "cmd/cli/options.hpp"
+#include "cmd/cli/rules.hpp"
 #include "cmd/monitor/commands.hpp"
-#include "cmd/monitor/page.hpp"
-#include "cmd/monitor/rules.hpp"
+#include "cmd/page/status.hpp"
 
 #include "health/prometheus.hpp"
 #include "health/snapshots.hpp"

@@ -1,8 +1,8 @@
 #include "cmd/cli/options.hpp"
+#include "cmd/page/policy.hpp"
 #include "cmd/policy/commands.hpp"
 #include "cmd/policy/comparison.hpp"
 #include "cmd/policy/losses.hpp"
-#include "cmd/policy/page.hpp"
 
 #include "base/file.hpp"
 #include "base/shell.hpp"

@@ -24,9 +24,6 @@ void add_policy_set_ha(Command policy);
 
 inline constexpr char const* k_unknown_key_hint = "Add --allow-unknown for keys of plugins.";
 
-/// The words of the command that makes this policy, but for those that name the cluster and the vhost.
-std::vector<std::string> set_command(policy::Policy const& policy);
-
 /// Makes the policy so, unless it is, and tells it, with what that replaced; with --dry-run shows what it would do.
 base::ExitCode put_policy(Context& context, session::Management& api, policy::Policy const& wanted,
                           PolicyConsent const& consent);

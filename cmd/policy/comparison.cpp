@@ -1,7 +1,7 @@
 #include "cmd/policy/comparison.hpp"
 
+#include "cmd/page/policy.hpp"
 #include "cmd/policy/commands.hpp"
-#include "cmd/policy/page.hpp"
 
 #include "base/file.hpp"
 #include "config/configuration.hpp"

@@ -1,6 +1,6 @@
 #include "cmd/cli/options.hpp"
+#include "cmd/page/policy.hpp"
 #include "cmd/policy/commands.hpp"
-#include "cmd/policy/page.hpp"
 
 #include "output/json.hpp"
 #include "policy/explanation.hpp"

@@ -2,7 +2,7 @@
 
 #include "cmd/cli/command.hpp"
 #include "cmd/cli/differences.hpp"
-#include "cmd/policy/page.hpp"
+#include "cmd/page/policy.hpp"
 #include "topology/collect.hpp"
 #include "topology/policy_change.hpp"
 

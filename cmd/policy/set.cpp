@@ -1,7 +1,7 @@
 #include "cmd/cli/options.hpp"
+#include "cmd/page/policy.hpp"
 #include "cmd/policy/commands.hpp"
 #include "cmd/policy/losses.hpp"
-#include "cmd/policy/page.hpp"
 
 #include "base/json.hpp"
 #include "base/shell.hpp"
@@ -176,27 +176,6 @@ void add_delete(Command policy)
 }
 
 } // namespace
-
-std::vector<std::string> set_command(Policy const& policy)
-{
-    auto const definition = base::json_text(definition_json(policy.definition));
-    std::vector<std::string> words{"rmqha",
-                                   "policy",
-                                   "set",
-                                   policy.name,
-                                   policy.pattern,
-                                   "--definition",
-                                   definition,
-                                   "--apply-to",
-                                   policy.apply_to,
-                                   "--priority",
-                                   priority_text(policy.priority),
-                                   "--allow-unknown"};
-    if (policy.kind == PolicyKind::operator_policy) {
-        words.emplace_back("--operator");
-    }
-    return words;
-}
 
 ExitCode put_policy(Context& context, session::Management& api, Policy const& wanted, PolicyConsent const& consent)
 {

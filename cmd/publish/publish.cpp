@@ -1,7 +1,7 @@
 #include "cmd/cli/command.hpp"
 #include "cmd/cli/options.hpp"
+#include "cmd/page/publish_progress.hpp"
 #include "cmd/publish/input.hpp"
-#include "cmd/publish/progress.hpp"
 #include "cmd/publish/report.hpp"
 #include "session/connection.hpp"
 

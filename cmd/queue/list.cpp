@@ -1,6 +1,6 @@
 #include "cmd/cli/options.hpp"
-#include "cmd/monitor/parts.hpp"
-#include "cmd/monitor/parts_json.hpp"
+#include "cmd/page/parts.hpp"
+#include "cmd/page/parts_json.hpp"
 #include "cmd/queue/commands.hpp"
 
 #include "base/spelling.hpp"

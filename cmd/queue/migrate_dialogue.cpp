@@ -1,7 +1,7 @@
 #include "cmd/queue/migrate_dialogue.hpp"
 
 #include "cmd/cli/procedures.hpp"
-#include "cmd/policy/commands.hpp"
+#include "cmd/page/policy.hpp"
 #include "cmd/queue/migrate_page.hpp"
 #include "cmd/queue/move_page.hpp"
 #include "migration/beside.hpp"

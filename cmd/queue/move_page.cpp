@@ -1,7 +1,7 @@
 #include "cmd/queue/move_page.hpp"
 
 #include "cmd/cli/differences.hpp"
-#include "cmd/publish/progress.hpp"
+#include "cmd/page/publish_progress.hpp"
 
 #include "base/units.hpp"
 #include "output/json.hpp"

@@ -1,5 +1,5 @@
 #include "cmd/cli/options.hpp"
-#include "cmd/monitor/rules.hpp"
+#include "cmd/cli/rules.hpp"
 #include "cmd/queue/commands.hpp"
 #include "queues/balance.hpp"
 #include "session/connection.hpp"

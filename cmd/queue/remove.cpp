@@ -1,6 +1,6 @@
 #include "cmd/cli/differences.hpp"
 #include "cmd/cli/options.hpp"
-#include "cmd/monitor/rules.hpp"
+#include "cmd/cli/rules.hpp"
 #include "cmd/queue/commands.hpp"
 #include "cmd/queue/counts.hpp"
 #include "session/management.hpp"

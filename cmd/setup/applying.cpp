@@ -1,7 +1,7 @@
 #include "cmd/setup/applying.hpp"
 
-#include "cmd/setup/answer.hpp"
-#include "cmd/setup/page.hpp"
+#include "cmd/page/setup.hpp"
+#include "cmd/page/setup_answer.hpp"
 #include "setup/pending.hpp"
 
 #include "base/units.hpp"

@@ -1,7 +1,7 @@
 #include "setup/diff.hpp"
 
 #include "cmd/cli/options.hpp"
-#include "cmd/setup/answer.hpp"
+#include "cmd/page/setup_answer.hpp"
 #include "cmd/setup/commands.hpp"
 #include "cmd/setup/source.hpp"
 #include "session/other_cluster.hpp"

@@ -1,4 +1,4 @@
-#include "cmd/monitor/alerts.hpp"
+#include "cmd/cli/alerts.hpp"
 
 #include "serve/endpoint.hpp"
 #include "serve/http_server.hpp"

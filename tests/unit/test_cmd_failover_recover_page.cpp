@@ -1,4 +1,5 @@
 #include "cmd/failover/recover_page.hpp"
+#include "cmd/page/steps.hpp"
 
 #include "support/catch.hpp"
 #include "support/fake_runner.hpp"

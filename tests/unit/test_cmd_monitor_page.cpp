@@ -1,4 +1,4 @@
-#include "cmd/monitor/page.hpp"
+#include "cmd/page/status.hpp"
 
 #include "output/text.hpp"
 #include "support/catch.hpp"

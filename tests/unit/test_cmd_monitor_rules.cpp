@@ -1,4 +1,4 @@
-#include "cmd/monitor/rules.hpp"
+#include "cmd/cli/rules.hpp"
 
 #include "support/catch.hpp"
 

@@ -1,4 +1,4 @@
-#include "cmd/policy/page.hpp"
+#include "cmd/page/policy.hpp"
 
 #include "support/catch.hpp"
 

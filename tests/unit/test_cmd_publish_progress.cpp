@@ -1,4 +1,4 @@
-#include "cmd/publish/progress.hpp"
+#include "cmd/page/publish_progress.hpp"
 
 #include "support/catch.hpp"
 

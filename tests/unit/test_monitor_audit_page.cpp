@@ -1,4 +1,4 @@
-#include "cmd/monitor/audit_page.hpp"
+#include "cmd/page/audit.hpp"
 
 #include "support/audit_samples.hpp"
 #include "support/catch.hpp"

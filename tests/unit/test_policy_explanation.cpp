@@ -1,4 +1,4 @@
-#include "cmd/policy/page.hpp"
+#include "cmd/page/policy.hpp"
 
 #include "output/text.hpp"
 #include "policy/explanation.hpp"

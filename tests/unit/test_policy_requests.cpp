@@ -1,4 +1,4 @@
-#include "cmd/policy/commands.hpp"
+#include "cmd/page/policy.hpp"
 
 #include "support/catch.hpp"
 #include "support/fake_context.hpp"

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "cmd/monitor/page.hpp"
+#include "cmd/page/status.hpp"
 #include "queues/listing.hpp"
 
 #include "base/error.hpp"

@@ -1,5 +1,5 @@
-#include "cmd/monitor/parts.hpp"
 #include "cmd/monitor/watch/parts.hpp"
+#include "cmd/page/parts.hpp"
 
 #include "base/units.hpp"
 #include "output/sparkline.hpp"

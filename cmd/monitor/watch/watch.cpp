@@ -1,6 +1,6 @@
 #include "cmd/cli/options.hpp"
+#include "cmd/cli/rules.hpp"
 #include "cmd/monitor/commands.hpp"
-#include "cmd/monitor/rules.hpp"
 #include "cmd/monitor/watch/page.hpp"
 
 #include "base/fd.hpp"

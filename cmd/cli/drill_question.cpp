@@ -1,4 +1,4 @@
-#include "cmd/failover/drill_question.hpp"
+#include "cmd/cli/drill_question.hpp"
 
 #include "cmd/cli/command.hpp"
 #include "cmd/cli/runner.hpp"

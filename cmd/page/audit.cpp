@@ -1,6 +1,6 @@
-#include "cmd/monitor/audit_page.hpp"
+#include "cmd/page/audit.hpp"
 
-#include "cmd/monitor/parts.hpp"
+#include "cmd/page/parts.hpp"
 
 #include "base/units.hpp"
 #include "output/json.hpp"

@@ -22,6 +22,9 @@ std::string priority_text(double priority);
 /// What differs between two policies: "-ha-mode all, max-length 10 -> 20, priority 5 -> 0".
 std::string differences_text(policy::Policy const& before, policy::Policy const& after);
 
+/// The words of the command that makes this policy, but for those that name the cluster and the vhost.
+std::vector<std::string> set_command(policy::Policy const& policy);
+
 /// A table of policies, one per line.
 std::string policies_page(std::vector<policy::Policy> const& policies, output::Layout const& layout);
 /// Everything of one policy.

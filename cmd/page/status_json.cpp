@@ -1,7 +1,7 @@
 #include "output/json.hpp"
 
-#include "cmd/monitor/page.hpp"
-#include "cmd/monitor/parts_json.hpp"
+#include "cmd/page/parts_json.hpp"
+#include "cmd/page/status.hpp"
 
 #include "base/units.hpp"
 #include "health/finding_json.hpp"

@@ -1,13 +1,13 @@
-#include "cmd/setup/page.hpp"
+#include "cmd/page/setup.hpp"
 
 #include "cmd/cli/differences.hpp"
-#include "cmd/policy/commands.hpp"
 #include "setup/form.hpp"
 
 #include "base/json.hpp"
 #include "base/units.hpp"
 #include "output/table.hpp"
 #include "output/text.hpp"
+#include "policy/requests.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>

@@ -1,6 +1,6 @@
 #include "base/json.hpp"
 
-#include "cmd/policy/page.hpp"
+#include "cmd/page/policy.hpp"
 
 #include "policy/export.hpp"
 
@@ -106,6 +106,27 @@ ordered_json plan_json(policy::Plan const& plan)
                                   {"at_once", loss.at_once}});
     }
     return json;
+}
+
+std::vector<std::string> set_command(policy::Policy const& policy)
+{
+    auto const definition = base::json_text(definition_json(policy.definition));
+    std::vector<std::string> words{"rmqha",
+                                   "policy",
+                                   "set",
+                                   policy.name,
+                                   policy.pattern,
+                                   "--definition",
+                                   definition,
+                                   "--apply-to",
+                                   policy.apply_to,
+                                   "--priority",
+                                   priority_text(policy.priority),
+                                   "--allow-unknown"};
+    if (policy.kind == policy::PolicyKind::operator_policy) {
+        words.emplace_back("--operator");
+    }
+    return words;
 }
 
 } // namespace rmqha::cmd

@@ -1,4 +1,4 @@
-#include "cmd/monitor/parts.hpp"
+#include "cmd/page/parts.hpp"
 #include "queues/listing.hpp"
 
 #include "base/units.hpp"

@@ -1,4 +1,4 @@
-#include "cmd/monitor/alerts.hpp"
+#include "cmd/cli/alerts.hpp"
 
 #include "cmd/cli/options.hpp"
 #include "cmd/cli/secret_files.hpp"

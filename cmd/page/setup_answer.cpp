@@ -1,7 +1,7 @@
-#include "cmd/setup/answer.hpp"
+#include "cmd/page/setup_answer.hpp"
 
 #include "cmd/cli/command.hpp"
-#include "cmd/setup/page.hpp"
+#include "cmd/page/setup.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>

@@ -1,4 +1,4 @@
-#include "cmd/policy/page.hpp"
+#include "cmd/page/policy.hpp"
 
 #include "base/json.hpp"
 #include "output/table.hpp"
@@ -38,7 +38,7 @@ char const* fate_name(Fate fate)
     return "unreadable";
 }
 
-Style style_of(Fate fate)
+Style fate_style(Fate fate)
 {
     switch (fate) {
     case Fate::wins:
@@ -85,7 +85,7 @@ std::string verdicts_table(policy::Explanation const& explanation, output::Layou
         table.add({verdict.policy->name,
                    kind_of_policy(verdict.policy->kind),
                    priority_text(verdict.policy->priority),
-                   {fate_name(verdict.fate), style_of(verdict.fate)},
+                   {fate_name(verdict.fate), fate_style(verdict.fate)},
                    policy::reason_of(verdict, explanation)});
     }
     return table.render(layout);

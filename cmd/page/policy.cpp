@@ -1,4 +1,4 @@
-#include "cmd/policy/page.hpp"
+#include "cmd/page/policy.hpp"
 
 #include "base/json.hpp"
 #include "base/units.hpp"

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "cmd/policy/page.hpp"
+#include "cmd/page/policy.hpp"
 #include "setup/changer.hpp"
 
 #include "output/layout.hpp"

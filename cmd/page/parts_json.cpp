@@ -1,4 +1,4 @@
-#include "cmd/monitor/parts_json.hpp"
+#include "cmd/page/parts_json.hpp"
 
 #include "output/or_null.hpp"
 
@@ -8,7 +8,9 @@
 
 namespace rmqha::cmd {
 
+namespace {
 using Json = nlohmann::ordered_json;
+}
 
 Json asked_json(health::Asked const& asked)
 {

@@ -1,6 +1,6 @@
-#include "cmd/monitor/page.hpp"
+#include "cmd/page/status.hpp"
 
-#include "cmd/monitor/parts.hpp"
+#include "cmd/page/parts.hpp"
 
 #include "base/units.hpp"
 #include "health/node_scores.hpp"
