@@ -78,7 +78,7 @@ std::future<void> load_ahead(std::span<char*> words)
     if (std::ranges::count(words, std::string_view("monitor")) == 0) {
         return {};
     }
-    return std::async(std::launch::async, [] { http::make_curl_transport(); });
+    return std::async(std::launch::async, http::load_curl);
 }
 
 /// 128 + signal, as shells have it.

@@ -54,8 +54,7 @@ ExitCode run(Context& context, AuditOptions const& options)
         environments.push_back(read_environment(context, path, deadline));
     }
     collecting.deadline = deadline - health::k_last_words;
-    auto const transport = http::make_curl_transport();
-    auto facts = audit::collect(collecting, *transport, context.stop);
+    auto facts = audit::collect(collecting, context.transport(), context.stop);
     fail_unless_reached(facts.snapshot);
     facts.now = audit.time = context.clock.wall();
     facts.environments = std::move(environments);

@@ -269,6 +269,11 @@ std::vector<Result> CurlTransport::perform(std::vector<Request> const& requests,
 
 } // namespace
 
+void load_curl()
+{
+    make_curl_transport();
+}
+
 std::unique_ptr<Transport> make_curl_transport()
 {
     static CURLcode const k_ready = curl_global_init(CURL_GLOBAL_DEFAULT);

@@ -64,4 +64,7 @@ public:
 /// answer from behind a proxy would be about the proxy, and credentials stay between the two ends.
 std::unique_ptr<Transport> make_curl_transport();
 
+/// Loads libcurl ahead of the first transport. Throws as make_curl_transport().
+void load_curl();
+
 } // namespace rmqha::http

@@ -3,6 +3,8 @@
 #include "base/clock.hpp"
 #include "config/settings.hpp"
 
+#include <memory>
+
 namespace rmqha::base {
 class Stop;
 struct Credentials;
@@ -10,14 +12,16 @@ struct Credentials;
 namespace rmqha::config {
 class Configuration;
 }
+namespace rmqha::http {
+class Transport;
+}
 namespace rmqha::output {
 class Console;
 }
 
 namespace rmqha::session {
 
-/// The cluster that a piece of work is about, who logs in there, and the world around: where it is told of, what ends
-/// it, and the time.
+/// Settings, credentials, HTTP transport, console, stop token and clock of one command.
 class Session {
 public:
     virtual ~Session() = default;
@@ -33,6 +37,8 @@ public:
     /// answer a question before does not count. milliseconds::max() means never. Depends on no context: see
     /// config::Configuration::deadline().
     virtual base::TimePoint deadline(base::milliseconds default_time) = 0;
+    /// Created on first use. Not thread-safe: other threads make their own.
+    http::Transport& transport();
 
     output::Console& console;
     base::Stop& stop;
@@ -40,6 +46,9 @@ public:
 
 protected:
     Session(output::Console& c, base::Stop& s, base::Clock& k) : console(c), stop(s), clock(k) {}
+
+private:
+    std::shared_ptr<http::Transport> m_transport;
 };
 
 } // namespace rmqha::session
