@@ -28,6 +28,12 @@ void SystemClock::sleep_until(TimePoint until, Stop const& stop)
     stop.throw_if_requested();
 }
 
+Clock& system_clock()
+{
+    static SystemClock clock;
+    return clock;
+}
+
 int poll_timeout(TimePoint deadline, TimePoint now)
 {
     if (deadline <= now) {

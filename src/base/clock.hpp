@@ -35,6 +35,9 @@ public:
     void sleep_until(TimePoint until, Stop const& stop) override;
 };
 
+/// The default for code that takes a Clock.
+Clock& system_clock();
+
 /// Time left until `deadline` in whole milliseconds, rounded up, as poll(2) wants it: 0 when passed, at most one hour.
 int poll_timeout(TimePoint deadline, TimePoint now = std::chrono::steady_clock::now());
 

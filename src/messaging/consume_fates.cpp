@@ -11,8 +11,6 @@ namespace rmqha::messaging {
 
 namespace {
 
-using SteadyClock = std::chrono::steady_clock;
-
 constexpr base::milliseconds k_farewell = std::chrono::seconds(3);
 constexpr auto k_silent = std::chrono::seconds(2);  ///< then it is told what is waited for
 constexpr auto k_grace = std::chrono::seconds(5);   ///< for what the handler is at in the end
@@ -97,7 +95,7 @@ void ConsumeRun::apply(Verdict const& verdict)
 void ConsumeRun::refuse_requeue()
 {
     if (!m_options.offset) {
-        auto const now = std::chrono::system_clock::now();
+        auto const now = m_clock.wall();
         m_at.channel->consume(m_options.queue, {.arguments = {{"x-stream-offset", m_position.argument(now).value()}}},
                               answer_by());
     }
@@ -111,18 +109,18 @@ bool ConsumeRun::will_pass(amqp::Failure const& failure)
     if (failure.kind() != amqp::FailureKind::channel_closed) {
         return false;
     }
-    if (m_options.exclusive && failure.reply_code() == k_access_refused && SteadyClock::now() < m_haunted_until) {
+    if (m_options.exclusive && failure.reply_code() == k_access_refused && m_clock.now() < m_haunted_until) {
         if (!std::exchange(m_haunting_told, true)) {
             m_note(fmt::format("{}, perhaps by the lost connection; trying again", failure.what()));
         }
-        m_reopen_at = SteadyClock::now() + m_options.retry_delay;
+        m_reopen_at = m_clock.now() + m_options.retry_delay;
         return true;
     }
     // The messages said it was a stream: they came from one.
     bool const no_stream = std::string_view(failure.what()).find("'x-stream-offset'") != std::string_view::npos;
     if (!m_options.offset && m_position.in_stream() && no_stream) {
         m_position.take_for_queue();
-        m_reopen_at = SteadyClock::now();
+        m_reopen_at = m_clock.now();
         return true;
     }
     return false;
@@ -150,20 +148,18 @@ void ConsumeRun::recover(amqp::Failure const& failure, Handler& handler)
     // A message that was held for too long once will be so again.
     bool const held_too_long =
         failure.kind() == amqp::FailureKind::cancelled || failure.reply_code() == k_precondition_failed;
-    bool const lasting = was_subscribed && !held_too_long && SteadyClock::now() - m_subscribed_at >= k_lasting;
+    bool const lasting = was_subscribed && !held_too_long && m_clock.now() - m_subscribed_at >= k_lasting;
     m_fruitless = lasting ? 1 : m_fruitless + 1;
     bool const connected =
         failure.kind() == amqp::FailureKind::channel_closed || failure.kind() == amqp::FailureKind::cancelled;
     bool const queue_down = connected && !held_too_long && failure.retry() == amqp::Retry::wait;
     bool const known_down = queue_down && m_queue_down_since && !lasting;
-    m_queue_down_since = known_down   ? m_queue_down_since
-                         : queue_down ? std::optional(SteadyClock::now())
-                                      : std::nullopt;
-    bool const patient = known_down && SteadyClock::now() - *m_queue_down_since < m_options.queue_patience;
+    m_queue_down_since = known_down ? m_queue_down_since : queue_down ? std::optional(m_clock.now()) : std::nullopt;
+    bool const patient = known_down && m_clock.now() - *m_queue_down_since < m_options.queue_patience;
     bool const too_often =
         m_options.connection_attempts != 0 && m_fruitless > m_options.connection_attempts && !patient;
     if (!connected) {
-        m_haunted_until = was_subscribed ? SteadyClock::now() + k_missed : m_haunted_until;
+        m_haunted_until = was_subscribed ? m_clock.now() + k_missed : m_haunted_until;
         m_haunting_told = false;
         if (was_subscribed) {
             expect_return(failure, held);
@@ -187,7 +183,7 @@ void ConsumeRun::recover(amqp::Failure const& failure, Handler& handler)
             m_cancel_hint = failure.hint(); // a queue that was deleted ends its subscriptions in the same way
         }
         m_channel_gone = true;
-        m_reopen_at = SteadyClock::now() + m_options.retry_delay;
+        m_reopen_at = m_clock.now() + m_options.retry_delay;
         return;
     }
     if (connected) {
@@ -196,7 +192,7 @@ void ConsumeRun::recover(amqp::Failure const& failure, Handler& handler)
     }
     m_channel_gone = false;
     if (m_fruitless > 1) {
-        base::SystemClock().sleep_until(SteadyClock::now() + m_options.retry_delay, m_stop);
+        m_clock.sleep_until(m_clock.now() + m_options.retry_delay, m_stop);
     }
 }
 
@@ -209,7 +205,7 @@ void ConsumeRun::expect_return(amqp::Failure const& failure, std::uint64_t held)
         failure.kind() == amqp::FailureKind::heartbeat || failure.kind() == amqp::FailureKind::timed_out;
     m_held += held;
     m_returns_late = m_returns_late || silent || !m_at.server || !gives_back_at_once(m_at.server->version);
-    m_return_by = SteadyClock::now() + m_options.return_time;
+    m_return_by = m_clock.now() + m_options.return_time;
     m_not_idle_until = {};
 }
 
@@ -217,11 +213,11 @@ void ConsumeRun::expect_return(amqp::Failure const& failure, std::uint64_t held)
 bool ConsumeRun::look_past_loss()
 {
     m_summary.missing = 0;
-    bool const waits = SteadyClock::now() < m_return_by && m_subscribed;
+    bool const waits = m_clock.now() < m_return_by && m_subscribed;
     if (waits && (m_returns_late || (m_held > 0 && consumes_alone()))) {
         m_not_idle_until = m_return_by;
         m_note(fmt::format("waiting up to {} for messages in flight on the lost connection",
-                           base::format_duration(m_return_by - SteadyClock::now())));
+                           base::format_duration(m_return_by - m_clock.now())));
         return true;
     }
     if (m_held > 0 && consumes_alone()) {
@@ -245,14 +241,14 @@ void ConsumeRun::take_rest(Handler& handler)
     if (m_at.channel && std::exchange(m_subscribed, false)) {
         m_at.channel->heed(m_unheard);
         try {
-            m_at.channel->cancel(m_consumer_tag, last_words_by(k_farewell, m_options.deadline));
+            m_at.channel->cancel(m_consumer_tag, last_words_by(m_clock.now(), k_farewell, m_options.deadline));
         } catch (amqp::Failure const&) { // then more may be lost, but not what is here
             m_at.channel.reset();
         }
     }
     try {
         hand_over(handler);
-        settle(handler, last_words_by(k_farewell, m_options.deadline), false);
+        settle(handler, last_words_by(m_clock.now(), k_farewell, m_options.deadline), false);
     } catch (std::exception const& error) {
         tell_loss(error.what());
     } catch (base::Interrupted const&) {
@@ -285,12 +281,12 @@ void ConsumeRun::leave()
 {
     if (m_at.channel) {
         if (m_options.nack_rest && m_newest > 0 && !m_channel_gone) {
-            nack_rest(last_words_by(k_farewell, m_options.deadline));
+            nack_rest(last_words_by(m_clock.now(), k_farewell, m_options.deadline));
         }
         if (m_told) {
-            await_queue(last_words_by(k_farewell, m_options.deadline));
+            await_queue(last_words_by(m_clock.now(), k_farewell, m_options.deadline));
         }
-        m_at.channel->close(last_words_by(k_farewell, m_options.deadline));
+        m_at.channel->close(last_words_by(m_clock.now(), k_farewell, m_options.deadline));
         m_at.channel.reset();
     }
 }
@@ -324,15 +320,15 @@ void ConsumeRun::await_queue(base::TimePoint end)
 
 void ConsumeRun::wind_down(Handler& handler, bool patiently)
 {
-    if (patiently && !m_stop.requested() && SteadyClock::now() < m_options.deadline) {
+    if (patiently && !m_stop.requested() && m_clock.now() < m_options.deadline) {
         handler.wind_down(m_options.deadline);
-        settle(handler, std::min(m_options.deadline, SteadyClock::now() + k_silent), true);
+        settle(handler, std::min(m_options.deadline, m_clock.now() + k_silent), true);
         if (handler.busy() && !m_stop.requested()) {
             m_note("stopped receiving; finishing the messages in progress");
             settle(handler, m_options.deadline, true);
         }
     }
-    auto const force = SteadyClock::now() + k_grace;
+    auto const force = m_clock.now() + k_grace;
     handler.wind_down(force);
     settle(handler, force + k_force, false);
 }
@@ -342,7 +338,7 @@ void ConsumeRun::wind_down(Handler& handler, bool patiently)
 void ConsumeRun::settle(Handler& handler, base::TimePoint end, bool heed_stop)
 {
     try {
-        for (apply_verdicts(); handler.busy() && SteadyClock::now() < end; apply_verdicts()) {
+        for (apply_verdicts(); handler.busy() && m_clock.now() < end; apply_verdicts()) {
             try {
                 wait(handler, {.deadline = std::min(handler.wake_at(), end), .heed_stop = heed_stop});
             } catch (amqp::Failure const&) { // what the handler is at comes to its end all the same

@@ -12,22 +12,25 @@ namespace rmqha::messaging {
 
 namespace {
 
-using SteadyClock = std::chrono::steady_clock;
-
 constexpr std::size_t k_most_held = 64U << 20U;  ///< bytes of messages; beyond it nothing more is read
 constexpr std::uint16_t k_most_prefetch = 65535; ///< of the protocol
 
 } // namespace
 
 ConsumeRun::ConsumeRun(client::Connector& connector, ConsumeOptions const& options,
-                       std::function<void(std::string const&)> note, base::Stop& stop)
-    : m_connector(connector), m_options(options), m_note(std::move(note)), m_stop(stop), m_position(options.offset)
+                       std::function<void(std::string const&)> note, base::Stop& stop, base::Clock& clock)
+    : m_connector(connector),
+      m_options(options),
+      m_note(std::move(note)),
+      m_stop(stop),
+      m_clock(clock),
+      m_position(options.offset)
 {
 }
 
 void ConsumeRun::run(Handler& handler)
 {
-    auto const started = SteadyClock::now();
+    auto const started = m_clock.now();
     m_last_message = started;
     try {
         bool more = m_options.count != std::uint64_t{0};
@@ -37,7 +40,7 @@ void ConsumeRun::run(Handler& handler)
                 if (!m_at.channel) {
                     connect();
                 }
-                if (m_channel_gone && SteadyClock::now() >= m_reopen_at) {
+                if (m_channel_gone && m_clock.now() >= m_reopen_at) {
                     m_at.channel->reopen(answer_by());
                     m_channel_gone = false;
                 }
@@ -54,11 +57,11 @@ void ConsumeRun::run(Handler& handler)
                 throw_if_late(); // that no answer came by then is not the node's fault
                 recover(failure, handler);
             }
-            m_summary.elapsed = SteadyClock::now() - started;
+            m_summary.elapsed = m_clock.now() - started;
         }
     } catch (...) {
         close(handler, true);
-        m_summary.elapsed = SteadyClock::now() - started;
+        m_summary.elapsed = m_clock.now() - started;
         throw;
     }
     bool const enough = m_options.count && m_done >= *m_options.count;
@@ -66,7 +69,7 @@ void ConsumeRun::run(Handler& handler)
         leave();
     }
     close(handler, enough);
-    m_summary.elapsed = SteadyClock::now() - started;
+    m_summary.elapsed = m_clock.now() - started;
 }
 
 void ConsumeRun::on_delivery(amqp::Delivery&& delivery)
@@ -92,7 +95,7 @@ void ConsumeRun::on_empty()
     constexpr auto k_poll_interval = std::chrono::milliseconds(100);
     --m_fetching;
     m_found_empty = true;
-    m_fetch_at = SteadyClock::now() + k_poll_interval;
+    m_fetch_at = m_clock.now() + k_poll_interval;
 }
 
 void ConsumeRun::on_cancel(std::string const& /*consumer_tag*/)
@@ -183,9 +186,9 @@ bool ConsumeRun::look_past_outage()
     if (!m_subscribed) {
         return false;
     }
-    auto const asked = SteadyClock::now();
+    auto const asked = m_clock.now();
     unsubscribe(answer_by());
-    bool const late = SteadyClock::now() - asked >= k_late;
+    bool const late = m_clock.now() - asked >= k_late;
     return !m_arrived.empty() || (late && m_last_message > m_subscribed_at);
 }
 
@@ -209,16 +212,16 @@ void ConsumeRun::subscribe()
             check_alone(0, deadline);
         }
         m_subscribed = true;
-        m_subscribed_at = m_last_message = SteadyClock::now();
+        m_subscribed_at = m_last_message = m_clock.now();
         return;
     }
     auto arguments = m_options.arguments;
-    if (auto offset = m_position.argument(std::chrono::system_clock::now())) {
+    if (auto offset = m_position.argument(m_clock.wall())) {
         arguments.push_back({"x-stream-offset", std::move(*offset)});
     }
     // Asked once on a channel: a subscription of ours that we cancelled counts as long as its messages are not back.
     bool const unsure = m_options.exclusive && !m_alone;
-    if (unsure && SteadyClock::now() < m_haunted_until) {
+    if (unsure && m_clock.now() < m_haunted_until) {
         check_alone(0, deadline); // first: what a subscription in vain is sent may be dropped after some deliveries
     }
     m_at.channel->set_prefetch(prefetch(), deadline);
@@ -230,8 +233,8 @@ void ConsumeRun::subscribe()
     }
     m_subscribed = true;
     m_kept = 0;
-    m_answer.reset();                                      // it was about the last subscription
-    m_subscribed_at = m_last_message = SteadyClock::now(); // before it nothing could come: that was not idleness
+    m_answer.reset();                                 // it was about the last subscription
+    m_subscribed_at = m_last_message = m_clock.now(); // before it nothing could come: that was not idleness
     if (unsure) {
         check_alone(1, deadline);
         m_alone = true;
@@ -255,7 +258,7 @@ base::TimePoint ConsumeRun::fetch()
     if (!m_options.poll || !m_subscribed) {
         return base::k_never;
     }
-    if (m_found_empty && SteadyClock::now() < m_fetch_at) {
+    if (m_found_empty && m_clock.now() < m_fetch_at) {
         return m_fetch_at;
     }
     auto const may_ask = [&] {
@@ -279,9 +282,9 @@ void ConsumeRun::check_alone(std::uint32_t ours, base::TimePoint deadline)
     std::uint32_t consumers = 0;
     bool given_up = true;
     for (int times = 0; times < 3 && consumers == 0 && given_up; ++times) {
-        auto const asked = SteadyClock::now();
+        auto const asked = m_clock.now();
         consumers = m_at.channel->declare_queue({.name = m_options.queue, .passive = true}, deadline).consumers;
-        given_up = SteadyClock::now() - asked >= k_given_up;
+        given_up = m_clock.now() - asked >= k_given_up;
     }
     if (consumers > ours) {
         m_at.channel->reopen(deadline);
@@ -289,7 +292,7 @@ void ConsumeRun::check_alone(std::uint32_t ours, base::TimePoint deadline)
         throw amqp::Failure(amqp::FailureKind::channel_closed,
                             fmt::format("queue \"{}\": no exclusive access, as it has {} other {}", m_options.queue,
                                         others, others == 1 ? "consumer" : "consumers"),
-                            k_access_refused, "Stop them, or omit --exclusive.");
+                            k_access_refused, "Stop the other consumers, or omit --exclusive.");
     }
 }
 
@@ -304,7 +307,7 @@ std::uint16_t ConsumeRun::prefetch() const
 
 void ConsumeRun::throw_if_late() const
 {
-    if (SteadyClock::now() >= m_options.deadline) {
+    if (m_clock.now() >= m_options.deadline) {
         throw base::Error(base::ExitCode::timeout,
                           fmt::format("the deadline passed after {} messages", m_summary.received),
                           "Allow more time with --deadline, or end earlier with --count or --idle-timeout.");
@@ -313,7 +316,7 @@ void ConsumeRun::throw_if_late() const
 
 bool ConsumeRun::turn(Handler& handler)
 {
-    auto const now = SteadyClock::now();
+    auto const now = m_clock.now();
     throw_if_late();
     bool const may_idle = m_options.idle_timeout && !handler.busy() && !m_channel_gone;
     auto const idle_until =
@@ -328,12 +331,12 @@ bool ConsumeRun::turn(Handler& handler)
     heed_cancel(handler);
     bool const coming = !heed_answer() && given && !m_found_empty; // if only a part of a message
     if (coming || !m_arrived.empty() || handler.busy()) {
-        m_last_message = SteadyClock::now();
+        m_last_message = m_clock.now();
     } else if (ended) {
         return look_past_loss() || look_past_kept() || look_past_outage();
-    } else if (m_subscribed && SteadyClock::now() >= look_at) {
+    } else if (m_subscribed && m_clock.now() >= look_at) {
         m_at.channel->ask_for_queue(m_options.queue);
-        m_looked_after = SteadyClock::now();
+        m_looked_after = m_clock.now();
     }
     bool const more = hand_over(handler);
     look_past_paused(handler);
@@ -344,9 +347,13 @@ bool ConsumeRun::wait(Handler const& handler, amqp::Wait wait)
 {
     m_waits.clear();
     handler.add_waits(m_waits);
+    if (!m_at.channel && m_waits.empty()) {
+        m_clock.sleep_until(wait.deadline, wait.heed_stop ? m_stop : m_unheard);
+        return false;
+    }
     if (!m_at.channel) {
         m_waits.push_back({.fd = wait.heed_stop ? m_stop.fd() : -1, .events = POLLIN, .revents = 0});
-        ::poll(m_waits.data(), m_waits.size(), base::poll_timeout(wait.deadline));
+        ::poll(m_waits.data(), m_waits.size(), base::poll_timeout(wait.deadline, m_clock.now()));
         m_waits.pop_back();
         if (wait.heed_stop) {
             m_stop.throw_if_requested();

@@ -20,11 +20,12 @@ namespace rmqha::messaging {
 class ConsumeRun final : public amqp::Listener {
 public:
     ConsumeRun(client::Connector& connector, ConsumeOptions const& options,
-               std::function<void(std::string const&)> note, base::Stop& stop);
+               std::function<void(std::string const&)> note, base::Stop& stop, base::Clock& clock);
 
     void run(Handler& handler);
 
     ConsumeSummary const& summary() const noexcept { return m_summary; }
+    base::Clock const& clock() const noexcept { return m_clock; }
 
 private:
     /// RabbitMQ 4 may take 53 s to say that the home node of a classic queue is gone (measured).
@@ -48,10 +49,7 @@ private:
     /// What the connection held goes back to the queue, sooner or later.
     void expect_return(amqp::Failure const& failure, std::uint64_t held);
     bool consumes_alone();
-    base::TimePoint answer_by() const
-    {
-        return std::min(m_options.deadline, std::chrono::steady_clock::now() + k_answer_time);
-    }
+    base::TimePoint answer_by() const { return std::min(m_options.deadline, m_clock.now() + k_answer_time); }
     void throw_if_late() const;
 
     void connect();
@@ -97,6 +95,7 @@ private:
     ConsumeOptions const m_options;
     std::function<void(std::string const&)> const m_note;
     base::Stop& m_stop;
+    base::Clock& m_clock;
     base::Stop const m_unheard; ///< never requested: for what is done after a stop
 
     client::Attempt m_at; ///< the connection in use

@@ -7,8 +7,8 @@
 namespace rmqha::messaging {
 
 Consumer::Consumer(client::Connector& connector, ConsumeOptions const& options,
-                   std::function<void(std::string const&)> note, base::Stop& stop)
-    : m_run(std::make_unique<ConsumeRun>(connector, options, std::move(note), stop))
+                   std::function<void(std::string const&)> note, base::Stop& stop, base::Clock& clock)
+    : m_run(std::make_unique<ConsumeRun>(connector, options, std::move(note), stop, clock))
 {
 }
 
@@ -21,7 +21,7 @@ void Consumer::run(Handler& handler)
 
 void Consumer::run(Sink const& sink)
 {
-    SinkHandler handler(sink);
+    SinkHandler handler(sink, Outcome::acknowledge, m_run->clock());
     run(handler);
 }
 

@@ -73,7 +73,7 @@ struct ConsumeSummary {
 class Consumer {
 public:
     Consumer(client::Connector& connector, ConsumeOptions const& options, std::function<void(std::string const&)> note,
-             base::Stop& stop);
+             base::Stop& stop, base::Clock& clock = base::system_clock());
     ~Consumer();
 
     /// Returns at `count`, `idle_timeout`, or when the handler wants no more. Throws base::Error when no node can be

@@ -7,10 +7,9 @@
 namespace rmqha::messaging {
 
 /// Until when what is left to say in the end may take: `time`, but past the deadline hardly any.
-inline base::TimePoint last_words_by(base::milliseconds time, base::TimePoint deadline)
+inline base::TimePoint last_words_by(base::TimePoint now, base::milliseconds time, base::TimePoint deadline)
 {
     constexpr base::milliseconds k_least{500};
-    auto const now = std::chrono::steady_clock::now();
     return std::max(now + k_least, std::min(now + time, deadline));
 }
 

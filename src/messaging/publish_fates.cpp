@@ -10,8 +10,6 @@ namespace rmqha::messaging {
 
 namespace {
 
-using SteadyClock = std::chrono::steady_clock;
-
 /// RabbitMQ 3.10 keeps nacking on a channel whose first publish met a quorum queue within 0.2 s of its leader's death,
 /// until that node is back, and takes 1 to 4 ms for each; a channel made once there is a new leader is served
 /// (measured; other versions are not harmed). That takes 0.1 to 0.6 s, on a busy machine longer: every pause until then
@@ -45,7 +43,7 @@ std::string why(amqp::Returned const& returned)
 
 void PublishRun::on_confirm(amqp::Confirm const& confirm)
 {
-    auto const now = SteadyClock::now();
+    auto const now = m_clock.now();
     if (confirm.positive) {
         end_silence(now);
         m_last_confirm = now;
@@ -97,7 +95,7 @@ void PublishRun::on_return(amqp::Returned&& returned)
 void PublishRun::on_blocked(std::string const& reason)
 {
     m_blocked_reason = reason;
-    m_blocked_since = SteadyClock::now();
+    m_blocked_since = m_clock.now();
     note(fmt::format("the broker blocks publishers ({}); waiting up to {}", reason,
                      base::format_duration(m_options.blocked_timeout)));
 }
@@ -105,7 +103,7 @@ void PublishRun::on_blocked(std::string const& reason)
 void PublishRun::on_unblocked()
 {
     if (m_blocked_since) {
-        auto const now = SteadyClock::now();
+        auto const now = m_clock.now();
         m_timers_from = now; // the messages under way have only now a chance to be confirmed
         note(fmt::format("no longer blocked after {}", base::format_duration(now - *m_blocked_since)));
         end_block();
@@ -115,7 +113,7 @@ void PublishRun::on_unblocked()
 void PublishRun::end_block()
 {
     if (m_blocked_since) {
-        m_ledger.blocked += SteadyClock::now() - *m_blocked_since;
+        m_ledger.blocked += m_clock.now() - *m_blocked_since;
         m_blocked_since.reset();
     }
 }
@@ -201,19 +199,19 @@ void PublishRun::recover(amqp::Failure const& failure)
     ++m_ledger.losses;
     m_probing = true;
     if (m_window.in_flight() == 0 && (!m_lost_at || m_connected_at > *m_lost_at)) {
-        m_lost_at = SteadyClock::now();
+        m_lost_at = m_clock.now();
     }
     resend_unconfirmed();
     auto const progress = m_ledger.read - m_window.used(); // messages with a fate
-    bool const fruitful = progress > std::exchange(m_progress_at_loss, progress) ||
-                          SteadyClock::now() - m_connected_at >= k_lasting_publish;
+    bool const fruitful =
+        progress > std::exchange(m_progress_at_loss, progress) || m_clock.now() - m_connected_at >= k_lasting_publish;
     m_fruitless = fruitful ? 1 : m_fruitless + 1;
     bool const too_often = m_options.connection_attempts != 0 && m_fruitless > m_options.connection_attempts;
     if (failure.retry() == amqp::Retry::never || too_often) {
         give_up({failure.code(), fmt::format("{}: {}", config::label(m_at.node), failure.what()), failure.hint()});
     }
     if (m_fruitless > 1) {
-        base::SystemClock().sleep_until(SteadyClock::now() + m_options.retry_delay, m_stop);
+        m_clock.sleep_until(m_clock.now() + m_options.retry_delay, m_stop);
     }
 }
 
@@ -247,7 +245,7 @@ void PublishRun::recover_channel(amqp::Failure const& failure)
         m_isolating = 1;
         if (failure.retry() != amqp::Retry::never) {
             note(fmt::format("{}; trying again", failure.what()));
-            base::SystemClock().sleep_until(SteadyClock::now() + m_options.retry_delay, m_stop);
+            m_clock.sleep_until(m_clock.now() + m_options.retry_delay, m_stop);
         }
     }
     constexpr int k_most_closes = 10; // two suffice to find a culprit; more without a fate lead nowhere
@@ -264,11 +262,11 @@ void PublishRun::await_reader()
     }
     for (;;) {
         try { // a question that is answered once all before it has been read
-            m_at.channel->set_prefetch(1, std::min(m_options.deadline, SteadyClock::now() + m_options.confirm_timeout));
+            m_at.channel->set_prefetch(1, std::min(m_options.deadline, m_clock.now() + m_options.confirm_timeout));
             return;
         } catch (amqp::Failure const& failure) {
             if (failure.kind() != amqp::FailureKind::timed_out || !m_blocked_since) {
-                throw_if_late(SteadyClock::now());
+                throw_if_late(m_clock.now());
                 throw base::Error(
                     failure.code(),
                     fmt::format("{} may not have received every message: {}", config::label(m_at.node), failure.what()),
@@ -276,8 +274,8 @@ void PublishRun::await_reader()
             }
         }
         while (m_blocked_since) { // it reads on afterwards
-            m_at.channel->pump({.deadline = next_event(SteadyClock::now())});
-            check_timers(SteadyClock::now());
+            m_at.channel->pump({.deadline = next_event(m_clock.now())});
+            check_timers(m_clock.now());
         }
     }
 }
@@ -285,9 +283,10 @@ void PublishRun::await_reader()
 void PublishRun::collect_last_confirms()
 {
     bool const hurried = m_stop.requested(); // else the input is at fault, or the time
-    auto const deadline = last_words_by(hurried ? k_publish_farewell : m_options.confirm_timeout, m_options.deadline);
+    auto const deadline =
+        last_words_by(m_clock.now(), hurried ? k_publish_farewell : m_options.confirm_timeout, m_options.deadline);
     try {
-        while (m_at.channel && !m_blocked_since && m_window.in_flight() > 0 && SteadyClock::now() < deadline) {
+        while (m_at.channel && !m_blocked_since && m_window.in_flight() > 0 && m_clock.now() < deadline) {
             m_at.channel->pump({.deadline = deadline, .heed_stop = !hurried});
         }
     } catch (amqp::Failure const&) {     // no more will come
@@ -302,7 +301,7 @@ void PublishRun::finish()
     m_unsent.clear();
     std::ranges::sort(open, {}, [&](Slot slot) { return m_window.at(slot).sequence; });
     if (!open.empty() && m_options.confirms) {
-        end_silence(SteadyClock::now());
+        end_silence(m_clock.now());
     }
     for (auto const slot : open) {
         auto const& pending = m_window.at(slot);
@@ -314,7 +313,7 @@ void PublishRun::finish()
     }
     end_block();
     if (m_at.channel) {
-        m_at.channel->close(last_words_by(k_publish_farewell, m_options.deadline));
+        m_at.channel->close(last_words_by(m_clock.now(), k_publish_farewell, m_options.deadline));
         m_at.channel.reset();
     }
 }

@@ -10,19 +10,18 @@ namespace rmqha::messaging {
 
 namespace {
 
-using SteadyClock = std::chrono::steady_clock;
-
 constexpr std::size_t k_enough_unsent = 256U << 10U; ///< bytes encoded ahead of the socket
 constexpr std::size_t k_most_bytes = 64U << 20U;     ///< of bodies under way: bounds the memory for large messages
 
 } // namespace
 
 PublishRun::PublishRun(client::Connector& connector, PublishOptions const& options, PublishObserver observer,
-                       base::Stop& stop)
+                       base::Stop& stop, base::Clock& clock)
     : m_connector(connector),
       m_options(options),
       m_observer(std::move(observer)),
       m_stop(stop),
+      m_clock(clock),
       m_run(options.run.empty() ? base::random_name() : options.run)
 {
     m_ledger.before = options.before;
@@ -30,7 +29,7 @@ PublishRun::PublishRun(client::Connector& connector, PublishOptions const& optio
 
 void PublishRun::run(Source& source, Checkpoint* checkpoint)
 {
-    auto const started = SteadyClock::now();
+    auto const started = m_clock.now();
     m_checkpoint = checkpoint;
     m_pace = Pace(m_options.rate, started);
     m_last_confirm = started;
@@ -47,10 +46,10 @@ void PublishRun::run(Source& source, Checkpoint* checkpoint)
                 }
                 turn(source);
             } catch (amqp::Failure const& failure) {
-                throw_if_late(SteadyClock::now()); // that no answer came by then is not the node's fault
+                throw_if_late(m_clock.now()); // that no answer came by then is not the node's fault
                 recover(failure);
             }
-            m_ledger.elapsed = SteadyClock::now() - started;
+            m_ledger.elapsed = m_clock.now() - started;
         }
         await_reader();
         finish();
@@ -67,10 +66,10 @@ void PublishRun::run(Source& source, Checkpoint* checkpoint)
         } else {
             finish_left_over(source);
         }
-        m_ledger.elapsed = SteadyClock::now() - started;
+        m_ledger.elapsed = m_clock.now() - started;
         throw;
     }
-    m_ledger.elapsed = SteadyClock::now() - started;
+    m_ledger.elapsed = m_clock.now() - started;
 }
 
 void PublishRun::note(std::string const& text) const
@@ -88,7 +87,7 @@ void PublishRun::connect()
         give_up(error);
     }
     m_ledger.reconnects += std::exchange(m_connected_once, true) ? 1U : 0U;
-    m_connected_at = SteadyClock::now();
+    m_connected_at = m_clock.now();
     m_timers_from = m_connected_at;
     m_at.channel->listen(this);
     set_up_channel();
@@ -113,7 +112,7 @@ void PublishRun::set_up_channel()
 
 void PublishRun::turn(Source& source)
 {
-    auto const now = SteadyClock::now();
+    auto const now = m_clock.now();
     if (m_checkpoint != nullptr) {
         m_checkpoint->save_if_due(now);
         m_ended = m_ended || m_checkpoint->ended();
@@ -133,13 +132,12 @@ void PublishRun::turn(Source& source)
     }
     pollfd input{.fd = m_starving ? source.fd() : -1, .events = POLLIN, .revents = 0};
     auto const unsent = m_at.channel->unsent();
-    m_at.channel->pump({.deadline = more ? now : next_event(now),
-                        .also = {&input, m_starving ? 1U : 0U},
-                        .linger = m_options.linger});
+    m_at.channel->pump(
+        {.deadline = more ? now : next_event(now), .also = {&input, m_starving ? 1U : 0U}, .linger = m_options.linger});
     if (unsent > k_enough_unsent && m_at.channel->unsent() < unsent) {
-        m_leaving_at = SteadyClock::now(); // a large message on its way: it cannot be confirmed yet
+        m_leaving_at = m_clock.now(); // a large message on its way: it cannot be confirmed yet
     }
-    check_timers(SteadyClock::now());
+    check_timers(m_clock.now());
     report(now);
 }
 

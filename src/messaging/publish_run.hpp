@@ -18,8 +18,8 @@ namespace rmqha::messaging {
 /// publish_fates.cpp what becomes of messages: confirms, returns, blocks, lost connections and channels.
 class PublishRun final : public amqp::Listener {
 public:
-    PublishRun(client::Connector& connector, PublishOptions const& options, PublishObserver observer,
-               base::Stop& stop);
+    PublishRun(client::Connector& connector, PublishOptions const& options, PublishObserver observer, base::Stop& stop,
+               base::Clock& clock);
 
     void run(Source& source, Checkpoint* checkpoint);
 
@@ -46,10 +46,7 @@ private:
     /// It cannot be published as it is; `code` is the kind of reason.
     void refuse(Slot slot, base::ExitCode code, std::string const& reason);
 
-    base::TimePoint answer_by() const
-    {
-        return std::min(m_options.deadline, std::chrono::steady_clock::now() + k_answer_time);
-    }
+    base::TimePoint answer_by() const { return std::min(m_options.deadline, m_clock.now() + k_answer_time); }
     void connect();
     void reopen();
     void set_up_channel();
@@ -112,6 +109,7 @@ private:
     PublishOptions const m_options;
     PublishObserver const m_observer;
     base::Stop& m_stop;
+    base::Clock& m_clock;
     std::string const m_run; ///< makes message ids unique across runs
 
     Checkpoint* m_checkpoint = nullptr;

@@ -24,8 +24,8 @@ std::string_view to_string(Fate fate)
 }
 
 Publisher::Publisher(client::Connector& connector, PublishOptions const& options, PublishObserver observer,
-                     base::Stop& stop)
-    : m_run(std::make_unique<PublishRun>(connector, options, std::move(observer), stop))
+                     base::Stop& stop, base::Clock& clock)
+    : m_run(std::make_unique<PublishRun>(connector, options, std::move(observer), stop, clock))
 {
 }
 

@@ -92,7 +92,8 @@ class PublishRun;
 /// lost is sent again over the next, in its order. Not thread-safe.
 class Publisher {
 public:
-    Publisher(client::Connector& connector, PublishOptions const& options, PublishObserver observer, base::Stop& stop);
+    Publisher(client::Connector& connector, PublishOptions const& options, PublishObserver observer, base::Stop& stop,
+              base::Clock& clock = base::system_clock());
     ~Publisher();
 
     /// Returns when the source is at its end and every fate known. Throws base::Interrupted when stopped, base::Error

@@ -9,8 +9,6 @@ namespace rmqha::messaging {
 
 namespace {
 
-using SteadyClock = std::chrono::steady_clock;
-
 constexpr auto k_look = std::chrono::milliseconds(1);     ///< again whether the reader has read: no event tells
 constexpr auto k_patience = std::chrono::seconds(1);      ///< with a reader that reads nothing
 constexpr auto k_leaving = std::chrono::milliseconds(20); ///< for a reader that wants no more to be gone
@@ -18,7 +16,10 @@ constexpr std::uint64_t k_alone = 10;                     ///< messages before s
 
 } // namespace
 
-SinkHandler::SinkHandler(Sink sink, Outcome outcome) : m_sink(std::move(sink)), m_outcome(outcome) {}
+SinkHandler::SinkHandler(Sink sink, Outcome outcome, base::Clock const& clock)
+    : m_sink(std::move(sink)), m_outcome(outcome), m_clock(clock)
+{
+}
 
 void SinkHandler::take(amqp::Delivery&& delivery)
 {
@@ -40,7 +41,7 @@ void SinkHandler::write(amqp::Delivery const& delivery)
     m_sink.take(delivery);
     ++m_messages;
     if (m_taken.empty()) {
-        m_read_at = SteadyClock::now();
+        m_read_at = m_clock.now();
     }
     m_taken.push_back({.tag = delivery.delivery_tag, .end = m_written + unwritten()});
     m_unflushed = true;
@@ -50,7 +51,7 @@ void SinkHandler::write(amqp::Delivery const& delivery)
 bool SinkHandler::may_write_next()
 {
     return !one_by_one() ||
-           (m_taken.empty() && !m_unflushed && safe(true) == m_written && SteadyClock::now() - m_read_at >= k_leaving);
+           (m_taken.empty() && !m_unflushed && safe(true) == m_written && m_clock.now() - m_read_at >= k_leaving);
 }
 
 bool SinkHandler::advance(std::span<pollfd const> waits, std::vector<Verdict>& verdicts)
@@ -100,7 +101,7 @@ std::uint64_t SinkHandler::safe(bool reader_stays)
 {
     auto const unread = m_sink.unread ? m_sink.unread() : 0;
     auto const read = m_written - std::min<std::uint64_t>(unread, m_written); // others may write there too
-    auto const now = SteadyClock::now();
+    auto const now = m_clock.now();
     if (read > m_read) {
         m_read = read;
         m_read_at = now;
@@ -122,7 +123,7 @@ base::TimePoint SinkHandler::wake_at() const
     if (m_unflushed || (m_taken.empty() && m_waiting.empty())) {
         return base::k_never;
     }
-    auto const look = SteadyClock::now() + k_look;
+    auto const look = m_clock.now() + k_look;
     return m_taken.empty() ? std::max(look, m_read_at + k_leaving) : look;
 }
 
@@ -132,7 +133,7 @@ bool SinkHandler::busy() const
         return false;
     }
     // In the end the rest that finds no room goes back, and so does what the reader leaves in the pipe.
-    return !m_winding_down || (!m_unflushed && SteadyClock::now() - m_read_at < k_patience);
+    return !m_winding_down || (!m_unflushed && m_clock.now() - m_read_at < k_patience);
 }
 
 std::size_t SinkHandler::held() const

@@ -25,7 +25,8 @@ struct Sink {
 /// pipe one at a time.
 class SinkHandler final : public Handler {
 public:
-    explicit SinkHandler(Sink sink, Outcome outcome = Outcome::acknowledge);
+    explicit SinkHandler(Sink sink, Outcome outcome = Outcome::acknowledge,
+                         base::Clock const& clock = base::system_clock());
 
     void take(amqp::Delivery&& delivery) override;
     bool advance(std::span<pollfd const> waits, std::vector<Verdict>& verdicts) override;
@@ -52,6 +53,7 @@ private:
 
     Sink const m_sink;
     Outcome const m_outcome;
+    base::Clock const& m_clock;
     std::deque<amqp::Delivery> m_waiting; ///< for the reader to take the one before
     std::size_t m_waiting_bytes = 0;      ///< of their bodies
     std::uint64_t m_messages = 0;         ///< given to the sink

@@ -289,8 +289,8 @@ bool FakeChannel::pump(amqp::Wait const& wait)
     if (tell() || m_unsent.size() < before) {
         return true;
     }
-    auto const now = std::chrono::steady_clock::now();
-    if (wait.deadline <= now) {
+    auto* const clock = m_broker->clock;
+    if (wait.deadline <= (clock != nullptr ? clock->now() : std::chrono::steady_clock::now())) {
         return false;
     }
     if (m_broker->on_idle) {
@@ -302,7 +302,11 @@ bool FakeChannel::pump(amqp::Wait const& wait)
     }
     std::vector<pollfd> waiting(wait.also.begin(), wait.also.end());
     waiting.push_back({.fd = wait.heed_stop ? m_stop->fd() : -1, .events = POLLIN, .revents = 0});
-    ::poll(waiting.data(), waiting.size(), base::poll_timeout(wait.deadline));
+    if (clock == nullptr) {
+        ::poll(waiting.data(), waiting.size(), base::poll_timeout(wait.deadline));
+    } else if (::poll(waiting.data(), waiting.size(), 0) == 0) {
+        clock->sleep_until(wait.deadline, {});
+    }
     for (std::size_t i = 0; i < wait.also.size(); ++i) {
         wait.also[i].revents = waiting[i].revents;
     }

@@ -38,6 +38,9 @@ struct FakeBroker {
     std::function<void(FakeChannel&)> on_idle;
     std::function<void()> on_close; ///< a channel is closed in good order
 
+    /// If set, pump() does not block: it advances this clock, the client's, to the end of the wait.
+    base::Clock* clock = nullptr;
+
     std::uint32_t consumers = 1; ///< of every queue, as declaring it and asking for it tell
     std::uint32_t messages = 0;  ///< as well
 

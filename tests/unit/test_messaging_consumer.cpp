@@ -7,7 +7,6 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <thread>
 #include <utility>
 
 using namespace rmqha;
@@ -31,14 +30,17 @@ struct Run {
     std::function<bool()> flush = [] { return true; };
     messaging::ConsumeSummary summary;
 
+    Run() { cluster.broker->clock = &cluster.clock; }
+
     void consume(messaging::Outcome outcome = messaging::Outcome::acknowledge)
     {
         messaging::SinkHandler handler(
             {.take = [this](amqp::Delivery const& delivery) { taken.push_back(delivery.body); },
              .flush = [this] { return flush(); }},
-            outcome);
+            outcome, cluster.clock);
         messaging::Consumer consumer(
-            cluster.connector(), options, [this](std::string const& text) { notes.push_back(text); }, cluster.stop);
+            cluster.connector(), options, [this](std::string const& text) { notes.push_back(text); }, cluster.stop,
+            cluster.clock);
         auto const tell = [&] { summary = consumer.summary(); };
         try {
             consumer.run(handler);
@@ -219,9 +221,10 @@ TEST_CASE("a sink that does not take all at once is waited for, and then its mes
                                             return true;
                                         },
                                     .unwritten = [&] { return left; },
-                                    .room = [&] { return pollfd{.fd = room.fd(), .events = POLLIN, .revents = 0}; }});
+                                    .room = [&] { return pollfd{.fd = room.fd(), .events = POLLIN, .revents = 0}; }},
+                                   messaging::Outcome::acknowledge, run.cluster.clock);
     messaging::Consumer consumer(
-        run.cluster.connector(), run.options, [](auto const&) {}, run.cluster.stop);
+        run.cluster.connector(), run.options, [](auto const&) {}, run.cluster.stop, run.cluster.clock);
     consumer.run(handler);
     CHECK(run.taken == Bodies{"1", "2"});
     CHECK(run.last_acknowledged() == 2);
@@ -330,9 +333,7 @@ TEST_CASE("time spent reconnecting is not idle time: the queue gets its chance t
     Run run;
     run.options.idle_timeout = 300ms;
     run.cluster.on_dial = [&](config::Node const&) -> std::optional<amqp::Failure> {
-        auto const until = std::chrono::steady_clock::now() + 350ms; // a slow login
-        while (std::chrono::steady_clock::now() < until) {
-        }
+        run.cluster.clock.advance(350ms); // a slow login
         return std::nullopt;
     };
     bool delivered = false;
@@ -403,7 +404,7 @@ TEST_CASE("a queue from which nothing comes is asked for, and that it is gone en
 {
     Run run;
     run.options.look_after = 10ms;
-    run.options.deadline = std::chrono::steady_clock::now() + 1min;
+    run.options.deadline = run.cluster.clock.now() + 1min;
     run.deliver_on_subscription(1);
     run.cluster.broker->on_call = [&, deliver = run.cluster.broker->on_call](FakeChannel& channel, auto const& what) {
         deliver(channel, what);
@@ -421,7 +422,7 @@ TEST_CASE("messages that nobody consumes show that the subscription went with an
     Run run;
     run.options.look_after = 10ms;
     run.options.count = 2;
-    run.options.deadline = std::chrono::steady_clock::now() + 1min;
+    run.options.deadline = run.cluster.clock.now() + 1min;
     auto& broker = *run.cluster.broker;
     bool const received = GENERATE(true, false); // else an answer has told that it is no stream
     broker.on_call = [&](FakeChannel& channel, std::string const& what) {
@@ -467,7 +468,7 @@ TEST_CASE("that the queue answers is no message: it ends when idle all the same"
     Run run;
     run.options.look_after = 10ms;
     run.options.idle_timeout = 100ms;
-    run.options.deadline = std::chrono::steady_clock::now() + 1min;
+    run.options.deadline = run.cluster.clock.now() + 1min;
     run.deliver_on_subscription(1);
     run.consume();
     CHECK(run.taken == Bodies{"1"});
@@ -505,14 +506,17 @@ TEST_CASE("what comes while an idle subscription ends, or was held up until then
     Run run;
     run.options.idle_timeout = 20ms;
     bool const held_up = GENERATE(true, false);
-    run.cluster.broker->on_call = [&](FakeChannel& channel, std::string const& what) {
-        bool const first = run.called(what) == 1;
-        if (what == "consume orders" && first) {
+    run.cluster.broker->on_idle = [&](FakeChannel& channel) {
+        if (run.taken.empty()) {
+            run.cluster.clock.advance(1ms);
             channel.deliver(1, "1");
-        } else if (what == (held_up ? "consume orders" : "cancel fake") && run.called("cancel fake") == 1) {
+        }
+    };
+    run.cluster.broker->on_call = [&](FakeChannel& channel, std::string const& what) {
+        if (what == (held_up ? "consume orders" : "cancel fake") && run.called("cancel fake") == 1) {
             channel.deliver(2, "2");
-        } else if (what == "cancel fake" && first) {
-            std::this_thread::sleep_for(1s);
+        } else if (what == "cancel fake" && run.called(what) == 1) {
+            run.cluster.clock.advance(1s);
         }
     };
     run.consume();
@@ -658,9 +662,10 @@ TEST_CASE("without acknowledgements a stop waits until what was taken is written
                                             return true;
                                         },
                                     .unwritten = [&] { return left; },
-                                    .room = [&] { return pollfd{.fd = room.fd(), .events = POLLIN, .revents = 0}; }});
+                                    .room = [&] { return pollfd{.fd = room.fd(), .events = POLLIN, .revents = 0}; }},
+                                   messaging::Outcome::acknowledge, run.cluster.clock);
     messaging::Consumer consumer(
-        run.cluster.connector(), run.options, [](auto const&) {}, run.cluster.stop);
+        run.cluster.connector(), run.options, [](auto const&) {}, run.cluster.stop, run.cluster.clock);
     CHECK_THROWS_AS(consumer.run(handler), base::Interrupted);
     CHECK(left == 0);
     CHECK(consumer.summary().received == 2);
@@ -686,9 +691,11 @@ TEST_CASE("without acknowledgements what was taken is written out after a stop a
                                             left = run.cluster.stop.requested() ? 0 : left;
                                             return true;
                                         },
-                                    .unwritten = [&] { return left; }});
+                                    .unwritten = [&] { return left; }},
+                                   messaging::Outcome::acknowledge, run.cluster.clock);
     messaging::Consumer consumer(
-        run.cluster.connector(), run.options, [&](auto const& text) { run.notes.push_back(text); }, run.cluster.stop);
+        run.cluster.connector(), run.options, [&](auto const& text) { run.notes.push_back(text); }, run.cluster.stop,
+        run.cluster.clock);
     CHECK_THROWS_AS(consumer.run(handler), base::Interrupted);
     CHECK(left == 0);
     CHECK(run.notes.empty());
@@ -698,13 +705,15 @@ TEST_CASE("without acknowledgements it is told when the output does not take all
 {
     Run run;
     run.options.auto_ack = GENERATE(true, false);
-    run.options.deadline = std::chrono::steady_clock::now(); // so that the output has little time
+    run.options.deadline = run.cluster.clock.now(); // so that the output has little time
     messaging::SinkHandler handler(
-        {.take = [](auto const&) {}, .flush = [] { return true; }, .unwritten = [] { return std::size_t{5}; }});
+        {.take = [](auto const&) {}, .flush = [] { return true; }, .unwritten = [] { return std::size_t{5}; }},
+        messaging::Outcome::acknowledge, run.cluster.clock);
     handler.take({.delivery_tag = 1, .body = "x"});
     run.cluster.stop.request(2);
     messaging::Consumer consumer(
-        run.cluster.connector(), run.options, [&](auto const& text) { run.notes.push_back(text); }, run.cluster.stop);
+        run.cluster.connector(), run.options, [&](auto const& text) { run.notes.push_back(text); }, run.cluster.stop,
+        run.cluster.clock);
     CHECK_THROWS_AS(consumer.run(handler), base::Interrupted);
     CHECK(run.notes ==
           (run.options.auto_ack ? Bodies{"the last messages were lost: the output was too slow"} : Bodies{}));
@@ -723,9 +732,10 @@ TEST_CASE("it ends when the reader of what is written goes away, without a messa
         {.take = [&](auto const& delivery) { run.taken.push_back(delivery.body); },
          .flush = [] { return true; },
          .unwritten = [] { return std::size_t{0}; },
-         .room = [&] { return pollfd{.fd = writer.get(), .events = POLLOUT, .revents = 0}; }});
+         .room = [&] { return pollfd{.fd = writer.get(), .events = POLLOUT, .revents = 0}; }},
+        messaging::Outcome::acknowledge, run.cluster.clock);
     messaging::Consumer consumer(
-        run.cluster.connector(), run.options, [](auto const&) {}, run.cluster.stop);
+        run.cluster.connector(), run.options, [](auto const&) {}, run.cluster.stop, run.cluster.clock);
     consumer.run(handler);
     CHECK(run.taken == Bodies{"1"});
     CHECK(run.last_acknowledged() == 1);
@@ -779,7 +789,7 @@ TEST_CASE("an exclusive consumer is refused beside others, also when the broker 
     broker.consumers = 0; // as RabbitMQ says of a quorum queue that has not answered it for 250 ms
     broker.on_call = [&](FakeChannel&, std::string const& what) {
         if (what == "declare orders" && run.called(what) == 1) {
-            std::this_thread::sleep_for(250ms);
+            run.cluster.clock.advance(250ms);
         } else if (what == "declare orders") {
             broker.consumers = 2;
         }
@@ -896,7 +906,7 @@ TEST_CASE("what a handler is at has its time when enough has come, and some seco
     Worker worker;
     worker.reads = GENERATE(true, false);
     messaging::Consumer(
-        run.cluster.connector(), run.options, [](auto const&) {}, run.cluster.stop)
+        run.cluster.connector(), run.options, [](auto const&) {}, run.cluster.stop, run.cluster.clock)
         .run(worker);
     REQUIRE_FALSE(worker.ends.empty());
     CHECK((worker.ends.front() == run.options.deadline) == worker.reads);

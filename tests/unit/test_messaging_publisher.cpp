@@ -10,7 +10,6 @@
 #include <algorithm>
 #include <array>
 #include <set>
-#include <thread>
 
 using namespace rmqha;
 using namespace std::chrono_literals;
@@ -74,6 +73,8 @@ struct PublisherTest {
     std::vector<base::Duration> silences;
     Ledger ledger;
 
+    PublisherTest() { cluster.broker->clock = &cluster.clock; }
+
     void publish(messaging::Source& source)
     {
         messaging::Publisher publisher(
@@ -83,7 +84,7 @@ struct PublisherTest {
                               std::string const&) { failed.emplace_back(message.body, fate); },
              .note = [this](std::string const& text) { notes.push_back(text); },
              .silence = [this](auto began, auto ended) { silences.push_back(ended - began); }},
-            cluster.stop);
+            cluster.stop, cluster.clock);
         try {
             publisher.run(source);
         } catch (...) {
@@ -256,7 +257,7 @@ TEST_CASE("an outage that begins while nothing is under way is a silence, too")
     };
     run.cluster.on_dial = [&, first = true](config::Node const&) mutable {
         if (!std::exchange(first, false)) {
-            base::SystemClock().sleep_until(std::chrono::steady_clock::now() + k_takes, {});
+            run.cluster.clock.advance(k_takes);
         }
         return std::optional<amqp::Failure>();
     };
@@ -270,7 +271,7 @@ TEST_CASE("an outage is a silence: from the last confirm before it to the first 
 {
     constexpr auto k_takes = 30ms;
     PublisherTest run;
-    auto const takes_time = [&] { base::SystemClock().sleep_until(std::chrono::steady_clock::now() + k_takes, {}); };
+    auto const takes_time = [&] { run.cluster.clock.advance(k_takes); };
     run.cluster.broker->on_publish = [&](FakeChannel& channel, Sent const& sent) {
         if (channel.number() == 1 && sent.tag == 3) {
             channel.lose(lost_node());
@@ -508,10 +509,10 @@ TEST_CASE("a message that was refused and not sent again when time is up was nac
 TEST_CASE("an answer that has not come by the deadline is not held against the node")
 {
     PublisherTest run;
-    run.options.deadline = std::chrono::steady_clock::now() + 20ms;
+    run.options.deadline = run.cluster.clock.now() + 20ms;
     run.cluster.broker->on_call = [&](FakeChannel&, std::string const& call) {
         if (call == "confirms") {
-            std::this_thread::sleep_until(run.options.deadline);
+            run.cluster.clock.sleep_until(run.options.deadline, {});
             throw amqp::Failure(amqp::FailureKind::timed_out, "no answer to confirm.select in time");
         }
     };
@@ -708,13 +709,14 @@ TEST_CASE("a block is waited out, and nothing is sent meanwhile")
     run.cluster.broker->on_idle = [&](FakeChannel& channel) {
         if (channel.blocked()) {
             before = run.cluster.broker->bodies();
+            run.cluster.clock.advance(2s);
             channel.unblock();
         }
     };
     run.publish(4);
     CHECK(before == numbers(1, 2));
     CHECK(run.ledger.confirmed == 4);
-    CHECK(run.ledger.blocked > 0ns);
+    CHECK(run.ledger.blocked == 2s);
     REQUIRE(run.notes.size() == 2);
     CHECK_THAT(run.notes[0], Catch::Contains("low on memory"));
     CHECK_THAT(run.notes[1], Catch::Contains("no longer blocked"));
@@ -762,8 +764,8 @@ TEST_CASE("a broker that confirms slowly, and all the time, is not left")
     run.options.window = k_messages;
     run.options.confirm_timeout = 1s;
     run.cluster.broker->on_publish = [](FakeChannel&, Sent const&) {};
-    run.cluster.broker->on_idle = [tag = std::uint64_t{0}](FakeChannel& channel) mutable {
-        std::this_thread::sleep_for(200ms); // all together take longer than one may
+    run.cluster.broker->on_idle = [&, tag = std::uint64_t{0}](FakeChannel& channel) mutable {
+        run.cluster.clock.advance(200ms); // all together take longer than one may
         channel.confirm(++tag);
     };
     run.publish(k_messages);
@@ -877,7 +879,7 @@ TEST_CASE("what a pipe holds when no node can be reached is taken for who keeps 
     SECTION("nobody does")
     {
         messaging::Publisher publisher(run.cluster.connector(), run.options, {.progress = {}, .failed = {}, .note = {}},
-                                       run.cluster.stop);
+                                       run.cluster.stop, run.cluster.clock);
         CHECK_THROWS_AS(publisher.run(*source), base::Error);
         CHECK(publisher.ledger().read == 0);
         CHECK(::read(reading.get(), rest.data(), rest.size()) == 4);
@@ -1044,7 +1046,7 @@ TEST_CASE("many messages in a row refused alike are their own fault where others
 TEST_CASE("a nacked message waits for its new channel until the broker no longer blocks")
 {
     PublisherTest run;
-    auto const blocked_until = std::chrono::steady_clock::now() + 300ms; // longer than the pause after a nack
+    auto const blocked_until = run.cluster.clock.now() + 300ms; // longer than the pause after a nack
     auto const reopened = [&] { return std::ranges::count(run.cluster.broker->calls, "reopen"); };
     std::ptrdiff_t reopened_while_blocked = -1;
     run.cluster.broker->on_publish = [sendings = 0](FakeChannel& channel, Sent const& sent) mutable {
@@ -1055,7 +1057,7 @@ TEST_CASE("a nacked message waits for its new channel until the broker no longer
         channel.confirm(sent.tag, false, !first);
     };
     run.cluster.broker->on_idle = [&](FakeChannel& channel) {
-        if (channel.blocked() && std::chrono::steady_clock::now() >= blocked_until) {
+        if (channel.blocked() && run.cluster.clock.now() >= blocked_until) {
             reopened_while_blocked = reopened();
             channel.unblock();
         }
@@ -1081,7 +1083,7 @@ TEST_CASE("an outage does not use up the time a nacked message has")
         }
     };
     run.cluster.on_dial = [&](config::Node const&) {
-        base::SystemClock().sleep_until(std::chrono::steady_clock::now() + 600ms, {});
+        run.cluster.clock.advance(600ms);
         return std::optional<amqp::Failure>();
     };
     run.publish(1);
@@ -1134,7 +1136,7 @@ TEST_CASE("without confirms the end is when the broker has read everything")
         run.cluster.broker->on_call = [&](FakeChannel& channel, std::string const& call) {
             if (call == "prefetch 1" && ++asked == 1) {
                 channel.block("low on memory");
-                channel.pump({.deadline = std::chrono::steady_clock::now()});
+                channel.pump({.deadline = run.cluster.clock.now()});
                 throw amqp::Failure(amqp::FailureKind::timed_out, "no answer to basic.qos in time");
             }
         };
