@@ -62,8 +62,8 @@ std::vector<Variant> varied(std::vector<Variant> const& variants, std::vector<st
 std::string set_queue_type(Variant& variant, std::string const& value)
 {
     std::vector<std::string> words;
-    for (auto const type :
-         {workload::QueueType::quorum, workload::QueueType::classic, workload::QueueType::mirrored, workload::QueueType::stream}) {
+    for (auto const type : {workload::QueueType::quorum, workload::QueueType::classic, workload::QueueType::mirrored,
+                            workload::QueueType::stream}) {
         words.emplace_back(to_string(type));
         if (value == words.back()) {
             variant.load.queue.type = type;
@@ -106,9 +106,9 @@ std::vector<Variant> variants_of(CompareOptions const& options)
     variants = varied(variants, types, set_queue_type);
     variants = varied(variants, options.windows, set_window);
     if (variants.size() < 2) {
-        throw Error(
-            ExitCode::usage, "nothing to compare",
-            "Give at least two of a kind: --queue-types quorum,classic, --windows 100,1000 or --contexts old,new.");
+        throw Error(ExitCode::usage, "nothing to compare",
+                    "Give at least two values in one option: --queue-types quorum,classic, --windows 100,1000 or "
+                    "--contexts old,new.");
     }
     for (auto const& variant : variants) {
         check(variant.load);

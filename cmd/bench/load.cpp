@@ -188,7 +188,7 @@ void check(BenchLoadOptions const& options)
         throw Error(ExitCode::usage, "--ramp: no rate to increase", "Add one, such as --rate 0..50000");
     }
     if (options.agents > std::max(options.producers, std::min(options.consumers, options.queue.count))) {
-        throw Error(ExitCode::usage, fmt::format("--agents {}: some would have nothing to do", options.agents),
+        throw Error(ExitCode::usage, fmt::format("--agents {}: some agents would have nothing to do", options.agents),
                     fmt::format("Give each agent a producer (--producers {0}), or a queue to read (--consumers {0} "
                                 "--queues {0}), or both.",
                                 options.agents));

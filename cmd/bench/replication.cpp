@@ -47,7 +47,7 @@ void measure(Context& context, ReplicationOptions const& options, workload::Targ
 {
     bool const quorum = options.type == workload::QueueType::quorum;
     workload::Queues const queues(target, {.type = quorum ? workload::QueueType::quorum : workload::QueueType::classic,
-                                        .members = quorum ? std::optional(1) : std::nullopt});
+                                           .members = quorum ? std::optional(1) : std::nullopt});
     auto const& queue = queues.names().front();
     auto const runner = make_runner(context);
     workload::NewReplica replica(context, *runner, {.type = options.type, .queue = queue, .deadline = target.deadline});
@@ -118,9 +118,10 @@ void add_bench_replication(Command bench)
                      "message size in bytes: 100, 16,1KiB,64KiB in turn, or 100..4KiB at random (default 1kB)");
     command.add_number("--rounds", options->rounds, {.low = 1, .high = 1000},
                        "number of runs, each with a new queue (default 3)");
-    command.set_examples({{"rmqha bench replication", "copy 100,000 messages of 1 kB in a quorum queue, three times"},
-                          {"rmqha bench replication --depth 1000000 --size 10kB --rounds 1",
-                           "estimate the time for a large queue after replacing a node"}});
+    command.set_examples(
+        {{"rmqha bench replication", "replicate 100,000 messages of 1 kB in a quorum queue, three times"},
+         {"rmqha bench replication --depth 1000000 --size 10kB --rounds 1",
+          "estimate the time for a large queue after replacing a node"}});
     command.set_action(Effect::changes, replicate, options);
 }
 

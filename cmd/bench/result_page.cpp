@@ -47,11 +47,12 @@ std::vector<std::string> bench_remarks(bench::Result const& result)
     std::vector<std::string> remarks;
     auto const& totals = result.totals;
     if (result.knee) {
-        remarks.push_back(*result.knee > 0 ? fmt::format("the cluster kept up to {}", per_second(*result.knee))
-                                           : "the cluster fell behind from the start");
+        remarks.push_back(*result.knee > 0
+                              ? fmt::format("the cluster kept up with rates up to {}", per_second(*result.knee))
+                              : "the cluster fell behind from the start");
     }
     if (result.overall != totals) {
-        remarks.push_back(fmt::format("including warm-up and end: {} published, {} confirmed, {} consumed",
+        remarks.push_back(fmt::format("including warm-up and wind-down: {} published, {} confirmed, {} consumed",
                                       format_count(result.overall.published), format_count(result.overall.confirmed),
                                       format_count(result.overall.consumed)));
     }
@@ -74,9 +75,8 @@ std::vector<std::string> bench_remarks(bench::Result const& result)
     }
     constexpr int k_telling = 20; // of a latency's parts: a smaller one changes nothing
     if (k_telling * result.clock_error > result.consume_latency.percentile(0.5) && !result.consume_latency.empty()) {
-        remarks.push_back(
-            fmt::format("latency until consumed is accurate only to {}, because the agents' clocks differ",
-                        format_latency(result.clock_error)));
+        remarks.push_back(fmt::format("end-to-end latency is accurate only to {}, because the agents' clocks differ",
+                                      format_latency(result.clock_error)));
     }
     if (result.reconnects > 0) {
         remarks.push_back(fmt::format("reconnects: {}", result.reconnects));

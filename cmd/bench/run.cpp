@@ -72,7 +72,7 @@ public:
         if (m_file.is_open() && m_file) {
             m_file << bench::csv_line(interval) << std::flush;
             if (!m_file) {
-                m_console.warn(fmt::format("\"{}\": cannot write any more; the run continues", m_path));
+                m_console.warn(fmt::format("\"{}\": writing failed; the run continues", m_path));
             }
         }
     }
@@ -81,7 +81,7 @@ public:
     {
         if (!m_file) {
             throw Error(ExitCode::unavailable, fmt::format("\"{}\": cannot write", m_path),
-                        "Check that the folder exists, that you may write to it, and that the disk is not full.");
+                        "Check that the directory exists, that you may write to it, and that the disk is not full.");
         }
     }
 
@@ -164,7 +164,10 @@ void add_bench_run(Command bench)
     auto const baseline =
         verdict.add_text("--baseline", options->baseline, "FILE",
                          "exit with 1 if the result is worse than this earlier one, saved with --format json");
-    verdict.add_percent("--tolerance", options->tolerance, "how much worse it may be (default 10%)").needs(baseline);
+    verdict
+        .add_percent("--tolerance", options->tolerance,
+                     "how much worse than the baseline the result may be (default 10%)")
+        .needs(baseline);
     verdict.add_text("--csv", options->csv, "FILE", "also write a line for each second to this file");
     verdict.add_text("--report", options->report, "FILE", "write a report with charts to this HTML file");
     sub.set_examples({{"rmqha bench run", "one producer and one consumer on a quorum queue, as fast as possible"},

@@ -80,7 +80,8 @@ private:
 std::vector<std::string> grown(workload::UsageSampler const& usage, double growth_max)
 {
     auto grown = bench::grown_memory(usage.usages(), growth_max);
-    if (std::ranges::all_of(usage.usages(), [](auto const& one) { return one.who == workload::UsageSampler::k_client; })) {
+    if (std::ranges::all_of(usage.usages(),
+                            [](auto const& one) { return one.who == workload::UsageSampler::k_client; })) {
         grown.push_back(fmt::format("memory use of the nodes is not known: {}",
                                     usage.problem().empty() ? "the run was too short" : usage.problem()));
     }
@@ -109,9 +110,9 @@ ExitCode stress(Context& context, StressOptions const& options)
     }
     auto const kinds = named_faults(options.faults);
     auto& console = context.console;
-    if (!kinds.empty() && !may_break(context, fmt::format("break nodes of the cluster, every {}",
+    if (!kinds.empty() && !may_break(context, fmt::format("break a node of the cluster every {}",
                                                           base::format_duration(options.fault_every)))) {
-        console.note("nothing was broken");
+        console.note("no fault was injected");
         return ExitCode::no;
     }
     StressReport report;

@@ -15,9 +15,10 @@ void add_alert_options(Command command, alerts::Receivers& options)
     auto const alerts = command.under("Alerts");
     alerts.add_text("--alertmanager", options.alertmanagers, "URL",
                     "send firing and resolved alerts to this Alertmanager; repeat for each member of a cluster");
-    alerts.add_text("--alertmanager-cacert", options.cacert, "FILE", "trusted CA certificates for its https URL, PEM");
+    alerts.add_text("--alertmanager-cacert", options.cacert, "FILE",
+                    "trusted CA certificates for an https Alertmanager, PEM");
     alerts.add_text("--alertmanager-token-file", options.token_file, "FILE",
-                    "file with the bearer token for it; read each time");
+                    "file with the Alertmanager's bearer token; read each time it is used");
     alerts.add_duration("--alert-lifetime", options.lifetime,
                         "an alert expires when it is not sent again within this time (default 5m)");
     alerts.add_text("--exec", options.commands, "COMMAND",

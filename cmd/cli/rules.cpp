@@ -20,7 +20,7 @@ void add_rule_options(Command command, RuleOptions& options)
     thresholds.add_number("--descriptor-usage-max", defaults.descriptors_max, {1, 100},
                           "file descriptors or sockets in use, in percent (default 85)");
     thresholds.add_levels("--queue-backlog-max", options.queue_backlog_max, config::k_count_levels,
-                          "most messages in a queue (default 1000)");
+                          "maximum number of messages in a queue (default 1000)");
     thresholds.add_levels("--certificate-days-min", options.certificate_days_min, config::k_days_left_levels,
                           "days until a certificate expires; two values set warning and critical (default 30,7)");
     thresholds.add_number(
@@ -29,22 +29,21 @@ void add_rule_options(Command command, RuleOptions& options)
     thresholds.add_duration("--end-to-end-max", defaults.end_to_end_max,
                             "longest round trip of the --end-to-end test message (default 1s)");
     thresholds.add_number("--replicas", defaults.replicas, {1, 100},
-                          "fewest replicas of a durable queue (default: not checked)");
+                          "minimum number of replicas of a durable queue (default: not checked)");
     auto& clients = defaults.clients;
     thresholds.add_number("--client-connections-max", clients.connections, {0, INT64_MAX},
-                          "most connections of one user from one address (default 1000)");
+                          "maximum connections of one user from one address (default 1000)");
     thresholds.add_number("--connection-channels-max", clients.channels, {0, INT64_MAX},
-                          "most channels on one connection (default 200)");
+                          "maximum channels on one connection (default 200)");
     thresholds.add_number("--connection-churn-max", clients.opened, {0, INT64_MAX},
-                          "most new connections per second, of all clients together (default 100)");
-    thresholds.add_number(
-        "--redelivery-max", clients.redelivered, {1, 100},
-        "percentage of deliveries that may be repeats (default 50); under 10 per second are always fine");
+                          "maximum new connections per second, over all clients (default 100)");
+    thresholds.add_number("--redelivery-max", clients.redelivered, {1, 100},
+                          "maximum percentage of redeliveries (default 50); under 10 per second are never reported");
     thresholds.add_number("--unroutable-max", clients.unroutable, {0, INT64_MAX},
-                          "most messages per second that reach no queue (default: not checked)");
-    thresholds.add_number(
-        "--leader-skew-max", defaults.leaders_skew_max, {0, 1'000'000},
-        "percentage by which a node may exceed its share of leaders (default 50); up to 9 extra are always fine");
+                          "maximum unroutable messages per second (default: not checked)");
+    thresholds.add_number("--leader-skew-max", defaults.leaders_skew_max, {0, 1'000'000},
+                          "percentage by which a node may exceed its share of leaders (default 50); up to 9 extra "
+                          "leaders are never reported");
 }
 
 void refuse_end_to_end_in_dry_run(Context const& context, bool end_to_end)

@@ -159,9 +159,9 @@ private:
                 fmt::format("{} contains a password and other users can read it; set its mode to 0600", context->path));
         }
         if (!settings().password_command.empty() && writable_by_others(context->path)) {
-            console.warn(fmt::format(
-                "{} sets password_command, a command to run, and other users can change it; set its mode to 0600",
-                context->path));
+            console.warn(fmt::format("{} sets password_command, which rmqha runs, and other users can write to the "
+                                     "file; set its mode to 0600",
+                                     context->path));
         }
     }
 

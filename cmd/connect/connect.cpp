@@ -302,7 +302,7 @@ void add_connect(Command root)
          {"rmqha connect --strategy weighted_round_robin --count 160", "show how a strategy spreads connections"},
          {"rmqha connect --pool 30 --hold 10m", "watch connections during maintenance"},
          {"u=$(rmqha connect --print uri); amqp-get --url=\"${u/@/:$PASS@}\" -q jobs",
-          "pass a node that answers to another tool"}});
+          "give another tool the address of a working node"}});
     sub.set_action(Effect::reads, connect, options);
 }
 

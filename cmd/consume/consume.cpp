@@ -222,8 +222,8 @@ void add_command_options(Command sub, ConsumeOptions& options, Option command)
 {
     sub.add_choice("--on-failure", options.command.on_failure,
                    {{"stop", OnFailure::stop}, {"requeue", OnFailure::requeue}, {"reject", OnFailure::reject}},
-                   "when COMMAND fails: stop and leave the message in the queue (default), requeue it and retry after "
-                   "a growing pause, or reject it: dead-letter or drop")
+                   "when COMMAND fails: stop (the default; the message stays in the queue), requeue (retry after a "
+                   "growing pause) or reject (dead-letter or drop the message)")
         .needs(command);
     sub.add_number("--parallel", options.command.parallel, {.low = 1, .high = 1000},
                    "number of COMMANDs to run at once, 1 to 1000 (default 1)")
@@ -251,7 +251,7 @@ void add_receiving_options(Command sub, ConsumeOptions& options, Option command)
     add_accept(sub, options.accepted).needs(peek);
     sub.add_text("--offset", options.offset, "OFFSET",
                  "where to start in a stream: first, last, next (default), an offset, an age such as 1h, or a time; "
-                 "after a failover it continues where it was")
+                 "after a failover, reading resumes where it stopped")
         .excludes(peek);
     sub.add_flag("--auto-ack", options.consume.auto_ack,
                  "do not acknowledge; messages in flight are lost when a connection breaks")

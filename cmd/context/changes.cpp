@@ -88,7 +88,7 @@ void refuse_two_clusters(ContextEntry const& changed, Values const& changes)
     if (one_changes && values.contains("node") && values.contains("uri")) {
         auto const* const other = changes.contains("node") ? "uri" : "node";
         throw Error(ExitCode::usage,
-                    fmt::format("context \"{}\": its {} would still name other nodes", changed.name, other),
+                    fmt::format("context \"{}\": its {} setting would still point to other nodes", changed.name, other),
                     fmt::format("Remove it with {}= in the same command.", other));
     }
 }

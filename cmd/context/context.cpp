@@ -249,7 +249,7 @@ struct ContextOptions {
 void add_context(Command root)
 {
     auto const options = std::make_shared<ContextOptions>();
-    auto const context = root.add_command("context", "Name clusters, and choose the default one for commands");
+    auto const context = root.add_command("context", "Save clusters under names, and choose the default one");
 
     auto const lister =
         context.add_command("list", "List all contexts, from the configuration files and local clusters");

@@ -91,7 +91,7 @@ void add_monitor_audit(Command monitor)
         {{"rmqha monitor audit", "exits 0 if all rules pass, 1 if not, 3 if some could not be checked"},
          {"rmqha monitor audit --skip AUDIT-NODES-EVEN --skip AUDIT-LENGTH-LIMIT", "skip two rules"},
          {"rabbitmqctl environment --formatter json | rmqha monitor audit --environment -",
-          "include settings that only a node's own tools report"}});
+          "include settings that only rabbitmqctl reports"}});
     command.set_action(Effect::reads, run, options);
 }
 

@@ -196,7 +196,7 @@ void write_textfile(CheckOptions const& options, Report& report)
             base::fail(ExitCode::unavailable, "cannot write {}: not a regular file", path.string());
         }
         if (path.has_parent_path() && !fs::is_directory(path.parent_path(), ignored)) {
-            base::fail(ExitCode::unavailable, "cannot write {}: no such folder", path.string());
+            base::fail(ExitCode::unavailable, "cannot write {}: no such directory", path.string());
         }
         base::write_file(path, health::prometheus_text(report), 0644);
     } catch (Error const& error) {
@@ -294,7 +294,7 @@ void add_monitor_check(Command monitor)
          {"rmqha monitor check --textfile /var/lib/node_exporter/rmqha.prom",
           "write metrics for Prometheus, from cron"},
          {"rmqha monitor check --state-file ~/.rmqha.json --for 3 --changes-only",
-          "mail from cron: after three runs with a problem, and when it is resolved"}});
+          "from cron: report a problem after three runs, and again when it is resolved"}});
     command.set_action(Effect::plans, [options](Context& context) { return check(context, *options); });
     command.set_failed(
         [options](output::Console& console, Error const& error) { return failed(console, error, *options); });

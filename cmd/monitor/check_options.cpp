@@ -99,11 +99,11 @@ void check(CheckOptions const& options)
     if (!options.rules.defaults.replica_lag_max &&
         std::find(names.begin(), names.end(), "REPLICA-LAGGING") != names.end()) {
         throw Error(ExitCode::usage, "REPLICA-LAGGING: no limit to compare with",
-                    "Add --replica-lag-max, the log entries that a member may lag.");
+                    "Add --replica-lag-max, the number of log entries by which a member may lag.");
     }
     if (options.state_file.empty() && options.mirror_sync_delay_max) {
         throw Error(ExitCode::usage, "--mirror-sync-delay-max: cannot measure the time",
-                    "Add --state-file, to remember since when mirrors have been unsynchronised.");
+                    "Add --state-file, to remember when mirrors became unsynchronised.");
     }
 }
 

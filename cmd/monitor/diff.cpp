@@ -109,7 +109,7 @@ void add_monitor_diff(Command monitor)
                   "file written by rmqha monitor record, or monitor status --format json")
         .required();
     command.add_text("after", options->after, "FILE",
-                     "second file to compare with; without it and --to, compare with the cluster now");
+                     "second file to compare with (default: the live cluster, unless --to is given)");
     command.add_text("--from", options->from, "WHEN",
                      "snapshot of the first file: first, last, a position (2, -2), a time or an age (2h); default "
                      "last, or first if only --to is given");
@@ -118,7 +118,8 @@ void add_monitor_diff(Command monitor)
     command.set_examples(
         {{"rmqha monitor diff prod.ndjson", "changes since the last snapshot; exits 0 if there are none, 1 if some"},
          {"rmqha monitor diff prod.ndjson --from 2h", "changes within the last two hours"},
-         {"rmqha monitor diff drill.ndjson --from first --to last", "what a drill left changed"},
+         {"rmqha monitor diff drill.ndjson --from first --to last",
+          "differences between the start and the end of a drill"},
          {"rmqha monitor diff before.json after.json --format json", "compare two saved reports of monitor status"}});
     command.set_action(Effect::reads, diff, options);
 }

@@ -57,7 +57,7 @@ private:
         auto const reason = why ? std::string(why->what()) : std::string();
         if (reason != m_reason) {
             reason.empty() ? m_context.console.note("the cluster is reachable again")
-                           : m_context.console.warn("recorded without all data: " + reason);
+                           : m_context.console.warn("recorded with data missing: " + reason);
             m_reason = reason;
         }
         auto const line = recording::to_line(moment);

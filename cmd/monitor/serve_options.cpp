@@ -20,9 +20,9 @@ using base::ExitCode;
 void add_serve_options(Command command, ServeOptions& options)
 {
     command.add_text("--listen", options.listen, "ADDRESS:PORT", "address for HTTP (default 127.0.0.1:15693)");
-    command.add_text(
-        "--agent-listen", options.agent_listen, "ADDRESS:PORT[=NODE]",
-        "address for HAProxy agent checks, about the node named by agent-send, or always about NODE; repeat for more");
+    command.add_text("--agent-listen", options.agent_listen, "ADDRESS:PORT[=NODE]",
+                     "address for HAProxy agent checks; reports on NODE if given, otherwise on the node named by "
+                     "agent-send; repeat for more");
     command.add_duration("--interval", options.interval,
                          "time between checks of the cluster (default 15s, at least 1s)");
     command.add_number("--top-queues", options.top_queues, {0, 1000},

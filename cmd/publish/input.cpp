@@ -33,7 +33,7 @@ void add_property_options(Command properties, PublishInput& input)
     properties.add_text(
         "-H,--header", input.headers, "HEADER",
         "header, NAME=VALUE or NAME:TYPE=VALUE (string, int, double, bool, timestamp); repeat for more");
-    properties.add_flag("--transient", input.transient, "send transient messages, which a node restart loses");
+    properties.add_flag("--transient", input.transient, "send transient messages, which are lost when a node restarts");
     add("--content-type", input.content_type, "MIME type of the body");
     add("--content-encoding", input.content_encoding, "encoding of the body, such as gzip");
     add("--correlation-id", input.correlation_id, "correlation ID");
@@ -105,8 +105,7 @@ std::unique_ptr<messaging::Source> open_records(PublishInput const& input, messa
     messaging::LineSourceOptions options{.limit = limit};
     if (!input.ndjson) { // to JSON it makes no difference
         options.tell_form = [warn](std::string const& left_out) {
-            warn(
-                fmt::format("the input has {}: sending plain UTF-8 text without it; --raw sends every byte", left_out));
+            warn(fmt::format("the input has {}: converting to plain UTF-8 lines; --raw sends every byte", left_out));
         };
     }
     return messaging::make_line_source(open_input(input.file), std::move(prototype), std::move(options));

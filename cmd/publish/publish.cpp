@@ -97,8 +97,8 @@ std::string hint_for(PublishOptions const& options, bool kept)
     if (kept) {
         return fmt::format("Send them again with: rmqha publish --ndjson --file \"{}\"", *options.failed);
     }
-    return options.checkpoint && !options.failed ? "Run the same command again to continue with the first of them. To "
-                                                   "continue after them, add --failed FILE."
+    return options.checkpoint && !options.failed ? "Run the same command again to resume at the first failed message. "
+                                                   "To skip failed messages, add --failed FILE."
                                                  : "";
 }
 
@@ -139,7 +139,7 @@ base::ExitCode publish(Context& context, PublishOptions const& options)
         publishing.before = checkpoint->record().position.messages;
         if (publishing.before > 0 && source->at_end()) {
             checkpoint->save(true);
-            console.note(fmt::format("nothing left to publish: according to \"{}\", all of the input is done",
+            console.note(fmt::format("nothing left to publish: according to \"{}\", the whole input has been processed",
                                      *options.checkpoint));
             show(context, {.before = publishing.before});
             return base::ExitCode::ok;

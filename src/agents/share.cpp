@@ -125,7 +125,7 @@ void Share::obey(Letter const& letter)
 void Share::miss_run(char const* how)
 {
     if (std::ranges::any_of(m_charges, [](auto const& charge) { return charge.worker != nullptr; })) {
-        throw Error(ExitCode::unavailable, fmt::format("the run {}: stopping its load", how));
+        throw Error(ExitCode::unavailable, fmt::format("the coordinating \"bench run\" {}: stopping the load", how));
     }
     m_over = true;
 }

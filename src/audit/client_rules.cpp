@@ -110,8 +110,9 @@ Findings heartbeat_off(Facts const& facts)
                                         "set the client's heartbeat to 10 to 60 seconds, not 0"));
     }
     if (!unknown.empty()) {
-        findings.push_back(unknown.finding(k_code, Severity::unknown, "the broker does not report its heartbeat",
-                                           "try again: for new connections it is reported after some seconds"));
+        findings.push_back(
+            unknown.finding(k_code, Severity::unknown, "the broker does not report its heartbeat",
+                            "try again: the heartbeat of a new connection is reported after a few seconds"));
     }
     return findings;
 }
@@ -157,8 +158,8 @@ Findings prefetch_unlimited(Facts const& facts)
     if (!seen.empty()) {
         findings.push_back(
             seen.finding(k_code, Severity::warning,
-                         fmt::format("more than {} messages, and {} without a prefetch limit: the broker pushes all of "
-                                     "them to it, and redelivers them if it is lost",
+                         fmt::format("more than {} messages, and {} without a prefetch limit: the broker pushes all "
+                                     "messages to such a consumer, and redelivers them if it disconnects",
                                      base::format_count(facts.deep), base::counted(consumers, "consumer")),
                          "set a prefetch (basic.qos) of 10 to 300 in the client"));
     }

@@ -33,7 +33,7 @@ Findings single_node(Facts const& facts)
              Severity::warning,
              {"cluster"},
              1,
-             "single node: if it fails, nothing works",
+             "single node: any failure is a full outage",
              "add two nodes; on each, run rabbitmqctl join_cluster"}};
 }
 
@@ -75,7 +75,7 @@ Findings partition_ignored(Facts const& facts)
         }
     }
     if (!told) {
-        return {skipped(k_code, "not reported over HTTP; read it with a node's own tools", k_environment_remedy)};
+        return {skipped(k_code, "not reported over HTTP; read it with rabbitmqctl on a node", k_environment_remedy)};
     }
     if (ignoring.empty()) {
         return {};
@@ -98,7 +98,7 @@ Findings memory_limit(Facts const& facts)
     constexpr auto* k_code = "AUDIT-MEMORY-LIMIT";
     if (facts.environments.empty()) {
         return {skipped(
-            k_code, "the limit is reported over HTTP, but not the machine's memory; read it with a node's own tools",
+            k_code, "HTTP reports the limit, but not the machine's memory; read the setting with rabbitmqctl on a node",
             k_environment_remedy)};
     }
     Seen high;
@@ -146,7 +146,7 @@ Findings disk_limit(Facts const& facts)
                         "rabbitmq.conf; without a restart: rabbitmqctl set_disk_free_limit mem_relative 1.0"));
     }
     if (!unknown.empty()) {
-        findings.push_back(unknown.finding(k_code, Severity::unknown, "disk figures not known",
+        findings.push_back(unknown.finding(k_code, Severity::unknown, "disk metrics not known",
                                            "see why: rmqha monitor status --explain"));
     }
     return findings;

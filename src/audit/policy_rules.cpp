@@ -92,7 +92,7 @@ Findings ha_mode_all(Facts const& facts)
     }
     return {seen.finding(k_code, Severity::warning,
                          fmt::format("ha-mode all on {} nodes: each publish waits for {} mirrors, and a node that "
-                                     "comes back must copy everything again",
+                                     "comes back must synchronise all messages again",
                                      members, members - 1),
                          remedy)};
 }
@@ -122,8 +122,8 @@ Findings ha_sync(Facts const& facts)
     Findings findings;
     if (!losing.empty()) {
         findings.push_back(losing.finding(k_code, Severity::warning,
-                                          "mirrors are synchronised only manually: one that came back lacks the older "
-                                          "messages, and they are lost if it becomes the leader",
+                                          "mirrors are synchronised only manually: a restarted mirror lacks the older "
+                                          "messages, which are lost if it becomes the leader",
                                           remedy));
     }
     if (!stopping.empty()) {
@@ -153,9 +153,9 @@ Findings mirroring_removed(Facts const& facts)
         if (mirrors(policy)) {
             seen.add(policy_label(policy));
             if (remedy.empty()) {
-                remedy = fmt::format(
-                    "replace its queues with quorum queues (rmqha queue migrate --all --plan), then: {}",
-                    without_mirrors(policy));
+                remedy =
+                    fmt::format("replace its queues with quorum queues (rmqha queue migrate --all --plan), then: {}",
+                                without_mirrors(policy));
             }
         }
     }
@@ -163,7 +163,7 @@ Findings mirroring_removed(Facts const& facts)
         return {};
     }
     return {seen.finding(k_code, Severity::critical,
-                         "has ha-* keys, but this broker does not mirror queues: its queues have a single copy",
+                         "has ha-* keys, but this broker does not mirror queues: its queues have a single replica",
                          remedy)};
 }
 

@@ -290,13 +290,14 @@ Findings leaders_on_one_node(Facts const& facts)
     if (leaders.size() != 1 || led < k_leaders_many || facts.snapshot.running.size() < 2) {
         return {};
     }
-    return {
-        {k_code,
-         Severity::warning,
-         {*leaders.begin()},
-         1,
-         fmt::format("leads all {} replicated queues: it does all the work, and all elect at once when it fails", led),
-         "rmqha queue rebalance"}};
+    return {{k_code,
+             Severity::warning,
+             {*leaders.begin()},
+             1,
+             fmt::format("leads all {} replicated queues: it does all the work, and if it fails they all elect a new "
+                         "leader at once",
+                         led),
+             "rmqha queue rebalance"}};
 }
 
 } // namespace rmqha::audit

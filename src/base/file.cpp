@@ -120,7 +120,7 @@ void make_folders(fs::path const& folder)
     }
     make_folders(folder.parent_path());
     if (::mkdir(folder.c_str(), 0700) != 0 && errno != EEXIST) {
-        fail(ExitCode::unavailable, "cannot create folder {}: {}", folder.string(), reason(errno));
+        fail(ExitCode::unavailable, "cannot create directory {}: {}", folder.string(), reason(errno));
     }
 }
 

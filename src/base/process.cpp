@@ -214,7 +214,8 @@ void allow_open_files(std::uint64_t count)
     if (limit.rlim_cur < count || ::setrlimit(RLIMIT_NOFILE, &limit) != 0) {
         throw Error(ExitCode::unavailable,
                     fmt::format("{} open files needed, but the limit is {} (ulimit -Hn)", count, limit.rlim_max),
-                    "Use fewer, or raise the limit: limits.conf(5), or LimitNOFILE for a service.");
+                    "Use fewer connections or parallel commands, or raise the limit: limits.conf(5), or LimitNOFILE "
+                    "for a service.");
     }
 }
 

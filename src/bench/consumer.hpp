@@ -42,7 +42,7 @@ public:
     void begin() override;
     void lost() override;
     base::TimePoint due() const override;
-    std::string_view useless() const override { return m_cancelled ? "the broker ended its consumer" : ""; }
+    std::string_view useless() const override { return m_cancelled ? "the broker cancelled the consumer" : ""; }
     void unreachable(base::Error const& error) override;
 
     void write_frames(amqp::Buffer& out) override;

@@ -80,11 +80,11 @@ Limiting limit_of(Result const& result, Load const& load, double busy)
     auto const fastest = result.confirm_latency.percentile(0.01);
     auto const median = result.confirm_latency.percentile(0.5);
     if (median <= 2 * fastest) {
-        return {Limit::window, fmt::format("confirms took {}, hardly longer than the fastest: try a larger window; if "
-                                           "only the latency grows, the broker is the limit",
+        return {Limit::window, fmt::format("the median confirm took {}, close to the fastest: try a larger window; if "
+                                           "that only raises the latency, the broker is the limit",
                                            base::format_duration(median))};
     }
-    return {Limit::broker, fmt::format("confirms took {}, the fastest {}: messages waited in the broker",
+    return {Limit::broker, fmt::format("the median confirm took {}, the fastest {}: messages waited in the broker",
                                        base::format_duration(median), base::format_duration(fastest))};
 }
 

@@ -28,8 +28,8 @@ std::size_t parse_body_size(std::string const& text, std::string const& option)
     auto const size = base::parse_size(text);
     if (!size || *size < Stamp::k_size || *size > k_most) {
         throw Error(ExitCode::usage, fmt::format("{}: \"{}\" is not a message size", option, text),
-                    fmt::format("Use {} bytes (for its number and time) to 64MiB: 100 or 4KiB; several in turn: "
-                                "100,4KiB; a range: 100..4KiB.",
+                    fmt::format("Give a size (100, 4KiB), several to use in turn (100,4KiB) or a range (100..4KiB). "
+                                "The minimum is {} bytes, for the sequence number and timestamp; the maximum is 64MiB.",
                                 Stamp::k_size));
     }
     return *size;

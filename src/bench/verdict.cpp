@@ -100,12 +100,12 @@ Assertion parse_assertion(std::string const& text, Vocabulary const& vocabulary)
         std::ranges::find_if(k_signs, [&](auto const& each) { return rest.starts_with(each.text); });
     if (sign == k_signs.end()) {
         throw Error(ExitCode::usage, fmt::format("\"{}\" is not an assertion", text),
-                    "Write a figure, a comparison and a number: p99<20ms, rate>=20000, lost==0.");
+                    "Write a metric, a comparison and a number: p99<20ms, rate>=20000, lost==0.");
     }
     std::string const figure(trimmed(std::string_view(text).substr(0, at)));
     auto const unit = vocabulary.unit_of(figure);
     if (!unit) {
-        throw Error(ExitCode::usage, fmt::format("\"{}\": unknown figure \"{}\"", text, figure),
+        throw Error(ExitCode::usage, fmt::format("\"{}\": unknown metric \"{}\"", text, figure),
                     fmt::format("Use {}{}.{}", fmt::join(vocabulary.names, ", "), vocabulary.more,
                                 base::did_you_mean(figure, vocabulary.names)));
     }
@@ -152,7 +152,7 @@ std::vector<std::string> regressions(Result const& result, Result const& baselin
         }
         auto const now = figure_of(result, name);
         if (!now) {
-            worse.push_back(fmt::format("{}: not measured, and was {} before", name, format_figure(*before)));
+            worse.push_back(fmt::format("{}: not measured; the baseline has {}", name, format_figure(*before)));
             continue;
         }
         auto const more = now->value / before->value - 1;
@@ -165,7 +165,7 @@ std::vector<std::string> regressions(Result const& result, Result const& baselin
     auto const lost_before = figure_of(baseline, "lost");
     auto const before = lost_before ? format_figure(*lost_before) : "an unknown number";
     if (!lost && lost_before) {
-        worse.push_back(fmt::format("lost: not measured, but {} before", before));
+        worse.push_back(fmt::format("lost: not measured; the baseline has {}", before));
     } else if (lost && lost->value > (lost_before ? lost_before->value : 0)) {
         worse.push_back(fmt::format("lost: {} messages, {} before", format_figure(*lost), before));
     }

@@ -54,7 +54,7 @@ NodeScore node_score(NodeFigures const& node, std::optional<base::Duration> best
         auto const best = std::max(Seconds(*best_latency).count(), 1e-3);
         auto const ratio = Seconds(*node.latency).count() / best;
         deduct(proportional(ratio, 1.0, 3.0, 20),
-               fmt::format("login takes {}, the best node's {}", base::format_duration(*node.latency),
+               fmt::format("login takes {}, against {} on the fastest node", base::format_duration(*node.latency),
                            base::format_duration(*best_latency)));
     }
     for (auto const& deduction : result.deductions) {

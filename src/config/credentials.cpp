@@ -50,7 +50,7 @@ std::string read_line(int fd, std::string_view what, base::TimePoint deadline, b
     std::string line;
     while (line.size() < k_longest_line) {
         if (!base::wait_readable(fd, deadline, stop)) {
-            throw Error(ExitCode::timeout, fmt::format("{}: no password in time", what),
+            throw Error(ExitCode::timeout, fmt::format("{}: timed out waiting for the password", what),
                         "Allow more time with --deadline.");
         }
         char letter = 0;
@@ -107,11 +107,12 @@ std::string from_file(Settings const& settings, CredentialSources const& sources
                     "Write the password into its first line.");
     }
     if (sources.warn && base::readable_by_others(path)) {
-        sources.warn(fmt::format("password file {} is open to other users; give it mode 0600", path));
+        sources.warn(fmt::format("password file {} is accessible to other users; set its mode to 0600", path));
     }
     if (sources.warn && (is_blank(password->front()) || is_blank(password->back()))) {
         sources.warn(fmt::format(
-            "password file {}: the password begins or ends with a space, which is used as part of it", path));
+            "password file {}: the password begins or ends with a space; the space counts as part of the password",
+            path));
     }
     return *password;
 }

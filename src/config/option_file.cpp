@@ -15,7 +15,7 @@ std::string read_option_file(std::string const& option, std::string const& path)
     auto content = base::read_file(path);
     if (!content) {
         throw base::Error(base::ExitCode::config, fmt::format("{}: no such file \"{}\"", option, path),
-                          "Give a file that exists and that you may read.");
+                          "Give an existing, readable file.");
     }
     return std::move(*content);
 }

@@ -165,9 +165,11 @@ void read_runner(Merged const& merged, Reader const& read, RunnerSettings& runne
     if (auto const* const kind = merged.find("runner.kind")) {
         static std::vector<std::string> const kinds{"local", "ssh", "docker", "kubectl"};
         if (std::ranges::find(kinds, kind->text()) == kinds.end()) {
-            kind->refuse(fmt::format("\"{}\" must be local, ssh, docker or kubectl", kind->text()),
-                         fmt::format("Use local on the node's host, else what leads there.{}",
-                                     base::did_you_mean(kind->text(), kinds)));
+            kind->refuse(
+                fmt::format("\"{}\" must be local, ssh, docker or kubectl", kind->text()),
+                fmt::format(
+                    "Use local if rmqha runs on the node's host; otherwise name the tool that reaches that host.{}",
+                    base::did_you_mean(kind->text(), kinds)));
         }
         // docker and kubectl are run on this host.
         runner.kind = kind->text() == "ssh" ? RunnerSettings::Kind::ssh : RunnerSettings::Kind::local;

@@ -333,7 +333,7 @@ std::string_view cost_of(FaultKind kind)
     case FaultKind::memory_alarm:
         return "all publishers in the cluster are blocked";
     case FaultKind::command:
-        return "what that command does to the cluster";
+        return "the cluster suffers whatever that command causes";
     default:
         return "its clients lose their connections, and queues without a replica elsewhere are unavailable";
     }

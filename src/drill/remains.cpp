@@ -60,7 +60,7 @@ std::string broken_behind(FaultKind fault, std::string const& node)
 {
     switch (fault) {
     case FaultKind::command:
-        return fmt::format("{} was left as --exec broke it; repair it", node);
+        return fmt::format("{} was left broken by the --exec command; repair it manually", node);
     case FaultKind::restart:
         return fmt::format("{} may still be starting; check rmqha monitor status", node);
     case FaultKind::drain:

@@ -77,7 +77,7 @@ private:
     void mend()
     {
         if (m_broken) {
-            m_observer.progress("repairing; an interrupt waits for this, a second one does not");
+            m_observer.progress("repairing; one interrupt waits for the repair, a second one aborts it");
             m_fault.mend();
             m_observer.broken(false);
             m_broken = false;
@@ -97,8 +97,8 @@ private:
             blocked = blocked || m_load.blocked(i);
         }
         throw base::Error(base::ExitCode::timeout,
-                          blocked ? "an alarm blocks publishers before any fault was injected"
-                                  : "not every publisher can publish before any fault was injected",
+                          blocked ? "an alarm blocks publishers, though no fault has been injected yet"
+                                  : "some publishers cannot publish, though no fault has been injected yet",
                           "Check whether the cluster is healthy: rmqha monitor status");
     }
 

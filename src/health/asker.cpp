@@ -12,7 +12,7 @@ using management::Problem;
 
 http::Fault not_asked(bool any_node, Problem const& nobody)
 {
-    return any_node ? http::Fault{http::FaultKind::timed_out, "ran out of time before asking", {}}
+    return any_node ? http::Fault{http::FaultKind::timed_out, "the deadline passed before the request was sent", {}}
                     : http::Fault{http::FaultKind::refused, nobody.reason, {}};
 }
 

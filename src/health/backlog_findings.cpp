@@ -70,7 +70,7 @@ std::optional<Finding> backlog(Queue const& queue, Rules const& rules)
     if (dead > std::max(ready, held)) {
         remedy = k_take_dead_letters;
     } else if (held > ready) {
-        remedy = "find the consumers that hold them unacknowledged (adding consumers would not help): "
+        remedy = "find the consumers that hold these messages unacknowledged (adding consumers would not help): "
                  "rabbitmqctl list_channels user connection messages_unacknowledged";
     }
     return Finding{.code = "QUEUE-BACKLOG",

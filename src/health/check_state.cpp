@@ -142,7 +142,8 @@ private:
             auto const last = seen.seen == Time{} ? m_state.updated : seen.seen;
             m_result.counting.push_back(
                 {key.first, seen.severity, key.second,
-                 seen.evidence + fmt::format("; as of {}, could not be checked since", base::format_time(last)),
+                 seen.evidence +
+                     fmt::format("; last seen at {}, and could not be checked since then", base::format_time(last)),
                  seen.remedy, seen.cause.empty() ? key.first : seen.cause});
             m_result.since[key] = seen.since;
         }

@@ -76,7 +76,7 @@ void add_uncounted_queues(Snapshot const& snapshot, std::set<std::string> const&
     });
     if (count > 0) {
         out.push_back({unknown.front(), Severity::unknown, "queues",
-                       fmt::format("messages of {} not known: the node is down",
+                       fmt::format("message count of {} not known: the node is down",
                                    base::counted(static_cast<std::uint64_t>(count), "queue")),
                        "rmqha queue list --at-risk", unknown.front()});
         out.back().also = unknown;

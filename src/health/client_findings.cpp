@@ -37,10 +37,10 @@ public:
         }
         if (repeats_itself(totals, m_limits)) {
             add(k_client_redeliveries, *totals.redelivered, m_limits.redelivered,
-                fmt::format("{:.0f} of {:.0f} deliveries per second are repeats (redelivery_max {} %){}",
+                fmt::format("{:.0f} of {:.0f} deliveries per second are redeliveries (redelivery_max {} %){}",
                             *totals.redelivered, *totals.delivered, m_limits.redelivered, most(&Client::redelivered)),
-                "a consumer returns messages that it cannot process: limit that with a delivery limit and a "
-                "dead-letter exchange on its queue");
+                "a consumer returns messages that it cannot process: set a delivery limit and a dead-letter exchange "
+                "on its queue");
         }
         if (m_limits.unroutable && totals.unroutable > static_cast<double>(*m_limits.unroutable)) {
             add(k_client_unroutable, *totals.unroutable, *m_limits.unroutable,

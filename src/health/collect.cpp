@@ -119,8 +119,9 @@ void ask_cluster(Answers& answers, CollectOptions const& options, http::Transpor
     auto const& nodes = answers.nodes;
     auto& cluster = answers.cluster;
     auto const speakers = speakers_of(nodes);
-    auto const nobody =
-        speakers.empty() ? why_nobody(nodes) : Problem{Problem::Kind::silent, "ran out of time before asking"};
+    auto const nobody = speakers.empty()
+                            ? why_nobody(nodes)
+                            : Problem{Problem::Kind::silent, "the deadline passed before the request was sent"};
     // Flags wait for every peer, longer than anybody has time: 10 s on RabbitMQ 4.0, more on 3.10.
     bool const hangs = one_hangs(nodes);
     cluster.flags = hangs ? kept_waiting() : nobody;

@@ -210,10 +210,10 @@ private:
                 fmt::format("rmqha failover recover {} (joins the cluster again, and loses its own data)", name);
             return;
         }
-        found.why = fmt::format("does not see {}, nor the other way round", fmt::join(found.apart, ", "));
+        found.why = fmt::format("does not see {}, and vice versa", fmt::join(found.apart, ", "));
         if (is_on_smallest_side(found.node, found.apart, m_snapshot)) {
-            found.remedy = "check the network between them, then restart the smaller side, which loses the changes "
-                           "made only there: rmqha failover recover --cluster";
+            found.remedy = "check the network between them, then restart the smaller side (changes made only on that "
+                           "side are lost): rmqha failover recover --cluster";
         }
     }
 

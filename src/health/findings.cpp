@@ -38,8 +38,8 @@ public:
         if (m_node.partitions && !m_node.partitions->empty()) {
             add("PARTITION", Severity::critical,
                 fmt::format("partitioned from {}", fmt::join(*m_node.partitions, ", ")),
-                "restart the smaller side, which loses the changes made only there: rmqha failover recover --cluster; "
-                "to give up another side instead, restart its nodes",
+                "restart the smaller side (changes made only on that side are lost): rmqha failover recover --cluster; "
+                "to discard another side's changes instead, restart that side's nodes",
                 "partition");
         }
         listener();

@@ -60,8 +60,9 @@ std::string remedy_for(Problem const* problem, Answers const& answers)
         return "rabbitmq-plugins enable rabbitmq_management rabbitmq_prometheus; if it uses another port: --node "
                "HOST,management=PORT";
     case Problem::Kind::silent:
-        return somebody_hangs(answers) ? "bring back the silent node first: while it hangs, the others answer late"
-                                       : more_time(queues_counted(answers));
+        return somebody_hangs(answers)
+                   ? "bring back the silent node first: while it hangs, the other nodes respond slowly"
+                   : more_time(queues_counted(answers));
     default:
         return {};
     }

@@ -25,7 +25,7 @@ template <typename Value>
 std::string reason_of(management::Answer<Value> const& answer)
 {
     auto const* problem = problem_of(answer);
-    return problem != nullptr ? problem->reason : std::string("its answer has no figures");
+    return problem != nullptr ? problem->reason : std::string("its response contains no metrics");
 }
 
 /// Gathers the nodes that share a gap, so that three nodes without a permission make one line.

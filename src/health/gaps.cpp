@@ -29,21 +29,21 @@ void add_node_gaps(Snapshot const& snapshot, Answers const& answers, std::vector
         if (node.amqp.outcome == Asked::Outcome::denied) {
             shared.add(
                 "NODE-UNREACHABLE", "AMQP login refused: " + node.amqp.reason,
-                fmt::format("give --vhost a vhost that this user may access: rabbitmqctl list_user_permissions {}",
+                fmt::format("set --vhost to a vhost that this user may access: rabbitmqctl list_user_permissions {}",
                             base::shell_word(answers.user)),
                 node);
         }
         if (node.end_to_end && node.end_to_end->asked.outcome == Asked::Outcome::denied) {
             shared.add("END-TO-END", "no permission for the test message: " + node.end_to_end->asked.reason,
-                       fmt::format("let all three permissions match amq.default and rmqha.end-to-end.* too; to see "
-                                   "them: rabbitmqctl list_user_permissions {}",
+                       fmt::format("extend the configure, write and read permissions to amq.default and "
+                                   "rmqha.end-to-end.*; to list them: rabbitmqctl list_user_permissions {}",
                                    base::shell_word(answers.user)),
                        node);
         }
         // It has closed its ports, which is no reason to check plugins or passwords.
         bool const drained = node.state == NodeState::draining;
         auto const remedy = [&](auto const& answer) {
-            return drained ? fmt::format("known again after its maintenance mode: rmqha cluster revive {}",
+            return drained ? fmt::format("take the node out of maintenance mode to check this: rmqha cluster revive {}",
                                          base::shell_word(node.label()))
                            : remedy_for(answer, answers);
         };
@@ -55,13 +55,12 @@ void add_node_gaps(Snapshot const& snapshot, Answers const& answers, std::vector
             if (problem->kind == Problem::Kind::not_supported) {
                 skipped_vhosts = true;
             } else {
-                shared.add("VHOST-DOWN", "vhosts not known: " + problem->reason,
-                           remedy(told.stopped_vhosts), node);
+                shared.add("VHOST-DOWN", "vhosts not known: " + problem->reason, remedy(told.stopped_vhosts), node);
             }
         }
         if (node.amqp.outcome == Asked::Outcome::refused && !node.listening && !drained) {
-            shared.add("LISTENER-MISSING", "listeners not known: " + reason_of(told.listening),
-                       remedy(told.listening), node);
+            shared.add("LISTENER-MISSING", "listeners not known: " + reason_of(told.listening), remedy(told.listening),
+                       node);
         }
         if (!node.memory_alarm) {
             shared.add("ALARM-MEMORY", "alarms not known: " + reason_of(told.alarms), remedy(told.alarms), node);
@@ -139,7 +138,7 @@ void add_client_gap(Answers const& answers, std::vector<Gap>& gaps)
 {
     auto const& totals = answers.cluster.client_totals;
     if (auto const* const problem = totals ? problem_of(*totals) : nullptr) {
-        gaps.push_back({k_client_connections, "clients", "what clients do is not known: " + problem->reason, {}, true});
+        gaps.push_back({k_client_connections, "clients", "client activity not known: " + problem->reason, {}, true});
         gaps.back().also = {k_client_channels, k_client_churn, k_client_redeliveries, k_client_unroutable};
     }
 }
@@ -186,7 +185,7 @@ void add_view_gaps(Snapshot const& snapshot, Answers const& answers, std::vector
     }
     if (up > 1 && views["management"] < 2 && views["metrics"] < 2 && quiet != nullptr) {
         gaps.push_back({"VIEWS-DISAGREE", "cluster",
-                        "fewer than two nodes reported how they see the others: " + reason_of(quiet->nodes),
+                        "fewer than two nodes reported which peers they see: " + reason_of(quiet->nodes),
                         remedy_for(quiet->nodes, answers)});
     }
 }

@@ -178,7 +178,7 @@ void add_queues(Exposition& out, Snapshot const& snapshot, std::size_t most)
         out.family("messages", "gauge", "Messages in all queues and streams, ready and unacknowledged.");
         out.sample(messages);
         out.family("other_queues_messages", "gauge",
-                   "Messages in all queues and streams without samples of their own.");
+                   "Messages in the queues and streams that have no per-queue metrics.");
         out.sample(messages - of_longest);
     }
     out.family("queue_messages", "gauge", "Messages of the longest queues and streams.");

@@ -200,7 +200,7 @@ private:
         if (mirrored &&
             std::none_of(synchronised.begin(), synchronised.end(), [&](auto const& m) { return runs(m); })) {
             add("QUEUE-CRITICAL", Severity::warning,
-                fmt::format("no synchronised mirror: {} holds the only copy", m_queue.leader),
+                fmt::format("no synchronised mirror: {} holds the only replica", m_queue.leader),
                 m_queue.mirrors->empty() ? "add nodes for its mirrors, or bring failed ones back"
                                          : command("rmqha queue", "sync"));
         }
@@ -221,7 +221,7 @@ private:
         } else if (m_queue.mirrors) {
             remedy = bring_back("add a node; RabbitMQ then adds the mirror itself");
         }
-        measure(add("QUEUE-UNDER-REPLICATED", Severity::warning, fmt::format("{} of {} copies", have, wanted),
+        measure(add("QUEUE-UNDER-REPLICATED", Severity::warning, fmt::format("{} of {} replicas", have, wanted),
                     std::move(remedy)),
                 have, static_cast<std::size_t>(wanted), "replicas");
     }

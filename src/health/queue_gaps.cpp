@@ -20,7 +20,7 @@ void add_policy_gaps(Snapshot const& snapshot, Answers const& answers, std::vect
     auto const& policies = answers.cluster.policies;
     if (problem_of(policies) != nullptr && snapshot.queues) {
         gaps.push_back({"QUEUE-UNDER-REPLICATED", "queues",
-                        "number of copies set by policies not known: " + reason_of(policies),
+                        "number of replicas set by policies not known: " + reason_of(policies),
                         remedy_for(policies, answers)});
     }
 }
@@ -102,7 +102,7 @@ void add_depth_gap(Snapshot const& snapshot, Answers const& answers, std::vector
     gaps.push_back(
         {"QUEUE-BACKLOG", "queues",
          fmt::format("messages and consumers of {} of {} queues not known: {}", unknown, snapshot.queues->size(),
-                     statistics ? reason_of(*statistics) : "the nodes that lead them were not asked"),
+                     statistics ? reason_of(*statistics) : "the nodes of their leaders were not queried"),
          statistics ? remedy_for(*statistics, answers) : "add these nodes with --node"});
 }
 
@@ -110,10 +110,10 @@ void add_dead_letter_gap(Snapshot const& snapshot, Answers const& answers, std::
 {
     for (Queue const& queue : *snapshot.queues) {
         if (auto const* const problem = queue.dead_letters ? problem_of(*queue.dead_letters) : nullptr) {
-            gaps.push_back(
-                {k_dead_letters, "queues",
-                 fmt::format("not known whether dead letters fill {}: {}", queue_label(queue), problem->reason),
-                 remedy_for(problem, answers)});
+            gaps.push_back({k_dead_letters, "queues",
+                            fmt::format("cannot check whether dead letters are filling {}: {}", queue_label(queue),
+                                        problem->reason),
+                            remedy_for(problem, answers)});
             return;
         }
     }
@@ -146,7 +146,7 @@ void add_list_gaps(Snapshot const& snapshot, Answers const& answers, std::vector
     }
     if (auto const* const problem = problem_of(cluster.hidden_vhosts)) {
         gaps.push_back({"QUEUE-DOWN", "queues",
-                        "not known whether queues are hidden from this user: " + problem->reason,
+                        "cannot check whether queues are hidden from this user: " + problem->reason,
                         remedy_for(cluster.hidden_vhosts, answers)});
         gaps.back().partial = true;
     } else if (auto const& hidden = *value_of(cluster.hidden_vhosts); !hidden.empty()) {

@@ -42,7 +42,7 @@ std::optional<Finding> unreadable(Queue const& stream, Snapshot const& snapshot)
         .code = "QUEUE-DOWN",
         .severity = Severity::critical,
         .object = queue_label(stream),
-        .evidence = fmt::format("nobody can consume: all its replicas are on nodes {} ({})",
+        .evidence = fmt::format("cannot be consumed from: all its replicas are on nodes {} ({})",
                                 all_drained ? "in maintenance mode" : "that accept no client connections",
                                 fmt::join(replicas, ", ")),
         .remedy = fmt::format("{}: rmqha cluster revive {}",

@@ -66,12 +66,14 @@ std::string forced_boot(Case const& the_case, std::string const& node)
 {
     auto const release = the_case.release_of(node);
     if (release && *release >= 403) {
-        return fmt::format("rabbitmqctl force_standalone_khepri_boot on {}, on one node only, while it waits", node);
+        return fmt::format(
+            "rabbitmqctl force_standalone_khepri_boot on {} (on one node only, while that node is waiting to boot)",
+            node);
     }
     auto const text = fmt::format("rabbitmqctl force_boot on {}", node);
-    return release && *release < 400
-               ? text
-               : text + " (with Khepri, rabbitmqctl force_standalone_khepri_boot, on one node only, while it waits)";
+    return release && *release < 400 ? text
+                                     : text + " (with Khepri, rabbitmqctl force_standalone_khepri_boot, on one node "
+                                              "only, while that node is waiting to boot)";
 }
 
 /// When others removed the node from the cluster, before `time`; nothing when they did not.
@@ -92,9 +94,10 @@ Causes database_corrupt(Case const& the_case)
     return by_node(the_case, {Kind::database_corrupt}, "DATABASE-CORRUPT",
                    [&](Cause& cause, std::string const& node, auto const& /*episodes*/) {
                        cause.summary = fmt::format("{} cannot read its own database", node);
-                       cause.remedy = fmt::format("if the other nodes are healthy, replace its data with theirs: rmqha "
-                                                  "failover recover {}; else restore its data directory from a backup",
-                                                  node);
+                       cause.remedy =
+                           fmt::format("if the other nodes are healthy, replace its data with theirs: rmqha failover "
+                                       "recover {}; otherwise restore its data directory from a backup",
+                                       node);
                        add_outcome(the_case, cause, node);
                    });
 }
@@ -267,20 +270,21 @@ Causes peers_missing(Case const& the_case)
                 cause.code = "CLUSTER-DISAGREES"; // a member of Khepri is not told that it is none any more
                 cause.summary = fmt::format("{} waits for a cluster that it was removed from", node);
                 cause.evidence.insert(cause.evidence.begin(), evidence_of(the_case, *removed));
-                cause.remedy = fmt::format(
-                    "let it join again as a new node: rmqha failover recover {} (what only this node had is lost)",
-                    node);
+                cause.remedy = fmt::format("let it join again as a new node: rmqha failover recover {} (data that "
+                                           "exists only on this node is lost)",
+                                           node);
                 return;
             }
             cause.certainty = gave_up ? Certainty::certain : Certainty::probable;
             cause.summary = fmt::format(
-                "{} {} for nodes of its cluster that are down: those that stopped after it have the data it needs",
-                node, gave_up ? "gave up waiting" : "waits");
+                "{} {} for nodes of its cluster that are down: it needs the data of the nodes that stopped later", node,
+                gave_up ? "gave up waiting" : "waits");
             cause.remedy =
                 ready != nullptr
-                    ? std::string("none: it is running again. Next time, start the node that stopped last first")
-                    : fmt::format("start all nodes, the one that stopped last first: rmqha failover recover --cluster. "
-                                  "Only if the others are lost for good: {}",
+                    ? std::string(
+                          "no action: it is running again. Next time, start the nodes in the reverse order of stopping")
+                    : fmt::format("start all nodes, beginning with the one that stopped last: rmqha failover recover "
+                                  "--cluster. Only if the others are lost for good: {}",
                                   forced_boot(the_case, node));
             add_outcome(the_case, cause, node);
         });
@@ -309,9 +313,9 @@ Causes boot_failed(Case const& the_case)
     for (auto const& [node, episodes] : nodes) {
         auto cause = cause_of(the_case, "BOOT-FAILED", Certainty::certain, episodes);
         cause.summary = fmt::format("{} failed to boot: {}", node, episodes.back()->detail);
-        cause.remedy =
-            fmt::format("check its log around {}; suspect recent changes of settings, plugins or release first",
-                        moment_text(episodes.back()->last));
+        cause.remedy = fmt::format(
+            "check its log around {}; the likeliest cause is a recent change of settings, plugins or release",
+            moment_text(episodes.back()->last));
         add_outcome(the_case, cause, node);
         causes.push_back(std::move(cause));
     }

@@ -119,7 +119,8 @@ Causes handshakes_unfinished(Case const& the_case)
     return many(the_case, Kind::handshake_timeout, "HANDSHAKES-UNFINISHED",
                 "a client connected but did not log in in time: a health check that only opens the port, a client with "
                 "another protocol, or an overloaded node",
-                "find out who uses the addresses; let health checks speak AMQP, or point them at rmqha monitor serve");
+                "find out which clients use these addresses; have health checks use AMQP, or point them at rmqha "
+                "monitor serve");
 }
 
 Causes logins_refused(Case const& the_case)

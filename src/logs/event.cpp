@@ -29,7 +29,7 @@ constexpr std::array k_rows{
         "partitioned from {0}, found when a node started"},
     Row{Kind::partial_partition, {"partial-partition", critical, node}, "partial partition: {0} {1}"},
     Row{Kind::link_cut, {"link-cut", warning, node}, "connection to {0} dropped to prevent overlapping partitions"},
-    Row{Kind::minority_pause, {"minority-pause", critical, nothing}, "stops serving: in the minority"},
+    Row{Kind::minority_pause, {"minority-pause", critical, nothing}, "stops serving: it is in a minority"},
     Row{Kind::heal_decision, {"autoheal-decision", warning, nothing}, "autoheal decision: {1}"},
     Row{Kind::heal_restart, {"autoheal-restart", critical, nothing}, "restarts for autoheal; winner {1}"},
     Row{Kind::heal_end, {"autoheal-end", info, nothing}, "autoheal finished"},

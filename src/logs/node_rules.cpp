@@ -75,7 +75,8 @@ Causes node_silent(Case const& the_case)
     for (auto const* const loss : the_case.lost(Fate::silent)) {
         Cause cause{.code = "NODE-SILENT", .certainty = Certainty::probable, .first = loss->first, .last = loss->last};
         cause.nodes = {loss->node};
-        cause.summary = fmt::format("{} stopped logging when the others lost it: it died or hangs", loss->node);
+        cause.summary =
+            fmt::format("{} stopped logging when the other nodes lost contact with it: it died or is hung", loss->node);
         cause.evidence = {loss_text(*loss)};
         for (auto const& log : the_case.facts.logs) {
             if (log.node == loss->node && log.last) {
@@ -154,7 +155,7 @@ Causes node_stopped(Case const& the_case)
         for (auto const* const loss : losses) {
             add_evidence(cause, loss_text(*loss));
         }
-        cause.remedy = "none if this was planned; next time, check first: rmqha failover can-stop " + node;
+        cause.remedy = "no action if this was planned; next time, check first: rmqha failover can-stop " + node;
         causes.push_back(std::move(cause));
     }
     return causes;

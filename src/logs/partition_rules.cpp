@@ -68,9 +68,9 @@ Causes node_hung(Case const& the_case)
     for (auto const* const loss : the_case.lost(Fate::hung)) {
         Cause cause{.code = "NODE-HUNG", .certainty = Certainty::probable, .first = loss->first, .last = *loss->woke};
         cause.nodes = {loss->node};
-        cause.summary =
-            fmt::format("{} froze for at least {}: the others lost it at {}, it noticed at {}", loss->node,
-                        span_text(loss->first, *loss->woke), moment_text(loss->first), moment_text(*loss->woke));
+        cause.summary = fmt::format(
+            "{} froze for at least {}: the other nodes lost contact with it at {}, and it noticed at {}", loss->node,
+            span_text(loss->first, *loss->woke), moment_text(loss->first), moment_text(*loss->woke));
         cause.evidence = {loss_text(*loss), fmt::format("{} {}: noticed the loss of {}", moment_text(*loss->woke),
                                                         loss->node, fmt::join(loss->mutual, ", "))};
         for (auto const& separation : the_case.separations) {
@@ -134,9 +134,10 @@ Causes network_partition(Case const& the_case)
                            "one: rmqha failover recover NODE. Then " +
                            look;
         } else {
-            cause.remedy = fmt::format("unless partitions heal automatically (cluster_partition_handling), restart the "
-                                       "nodes of the side whose changes may be lost, for example: {}. Then {}",
-                                       restart_of(sides.back()), look);
+            cause.remedy =
+                fmt::format("unless partitions heal automatically (cluster_partition_handling), restart the nodes of "
+                            "the side whose changes you can afford to lose, for example: {}. Then {}",
+                            restart_of(sides.back()), look);
         }
         causes.push_back(std::move(cause));
     }

@@ -64,7 +64,7 @@ void LogReader::open()
     }
     struct stat info {};
     if (::fstat(m_fd, &info) == 0 && S_ISDIR(info.st_mode)) {
-        fail(ExitCode::data, "is a folder");
+        fail(ExitCode::data, "is a directory");
         return;
     }
     ::posix_fadvise(m_fd, 0, 0, POSIX_FADV_SEQUENTIAL);

@@ -120,10 +120,10 @@ Causes mirrors_unsynchronised(Case const& the_case)
     auto const promoted = the_case.of({Kind::mirror_promoted});
     if (!promoted.empty()) {
         auto cause = cause_of(the_case, "MIRROR-PROMOTED", Certainty::possible, promoted);
-        cause.summary = "mirrors became leaders; messages that an unsynchronised one lacked are lost "
+        cause.summary = "mirrors became leaders; messages missing from an unsynchronised mirror are lost "
                         "(ha-promote-on-failure is \"always\" by default)";
         cause.remedy = "check for missing messages. With ha-promote-on-failure \"when-synced\" the queue stops instead "
-                       "of losing messages; quorum queues do neither";
+                       "of losing messages; quorum queues neither stop nor lose messages";
         causes.push_back(std::move(cause));
     }
     return causes;
@@ -133,7 +133,7 @@ Causes queue_not_replicated(Case const& the_case)
 {
     return simple(
         the_case, {Kind::queue_unreachable}, "QUEUE-NOT-REPLICATED",
-        "queues with a single copy were unavailable while their node was down",
+        "queues with a single replica were unavailable while their node was down",
         "bring that node back; use quorum queues for important messages (rmqha queue declare NAME --type quorum)");
 }
 

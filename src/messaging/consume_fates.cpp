@@ -99,9 +99,10 @@ void ConsumeRun::refuse_requeue()
         m_at.channel->consume(m_options.queue, {.arguments = {{"x-stream-offset", m_position.argument(now).value()}}},
                               answer_by());
     }
-    throw base::Error(base::ExitCode::usage,
-                      fmt::format("queue \"{}\" is a stream, and a stream cannot requeue messages", m_options.queue),
-                      "Use --on-failure stop, and continue later with --offset; or reject, to skip the message.");
+    throw base::Error(
+        base::ExitCode::usage,
+        fmt::format("queue \"{}\" is a stream, and a stream cannot requeue messages", m_options.queue),
+        "Use --on-failure stop and continue later with --offset, or use --on-failure reject to skip the message.");
 }
 
 bool ConsumeRun::will_pass(amqp::Failure const& failure)
@@ -111,7 +112,7 @@ bool ConsumeRun::will_pass(amqp::Failure const& failure)
     }
     if (m_options.exclusive && failure.reply_code() == k_access_refused && m_clock.now() < m_haunted_until) {
         if (!std::exchange(m_haunting_told, true)) {
-            m_note(fmt::format("{}, perhaps by the lost connection; trying again", failure.what()));
+            m_note(fmt::format("{} (the lost connection may still hold the queue); trying again", failure.what()));
         }
         m_reopen_at = m_clock.now() + m_options.retry_delay;
         return true;

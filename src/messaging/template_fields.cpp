@@ -128,7 +128,7 @@ std::string KeyTemplate::render(std::string_view body) const
         if (auto const number = word_number(field)) {
             auto const found = word(body, *number);
             if (!found) {
-                fail(field, "the message has fewer words");
+                fail(field, "the message has too few words");
             }
             out += *found;
             return;

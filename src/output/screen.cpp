@@ -51,7 +51,7 @@ std::optional<std::string> Screen::why_none(Streams streams)
     }
     auto const kind = base::environment("TERM");
     if (!kind || *kind == "dumb") {
-        return fmt::format("a terminal that can only print (TERM is {})", kind ? "dumb" : "not set");
+        return fmt::format("the terminal has no cursor control (TERM is {})", kind ? "dumb" : "not set");
     }
     return std::nullopt;
 }

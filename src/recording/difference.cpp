@@ -112,7 +112,7 @@ private:
     void not_told(std::string const& what, bool first)
     {
         m_difference.not_compared.push_back(
-            fmt::format("{}: not known at the {} moment", what, first ? "first" : "second"));
+            fmt::format("{}: not known in the {} snapshot", what, first ? "first" : "second"));
     }
 
     void nodes()

@@ -137,7 +137,7 @@ Recording::Recording(std::filesystem::path path) : m_path(std::move(path))
     }
     m_damaged += page.empty() ? 0U : 1U;
     if (m_places.empty()) {
-        refuse(m_path, offset == 0 ? "empty" : fmt::format("contains no moment, {} damaged lines", m_damaged));
+        refuse(m_path, offset == 0 ? "empty" : fmt::format("contains no snapshot; damaged lines: {}", m_damaged));
     }
 }
 
@@ -157,7 +157,8 @@ Moment Recording::moment(When const& when) const
     if (when.kind == When::Kind::place) {
         auto const place = when.place < 0 ? count + when.place : when.place - 1;
         if (place < 0 || place >= count) {
-            throw Error(ExitCode::data, fmt::format("{}: no moment {}, only {}", m_path.string(), when.place, count),
+            throw Error(ExitCode::data,
+                        fmt::format("{}: no snapshot {}: the file has {}", m_path.string(), when.place, count),
                         "The first is 1, the last is -1.");
         }
         chosen = &m_places[static_cast<std::size_t>(place)];
@@ -169,7 +170,7 @@ Moment Recording::moment(When const& when) const
             throw Error(ExitCode::data,
                         fmt::format("{}: starts at {}, after {}", m_path.string(),
                                     base::format_time(m_places.front().time), base::format_time(when.time)),
-                        "For its first moment use \"first\", or give a later time.");
+                        "Use \"first\" for the first snapshot, or give a later time.");
         }
     }
     std::ifstream in(m_path, std::ios::binary);
@@ -178,7 +179,7 @@ Moment Recording::moment(When const& when) const
     in.read(text.data(), static_cast<std::streamsize>(text.size()));
     auto moment = in ? parse_moment(text) : std::nullopt;
     if (!moment) {
-        refuse(m_path, fmt::format("cannot read its moment of {}", base::format_time(chosen->time)));
+        refuse(m_path, fmt::format("cannot read the snapshot taken at {}", base::format_time(chosen->time)));
     }
     return *moment;
 }

@@ -130,7 +130,7 @@ std::string listing(Collected const& collected)
                         "/metrics     for Prometheus\n"
                         "/healthz     200 while this exporter works\n"
                         "/readyz      200 when a recent collection has reached the cluster\n"
-                        "/nodes/NAME  200 when the node takes clients, else 503\n";
+                        "/nodes/NAME  200 when the node accepts clients, otherwise 503\n";
     if (collected.latest) {
         for (Node const& node : collected.latest->snapshot.nodes) {
             lines += fmt::format("  {}{}\n", k_nodes, node.label());
@@ -152,7 +152,7 @@ Response respond(Request const& request, Collected const& collected, Terms const
     }
     bool const known = open || path == "/" || path == "/metrics" || path.starts_with(k_nodes);
     if (!known) {
-        return text(404, "not found; / lists what there is");
+        return text(404, "not found; / lists the endpoints");
     }
     if (request.method != "GET" && request.method != "HEAD") {
         auto refusal = text(405, "only GET and HEAD are allowed");

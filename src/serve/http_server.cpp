@@ -216,8 +216,8 @@ HttpServer::HttpServer(base::Fd socket, Handler handler, ServerTls const* tls, H
         auto const why = own.complaint.empty() ? std::string("no reason given") : own.complaint;
         if (tls != nullptr) {
             throw base::Error(base::ExitCode::config, fmt::format("cannot serve over TLS: {}", why),
-                              "--tls-cert takes a PEM file with the certificate and its chain, --tls-key its key, "
-                              "without a passphrase.");
+                              "--tls-cert takes a PEM file with the certificate and its chain. --tls-key takes the "
+                              "private key, which must have no passphrase.");
         }
         throw base::Error(base::ExitCode::unavailable, fmt::format("cannot serve: {}", why));
     }

@@ -18,11 +18,11 @@ std::string own_metrics(Collected const& collected, std::string const& cluster, 
     out.sample(collected.failures);
     if (collected.latest) {
         out.family("snapshot_stale", "gauge",
-                   "Whether figures and queues are from an earlier collection, as no node reports them now.");
+                   "Whether node and queue metrics are from an earlier collection, because no node reports them now.");
         out.sample(collected.stale() ? 1 : 0);
     }
     if (collected.told_at) {
-        out.family("snapshot_age_seconds", "gauge", "Age of the figures in seconds.");
+        out.family("snapshot_age_seconds", "gauge", "Age of the metrics in seconds.");
         out.sample(fmt::format("{:.3f}", health::in_seconds(moment.now - *collected.told_at)));
     }
     return out.take();

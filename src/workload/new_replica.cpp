@@ -159,7 +159,7 @@ void NewReplica::check(std::function<std::string()> const& remaining)
     if (now >= m_api.deadline()) {
         throw Error(ExitCode::timeout,
                     fmt::format("{}: the deadline passed before the new replica had caught up", label),
-                    "Allow more time with --deadline, or copy fewer messages with --depth.");
+                    "Allow more time with --deadline, or use fewer messages with --depth.");
     }
     if (now - m_checked < 1s) {
         return;

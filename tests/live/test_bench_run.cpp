@@ -353,6 +353,6 @@ TEST_CASE("a run whose lines cannot be written any more has its result all the s
     reader.reset(); // before the first second is over
     CHECK(run.wait(5min) == 69);
     INFO(run.errors());
-    CHECK_THAT(run.errors(), Catch::Contains("cannot write any more; the run continues"));
+    CHECK_THAT(run.errors(), Catch::Contains("writing failed; the run continues"));
     CHECK(json::parse(content(folder / "out"), nullptr, false).is_object());
 }

@@ -115,7 +115,7 @@ TEST_CASE("a diff tells queues and policies that came and went", "[live]")
     auto const compared = scene.monitor({"diff", scene.file, page});
     INFO(compared.output << compared.errors);
     CHECK((compared.status == 1 || compared.status == 3));
-    CHECK_THAT(compared.output, Catch::Contains("? not compared: queues: not known at the second moment"));
+    CHECK_THAT(compared.output, Catch::Contains("? not compared: queues: not known in the second snapshot"));
 }
 
 TEST_CASE("a recording has a whole line for each moment, also when it was interrupted", "[live]")

@@ -116,7 +116,7 @@ TEST_CASE("mirrors must be synchronised without being asked")
     auto facts = mirroring_facts();
     auto findings = judged(facts, "AUDIT-HA-SYNC");
     REQUIRE(findings.size() == 1);
-    CHECK_THAT(findings.front().evidence, Catch::Contains("they are lost if it becomes the leader"));
+    CHECK_THAT(findings.front().evidence, Catch::Contains("which are lost if it becomes the leader"));
     CHECK(findings.front().remedy == "rmqha policy set ha '.*' --priority 0 --apply-to queues --definition "
                                      R"('{"ha-mode":"all","ha-sync-mode":"automatic"}')");
     auto& definition = std::get<0>(facts.policies).front().definition;

@@ -92,10 +92,10 @@ TEST_CASE("assertions that say nothing are refused in words", "[bench]")
     CHECK_THAT(why(""), StartsWith("\"\" is not an assertion"));
     CHECK_THAT(why("lost!0"), StartsWith("\"lost!0\" is not an assertion"));
     CHECK_THAT(why("losst==0"),
-               StartsWith("\"losst==0\": unknown figure \"losst\"") && EndsWith("Did you mean \"lost\"?"));
+               StartsWith("\"losst==0\": unknown metric \"losst\"") && EndsWith("Did you mean \"lost\"?"));
     for (auto const* name : {"p", "p101", "p-1", "p1e1", "pnan", "confirm.lost", "confirm.", "p99ms", ""}) {
         CAPTURE(name);
-        CHECK_THAT(why(name + std::string("<1")), Catch::Contains("unknown figure"));
+        CHECK_THAT(why(name + std::string("<1")), Catch::Contains("unknown metric"));
     }
     CHECK_THAT(why("p99<20"),
                StartsWith("\"p99<20\": \"20\" is not a duration / Durations are written with their unit"));
@@ -122,14 +122,15 @@ TEST_CASE("a result is worse than an earlier one beyond the tolerance only", "[b
         std::vector<std::string>{"confirm.p99: 4.01ms is 100 % more than 2.01ms before", "lost: 3 messages, 0 before"});
     auto unclear = before;
     unclear.account->unreachable = 1;
-    CHECK(bench::regressions(unclear, before, 0.1) == std::vector<std::string>{"lost: not measured, but 0 before"});
+    CHECK(bench::regressions(unclear, before, 0.1) ==
+          std::vector<std::string>{"lost: not measured; the baseline has 0"});
     CHECK(bench::regressions(unclear, unclear, 0.1).empty());
     CHECK(bench::regressions(now, unclear, 0.1).back() == "lost: 3 messages, an unknown number before");
     now = before;
     now.consume_latency.clear();
     CHECK(bench::regressions(now, before, 0.1) ==
-          std::vector<std::string>{"consume.p50: not measured, and was 1.00ms before",
-                                   "consume.p99: not measured, and was 3.00ms before"});
+          std::vector<std::string>{"consume.p50: not measured; the baseline has 1.00ms",
+                                   "consume.p99: not measured; the baseline has 3.00ms"});
 }
 
 TEST_CASE("settings differ by value or by being there", "[bench]")

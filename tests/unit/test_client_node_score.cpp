@@ -80,7 +80,7 @@ TEST_CASE("a slow login costs a point per tenth above the best node's, up to 20,
     CHECK(is_free({.latency = 100ms}, 100ms));
     CHECK(is_free({.latency = 120ms}, 100ms));
     CHECK(is_free({.latency = 21ms}, 1ms));
-    CHECK(only_deduction({.latency = 121ms}, "login takes 121ms, the best node's 100ms", 100ms) == 2);
+    CHECK(only_deduction({.latency = 121ms}, "login takes 121ms, against 100ms on the fastest node", 100ms) == 2);
     CHECK(only_deduction({.latency = 150ms}, "150ms", 100ms) == 5);
     CHECK(only_deduction({.latency = 300ms}, "300ms", 100ms) == 20);
     CHECK(only_deduction({.latency = 10s}, "10.0s", 100ms) == 20);

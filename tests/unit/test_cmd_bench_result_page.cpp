@@ -17,8 +17,8 @@ until confirmed   900µs   900µs  2.01ms  2.01ms  2.01ms   1.10s
 until consumed   1.00ms  1.00ms  3.00ms  3.00ms  3.00ms   1.20s
 behind schedule  5.00µs  5.00µs  5.00µs  5.00µs  5.00µs  5.00µs
 
-the cluster kept up to 23,400/s
-including warm-up and end: 41,000 published, 40,000 confirmed, 40,000 consumed
+the cluster kept up with rates up to 23,400/s
+including warm-up and wind-down: 41,000 published, 40,000 confirmed, 40,000 consumed
 0 lost, 1 duplicated, 0 out of order
 2 in doubt after a connection was lost, 7 left in the queues
 reconnects: 1

@@ -299,9 +299,9 @@ TEST_CASE("a password file that is a pipe is waited for until the deadline or a 
     auto const find_now = [&] {
         return config::find_credentials(settings, {}, std::chrono::steady_clock::now(), stop).password;
     };
-    CHECK_THROWS_WITH(find_now(), Catch::EndsWith("/pipe: no password in time")); // nobody writes
+    CHECK_THROWS_WITH(find_now(), Catch::EndsWith("/pipe: timed out waiting for the password")); // nobody writes
     base::Fd const writer(::open(settings.password_file.c_str(), O_RDWR | O_CLOEXEC));
-    CHECK_THROWS_WITH(find_now(), Catch::EndsWith("/pipe: no password in time"));
+    CHECK_THROWS_WITH(find_now(), Catch::EndsWith("/pipe: timed out waiting for the password"));
     REQUIRE(::write(writer.get(), "secret\nmore", 11) == 11);
     CHECK(find(settings).password == "secret");
     stop.request();

@@ -79,5 +79,5 @@ TEST_CASE("nothing is broken while an alarm blocks publishers", "[drill]")
     options.load.nodes = 1;
     options.late_consumers = true;
     auto const error = test::error_of([&] { drill::run_round(fault, connect, options, observer, clock, stop); });
-    CHECK(error.what() == std::string("an alarm blocks publishers before any fault was injected"));
+    CHECK(error.what() == std::string("an alarm blocks publishers, though no fault has been injected yet"));
 }

@@ -798,7 +798,7 @@ TEST_CASE("depths of queues led by a node that nobody asked are not known unless
     auto const snapshot = assemble(answers);
     REQUIRE(gap(snapshot, "QUEUE-BACKLOG") != nullptr);
     CHECK(gap(snapshot, "QUEUE-BACKLOG")->reason ==
-          "messages and consumers of 1 of 1 queues not known: the nodes that lead them were not asked");
+          "messages and consumers of 1 of 1 queues not known: the nodes of their leaders were not queried");
 
     answers.cluster.statistics = std::vector{queue}; // a broker that keeps none
     REQUIRE(gap(assemble(answers), "QUEUE-BACKLOG") != nullptr);

@@ -158,7 +158,7 @@ TEST_CASE("a backlog stays as it was while its node is down, and says when that 
         auto const blind = runs.next({});
         CHECK(blind.gone.empty());
         REQUIRE(blind.counting.size() == 1);
-        CHECK_THAT(blind.counting.front().evidence, Catch::Contains("as of 1970-01-12T13:46:40.000Z"));
+        CHECK_THAT(blind.counting.front().evidence, Catch::Contains("last seen at 1970-01-12T13:46:40.000Z"));
     }
     runs.options().out_of_sight = {};
     CHECK(runs.next({}).gone.size() == 1);

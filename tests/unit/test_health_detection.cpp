@@ -169,7 +169,7 @@ TEST_CASE("nodes that run and do not see each other are partitioned, each from w
     CHECK(detection.nodes[1].apart == std::vector<std::string>{"r3@h3"});
     CHECK(detection.nodes[2].condition == Condition::partitioned);
     CHECK(detection.nodes[2].apart == std::vector<std::string>{"r2@h2"});
-    CHECK_THAT(detection.nodes[2].why, Contains("does not see r2@h2, nor the other way round"));
+    CHECK_THAT(detection.nodes[2].why, Contains("does not see r2@h2, and vice versa"));
     CHECK_FALSE(detection.nodes[2].remedy.empty());
     CHECK(failed(Condition::partitioned));
 }

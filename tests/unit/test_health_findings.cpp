@@ -420,7 +420,7 @@ TEST_CASE("QUEUE-CRITICAL: no synchronised mirror on a running node")
     auto snapshot = with_mirrors({"r3@h3"});
     CHECK(none("QUEUE-CRITICAL", snapshot));
     test::take_down(snapshot, 3);
-    CHECK(the("QUEUE-CRITICAL", snapshot).evidence == "no synchronised mirror: r1@h1 holds the only copy");
+    CHECK(the("QUEUE-CRITICAL", snapshot).evidence == "no synchronised mirror: r1@h1 holds the only replica");
     CHECK(the("QUEUE-CRITICAL", snapshot).remedy == "rmqha queue sync --vhost / orders");
 }
 
@@ -455,7 +455,7 @@ TEST_CASE("QUEUE-UNDER-REPLICATED: fewer copies than policy or arguments ask for
     CHECK(none("QUEUE-UNDER-REPLICATED", snapshot));
     queue_of(snapshot).online = queue_of(snapshot).members = {"r1@h1", "r2@h2"};
     auto const finding = the("QUEUE-UNDER-REPLICATED", snapshot);
-    CHECK(finding.evidence == "2 of 3 copies");
+    CHECK(finding.evidence == "2 of 3 replicas");
     CHECK(finding.remedy == "rmqha queue repair --vhost / orders --target 3");
     CHECK(finding.value == 2.0);
     CHECK(finding.limit == 3.0);
@@ -481,7 +481,7 @@ TEST_CASE("QUEUE-UNDER-REPLICATED: --replicas counts for every durable queue")
     queue.type = "classic";
     queue.members.clear();
     CHECK(none("QUEUE-UNDER-REPLICATED", snapshot));
-    CHECK(the("QUEUE-UNDER-REPLICATED", snapshot, rules).evidence == "1 of 2 copies");
+    CHECK(the("QUEUE-UNDER-REPLICATED", snapshot, rules).evidence == "1 of 2 replicas");
     queue.durable = false;
     CHECK(none("QUEUE-UNDER-REPLICATED", snapshot, rules));
 }
@@ -532,7 +532,7 @@ TEST_CASE("QUEUE-DOWN: a stream whose replicas are all in maintenance, since con
     snapshot.nodes[0].state = NodeState::draining;
     CHECK(none("QUEUE-DOWN", snapshot));
     snapshot.nodes[1].state = NodeState::draining;
-    CHECK_THAT(the("QUEUE-DOWN", snapshot).evidence, Catch::Contains("nobody can consume"));
+    CHECK_THAT(the("QUEUE-DOWN", snapshot).evidence, Catch::Contains("cannot be consumed from"));
     CHECK(the("QUEUE-DOWN", snapshot).remedy == "end the maintenance mode: rmqha cluster revive r1@h1");
     stream.type = "quorum";
     CHECK(none("QUEUE-DOWN", snapshot));
@@ -549,7 +549,7 @@ TEST_CASE("QUEUE-BACKLOG: more messages than queue_backlog_max; a stream's lengt
     queue_of(snapshot).messages_ready = 101;
     CHECK(the("QUEUE-BACKLOG", snapshot).evidence ==
           "1,001 messages: 101 ready, 900 unacknowledged (queue_backlog_max 1,000)");
-    CHECK_THAT(the("QUEUE-BACKLOG", snapshot).remedy, Catch::StartsWith("find the consumers that hold them"));
+    CHECK_THAT(the("QUEUE-BACKLOG", snapshot).remedy, Catch::StartsWith("find the consumers that hold these messages"));
     queue_of(snapshot).type = "stream";
     CHECK(none("QUEUE-BACKLOG", snapshot));
 }

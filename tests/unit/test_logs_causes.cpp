@@ -127,7 +127,7 @@ TEST_CASE("waiting for peers is probable until the node gives up, and over when 
     CHECK_THAT(cause_of(logs).remedy, Catch::Contains("force_boot on a@h") &&
                                           Catch::Contains("with Khepri, rabbitmqctl force_standalone_khepri_boot"));
     logs.add("a@h", 60, "Server startup complete; 4 plugins started.");
-    CHECK_THAT(cause_of(logs).remedy, Catch::StartsWith("none: it is running again"));
+    CHECK_THAT(cause_of(logs).remedy, Catch::StartsWith("no action: it is running again"));
     logs.add("a@h", 90, "Timeout contacting cluster nodes: ['b@h'].", "error");
     CHECK(cause_of(logs).certainty == Certainty::certain);
 }
@@ -160,7 +160,8 @@ TEST_CASE("nodes that lost each other were parted by the network")
              "Mnesia(b@h): ** ERROR ** mnesia_event got {inconsistent_database, running_partitioned_network, a@h}",
              "error");
     CHECK_THAT(cause_of(logs).remedy,
-               Catch::Contains("restart the nodes of the side whose changes may be lost, for example: rmqha failover recover b@h"));
+               Catch::Contains("restart the nodes of the side whose changes you can afford to lose, for example: "
+                               "rmqha failover recover b@h"));
     logs.add("b@h", 151, "Autoheal: we were selected to restart; winner is a@h", "warning");
     CHECK_THAT(cause_of(logs).remedy, Catch::StartsWith("check what disconnected the nodes"));
 }

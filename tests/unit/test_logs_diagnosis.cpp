@@ -154,7 +154,7 @@ TEST_CASE("what is no log says why")
 {
     test::TemporaryFolder const folder;
     CHECK(problem_of((folder / "missing").string()).reason == "no such file");
-    CHECK(problem_of(folder.path().string()).reason == "is a folder");
+    CHECK(problem_of(folder.path().string()).reason == "is a directory");
     auto const path = (folder / "x").string();
     std::ofstream(folder / "x").close();
     CHECK(problem_of(path).reason == "empty");

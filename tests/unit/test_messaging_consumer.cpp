@@ -830,7 +830,7 @@ TEST_CASE("an exclusive consumer waits until the broker has missed its lost conn
     CHECK(refused == 6);
     CHECK(run.taken.back() == "2");
     CHECK(std::ranges::count_if(run.notes, [](auto const& note) {
-              return note.find("perhaps by the lost connection") != std::string::npos;
+              return note.find("the lost connection may still hold the queue") != std::string::npos;
           }) == 1);
 }
 

@@ -43,8 +43,8 @@ TEST_CASE("a routing key takes members of the message's JSON")
 TEST_CASE("a routing key takes words of the message")
 {
     CHECK(key("{2}-{1}", "  one\ttwo  three\n") == "two-one");
-    CHECK_THROWS_WITH(key("{4}", "one two three "), Catch::Contains("fewer words"));
-    CHECK_THROWS_WITH(key("{1}", ""), Catch::Contains("fewer words"));
+    CHECK_THROWS_WITH(key("{4}", "one two three "), Catch::Contains("too few words"));
+    CHECK_THROWS_WITH(key("{1}", ""), Catch::Contains("too few words"));
 }
 
 TEST_CASE("a routing key that cannot be made says why")

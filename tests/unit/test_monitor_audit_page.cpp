@@ -44,7 +44,7 @@ TEST_CASE("an audit tells findings with their remedy, and what could not be aske
           "UNKNOWN   AUDIT-GUEST-USER, AUDIT-DEFAULT-PASSWORD, AUDIT-ADMIN-TAG cluster: users not known: user\n"
           "          lacks the administrator tag\n"
           "          → next: use an account that has the administrator tag\n"
-          "SKIPPED   AUDIT-PARTITION-IGNORE cluster: not reported over HTTP; read it with a node's own tools\n"
+          "SKIPPED   AUDIT-PARTITION-IGNORE cluster: not reported over HTTP; read it with rabbitmqctl on a node\n"
           "          → next: rabbitmqctl environment --formatter json | rmqha monitor audit --environment -\n"
           "SKIPPED   AUDIT-MEMORY-LIMIT cluster: the limit is reported over HTTP, but not the machine's memory;\n"
           "          read it with a node's own tools\n"

@@ -27,12 +27,12 @@ cmd::Comparison sample()
 TEST_CASE("no difference is said, with what could not be compared")
 {
     auto comparison = sample();
-    comparison.difference.not_compared = {"queues: not known at the first moment"};
+    comparison.difference.not_compared = {"queues: not known in the first snapshot"};
     CHECK(cmd::diff_page(comparison, {}) == "- 2026-01-31T00:00:00.000Z  prod.ndjson  prod: OK score 100\n"
                                             "+ 2026-01-31T00:00:00.000Z  now  prod: OK score 100\n"
                                             "\n"
                                             "no difference\n"
-                                            "? not compared: queues: not known at the first moment\n");
+                                            "? not compared: queues: not known in the first snapshot\n");
 }
 
 TEST_CASE("a difference has a line for each change")

@@ -181,9 +181,9 @@ TEST_CASE("there is no screen where there is no terminal that can do more than p
     CHECK(Screen::why_none({line.line.get(), null.get()}) == "standard output is not a terminal");
     CHECK(Screen::why_none({null.get(), line.line.get()}) == "standard input is not a terminal");
     ::setenv("TERM", "dumb", 1);
-    CHECK(Screen::why_none(line.streams()) == "a terminal that can only print (TERM is dumb)");
+    CHECK(Screen::why_none(line.streams()) == "the terminal has no cursor control (TERM is dumb)");
     ::unsetenv("TERM");
-    CHECK(Screen::why_none(line.streams()) == "a terminal that can only print (TERM is not set)");
+    CHECK(Screen::why_none(line.streams()) == "the terminal has no cursor control (TERM is not set)");
     base::Stop stop;
     CHECK_THROWS_AS(Screen(stop, {null.get(), null.get()}), base::Error);
 }

@@ -138,8 +138,8 @@ TEST_CASE("what one of the moments does not tell is not compared, and that is sa
     after.findings.clear();
     auto difference = recording::difference_of(before, after);
     CHECK(difference.empty());
-    CHECK(difference.not_compared == std::vector<std::string>{"findings about queues: not known at the second moment",
-                                                              "queues: not known at the second moment"});
+    CHECK(difference.not_compared == std::vector<std::string>{"findings about queues: not known in the second snapshot",
+                                                              "queues: not known in the second snapshot"});
     after.findings = {{"NODE-DOWN", "CRITICAL", "r2", "peers say so"}};
     CHECK(only_change(before, after) == "finding NODE-DOWN r2:  -> CRITICAL: peers say so");
     after.findings.clear();
@@ -149,9 +149,9 @@ TEST_CASE("what one of the moments does not tell is not compared, and that is sa
     after.queues.reset();
     after.policies.reset();
     difference = recording::difference_of(after, before);
-    CHECK(difference.not_compared == std::vector<std::string>{"findings about queues: not known at the first moment",
-                                                              "queues: not known at the first moment",
-                                                              "policies: not known at the first moment"});
+    CHECK(difference.not_compared == std::vector<std::string>{"findings about queues: not known in the first snapshot",
+                                                              "queues: not known in the first snapshot",
+                                                              "policies: not known in the first snapshot"});
 }
 
 TEST_CASE("a finding that nobody could look for has neither gone nor come")
@@ -173,8 +173,8 @@ TEST_CASE("a finding that nobody could look for has neither gone nor come")
     {
         after.findings = {{"PARTITION", "UNKNOWN", "cluster", "no node told"}};
         CHECK(only_change(before, after) == "finding PARTITION cluster:  -> UNKNOWN: no node told");
-        CHECK(open() == Lines{"finding PARTITION r1: not known at the second moment",
-                              "finding PARTITION r1: not known at the first moment"});
+        CHECK(open() == Lines{"finding PARTITION r1: not known in the second snapshot",
+                              "finding PARTITION r1: not known in the first snapshot"});
     }
     SECTION("as what would tell it was not told, either")
     {
@@ -199,7 +199,7 @@ TEST_CASE("a finding that nobody could look for has neither gone nor come")
         before.findings = {{"QUEUE-BACKLOG", "WARNING", "queue \"a\"", "5"},
                            {"QUEUE-BACKLOG", "WARNING", "queue \"b\"", "5"}};
         after.findings = {{"QUEUE-BACKLOG", "UNKNOWN", "queues", "not told"}};
-        CHECK(open().front() == "finding QUEUE-BACKLOG queue \"a\" and 1 more: not known at the second moment");
+        CHECK(open().front() == "finding QUEUE-BACKLOG queue \"a\" and 1 more: not known in the second snapshot");
     }
 }
 
@@ -217,7 +217,7 @@ TEST_CASE("nodes known by their addresses only, as nobody answered, are those th
     CHECK(only_change(before, after) == "node r1: running -> down");
     CHECK(only_change(after, before) == "node r1: down -> running");
     CHECK(recording::difference_of(before, after).not_compared ==
-          std::vector<std::string>{"findings, except those about nodes: not known at the second moment",
-                                   "queues: not known at the second moment",
-                                   "policies: not known at the second moment"});
+          std::vector<std::string>{"findings, except those about nodes: not known in the second snapshot",
+                                   "queues: not known in the second snapshot",
+                                   "policies: not known in the second snapshot"});
 }

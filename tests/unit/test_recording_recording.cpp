@@ -64,8 +64,8 @@ TEST_CASE("moments of a file are chosen by place and by time")
     CHECK(scene.score("2027-01-01") == 50);
     CHECK(scene.score("30m") == 30); // an hour after the start
     auto const error = [&](std::string const& when) { return test::error_of([&] { scene.score(when); }); };
-    CHECK_THAT(error("6").what(), Catch::EndsWith(": no moment 6, only 5"));
-    CHECK_THAT(error("-6").what(), Catch::EndsWith(": no moment -6, only 5"));
+    CHECK_THAT(error("6").what(), Catch::EndsWith(": no snapshot 6: the file has 5"));
+    CHECK_THAT(error("-6").what(), Catch::EndsWith(": no snapshot -6: the file has 5"));
     CHECK(error("-6").code() == base::ExitCode::data);
     CHECK_THAT(error("2h").what(), Catch::Contains(": starts at 2026-01-31T12:10:00.000Z, after 2026-01-31T11:00"));
 }
@@ -146,12 +146,12 @@ TEST_CASE("files that hold no moment are refused with what they are")
     scene.write("");
     CHECK_THAT(scene.error(), Catch::EndsWith("moments.ndjson: empty"));
     scene.write("Dear diary\n{\"schema_version\":1}\n\n[\"time\"]\n{\"time\":\"noon\"}\n");
-    CHECK_THAT(scene.error(), Catch::EndsWith("moments.ndjson: contains no moment, 4 damaged lines"));
+    CHECK_THAT(scene.error(), Catch::EndsWith("moments.ndjson: contains no snapshot; damaged lines: 4"));
     CHECK_THAT(test::error_of([&] { Recording const folder(scene.folder.path()); }).what(),
                Catch::EndsWith(": not a file"));
     scene.write("{\"time\":\"2026-01-31T12:00:00Z\",\"schema_version\":99}\n");
     auto const error = test::error_of([&] { Recording(scene.file).moment({}); });
-    CHECK_THAT(error.what(), Catch::Contains("cannot read its moment of "));
+    CHECK_THAT(error.what(), Catch::Contains("cannot read the snapshot taken at "));
     CHECK(error.code() == base::ExitCode::data);
 }
 

@@ -261,7 +261,7 @@ std::vector<std::pair<std::string, std::string>> const& watch_keys()
 {
     static std::vector<std::pair<std::string, std::string>> const k_keys{
         {"q, Ctrl-C", "quit"},
-        {"? or h", "show these keys; any key closes them"},
+        {"? or h", "show this help; any key closes it"},
         {"1 2 3 4 5", "overview, nodes, queues, findings, events"},
         {"Tab, Shift-Tab", "next view, previous view; also → and ←"},
         {"s", "sort by the next column, nodes or queues"},
