@@ -8,7 +8,7 @@
 
 namespace rmqha::base {
 
-/// Process exit codes; the only table of them (README and man page repeat it).
+/// Process exit codes; the only table of them (the manual repeats it).
 enum class ExitCode : int {
     ok = 0,            ///< done; the answer is yes
     no = 1,            ///< the answer is no: unhealthy, threshold broken, message lost
