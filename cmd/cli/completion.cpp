@@ -137,7 +137,8 @@ public:
         Candidates found;
         for (auto const* const sub : m_app->get_subcommands({})) {
             if (!sub->get_name().empty() && !sub->get_group().empty()) {
-                found.push_back({sub->get_name(), sub->get_description()});
+                auto const description = sub->get_description();
+                found.push_back({sub->get_name(), description.substr(0, description.find('\n'))});
             }
         }
         return found.empty() ? argument(word, context) : found;

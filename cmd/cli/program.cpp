@@ -1,6 +1,7 @@
 #include "cmd/cli/program.hpp"
 
 #include "cmd/cli/command.hpp"
+#include "cmd/cli/health_commands.hpp"
 #include "cmd/cli/help.hpp"
 #include "cmd/cli/misspelt_variables.hpp"
 #include "cmd/cli/options.hpp"
@@ -125,10 +126,20 @@ base::Error with_way_to_nodes(base::Error const& error, Context& context)
             "context set NAME node=HOST"};
 }
 
+/// In the bench commands -y is --consumers, as in PerfTest. Typed for --yes, it has no value or takes the next option.
+base::Error with_hint_for_yes(base::Error const& error)
+{
+    std::string_view const what = error.what();
+    if (what != "--consumers: missing value" && !what.starts_with("--consumers: \"-")) {
+        return error;
+    }
+    return {error.code(), error.what(), "Here -y is short for --consumers. To skip the confirmation, use --yes."};
+}
+
 /// Reports the exception in flight, on stderr unless the command has a way of its own. Returns the exit status.
 ExitStatus explain(output::Console& console, Failed const& own_way, Context* context = nullptr)
 {
-    auto const error = context != nullptr ? with_way_to_nodes(failure(), *context) : failure();
+    auto const error = context != nullptr ? with_way_to_nodes(failure(), *context) : with_hint_for_yes(failure());
     if (own_way) {
         return own_way(console, error);
     }
@@ -170,7 +181,9 @@ ExitStatus act(output::Console& console, Context& context, Behaviour const& comm
 
 ExitStatus run_program(int argc, char** argv, base::Stop& stop)
 {
-    CLI::App root("Run highly available RabbitMQ clusters: connect, publish, consume, monitor, fail over.", "rmqha");
+    CLI::App root(
+        with_health_commands("Run highly available RabbitMQ clusters: connect, publish, consume, monitor, fail over."),
+        "rmqha");
     SharedOptions options;
     Behaviours behaviours;
     std::optional<output::Console> console;

@@ -1,11 +1,12 @@
 #include "cmd/monitor/commands.hpp"
+#include "cmd/cli/health_commands.hpp"
 #include "cmd/cli/options.hpp"
 
 namespace rmqha::cmd {
 
 void add_monitor(Command root)
 {
-    auto const monitor = root.add_command("monitor", "Check the health of the cluster");
+    auto const monitor = root.add_command("monitor", with_health_commands("Check the health of the cluster"));
     add_monitor_status(monitor);
     add_monitor_check(monitor);
     add_monitor_watch(monitor);

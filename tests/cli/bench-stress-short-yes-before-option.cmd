@@ -1,0 +1,2 @@
+64
+bench stress --fault kill -y --duration 5s
