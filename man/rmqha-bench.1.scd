@@ -16,29 +16,30 @@ rmqha-bench - measure throughput, latency and losses under load
 
 # DESCRIPTION
 
-Publishes and consumes messages, and measures the rate, the latency, and what became of each message.
+Publishes and consumes messages, and measures the rate, the latency, and the outcome of each message.
 
-*Latency* counts from the time a message was due. With *--rate*, this is its place in the schedule. If the
-broker freezes for two seconds, the messages due in that time count with their full delay. Without a rate, the
-broker slows down the producers, as with most programs, and only messages in flight show the delay.
+*Latency* is measured from the time at which a message should have been sent. With *--rate*, that time comes from a
+fixed schedule. If the broker freezes for two seconds, the messages due in that time count with their full delay.
+Without a rate, the broker slows down the producers, as with most programs, and only messages in flight show the
+delay.
 
-*Losses.* Each message carries its producer, number and time in the first 16 bytes of its body. Lost,
-duplicated and reordered messages are found by these, including those of the warm-up. Nothing is sent again:
-messages without a confirm after a lost connection are reported as in doubt.
+*Losses.* Each message carries its producer, number and time in the first 16 bytes of its body. These identify lost,
+duplicated and reordered messages, including during the warm-up. Nothing is sent again: messages that are unconfirmed
+when a connection is lost are reported as in doubt.
 
-*Connections* are spread over all nodes by *--strategy* (_health\_based_ means _round\_robin_ here). Lost
-connections are reopened at once, on another node if needed, and the run continues. If a queue is deleted, it
-continues without its consumers.
+*Connections* are spread over all nodes by *--strategy* (_health\_based_ means _round\_robin_ here). Lost connections
+are reopened at once, on another node if needed, and the run continues. If a queue is deleted, the run continues
+without that queue's consumers.
 
 # COMMANDS
 
 ## run
 
-Runs one load, and shows rates, latencies, the longest gaps without a confirm or delivery, what became of all
-messages, the cost for the client, and what limited the rate: the requested rate, the broker, an alarm, a
-small confirm window, or the client itself.
+Runs one load, and shows rates, latencies, the longest gaps without a confirm or delivery, the outcome of all
+messages, the client's resource use, and what limited the rate: the requested rate, the broker, an alarm, a small
+confirm window, or the client itself.
 
-Ctrl-C ends the run early and shows the results so far. A second one ends it at once and leaves its queues
+Ctrl-C ends the run early and shows the results so far. A second Ctrl-C exits at once and leaves the temporary queues
 behind (their names begin with _rmqha.bench._).
 
 *-t*, *--queue-type* _quorum|classic|mirrored|stream_
@@ -46,8 +47,7 @@ behind (their names begin with _rmqha.bench._).
 	mirrors them to all nodes; this requires the tag _policymaker_.
 
 *-w*, *--window* _N_
-	@help. When it is full, the producer waits until
-	half of it is free.
+	@help. When the window is full, the producer waits until half of it is free.
 
 *--no-confirm*
 	@help.
@@ -56,7 +56,7 @@ behind (their names begin with _rmqha.bench._).
 	@help.
 
 *-y*, *--consumers* _N_
-	@help. Each reads one queue; each consumer of a stream reads all messages.
+	@help. Each consumer reads one queue; each consumer of a stream reads all messages.
 
 *-s*, *--size* _SIZE_
 	@help. The minimum is 16.
@@ -74,7 +74,7 @@ behind (their names begin with _rmqha.bench._).
 	@help.
 
 *--mandatory*
-	@help. They are counted.
+	@help. Returned messages are counted.
 
 *--ack* _N_
 	@help.
@@ -86,12 +86,10 @@ behind (their names begin with _rmqha.bench._).
 	@help.
 
 *--queues* _N_
-	@help. They are created on the nodes
-	in turn, by *--strategy*. Each producer and consumer uses one queue.
+	@help. The queues are created on the nodes in turn, by *--strategy*. Each producer and consumer uses one queue.
 
 *--queue* _QUEUE_
-	@help Messages of others in it are
-	consumed and ignored. For a stream, add *-t stream*.
+	@help Messages from other publishers in that queue are consumed and ignored. For a stream, add *-t stream*.
 
 *--transient*
 	@help.
@@ -109,9 +107,8 @@ behind (their names begin with _rmqha.bench._).
 	@help.
 
 *--drain* _DURATION_
-	@help. It also ends
-	after a quarter of this time without a confirm or delivery. Remaining messages are reported as left in
-	the queues.
+	@help. The wait also ends if there is no confirm or delivery for a quarter of this time. Remaining messages are
+	reported as left in the queues.
 
 *--threads* _N_
 	@help. One is enough for several million messages per
@@ -137,21 +134,20 @@ behind (their names begin with _rmqha.bench._).
 	@help.
 
 *--csv* _FILE_
-	@help. If this fails during the run, the result is still
-	shown, and the exit code is 69.
+	@help. If writing fails during the run, the result is still shown, and the exit code is 69.
 
 *--report* _FILE_
 	@help. See *report*.
 
 ## compare
 
-Compares queue types, confirm windows or clusters under the same load. Several kinds are compared in all
-combinations. The candidates take turns, and each round starts with another one, so that other activity on the
-machine affects all alike.
+Compares queue types, confirm windows or clusters under the same load. If you vary more than one of these, all
+combinations are compared. The candidates take turns, and each round starts with a different one, so that other
+activity on the machine affects them equally.
 
-The result shows the median of all rounds with the lowest and highest value. Two candidates are called
-different only if all rounds of one are above all of the other. By chance, this happens once in 10 times with
-3 rounds, and once in 126 with 5. Fewer than 3 rounds give no conclusion.
+The result shows the median of all rounds with the lowest and highest value. Two candidates are reported as different
+only if the lowest result of one is above the highest result of the other. The odds of that happening by chance are 1
+in 10 with 3 rounds, and 1 in 126 with 5. Fewer than 3 rounds give no conclusion.
 
 The load has the same options as *run*. Ctrl-C ends the comparison and shows the completed rounds.
 
@@ -172,23 +168,23 @@ The load has the same options as *run*. Ctrl-C ends the comparison and shows the
 
 ## replication
 
-Measures how long a new replica takes to catch up: it fills a queue with a single copy and adds a second one
-on another node. This is what a replaced node needs for each of its queues. Each round uses a new queue, which
-is deleted afterwards, even when interrupted.
+Measures how long a new replica takes to catch up: it fills a queue that has a single replica, and adds a second
+replica on another node. A replaced node has to do the same for each of its queues. Each round uses a new queue, which
+is deleted afterwards, even if you interrupt the command.
 
-A new member of a quorum queue reads the leader's log from the beginning. After filling, this log contains
-every message. A queue that has been consumed from has a snapshot instead, and is copied faster. A mirror (up
+A new member of a quorum queue reads the leader's log from the beginning. In the freshly filled queue, this log
+contains every message. A queue that has been consumed from has a snapshot instead, and is copied faster. A mirror (up
 to RabbitMQ 3.13) copies the existing messages.
 
-The time ends when the broker reports that the replica has everything, accurate to about 10 ms. RabbitMQ up to
-3.12 does not report this for quorum queues. There, messages are published one by one, and the longest wait
-for a confirm is the result, because nothing is confirmed before both members have it. These versions also
+The measurement ends when the broker reports that the replica has caught up, and is accurate to about 10 ms. RabbitMQ
+up to 3.12 does not report this for quorum queues. On those versions, rmqha publishes messages one by one and reports
+the longest wait for a confirm, because a message is confirmed only when both members have it. These versions also
 need RabbitMQ's own tools to add a member: see *--runner-kind* in *rmqha*(1).
 
-A queue accepts no messages while a mirror is synchronised nor, up to RabbitMQ 3.12, while the second of two
-members catches up.
+Publishing blocks while a mirror is being synchronised. Up to RabbitMQ 3.12, it also blocks while a quorum queue's
+second member catches up.
 
-Mirrors require the tag _policymaker_, members the tag _administrator_.
+Adding a mirror requires the tag _policymaker_; adding a member requires the tag _administrator_.
 
 *-t*, *--queue-type* _quorum|mirrored_
 	@help. For
@@ -201,7 +197,7 @@ Mirrors require the tag _policymaker_, members the tag _administrator_.
 	@help.
 
 *--rounds* _N_
-	@help. Each run is shown, and the one with the median time.
+	@help. The output shows each round, and which one had the median time.
 
 ## stress
 
@@ -209,11 +205,13 @@ Runs a long load, and measures memory and open files of this client and every no
 shows the median of the first and last quarter, the growth between them, and the peak. Caches and logs of a
 broker grow for some minutes before they level off.
 
-With *--fault*, random nodes are broken, one at a time, as by *rmqha failover drill*, and repaired. It asks
-first, unless the cluster was made by *rmqha cluster up*. Nothing is broken while another node is missing; if
-that lasts, there are no more faults, and the exit code is 3. A load that ends before the first fault has
-failed. The last fault is repaired before the remaining messages are read and counted. Ctrl-C waits for this
-too, which can take minutes; a second one leaves the node broken, and names it.
+With *--fault*, it injects faults into random nodes, one at a time, as *rmqha failover drill* does, and repairs each
+node afterwards. It asks first, unless the cluster was created by *rmqha cluster up*. No fault is injected while a
+node is already down. If that node does not come back, no further faults are injected, and the exit code is 3. If the
+load ends before the first fault, the run fails.
+
+The last fault is repaired before the remaining messages are read and counted. After Ctrl-C, rmqha still waits for
+this repair, which can take minutes. A second Ctrl-C leaves the node broken, and prints its name.
 
 The load has the same options as *run*, but lasts 10 minutes by default.
 
@@ -224,30 +222,28 @@ The load has the same options as *run*, but lasts 10 minutes by default.
 	@help.
 
 *--fault-hold* _DURATION_
-	@help. A pause lasts at most 30s, because the other nodes would
-	otherwise give up the node.
+	@help. A pause lasts at most 30s, because the other nodes would otherwise consider the node down.
 
 *--assert* _CONDITION_
 	@help. See *FIGURES*.
 
 *--growth-max* _PERCENT_
-	@help. It also fails if the
-	memory of no node is known, which requires the tag _monitoring_.
+	@help. The check also fails if no node reports its memory use; reading it requires the tag _monitoring_.
 
 ## connections
 
-Opens many connections, spread over the nodes by *--strategy*, and holds them with heartbeats and one channel
-each. Lost connections are reopened at once. Stop a node meanwhile to see how its clients affect the other
-nodes, and how long it takes until all are connected again.
+Opens many connections, spread over the nodes by *--strategy*, and holds them with heartbeats and one channel each.
+Lost connections are reopened at once. Stop a node during the run to see how the other nodes cope with its clients,
+and how long it takes until all have reconnected.
 
-It shows the connections of each node, how many were lost, how long opening took (from the first packet to the
-open channel), the reasons for failures, and the memory of the brokers before and with the connections. Memory
-requires the tag _monitoring_; a few connections do not show in the total memory of a node. A maximum of 1, 3
-or 7 seconds means that a node dropped the first packets because its backlog was full (RabbitMQ's
-_tcp\_listen\_options.backlog_).
+It shows the connections of each node, how many were lost, how long opening took (from the first packet to the open
+channel), the reasons for failures, and the brokers' memory use before and after opening the connections. Reading
+memory use requires the tag _monitoring_; a few connections make no visible difference to a node's total. If the
+slowest connection took 1, 3 or 7 seconds to open, this means that a node dropped the first packets because its
+backlog was full (RabbitMQ's _tcp\_listen\_options.backlog_).
 
-It gives up when as many attempts in a row as run in parallel find no node that accepts a connection. Ctrl-C
-ends it early and shows the results so far. Connections are closed properly.
+The command gives up after *--parallel* consecutive attempts have failed on all nodes. Ctrl-C ends the run early and
+shows the results so far. Connections are closed properly.
 
 A host has about 28,000 ports for connections to one address (_net.ipv4.ip\_local\_port\_range_). Each
 connection needs a file descriptor on both sides: *rmqha* raises its own limit as far as allowed
@@ -263,17 +259,16 @@ connection needs a file descriptor on both sides: *rmqha* raises its own limit a
 	@help.
 
 *-d*, *--hold* _DURATION_
-	@help. The time starts when each connection is open
-	or given up.
+	@help. This time starts once every connection has either opened or failed for good.
 
 *--churn* _N_
 	@help.
 
 *--assert* _CONDITION_
-	Exit with 1 unless this is true; repeat for more. _open==1000_; _'rate>500'_, connections opened per
-	second; _'p99<50ms'_ or another latency of *FIGURES*, the time to open a connection at first;
-	_lost==0_; _failed==0_, attempts; _missing==0_, lost and not reopened; _'longest\_missing<5s'_, until
-	all were open again.
+	Exit with 1 unless this is true; repeat for more. Examples: _open==1000_; _'rate>500'_ (connections opened per
+	second); _'p99<50ms'_, or another latency from *FIGURES* (time to open a connection for the first time);
+	_lost==0_; _failed==0_ (failed attempts); _missing==0_ (connections lost and not reopened);
+	_'longest\_missing<5s'_ (time until all were open again).
 
 ## report
 
@@ -288,22 +283,22 @@ _FILE_ is the output of *rmqha bench run --format json* or *rmqha bench compare 
 
 ## agent
 
-Waits for a *bench run --agents* on any host, takes a share of its load, then waits for the next one, until it
-is stopped. Agents and the run communicate only through the cluster, by queues whose names begin with
-_rmqha.bench._. They connect to the same vhost, each with its own settings and login, and must be of the same
-release. *--deadline* limits only the first connection to the cluster.
+Waits for a *bench run --agents* on any host, takes a share of its load, then waits for the next one, until it is
+stopped. Agents and the run communicate only through the cluster, by queues whose names begin with _rmqha.bench._.
+They must use the same vhost and the same version of rmqha; each has its own settings and login. *--deadline* limits
+only the first connection to the cluster.
 
-A run takes the agents that have waited longest. Producers, rate and queues are divided evenly. Each queue is
-read by one agent, so that lost, duplicated and reordered messages are known. All agents start together, once
-all their connections are open. The results are combined; CPU time is the total.
+A run takes the agents that have waited longest. Producers, rate and queues are divided evenly. Each queue is read by
+one agent, so that lost, duplicated and reordered messages can be detected. All agents start together, once all their
+connections are open. The results are combined; CPU time is the total.
 
-If a message is published on one host and consumed on another, its latency depends on their clocks. These are
-compared before and after the run, by round trips through the cluster. The result contains the possible error
-(_clock\_error\_ms_), and the page shows it if it matters. With a queue for each producer, or as many queues
-as agents, each agent reads its own messages, and there is no such error.
+If a message is published on one host and consumed on another, its latency depends on the clocks of both hosts. The
+clocks are compared before and after the run, by round trips through the cluster. The result contains the possible
+error (_clock\_error\_ms_), and the table shows it if it is significant. With a queue for each producer, or as many
+queues as agents, each agent reads its own messages, and there is no such error.
 
-An agent whose login is refused for 15 seconds, as after a password change, ends with exit code 77. It
-survives all other problems.
+An agent whose login is refused for 15 seconds, as after a password change, exits with 77. It keeps running through
+all other errors.
 
 If an agent is stopped during a run, or silent for about 20 seconds, the run ends. The result then covers the
 other agents, and *bench run* exits with 3. Messages in queues that only the lost agent read count as
@@ -319,32 +314,33 @@ agents.
 
 # FIGURES
 
-*--assert* compares these with a number, by *<*, *<=*, *>*, *>=*, *==* or *!=*. If a run did not measure a
-figure, the condition is false. For example:
+*--assert* compares one of the figures below with a number, by *<*, *<=*, *>*, *>=*, *==* or *!=*. If a run did not
+measure a figure, the condition is false. For example:
 
 	*rmqha bench run --rate 5000 --assert 'p99<20ms' --assert lost==0*
 
 *p50*, *p99*, *p99.9*, any other percentile, *min*, *mean*, *max*
-	Latency, with a unit: 500us, 20ms, 1.5s. It ends when the message is delivered or, without consumers,
-	confirmed. *confirm.p99* and *consume.p99* select one of these; *delay.p99* is how late messages were
-	published.
+	Latency, with a unit: 500us, 20ms, 1.5s. It is measured up to the delivery or, if there are no consumers, up to
+	the confirm. *confirm.p99* and *consume.p99* choose one of the two explicitly; *delay.p99* is how late messages
+	were published.
 
 *rate*, *publish\_rate*, *consume\_rate*
-	Messages per second, as whole numbers: 20000, 20k, 1.5M. _rate_ counts confirmed messages; without
-	confirms, published ones; without producers, consumed ones. *knee* is the rate up to which the cluster
-	kept up with a growing rate (*--ramp*), or the full rate if it always did.
+	Messages per second, as whole numbers: 20000, 20k, 1.5M. _rate_ counts confirmed messages. Without confirms it
+	counts published messages, and without producers it counts consumed messages. *knee* is the rate up to which the
+	cluster kept up with a growing rate (*--ramp*), or the full rate if it always did.
 
 *published*, *confirmed*, *nacked*, *returned*, *consumed*
 	Messages after the warm-up.
 
 *lost*, *duplicated*, *reordered*, *in\_doubt*, *left*, *unreachable*
-	Of all messages: neither delivered nor left in a queue; delivered more than once; delivered after a
-	later one; in flight when a connection was lost; still in a queue; in a queue that was unavailable at
-	the end. If any are unreachable, _lost_ is not known.
+	These cover all messages, including the warm-up. _lost_: neither delivered nor left in a queue. _duplicated_:
+	delivered more than once. _reordered_: delivered after a later message. _in\_doubt_: in flight when a connection
+	was lost. _left_: still in a queue. _unreachable_: in a queue that was unavailable at the end. If any message is
+	unreachable, _lost_ is unknown.
 
 *publish\_gap*, *consume\_gap*
-	Longest time without a confirm or delivery while some were due; to the very end if messages are left
-	in the queues.
+	Longest time without a confirm or delivery while one was expected. If messages are left in the queues, the last
+	gap lasts until the end of the run.
 
 *reconnects*, *cores*, *cpu\_per\_million*
 	Reopened connections; CPU cores used by the client; its CPU time per million messages published or consumed.
@@ -423,8 +419,8 @@ figure, the condition is false. For example:
 	An assertion is false, or the result is worse than the baseline.
 
 *3*
-	*run*: an agent was lost. *connections*: some connections failed, or were lost and not reopened.
-	*stress*: the faults ended before the load.
+	*run*: an agent was lost. *connections*: some connections failed, or were lost and not reopened. *stress*: fault
+	injection had to stop before the load ended.
 
 Other exit codes, and the options common to all commands, are described in *rmqha*(1).
 

@@ -37,26 +37,27 @@ rmqha-cluster - form, secure, restart and upgrade clusters, and run one on this 
 |  Try something on a real cluster on this machine
 :  *up*, *down*, *list*; *kill*, *pause*, *resume*, *stop*, *restart*, *ctl*
 |  Deploy a cluster
-:  *init* writes the files; *form* does it on hosts that have RabbitMQ
-|  Make it safe
+:  *init* writes deployment files; *form* configures hosts that have RabbitMQ
+|  Secure it
 :  *secure*, *tls*
 |  Change its members
 :  *join*, *forget*, *dissolve*
 |  Maintain and upgrade it
 :  *status*, *drain*, *revive*, *rolling-restart*, *upgrade-check*, *rolling-upgrade*
 
-*Local clusters* run on this machine, with several nodes of the installed RabbitMQ server. They have their own
-ports, Erlang cookie, epmd and data, and share nothing with another server on the machine. They work as root
-and as an ordinary user. Each is a context of the same name; without another context, all commands use the
-newest one. The commands of the first row take the one named by *--name*, *--context* or _RMQHA\_CONTEXT_, else
-the one called _local_.
+*Local clusters* run on this machine, with several nodes of the installed RabbitMQ server. They have their own ports,
+Erlang cookie, epmd and data, and share nothing with another server on the machine. They work as root and as an
+ordinary user. Each local cluster is also a context of the same name. If no other context is selected, commands use
+the newest local cluster. *up*, *down*, *kill* and the other commands for local clusters act on the cluster named by
+*--name*, *--context* or _RMQHA\_CONTEXT_; their default is the cluster called _local_.
 
 *Other clusters* are named by the context or *--node*. *join*, *forget*, *form*, *dissolve*, *drain*, *revive*,
 *rolling-restart* and *rolling-upgrade* run RabbitMQ's own tools on the nodes' hosts: see *NODE HOSTS* in
 *rmqha*(1). With *--dry-run*, they show the commands instead.
 
-If one of them is interrupted, run it again: it asks the nodes how far it came, and continues. Add *--resume* where a
-new run must not start, as in a script that retries. It finds interrupted runs in this user's *rmqha failover history*.
+If one of these commands is interrupted, run it again: it finds out from the nodes where it stopped, and continues.
+Add *--resume* if the command must only continue and never start a new run, as in a script that retries. *--resume*
+looks for the interrupted run in this user's *rmqha failover history*.
 
 # COMMANDS
 
@@ -65,8 +66,7 @@ new run must not start, as in a script that retries. It finds interrupted runs i
 Starts a real cluster on this machine, and waits until every node accepts clients.
 
 *--name* _NAME_
-	@help. It must differ from the contexts in
-	configuration files.
+	@help. The name must not be that of a context in a configuration file.
 
 *--nodes* _N_
 	@help.
@@ -78,26 +78,23 @@ Starts a real cluster on this machine, and waits until every node accepts client
 	@help.
 
 *--tls*
-	@help. The other listeners
-	remain. The folder _tls_ of the cluster contains the CA (_ca.pem_), the certificate of the nodes
-	(_node.pem_, for localhost and 127.0.0.1), and one for a client (_client.pem_ and _client-key.pem_), which
-	can log in with it instead of a password: see *EXAMPLES*. This needs the openssl command.
+	@help. The other listeners remain. The cluster's _tls_ directory contains the CA (_ca.pem_), the certificate of
+	the nodes (_node.pem_, for localhost and 127.0.0.1), and a client certificate (_client.pem_ and _client-key.pem_)
+	that can be used to log in without a password: see *EXAMPLES*. This needs the openssl command.
 
 *--conf* _FILE_
-	@help, where it overrides earlier settings. Files named in it
-	are opened by the broker; with *--chroot*, inside that folder.
+	@help, where it overrides earlier settings. Paths in this file are opened by the broker, so with *--chroot* they
+	refer to files inside that directory.
 
 *--server* _PATH_
-	@help. If a folder _erlang_ lies beside the
-	server's folder, as in a conda environment, the nodes and their tools use that Erlang. Otherwise they use
-	the one on the _PATH_.
+	@help. If there is an _erlang_ directory next to the server's directory, as in a conda environment, the nodes and
+	their tools use that Erlang. Otherwise they use the one on the _PATH_.
 
 *--chroot* _DIR_
 	@help.
 
 *--wait* _DURATION_
-	@help. *--deadline* and _RMQHA\_DEADLINE_ also end it, but
-	not a deadline in a configuration file.
+	@help. *--deadline* and _RMQHA\_DEADLINE_ also limit the wait; a deadline in a configuration file does not.
 
 ## down
 
@@ -113,20 +110,20 @@ Stops a local cluster and deletes all its data, including what an interrupted *u
 
 Shows the members of a cluster, their versions, and where they disagree.
 
-For a local cluster, it shows the processes and ports of the nodes. For any other, named by *--context* or
-*--node*, it queries the management API of each node, and shows the versions of RabbitMQ and Erlang, memory,
-free disk space, and how many members each node sees running. Differences between the nodes follow, and
-feature flags that are disabled. "-" means that a node did not report a value.
+For a local cluster, it shows the processes and ports of the nodes. For any other cluster, named by *--context* or
+*--node*, it queries the management API of each node, and shows the versions of RabbitMQ and Erlang, memory, free disk
+space, and how many members each node sees running. It then lists differences between the nodes, and disabled feature
+flags. "-" means that a node did not report a value.
 
-With *--format* _json_, a local cluster also has _members_, _feature\_flags\_off_ and _differences_, if all
-nodes accept clients and its context is selected.
+With *--format* _json_, the output for a local cluster also has _members_, _feature\_flags\_off_ and _differences_, if
+all nodes accept clients and its context is selected.
 
 _FILE_
-	Compare the hosts with this file of *form*, and change nothing: members, plugins and settings as the file
-	declares them, beside what each host has. This needs access to the hosts, and no RabbitMQ user. Settings are
-	read from the file that *form* wrote on the host; a node uses them from its next start. Values are hidden if
-	their key has "pass" or "secret" in it, and so are passwords in URIs.
-	JSON has _state_ (matches, differs, unknown) and _comparison_; _found_ is null where it is not known.
+	Compare the hosts with this cluster file (see *form*), and change nothing. The output shows the members, plugins
+	and settings that the file declares, next to what each host has. This needs access to the hosts, but no RabbitMQ
+	user. Settings are read from the configuration file that *form* wrote on the host, which a node uses only from its
+	next start. Values whose key contains "pass" or "secret" are hidden, and so are passwords in URIs. JSON has
+	_state_ (matches, differs, unknown) and _comparison_; _found_ is null where it is not known.
 
 *--name* _NAME_
 	@help.
@@ -137,11 +134,11 @@ Lists the local clusters of this user.
 
 ## kill, pause, resume, stop, restart
 
-Break and repair nodes of a local cluster, to see how clients react. *kill* sends SIGKILL. *pause* freezes
-nodes (SIGSTOP): their ports stay open, but do not answer. *resume* ends that. *stop* shuts nodes down, one
-after the other, and kills those that have not ended by the *--deadline*. *restart* restarts nodes, or starts
-stopped ones. After an upgrade of the RabbitMQ package within its release series, such as from 3.10.7 to
-3.10.8, it starts the new version. If there is no server of that series any more, it stops no node.
+Break and repair nodes of a local cluster, to see how clients react. *kill* sends SIGKILL. *pause* freezes nodes
+(SIGSTOP): their ports stay open, but do not answer. *resume* unfreezes them. *stop* shuts nodes down, one after the
+other, and kills those that have not ended by the *--deadline*. *restart* restarts nodes, or starts stopped ones.
+After an upgrade of the RabbitMQ package within its release series, such as from 3.10.7 to 3.10.8, it starts the new
+version. If no server of that series is installed any more, *restart* does not stop any node.
 
 _NODE..._
 	Node: 2, rabbit2 or rabbit2@localhost; repeat for more.
@@ -171,17 +168,17 @@ _TOOL..._
 
 ## init
 
-Writes the files that deploy a cluster, each setting with its reason as a comment, into a folder with the
-cluster's name, and shows what to run next. Run again, it keeps the secrets, because the running cluster has
-them, and refuses to replace files that were changed.
+Writes the files for deploying a cluster into a directory named after the cluster, and shows what to run next. A
+comment explains each setting. If you run it again, it keeps the secrets, because the running cluster uses them, and
+refuses to replace files that were changed.
 
 *init compose*
 	For Docker Compose: all nodes on one host, for development and tests. It includes _rmqha.toml_, a
 	configuration file for this cluster.
 
 *init kubernetes*
-	A StatefulSet with everything it needs. Pods are stopped one at a time, and only if all queues can spare
-	the node.
+	A StatefulSet with everything it needs. Pods are stopped one at a time, and only if all queues stay available
+	without that node.
 
 *init operator*
 	A RabbitmqCluster for RabbitMQ's Cluster Operator.
@@ -193,8 +190,8 @@ them, and refuses to replace files that were changed.
 	HAProxy in front of the nodes, with the agent checks of *rmqha monitor serve*.
 
 *init firewall* _ADDRESS..._
-	Rules for nftables: nodes reach each other on all ports of RabbitMQ, operators the management API and
-	metrics, clients AMQP and the other protocols.
+	Rules for nftables: nodes can reach each other on all RabbitMQ ports, operators can reach the management API and
+	metrics, and clients can reach AMQP and the other protocols.
 
 *-o*, *--output* _DIR_
 	@help.
@@ -215,8 +212,8 @@ them, and refuses to replace files that were changed.
 	@help.
 
 *--memory* _SIZE_
-	Memory limit of each node (default 4GiB; with systemd 60% of the host's). Publishers are blocked at 60% of
-	it.
+	Memory limit of each node (default 4GiB; with systemd, 60% of the host's memory). Publishers are blocked at 60% of
+	this limit.
 
 *--disk* _SIZE_
 	@help.
@@ -232,8 +229,8 @@ them, and refuses to replace files that were changed.
 	label _topology.kubernetes.io/zone_.
 
 *--monitor-image* _IMAGE_
-	@help. There is no public one. To build it, put the Debian
-	package of rmqha into an empty folder, with this Dockerfile:
+	@help. There is no public image. To build one, put the Debian package of rmqha into an empty directory, with this
+	Dockerfile:
 
 ```
 FROM debian:trixie-slim
@@ -277,26 +274,27 @@ contains lines of rabbitmq.conf.
 
 For each node, the command
 
-. sets the Erlang cookie of the cluster, which is new, never shown, and not used by any other cluster,
-. writes _/etc/rabbitmq/conf.d/90-rmqha.conf_ with the settings and the list of nodes; with this list, a node that
-  has lost its disk finds its cluster again. Your own rabbitmq.conf is not changed,
+. sets the cluster's Erlang cookie, which is generated for this cluster alone and never shown,
+. writes _/etc/rabbitmq/conf.d/90-rmqha.conf_ with the settings and the list of nodes; with this list, a node that has
+  lost its disk can find its cluster again (your own rabbitmq.conf is not changed),
 . enables the plugins,
-. joins it to the first node, or to the cluster that some of them already form, with all checks of *join*.
+. joins the node to the first node, or to the cluster that some of the nodes already form, with the same checks as
+  *join*.
 
-A node is restarted after it was configured and before it joins; if it has queues, the command asks first. The
-first node keeps its data, the others lose theirs: see *--discard-data*. Members of a cluster are never
+Each node is restarted after it is configured and before it joins; if the node has queues, the command asks first. The
+first node keeps its data, and the others lose theirs: see *--discard-data*. Nodes that are already members are never
 restarted: new settings take effect at their next start, for example by *rolling-restart*. The first node can take two
 minutes to start, because it looks for peers that do not have the cookie yet.
 
-Run again, the command continues after an interruption, or finds nothing to do: it relies on what the nodes
-report. A member that is missing from the file is reported, but not removed. Nodes in containers are refused,
+You can run the command again at any time. Based on what the nodes report, it continues an interrupted run, or finds
+nothing to do. A member that is missing from the file is reported, but not removed. Nodes in containers are refused,
 because they get their files from an image or a manifest.
 
 _FILE_
 	Description of the cluster: nodes, plugins and settings (TOML).
 
 *--discard-data*
-	Delete the data of nodes that join; lists it and asks first.
+	Delete the data of nodes that join. The command lists the data and asks first.
 
 *--emit* _sh_
 	@help. The script is commented, meant to be read, and
@@ -307,10 +305,10 @@ _FILE_
 
 ## dissolve
 
-Dissolves a cluster and deletes all its data: queues, messages, users and everything else. It lists them and
-asks first. One node after the other leaves, the first one last, so that a working cluster remains if you
-interrupt it. Each node is then stopped, without its data, its Erlang cookie and the settings of *form*.
-Started again, it is a new node.
+Dissolves a cluster and deletes all its data: queues, messages, users and everything else. It lists them and asks
+first. The nodes leave one at a time, the first node last, so that a working cluster remains if you interrupt the
+command. Each node is then stopped, and its data, its Erlang cookie and the settings written by *form* are removed. If
+you start it again, it is a new node.
 
 _FILE_
 	The same file as for *form* (default: the cluster of the context).
@@ -323,13 +321,14 @@ _FILE_
 
 ## secure
 
-Makes a fresh cluster safe. It creates an administrator with access to all vhosts, and a user for *rmqha
-monitor* who can change nothing. Then it logs in as the new administrator and, after a question, deletes the
-default user _guest_, unless *--admin* or *--monitor* names it. If the context logged in as _guest_, it is changed
-to log in as the administrator. At the end, it checks all users.
+Secures a new cluster. It creates an administrator with access to all vhosts, and a user for *rmqha monitor* who can
+change nothing. Then it logs in as the new administrator and, after asking, deletes the default user _guest_, unless
+*--admin* or *--monitor* names that user. If the context uses _guest_, the context is changed to log in as the
+administrator. At the end, it checks all users.
 
-Existing users keep their passwords, tags and permissions. If one of the two has its password in *--dir*, it gets
-a permission in each vhost where it has none, so you can run the command again after adding a vhost.
+Existing users keep their passwords, tags and permissions. There is one exception: if the password of the
+administrator or the monitoring user is in *--dir*, that user gets a permission in each vhost where it has none. So
+you can run the command again after adding a vhost.
 
 TLS also needs certificates on the nodes: see *tls*.
 
@@ -340,19 +339,19 @@ TLS also needs certificates on the nodes: see *tls*.
 	User for *rmqha monitor*, with the tag _monitoring_ and permissions that match nothing (default monitor).
 
 *--dir* _DIR_
-	Folder with their passwords, _NAME.password_. Missing ones are generated, readable by the owner only
-	(default: _~/.config/rmqha/passwords_).
+	Directory for the passwords of these two users, in files called _NAME.password_. Missing passwords are generated;
+	only the owner can read the files (default: _~/.config/rmqha/passwords_).
 
 *--check*
-	Only report unsafe users, with the rules of *rmqha monitor audit*: _guest_, weak passwords, applications
-	with the tag _administrator_. It exits with 1 if there are any, and with 3 if not all could be checked.
+	Only report unsafe users, with the rules of *rmqha monitor audit*: _guest_, weak passwords, applications with the
+	tag _administrator_. The exit code is 1 if there are any, and 3 if some users could not be checked.
 
 ## tls
 
-*tls init* _HOST..._ creates a CA, and a certificate signed by it for each node. Existing files are kept, so
-that you can add a node later. The output says where to put the files. _tls.conf_ has the settings for
-rabbitmq.conf: TLS for clients, the management API and metrics, on separate ports beside the present ones. It
-needs the openssl command.
+*tls init* _HOST..._ creates a CA, and a certificate signed by it for each node. Existing files are kept, so that you
+can add a node later. The output says where to put the files. _tls.conf_ has the settings for rabbitmq.conf: TLS for
+clients, the management API and metrics, on separate ports, in addition to the existing ones. *tls init* needs the
+openssl command.
 
 *tls check* connects to every TLS listener that the cluster reports, for AMQP, streams, MQTT, the management
 API and others, and checks its certificate: whether it has expired or soon will, matches the host name, and is
@@ -365,19 +364,19 @@ signed by the right CA.
 	@help.
 
 *--days* _N_
-	*init*: days that the certificates are valid (default 825); the CA: ten years. *check*: days that a
-	certificate must still be valid (default 30).
+	*init*: validity of the nodes' certificates in days (default 825); the CA is valid for ten years. *check*: minimum
+	remaining validity in days (default 30).
 
 *--renew*
 	@help.
 
 *--authority* _FILE_
-	*check*: CA that must have signed them (default: *--cacert*, else the system's).
+	*check*: CA that must have signed the certificates (default: *--cacert*, or else the system's CAs).
 
 ## join
 
-Adds a node to a cluster, after checking that it fits. If the node is already a member, nothing changes and
-the exit code is 0; a member that is down is started, and an interrupted join is completed.
+Adds a node to a cluster, after checking that the two are compatible. If the node is already a member, nothing changes
+and the exit code is 0. A member that is down is started, and an interrupted join is completed.
 
 A node that joins loses all its data. If it has queues, users, vhosts, exchanges or policies that a new node
 does not have, it is refused, unless *--discard-data* is given. A node is always refused if
@@ -385,19 +384,20 @@ does not have, it is refused, unless *--discard-data* is given. A node is always
 - it runs another release series of RabbitMQ than the cluster, such as 4.1 instead of 4.0, or another major version of
   Erlang,
 - it has feature flags enabled that the cluster does not have, or lacks some that the cluster uses,
-- its Erlang cookie differs, or its Erlang node cannot reach those of the cluster,
-- it belongs to another cluster, or most members of this one are down.
+- its Erlang cookie differs, or it cannot reach the cluster's nodes over Erlang distribution,
+- it belongs to another cluster, or a majority of the target cluster's members is down.
 
 Each refusal says what to do. These checks matter: a newer node changes the metadata of an older cluster,
 which cannot be undone.
 
-After the node has joined, the cluster must accept a change of its metadata. If it does not, or if the join
-fails half-way, the node is removed again. Then each quorum queue with fewer than three members gets one on
-the new node, and the command waits until it has caught up. An interruption takes effect between these steps.
+After the node has joined, rmqha checks that the cluster still accepts metadata changes. If it does not, or if the
+join fails half-way, the node is removed again. After a successful join, each quorum queue with fewer than three
+members gets a member on the new node, and the command waits until that member has caught up. If you interrupt the
+command, it finishes the current step first.
 
 With Khepri, if the second node of a cluster dies while joining, the first loses its majority, and no queue can be
 declared. Run *join* or *form* again. If the second node's log shows the unfinished join, rmqha lets the first node
-continue alone, moves the second node's data folder aside, and repeats the join.
+continue alone, moves the second node's data directory aside, and repeats the join.
 
 _NODE_
 	Node to add: rabbit@rabbit4, or its host. In a local cluster, its number is enough.
@@ -406,7 +406,7 @@ _NODE_
 	@help.
 
 *--discard-data*
-	Delete the queues, users and vhosts of that node; lists them and asks first.
+	Delete the queues, users and vhosts of the joining node. The command lists them and asks first.
 
 *--no-replicas*
 	@help. The management API is then not needed.
@@ -419,17 +419,18 @@ _NODE_
 
 ## forget
 
-Removes a node from its cluster, and deletes its data; asks first. Its members of quorum queues and streams are
-removed while it still has a vote, then it leaves the cluster and is reset. RabbitMQ stays stopped on it, and the
-settings of *form* are removed, because with them it would join again at its next start. A node that is down,
-or whose host no longer exists, is removed too; it must not be started again with its old data. If queues
-still list a node that was removed or reset earlier, this command cleans them up. To replace the members that
-quorum queues lose, run *rmqha queue repair --all* afterwards.
+Removes a node from its cluster, and deletes its data; asks first. The node's quorum queue and stream members are
+removed first, while they can still vote. Then the node leaves the cluster and is reset. RabbitMQ stays stopped there,
+and the settings written by *form* are removed, because they would make the node rejoin at its next start.
 
-It refuses if a queue would lose its majority or its only copy, or if it cannot find out: see *rmqha failover
-can-stop*. The copies on a node that is down count too, because it could come back with them. If too few members
-of a cluster with Khepri are left to decide, it always refuses and says how to continue, because the broker would
-report success and change nothing.
+You can also remove a node that is down, or whose host no longer exists; such a node must not be started again with
+its old data. If queues still list a node that was removed or reset earlier, this command removes it from their
+members. To replace the members that quorum queues lose, run *rmqha queue repair --all* afterwards.
+
+The command refuses if a queue would lose its majority or its only replica, or if that cannot be checked: see *rmqha
+failover can-stop*. Replicas on a node that is down count too, because the node could come back with them. If a Khepri
+cluster has too few members left for a majority, the command always refuses and says how to continue, because the
+broker would report success without changing anything.
 
 _NODE_
 	Node to remove: rabbit@rabbit4, or its host. In a local cluster, its number is enough.
@@ -447,29 +448,30 @@ _NODE_
 
 Checks whether the cluster can be upgraded now, and what to do first.
 
-RabbitMQ is upgraded from one release series to the next. Some series cannot be skipped, and there is no way
-back. Nodes do not always refuse an unsupported step, or refuse it only when the old version is gone. This
-command shows all steps to the wanted version. For each, it shows the Erlang version it needs, the feature
-flags that must be enabled before, and what this cluster uses and the new version no longer accepts: mirrored
-queues, policy keys, queue arguments, deprecated features, settings of rabbitmq.conf. Each has a remedy.
+RabbitMQ is upgraded from one release series to the next. Some series cannot be skipped, and downgrades are not
+possible. Nodes do not always refuse an unsupported upgrade, and some refuse it only after the old version is gone.
+This command shows all steps to the target version. For each step, it shows the required Erlang version and the
+feature flags that must be enabled first. It also lists, with a remedy, everything this cluster uses that the new
+version no longer accepts: mirrored queues, policy keys, queue arguments, deprecated features, and settings in
+rabbitmq.conf.
 
-The answer is about the next step. What could not be checked is "not known", never "ready". *rabbitmqctl* on
-the nodes' hosts reads their rabbitmq.conf. No broker reports which AMQP 1.0 clients use addresses of version
-1, or what advanced.config contains.
+The verdict applies to the next step only. Anything that could not be checked is "not known", never "ready". To read
+each node's rabbitmq.conf, rmqha runs *rabbitmqctl* on its host. Two things cannot be checked, because no broker
+reports them: which AMQP 1.0 clients use version 1 addresses, and what advanced.config contains.
 
 *--to* _VERSION_
-	Version to upgrade to: 4.2, or 4.2.1 for a certain release.
+	Version to upgrade to: 4.2, or 4.2.1 for a specific release.
 
 *--conf* _FILE_
 	@help.
 
 ## drain
 
-Puts a node into maintenance mode: its clients and leaders move to the other nodes. The node closes its ports
-for clients and the management API. The command waits until no client and no leader of a quorum queue is left,
-or reports what remains. Leaders of streams and mirrored queues move only when the node stops: these, and
-queues without a replica, are counted. It refuses a node that *rmqha failover can-stop* would not stop now.
-Maintenance mode ends with *revive*, or when the node restarts.
+Puts a node into maintenance mode: its clients and leaders move to the other nodes. The node closes its ports for
+clients and the management API. The command waits until no client and no leader of a quorum queue is left, or reports
+what remains. Leaders of streams and mirrored queues move only when the node stops. The output counts these leaders,
+and the unreplicated queues on the node. The command refuses to drain a node that *rmqha failover can-stop* says must
+not be stopped now. Maintenance mode ends with *revive*, or when the node restarts.
 
 _NODE_
 	Node: rabbit2, rabbit@rabbit2, or its address.
@@ -495,16 +497,15 @@ _NODE_
 
 Restarts all nodes, one at a time, each only when the cluster can spare it. For each node, it
 
-. checks that it can be stopped now, like *rmqha failover can-stop*,
-. puts it into maintenance mode, and waits until no client and no leader of a quorum queue is left,
-. checks again, stops it, and starts it,
-. waits until it accepts clients and its replicas have caught up.
+. checks that the node can be stopped now, like *rmqha failover can-stop*,
+. puts the node into maintenance mode, and waits until no client and no leader of a quorum queue is left,
+. checks again, then stops and starts the node,
+. waits until the node accepts clients and its replicas have caught up.
 
-At the end, it rebalances queue leaders. If anything is in doubt, it stops no further node, says why and how
-to continue, and exits with 1. Run it again within a day to continue: nodes that were restarted since it began
-are not restarted again. *--dry-run* shows the plan, and which nodes the cluster could not spare now. All
-nodes of the cluster must be given.
-*rmqha failover history* shows the progress.
+At the end, it rebalances queue leaders. If anything is in doubt, it stops no further node, says why and how to
+continue, and exits with 1. Run it again within a day to continue: nodes that have been restarted since the first run
+began are not restarted again. *--dry-run* shows the plan, and which nodes the cluster could not spare now. The
+context or *--node* must name all nodes of the cluster. *rmqha failover history* shows the progress.
 
 *--only* _NODE_
 	@help.
@@ -522,29 +523,28 @@ nodes of the cluster must be given.
 	@help.
 
 *--emit* _sh_
-	@help. RabbitMQ's own checks then replace those of this
-	command.
+	@help. The script uses RabbitMQ's own checks in place of rmqha's.
 
 *--resume*
 	@help.
 
 ## rolling-upgrade
 
-Upgrades all nodes, one at a time: your command installs the new version. It works like *rolling-restart*, has
-the same options except *--anew*, and runs the command while a node is stopped. It starts only if
-*upgrade-check* says that the cluster is ready, and takes one step at a time. Nodes that already run the
-wanted version are skipped. Afterwards, when no node has to go back, enable the new feature flags:
-_rabbitmqctl enable\_feature\_flag all_.
+Upgrades all nodes, one at a time. It works like *rolling-restart* and has the same options except *--anew*. While a
+node is stopped, it runs your *--hook* command, which installs the new version. The upgrade starts only if
+*upgrade-check* says that the cluster is ready, and each run covers one step of the upgrade path. Nodes that already
+run the target version are skipped. Afterwards, once you are sure that no node has to be rolled back, enable the new
+feature flags: _rabbitmqctl enable\_feature\_flag all_.
 
-If the command fails, the node is started again as it is, and no further node is stopped. After an
-interruption, the command may run a second time for the same node.
+If the hook fails, the node is started again as it is, and no further node is stopped. After an interruption, the hook
+may run a second time for the same node.
 
 *--to* _VERSION_
-	Version that *--hook* installs: 4.2, or 4.2.1 for a certain release.
+	Version that *--hook* installs: 4.2, or 4.2.1 for a specific release.
 
 *--hook* _COMMAND_
-	Shell command that installs it, run here while a node is stopped. _RMQHA\_NODE\_NAME_ is the node, such as
-	rabbit@rabbit2, and _RMQHA\_NODE\_HOST_ the part after the "@".
+	Shell command that installs the new version. It runs on this host while a node is stopped. _RMQHA\_NODE\_NAME_ is
+	the node, such as rabbit@rabbit2, and _RMQHA\_NODE\_HOST_ the part after the "@".
 
 *--hook-timeout* _DURATION_
 	@help.
@@ -642,7 +642,7 @@ dissolve cluster prod, and delete 12 queues (orders, mail, ...) with 340 message
 # FILES
 
 _~/.local/state/rmqha/clusters/NAME/_
-	Everything of a local cluster: data, logs, cookie, and the context.
+	All files of a local cluster: data, logs, cookie, and the context.
 
 # EXIT STATUS
 
@@ -715,7 +715,7 @@ Show what to do before this cluster can run RabbitMQ 4.3:
 
 	*rmqha --context prod cluster upgrade-check --to 4.3*
 
-Restart all nodes of a cluster; if it stops for a reason, run it again to continue:
+Restart all nodes of a cluster; if the command stops early, run it again to continue:
 
 	*rmqha --context prod cluster rolling-restart --yes*
 

@@ -14,9 +14,9 @@ Prints a script for bash, zsh or fish that completes commands, options and their
 clusters, strategies, formats and files. Packages install it for all three shells. The script gets its
 suggestions from *rmqha* itself, so it stays correct after an upgrade.
 
-Names of queues, exchanges, policies and vhosts come from the cluster that the command line selects.
-Completion waits for them for at most a second, offers at most 200 names, and never asks for a password. If
-the cluster does not answer, it shows no message.
+Names of queues, exchanges, policies and vhosts come from the cluster that the command line selects. Completion waits
+at most a second for these names, offers at most 200 names, and never asks for a password. If the cluster does not
+answer, no error is shown.
 
 # EXIT STATUS
 
@@ -27,15 +27,15 @@ Other exit codes, and the options common to all commands, are described in *rmqh
 
 # EXAMPLES
 
-Complete in this bash; add the line to ~/.bashrc to keep it:
+Enable completion in the current bash; add the line to ~/.bashrc to make it permanent:
 
 	*source <(rmqha completion bash)*
 
-Complete in every new zsh:
+Enable completion in every new zsh:
 
 	*rmqha completion zsh > "${fpath[1]}/\_rmqha"*
 
-Complete in fish:
+Enable completion in fish:
 
 	*rmqha completion fish > ~/.config/fish/completions/rmqha.fish*
 

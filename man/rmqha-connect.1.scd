@@ -19,16 +19,17 @@ next one is tried, as with every command; *--verbose* shows such failures.
 *--count* shows how connections are spread over the nodes. The round-robin position and the quarantine of
 failed nodes are kept between calls.
 
-*--pool* opens a number of connections, keeps them open with heartbeats, and replaces lost ones: by the
-strategy, in *--connection-attempts* rounds over the nodes with growing pauses (0: forever). Each event is a
-line with the time, the event (_opened_, _lost_, _replaced_, _given up_), the number of the connection, its
-node, and the reason. At the end, a table shows the connections of each node and the longest time with fewer
-connections than requested. With *--format ndjson*, each event and the final summary are a line of JSON; with
-*--format json*, all are one document at the end. Resource alarms are not shown, because the broker reports
-them only to publishers.
+*--pool* opens a number of connections, keeps them open with heartbeats, and replaces lost ones. To replace a
+connection, it tries the nodes in the order of the strategy, for *--connection-attempts* rounds (0: forever), with
+growing pauses between rounds. Each event is a line with the time, the event (_opened_, _lost_, _replaced_, _given
+up_), the number of the connection, its node, and the reason. At the end, a table shows the connections of each node
+and the longest period during which the pool was not full. With *--format ndjson*, each event is a line of JSON, and
+so is the final summary. With *--format json*, everything is printed as one document at the end. Resource alarms are
+not shown, because the broker reports them only to publishers.
 
-Replacing stops when all nodes refuse the login (credentials or vhost), when the vhost is deleted, or when a
-connection fails in all its rounds and no other is open. Connections that are still open are kept.
+rmqha stops replacing connections when all nodes refuse the login (credentials or vhost), when the vhost is deleted,
+or when a connection has used up its attempts and no other connection is open. Connections that are still open are
+kept.
 
 RabbitMQ's tools show the connections as "rmqha connect on HOST (pid PID)".
 
@@ -47,8 +48,8 @@ RabbitMQ's tools show the connections as "rmqha connect on HOST (pid PID)".
 	@help.
 
 *--hold* _DURATION_
-	@help. With *--connection-attempts 0*, the time also
-	starts when some connections are open and no node accepts another one.
+	@help. With *--connection-attempts 0*, this time starts even if the pool is not full, as soon as some connections
+	are open and no node accepts any more.
 
 # EXIT STATUS
 
@@ -56,8 +57,8 @@ RabbitMQ's tools show the connections as "rmqha connect on HOST (pid PID)".
 	Connected. *--all*: to every node. *--pool*: all connections were open at the end.
 
 *3*
-	*--all*, *--count*: some attempts failed. *--pool*: some connections were not open at the end. If none
-	was, the exit status gives the reason.
+	*--all*, *--count*: some attempts failed. *--pool*: some connections were not open at the end. If all failed, the
+	exit code is that of the cause instead.
 
 *129*, *130*, *143*
 	*--pool*: interrupted; all connections were closed properly.

@@ -27,23 +27,22 @@ Without *--count* and *--idle-timeout*, it runs until interrupted.
 	@help. Requeued messages do not count.
 
 *--idle-timeout* _DURATION_
-	@help. The time does
-	not run while a _COMMAND_ is working. See *WHEN IS A QUEUE EMPTY?*
+	@help. The timer is paused while a _COMMAND_ is running. See *WHEN IS A QUEUE EMPTY?*
 
 *--prefetch* _N_
-	@help.
-	A higher value helps very short commands, which then need not wait for the next message. But messages
-	that wait here for a _COMMAND_ are not available to other consumers, and their waiting time counts
-	towards the broker's limit: see *--command-timeout*.
+	@help. A higher value helps very short commands, which then need not wait for the next message. But prefetched
+	messages that wait for a _COMMAND_ are not available to other consumers, and their waiting time counts towards the
+	broker's limit: see *--command-timeout*.
 
 *--peek*
-	@help. They return to the queue when the command ends: at
-	*--count*, or after *--idle-timeout* without a message. Until then, other consumers do not get them.
-	The messages are then marked as redelivered. An auto-delete queue is not deleted by this. Before RabbitMQ 4.3, a
-	quorum queue counts it as a failed delivery, and drops or dead-letters a message after its delivery limit (default
-	20 from RabbitMQ 4.0 on). So rmqha exits with 1 and reads nothing if the limit is below 10, or an earlier run has
-	found messages close to it: see *copy* in *rmqha-queue*(1). The order of a quorum queue may change if only some of its messages, or more than
-	65,535, were read.
+	@help. The messages return to the queue when rmqha exits: after *--count* messages, or after *--idle-timeout*
+	without a message. Until then, other consumers do not get them; afterwards, they are marked as redelivered.
+	Peeking does not delete an auto-delete queue.
+
+	Before RabbitMQ 4.3, a quorum queue counts each peek as a failed delivery, and drops or dead-letters a message
+	that exceeds the delivery limit (default 20 from RabbitMQ 4.0 on). rmqha therefore reads nothing and exits with 1
+	if the limit is below 10, or if an earlier run found messages close to the limit: see *copy* in *rmqha-queue*(1).
+	The order of a quorum queue may change if you read only some of its messages, or more than 65,535.
 
 *--accept* _KEY_
 	@help. The key is _delivery-limit_; only with *--peek*.
@@ -52,15 +51,13 @@ Without *--count* and *--idle-timeout*, it runs until interrupted.
 	@help. See *STREAMS*.
 
 *--auto-ack*
-	@help. Messages that standard
-	output has not accepted 3 seconds after an interrupt are lost too, and reported. With *--count*,
-	messages are acknowledged all the same, because the broker would otherwise drop those sent beyond the
-	count.
+	@help. After an interrupt, messages that cannot be written to standard output within 3 seconds are lost too; rmqha
+	reports them. With *--count*, rmqha still uses acknowledgements, because the broker would otherwise drop those
+	sent beyond the count.
 
 *--exclusive*
-	@help. This locks a classic queue for others. Quorum queues and
-	streams still accept later consumers; for one consumer at a time, declare the queue with
-	*x-single-active-consumer*.
+	@help. On a classic queue, this keeps other consumers out. Quorum queues and streams still accept later consumers;
+	for one consumer at a time, declare the queue with *x-single-active-consumer*.
 
 *--consumer-priority* _N_
 	@help.
@@ -84,21 +81,19 @@ Without *--count* and *--idle-timeout*, it runs until interrupted.
 	@help.
 
 *--command-timeout* _DURATION_
-	@help. Everything it has
-	started is killed too. The broker also has a limit, usually 30 minutes, after which it takes the
-	message back (*consumer_timeout*). While no node can be reached, the command is killed only after the
-	outage.
+	@help. Its child processes are killed too. The broker also has a limit, usually 30 minutes, after which it takes
+	the message back (*consumer_timeout*). If the timeout expires while no node can be reached, the command is killed
+	only once the outage is over.
 
 *--pass-login*
-	@help. By default they are
-	removed, because they may contain a password. RMQHA_PASS_LOGIN=true does the same for all commands
-	that rmqha runs.
+	@help. By default these variables are removed, because they may contain a password. RMQHA_PASS_LOGIN=true does the
+	same for all commands that rmqha runs.
 
 # FORMATS
 
-*--format* _body_ writes the message bodies. *--format* _ndjson_ writes an envelope with all properties on a
-line per message, which *rmqha publish --ndjson* can read. *--format* given before the command means the same:
-json and ndjson are envelopes, table is bodies.
+*--format* _body_ writes the message bodies. *--format* _ndjson_ writes one line per message: a JSON envelope with all
+properties, which *rmqha publish --ndjson* can read. You can also give *--format* before the command: json and ndjson
+then select envelopes, and table selects bodies.
 
 Anything else is a template, for example _'{routing\_key}: {body}'_. Its fields are {body}, {exchange},
 {routing_key}, {redelivered}, the properties by name, such as {message_id} or {content_type}, {headers.NAME},
@@ -107,9 +102,10 @@ and \\\\ work as in C; {{ and }} are braces.
 
 # COMMANDS
 
-_COMMAND_ is run directly, not by a shell, and found through PATH. It gets the message body on standard input,
-and succeeds if it exits with 0. Its standard error is that of rmqha. Its standard output is written in one
-piece before the message is acknowledged, even if it failed; nothing is added in between.
+_COMMAND_ is run directly, not by a shell, and found through PATH. It gets the message body on standard input, and
+succeeds if it exits with 0. It shares rmqha's standard error. Its standard output is written in one piece before the
+message is acknowledged, and is written even if the command failed. No separator is added between the outputs of
+commands.
 
 The message is also described in the environment: MESSAGE_QUEUE, MESSAGE_EXCHANGE, MESSAGE_ROUTING_KEY,
 MESSAGE_REDELIVERED (true or false); the properties it has, as MESSAGE_ID, MESSAGE_CONTENT_TYPE,
@@ -119,11 +115,11 @@ its headers as MESSAGE_HEADER_NAME, in upper case, with "_" for everything excep
 and tables are JSON. Values with a NUL byte, or of about 128 KiB and more, are omitted. Other variables that
 begin with MESSAGE_ are removed.
 
-*Requeue.* The pause before a message returns to the queue starts with *--retry-delay*, and doubles with each
-further failure up to a minute; a success resets it. Other messages are processed meanwhile, until a hundred
-wait to be requeued. Requeuing means subscribing again, which passes a queue with *x-single-active-consumer*
-on to its next consumer. With *--exclusive*, other messages are processed only until *--prefetch* of them
-wait, so set it higher than *--parallel*. Check the queue's delivery limit: see *--peek*.
+*Requeue.* The pause before a message returns to the queue starts with *--retry-delay*, and doubles with each further
+failure up to a minute; a success resets it. Other messages are processed meanwhile, until 100 messages are waiting to
+be requeued. To requeue, rmqha subscribes again; on a queue with *x-single-active-consumer*, this makes the next
+consumer the active one. With *--exclusive*, processing pauses as soon as *--prefetch* messages are waiting, so set
+*--prefetch* higher than *--parallel*. Check the queue's delivery limit: see *--peek*.
 
 *Interrupts.* When rmqha is interrupted, it starts no more commands. Running commands have 5 seconds to finish
 and have their messages acknowledged. Then they get SIGTERM, and a second later SIGKILL, and their messages
@@ -151,43 +147,43 @@ _12345_
 	This offset.
 
 _1h_, _2026-01-31T12:00:00Z_, _2026-01-31_
-	The first chunk that reaches this age or time; some of its messages may be older.
+	The first chunk with messages from this time or later; some of its messages may be older.
 
-At the end, rmqha reports the next offset: the one after the last message up to which everything is done.
-After the loss of a node, it continues there. No message is missed, but some may come twice. The exception: if
-the node is lost before the first message has arrived and *--offset* was not given, messages published during the
-outage are skipped. Give *--offset next* to get these too.
+At the end, rmqha reports the offset to resume from: all messages before it have been processed. After the loss of a
+node, rmqha resumes from that offset itself. No message is missed, but some may arrive twice.
 
-*--peek* and *--auto-ack* do not work with streams. *--on-failure reject* skips the message; *requeue* is
-refused, because messages cannot return to a stream. RabbitMQ serves a stream only on nodes that have a
-replica: rmqha leaves other nodes.
+There is one exception. Without *--offset*, if the node is lost before the first message has arrived, messages
+published during the outage are skipped. Give *--offset next* to get these too.
+
+*--peek* and *--auto-ack* do not work with streams. *--on-failure reject* skips the message; *requeue* is refused,
+because messages cannot return to a stream. RabbitMQ serves a stream only on nodes that have a replica of it; if rmqha
+is connected to any other node, it switches nodes.
 
 # WHEN IS A QUEUE EMPTY?
 
 *--idle-timeout* ends the command only when the queue is really empty, and not when it is silent for another
 reason.
 
-Before it ends, it asks the queue, which may be without a leader, for 15 seconds at a time, and still consumes
-what arrives. If the queue does not answer in as many attempts as *--connection-attempts* allows, the exit
+The queue may have no leader, for example. So before exiting, rmqha queries the queue and waits up to 15 seconds for
+the answer, while it keeps consuming. If the queue has not answered after *--connection-attempts* attempts, the exit
 code is 75.
 
-After a lost connection, it first waits up to 75 seconds for messages that the broker had sent over that
-connection: quorum queues of RabbitMQ 4.3 hold them for 60 seconds (*consumer-disconnected-timeout*). If some
-are still missing and there is no other consumer, the exit code is 1.
+After a lost connection, rmqha first waits up to 75 seconds for messages that the broker had sent over that
+connection: quorum queues of RabbitMQ 4.3 hold them for 60 seconds (*consumer-disconnected-timeout*). If some are
+still missing and there is no other consumer, the exit code is 1.
 
 # GUARANTEES
 
-*At least once.* No message is acknowledged before it is processed, and none is lost when rmqha or a node
-ends. Messages may come twice, marked as redelivered, after a lost connection, an interrupt or a closed
-output. _COMMAND_ should therefore do no harm when it runs twice for the same message; with *--parallel*, this
-can even happen at the same time.
+*At least once.* No message is acknowledged before it is processed, and none is lost when rmqha or a node ends.
+Messages may come twice, marked as redelivered, after a lost connection, an interrupt or a closed output. _COMMAND_
+should therefore do no harm when it runs twice for the same message; with *--parallel*, the two runs can even overlap.
 
-*Pipes.* Messages written to a pipe are acknowledged when the reader has taken them, or when they are all in
-the pipe and the reader has taken nothing for a second. Without *--count*, the first 10 messages are written
-one at a time, each after the reader has taken the previous one and is still there, so that _head_ and
-_head -n 1_ lose nothing. A reader that stops later loses what it has read but not used and, if it is slow, up to 64
-KiB in the pipe: use *--count*, or process each message with a _COMMAND_. When rmqha ends with an error,
-unwritten messages return to the queue, and the last line may be incomplete.
+*Pipes.* Messages written to a pipe are acknowledged once the reader has read them. They are also acknowledged if they
+are all in the pipe and the reader has read nothing for a second. Without *--count*, the first 10 messages are written
+one at a time: before each, rmqha checks that the reader has read the previous one and is still running. So _head_ and
+_head -n 1_ lose nothing. A reader that exits later loses what it has read but not used. If it is slow, it also loses
+up to 64 KiB that are still in the pipe. To avoid this, use *--count*, or process each message with a _COMMAND_. When
+rmqha ends with an error, unwritten messages return to the queue, and the last line may be incomplete.
 
 *Deleted queues.* Before RabbitMQ 4.0, a quorum queue that is deleted and declared again at once may send
 messages to an old subscription, where they wait until that connection ends. Restart consumers afterwards.
@@ -196,10 +192,10 @@ messages to an old subscription, where they wait until that connection ends. Res
 *--parallel* 1, each command ends before the next one starts. Requeued and redelivered messages are out of
 order.
 
-*Memory.* rmqha holds at most about 64 MiB of messages, or a single larger one. If the reader of standard
-output pauses, heartbeats continue and messages stay unacknowledged. But the broker closes a connection if it
-cannot send for 30 seconds, and then redelivers: if a reader may pause for that long and messages are large,
-choose a *--prefetch* that keeps them below 64 MiB.
+*Memory.* rmqha holds at most about 64 MiB of messages, or a single message if that is larger. If the reader of
+standard output pauses, heartbeats continue and messages stay unacknowledged. But the broker closes a connection if it
+cannot send for 30 seconds, and then redelivers the messages. If messages are large and the reader may pause for that
+long, choose *--prefetch* so that the prefetched messages total less than 64 MiB.
 
 # EXIT STATUS
 
@@ -208,8 +204,8 @@ choose a *--prefetch* that keeps them below 64 MiB.
 	standard output has closed it.
 
 *1*
-	*--idle-timeout* passed before *--count* messages had arrived, or before those of a lost connection
-	were redelivered; or _COMMAND_ failed with *--on-failure* stop.
+	*--idle-timeout* passed before *--count* messages had arrived, or before the messages from a lost connection were
+	redelivered; _COMMAND_ failed with *--on-failure* stop; or *--peek* was refused because of the delivery limit.
 
 *3*
 	Some messages were rejected.

@@ -13,9 +13,9 @@ rmqha-context - name clusters, and choose the default one for commands
 
 # DESCRIPTION
 
-A context is a named cluster: its nodes, user, virtual host, TLS and other connection settings, its
-thresholds, and default options for commands. Contexts are defined under [contexts.NAME] in the configuration
-file. Local clusters made by *rmqha cluster up* are contexts too.
+A context is a named cluster: its nodes, user, virtual host, TLS and other connection settings, its thresholds, and
+default options for commands. Contexts are defined under [contexts.NAME] in the configuration file. Local clusters
+created by *rmqha cluster up* are contexts too.
 
 *use* and *set* change the user's own configuration file, or the one given by *--config*. They keep other
 content and comments. With *--dry-run* they only show the new file.
@@ -32,8 +32,8 @@ Show the settings of a context (default: the selected one); passwords are hidden
 
 ## use
 
-Make a context the default. *RMQHA\_CONTEXT*, *RMQHA\_NODE* and *RMQHA\_URI* override it; a warning says so if
-one is set.
+Make a context the default. *RMQHA\_CONTEXT*, *RMQHA\_NODE* and *RMQHA\_URI* override the default; rmqha warns if one
+of them is set.
 
 ## set
 

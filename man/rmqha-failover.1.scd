@@ -34,34 +34,34 @@ rmqha-failover - detect failed nodes, route traffic around them, recover them, a
 These commands query all nodes at once, each over AMQP, its management API and its metrics, and also use what
 the nodes report about each other. A node that is down, frozen or cut off only affects its own row.
 
-The user needs the tag _monitoring_. *can-stop* must also see the queues of all vhosts, which takes a
-permission in each; an empty one is enough.
+The user needs the tag _monitoring_. *can-stop* must also see the queues of all vhosts, which requires a permission in
+each vhost; an empty permission is enough.
 
-A _NODE_ can be given by its Erlang name, its address as configured (host:port) or, if only one matches, the
-part before or after the _@_, or before the port.
+Give a _NODE_ by its Erlang name, or by its address as configured (host:port). The part before or after the _@_, or
+the host without the port, is enough if only one node matches.
 
 # COMMANDS
 
 ## detect
 
-Shows which nodes have failed and how, since when, and what to do.
+Shows which nodes have failed and how, since when, and what to do. A node is in one of these states:
 
 *running*
-	It accepts AMQP logins, or refuses this user as all nodes do.
+	The node accepts AMQP logins. It also counts as running if all nodes refuse this user.
 
 *draining*
-	It is in maintenance mode (_rabbitmq-upgrade drain_); RabbitMQ 3.13 and later report this.
+	The node is in maintenance mode (_rabbitmq-upgrade drain_); RabbitMQ 3.13 and later report this.
 
 *unreachable*
-	Its peers see it running, but this host cannot log in. Up to RabbitMQ 3.12, a node in maintenance
-	looks the same, because all its ports are closed.
+	The node's peers see it running, but this host cannot log in. Up to RabbitMQ 3.12, a node in maintenance looks the
+	same, because all its ports are closed.
 
 *partitioned*
-	It runs, and so does a peer, but one does not see the other, or reports a partition; or it runs as a
-	cluster of its own, with another cluster ID.
+	The node and a peer are both running, but one of them does not see the other, or reports a partition. A node that
+	runs as a separate cluster, with a different cluster ID, also has this state.
 
 *refusing*
-	It refuses logins that other nodes accept, and so all clients: its metadata store has stopped, or does
+	The node refuses logins that other nodes accept, so no client can connect: its metadata store has stopped, or does
 	not answer.
 
 *app_stopped*
@@ -70,22 +70,25 @@ Shows which nodes have failed and how, since when, and what to do.
 	reported as _down_.
 
 *silent*
-	It accepts connections but does not answer in time: frozen or badly overloaded. Its peers take a
+	The node accepts connections but does not answer in time: it is frozen or badly overloaded. Its peers take a
 	minute to notice.
 
 *down*
-	None of these.
+	None of the above applies.
 
-The last five have failed. If most nodes show no sign of life, not even a refused connection, and no node that
-answers says that they are down, this host is probably the one that is cut off, and the page says so.
+_partitioned_, _refusing_, _app_stopped_, _silent_ and _down_ count as failed.
 
-SINCE is how long every check has seen the node in this state. Between two calls, only *run* by the same user
-checks. SINCE starts again when such a check saw the node up, and when the node was restarted. For a running
-node, it is the uptime of Erlang. The last check with another state is shown too.
+The output warns you if this host is probably the one that is cut off. That is the case when most nodes do not respond
+at all, not even by refusing the connection, and no reachable node reports them as down.
 
-In a partition, only the smaller side gets a remedy. _NO MAJORITY_ means that the metadata store (RabbitMQ 4.3
-and later) has lost its majority: declaring queues, and changing users, permissions or policies, times out
-until more nodes are back.
+SINCE is how long the node has been in this state, as far as rmqha's checks have seen. Between two calls of *detect*,
+the only checks are those of a *run* by the same user. SINCE is reset when such a check sees the node up, and when the
+node restarts. For a running node, SINCE is the uptime of the Erlang VM. The output also shows the last check that
+found a different state.
+
+In a partition, a remedy is shown only for the nodes on the smaller side. _NO MAJORITY_ means that the metadata store
+(RabbitMQ 4.3 and later) has lost its majority: declaring queues, and changing users, permissions or policies, times
+out until more nodes are back.
 
 *--explain*
 	@help.
@@ -95,30 +98,31 @@ until more nodes are back.
 Checks whether nodes can be stopped now, all of them together. Without a _NODE_, it checks each node on its
 own.
 
-The answer is yes unless there is an objection. A CRITICAL objection means no, an UNKNOWN one that yes is not
-certain; others are for information. Each has a code and says what to do.
+The answer is yes unless there is an objection. CRITICAL means that the node must not be stopped. UNKNOWN means that
+something could not be checked. Other objections are for information. Each objection has a code and says what to do.
 
-Replicas count if they are online or synchronised, on nodes that run and stay. Nodes in maintenance do not
-count, because they may stop at any moment; up to RabbitMQ 3.12, which does not report maintenance, this
-includes running nodes whose ports are all closed. Members of quorum queues that have died on a running
-node, or have no vote, do not count either.
+A replica counts if it is online or synchronised, and its node is running and is not one of those to be stopped. Nodes
+in maintenance do not count, because they may stop at any moment. RabbitMQ up to 3.12 does not report maintenance, so
+there a running node whose ports are all closed is assumed to be in maintenance. Quorum queue members do not count
+either if they have crashed on a running node, or are non-voters.
 
 *STOP-QUEUE-MAJORITY*
 	A quorum queue or stream would lose its majority, or has already lost it.
 
 *STOP-QUEUE-CATCHING-UP*
-	It would have a majority only with members that lag more than *--replica-lag-max*: new messages would
-	wait for them.
+	The queue would have a majority only by counting members that lag more than *--replica-lag-max*: new messages
+	would wait for them.
 
 *STOP-LAST-MIRROR*
-	A mirrored queue (RabbitMQ 3) would lose its last synchronised copy.
+	A mirrored queue (RabbitMQ 3) would lose its last synchronised replica.
 
 *STOP-QUEUE-OFFLINE*
-	A durable queue without replicas is on the node: its messages are unavailable until the node is back.
-	A warning; with *--strict* a no.
+	An unreplicated durable queue is on the node: its messages are unavailable until the node is back. This is a
+	warning; with *--strict*, the answer is no.
 
 *STOP-QUEUE-DELETED*
-	A transient queue is on the node: it is deleted with its messages. A warning; with *--strict* a no.
+	A transient queue is on the node: it is deleted with its messages. This is a warning; with *--strict*, the answer
+	is no.
 
 *STOP-NO-NODE-LEFT*
 	No running node would be left; UNKNOWN if the others cannot be reached from here.
@@ -135,7 +139,8 @@ node, or have no vote, do not count either.
 	few of its members are running (reported by RabbitMQ 4.0 and later).
 
 *STOP-ALARM*
-	There is a memory or disk alarm on a node that stays; a warning if it is on a node to be stopped.
+	There is a memory or disk alarm on a node that would keep running. An alarm on a node to be stopped is only a
+	warning.
 
 *STOP-PARTITION*
 	Nodes are partitioned, or disagree about who is running.
@@ -144,114 +149,120 @@ node, or have no vote, do not count either.
 	Warnings: another node is already down, in maintenance, or cannot be reached from here.
 
 *STOP-NOT-KNOWN*
-	UNKNOWN: queues, members, alarms or views could not be queried, a quorum queue has no leader, this
-	user may not see some vhosts, the Erlang name of a node that may be running is not known, or a node
-	does not answer while its peers do not report it as down.
+	UNKNOWN, for one of these reasons: queues, members, alarms or the nodes' views of each other could not be queried;
+	a quorum queue has no leader; this user may not see some vhosts; a node that may be running has no known Erlang
+	name; or a node does not answer, but its peers do not report it as down.
 
-Exclusive queues are counted in the table, but are no objection: they end with their connections. A node that
-is already down, according to its peers, can be stopped.
+Exclusive queues are counted in the table, but raise no objection, because they are deleted with their connections
+anyway. A node that is already down, according to its peers, can be stopped.
 
-The last line shows whether the cluster would now survive the loss of any one running node: whether queues,
-the metadata store and the nodes would always keep what they need. Alarms do not matter for this.
+The last line shows whether the cluster would now survive the loss of any one running node: that is, whether the
+queues, the metadata store and the remaining nodes would all stay available. Alarms do not matter for this.
 
 *--strict*
 	@help.
 
 *--replica-lag-max* _N_
-	@help. Members of busy
-	queues always seem to lag by the messages that arrive between two measurements. A member that lags by 100
-	entries or more and does not catch up at all within 7 seconds counts as offline. If the broker does not
-	report the lag (before RabbitMQ 3.10, or without _rabbitmq_prometheus_), members that are online
-	count, and the page says so.
+	@help. Members of busy queues always seem to lag by the messages that arrive between two measurements. A member
+	that lags by 100 entries or more and does not catch up at all within 7 seconds counts as offline. If the broker
+	does not report the lag (before RabbitMQ 3.10, or without _rabbitmq_prometheus_), members that are online count,
+	and the output says so.
 
 *--environment* _FILE_
-	@help. It contains the partition handling, which the management API does not report. Clusters
-	made by *rmqha cluster up* are queried directly.
+	@help. This output contains the partition handling, which the management API does not report. Clusters created by
+	*rmqha cluster up* do not need it: rmqha queries their nodes directly.
 
 *--limit* _N_
 	@help.
 
 ## run
 
-The controller: checks all nodes at each interval, until it is stopped. A node has failed if it is down,
-silent, refuses logins that others accept, or cannot be reached from here, in *--down-after* checks in a row.
-Then
+Runs the failover controller, which checks all nodes at each interval until you stop it. A check fails if the node is
+down or silent, refuses logins that other nodes accept, or cannot be reached from here. After *--down-after* failed
+checks in a row, the node counts as failed, and
 
 - its HAProxy servers go into maintenance and their connections are closed, so that clients connect to other
   nodes,
 - other rmqha commands of this user avoid the node (quarantine),
 - the *--on-down* commands run, and Alertmanager is notified.
 
-After *--up-after* good checks, its servers drain until its replicas have caught up. Then they are ready, and
-the *--on-up* commands run. Once all nodes are back and all mirrors are synchronised, the broker is asked to
-rebalance queue leaders; earlier, it might choose a mirror that lacks messages. If there is no other node for
-clients, nodes that are back get them at once.
+After *--up-after* successful checks, the node's HAProxy servers are set to drain until its replicas have caught up.
+Then they are set to ready, and the *--on-up* commands run. If no other node can serve clients, a node that is back
+gets traffic at once. Once all nodes are back and all mirrors are synchronised, the controller asks the broker to
+rebalance queue leaders. It waits until then because the broker might otherwise promote a mirror that lacks messages.
 
 *Maintenance.* A node in maintenance (*rabbitmq-upgrade drain*) is drained at once, and returned to service
 when it is revived. This is not a failure. Before RabbitMQ 3.13, maintenance is not reported, and such a node
 counts as failed, because all its ports are closed.
 
-*HAProxy.* Servers get the right state again at each check, for example after HAProxy was restarted or
-reloaded; until then it lets failed nodes in. A server that someone enables by hand while its node is down is
-disabled again. Servers of nodes that have not failed are never changed, even if they are in maintenance.
-After a failure, the servers of a node become ready, whatever they were before.
+*HAProxy.* At each check, the controller corrects the state of the servers. After a restart or reload, HAProxy
+therefore sends clients to failed nodes only until the next check. If someone enables a server by hand while its node
+is down, the controller disables it again. The controller never changes the servers of nodes that have not failed,
+even if those servers are in maintenance. When a failed node is back, its servers are set to ready, whatever their
+state before the failure.
 
-*When nothing is done.* If half of the nodes or more do not answer at all, this host may be the one that is
-cut off. The controller then says so, and waits until a majority answers. In a cluster of two nodes, it
-therefore never acts on a failure, even with *--alone*: leave that to the load balancer's own checks, or add a
-third node. It also does nothing if no node accepts a login, because clients would be left without any node. A
-node that has reached its connection limit has not failed.
+*When nothing is done.* If at least half of the nodes do not answer at all, this host may be the one that is cut off.
+The controller then says so, and waits until a majority answers. In a cluster of two nodes, it therefore never acts on
+a failure, even with *--alone*: leave that to the load balancer's own checks, or add a third node. It also does
+nothing if no node accepts a login, because clients would be left without any node. A node that has reached its
+connection limit does not count as failed.
 
-*Quarantine* reaches commands that are given the same nodes and use the same state folder, _rmqha_ in
-_XDG\_STATE\_HOME_. The installed service runs as its own user and keeps its state in _/var/lib/rmqha_, which
-others cannot read: their commands find failed nodes themselves. To share it, run the service as the user of
-those commands (*systemctl edit rmqha-failover*, then under _[Service]_ the lines _DynamicUser=no_ and _User=_
-with that user), and set _XDG\_STATE\_HOME=/var/lib_ for them.
+*Quarantine* affects commands that are given the same nodes and use the same state directory, _rmqha_ in
+_XDG\_STATE\_HOME_. The installed service runs as its own user and keeps its state in _/var/lib/rmqha_. Other users
+cannot read that directory, so their commands detect failed nodes on their own. To share the quarantine, run the
+service as the user who runs those commands, and set _XDG\_STATE\_HOME=/var/lib_ for the commands. To change the
+service's user, run *systemctl edit rmqha-failover*, and add _DynamicUser=no_ and _User=_ with that user under
+_[Service]_.
 
 *Permissions.* The user needs permissions for the queue _rmqha.failover_ and for _amq\.default_. Rebalancing
 requires the tag _administrator_; otherwise use *--no-rebalance*. To see whether replicas have caught up, the
 user needs that tag or a permission in each vhost.
 
-*Password changes.* The password is read at the start. After changing it, restart the controllers; until then
-they report that access is denied on all nodes. A controller that has lost its connection and is refused for
-15 seconds, with no node accepting it, ends with 77. The installed service then restarts with the new
-password. Controllers join through any node that accepts them, whatever the *--strategy*.
+*Password changes.* The password is read at the start. After changing it, restart the controllers; until then they
+report that access is denied on all nodes. If a controller loses its connection, and its login is then refused for 15
+seconds without any node accepting it, the controller exits with 77. The installed service then restarts with the new
+password. Controllers connect to any node that accepts them, whatever the *--strategy*.
 
-*Output.* Events go to standard error or, with *--format* _json_ or _ndjson_, as lines of JSON to standard
-output; and to the history. If standard output cannot be written, as on a full disk, this is reported once,
-and the controller continues.
+*Output.* Events are recorded in the history, and written to standard error. With *--format* _json_ or _ndjson_, they
+are written to standard output instead, as lines of JSON. If standard output cannot be written, as on a full disk,
+this is reported once, and the controller continues.
 
-*Several controllers* can run on different hosts; one is active. They elect it through RabbitMQ: all consume
-from the quorum queue _rmqha.failover_ (in the vhost of *--vhost*; declared if needed), which has a single
-active consumer. The one that holds the token in this queue acts. It writes each action into the token first,
-and waits until a majority of the queue's members has confirmed it and the token has come back. So each
-failure is handled once, even if the active controller is killed, cut off, or frozen for a while. The price:
-if a controller dies or is replaced just between the two, the next one does not run its hooks, but does
-correct the traffic. Without a majority, no controller acts. Every controller must be able to reach HAProxy's
-sockets. They may use different addresses for the nodes if the management API or the metrics can be queried,
-because these report the names.
+*Several controllers* can run on different hosts. They elect an active controller through RabbitMQ, and only that one
+acts. Every controller must be able to reach HAProxy's sockets. Controllers may use different addresses for the same
+nodes, provided that they can query the management API or the metrics, which report the node names.
 
-The active controller renews the token every few seconds. If it dies, or the node it is connected to does,
-another one takes over as soon as it would count a node as down (*--interval* times *--down-after*, between 2
-and 15 seconds). If that node freezes or loses its network, it depends on the broker:
+All controllers consume from the quorum queue _rmqha.failover_ (in the vhost of *--vhost*; declared if needed), which
+has a single active consumer. The controller that holds the token message in this queue is the active one. Before each
+action, it records the action in the token, and waits until a majority of the queue's members has confirmed the token
+and it has been delivered back. So each failure is handled once, even if the active controller is killed, cut off, or
+frozen for a while.
+
+This has two costs. If a controller dies or is replaced after recording an action and before running it, the next
+controller corrects the traffic, but does not run the hooks for that action. And while the queue has no majority, no
+controller acts.
+
+The active controller renews the token every few seconds. If that controller dies, or the node it is connected to
+dies, another controller takes over. This takes as long as detecting a failed node (*--interval* times *--down-after*,
+but between 2 and 15 seconds). If the node freezes or loses its network instead, what happens depends on the RabbitMQ
+version:
 
 *RabbitMQ 4.3 and later*
 	Another controller takes over, in the same time.
 
 *RabbitMQ 4.0 to 4.2*
-	The same controller continues through another node. If it was lost too, another one takes over when the
-	cluster has noticed (_net\_ticktime_, a minute).
+	The same controller continues through another node. If the controller was lost too, another one takes over once
+	the cluster has detected the node's failure (_net\_ticktime_, a minute).
 
 *RabbitMQ 3.8 to 3.13*
-	Another controller takes over when the cluster has noticed.
+	Another controller takes over once the cluster has detected the node's failure.
 
 If the frozen node led the queue _rmqha.failover_, add ten seconds: RabbitMQ needs this long to elect another
 leader.
 
 *--interval* _DURATION_
-	@help. With *--interval 1s --down-after 2*, it reacts to a killed node
-	within three seconds and to a frozen one within five, with the exceptions above. A login may take as
-	long as the interval, but at least 1.5 and at most 5 seconds; a slower node counts as silent.
+	@help. With *--interval 1s --down-after 2*, the controller reacts to a killed node within three seconds and to a
+	frozen one within five; for exceptions, see *SEVERAL CONTROLLERS*. A login may take as long as the interval, but
+	at least 1.5 and at most 5 seconds; a slower node counts as silent.
 
 *--down-after* _N_
 	@help.
@@ -263,23 +274,22 @@ leader.
 	@help.
 
 *--catch-up* _DURATION_
-	@help. After that, the node returns to service anyway.
-	It also takes this long if the user may not see the queues of all vhosts. Mirrors have the same time
-	to synchronise once all nodes are back; after that, or if not all queues can be seen, leaders are not
-	rebalanced, and a message says so. *--once* does not wait for mirrors.
+	@help. After that, the node returns to service anyway. If the user may not see the queues of all vhosts, the
+	controller always waits the full time. Once all nodes are back, mirrors get the same time to synchronise. If they
+	take longer, or if some queues cannot be seen, leaders are not rebalanced, and a message says so. *--once* does
+	not wait for mirrors.
 
 *--no-rebalance*
 	@help.
 
 *--alone*
-	@help. It then also acts
-	when queues have no majority. It remembers its actions on this host, by the addresses of the nodes,
-	and does not repeat them after a restart: change addresses only while no node is down.
+	@help. The controller then acts even when queues have no majority. It records its actions on this host, so that it
+	does not repeat them after a restart. The record is keyed by the nodes' addresses, so change addresses only while
+	no node is down.
 
 *--once*
-	@help. It exits with 1 if a node is not
-	healthy, and prints something only if something has changed or is wrong. The quarantine of a failed
-	node lasts a minute: run it at least that often.
+	@help. The exit code is 1 if a node is not healthy. Only changes and problems are printed. The quarantine of a
+	failed node lasts a minute, so run the command at least once a minute.
 
 *--haproxy* _SOCKET_
 	@help. The
@@ -289,10 +299,9 @@ leader.
 	@help. Default: all backends.
 
 *--haproxy-weights*
-	@help. Scores from 1 to 100 are percentages of the
-	configured weight, rounded up. The default weight is 1, which makes all scores equal: set *weight 100*
-	for each server. Weights are updated when a score has changed by 5; after a restart of HAProxy, the
-	configured weight applies until then.
+	@help. Scores from 1 to 100 are percentages of the configured weight, rounded up. The default weight is 1, which
+	makes all scores equal: set *weight 100* for each server. Weights are updated when a score has changed by 5; after
+	a restart of HAProxy, the configured weight applies until the next such update.
 
 *--on-down* _COMMAND_
 	@help. _RMQHA\_NODE\_NAME_ and _RMQHA\_NODE\_ADDRESS_ are in its environment.
@@ -307,9 +316,8 @@ leader.
 	@help.
 
 *--alertmanager* _URL_
-	@help. It gets
-	alerts about nodes, partitions and alarms, as from *rmqha monitor serve*. Of several controllers, only
-	the active one sends them, or each of them while none can be active.
+	@help. The alerts cover nodes, partitions and alarms, like those of *rmqha monitor serve*. If there are several
+	controllers, only the active one sends alerts. While none can become active, they all do.
 
 *--alertmanager-cacert* _FILE_
 	@help.
@@ -321,42 +329,38 @@ leader.
 	@help.
 
 *--exec* _COMMAND_
-	@help. With *--once*, it runs for each finding.
+	@help. With *--once*, the command runs for every finding.
 
 *--exec-timeout* _DURATION_
 	@help.
 
 ## drill
 
-Breaks nodes on purpose, under load, and measures the cost. Each round declares a queue, runs a publisher and
-a consumer through each node, breaks a node, repairs it, and then accounts for every message. The clients
-reconnect like *rmqha publish* and *rmqha consume*; other commands are not affected by what they learn about
-the nodes.
+Breaks nodes on purpose, under load, and measures the cost. Each round declares a queue, runs a publisher and a
+consumer through each node, breaks a node, repairs it, and then accounts for every message. The clients reconnect like
+*rmqha publish* and *rmqha consume*; the node failures that they see do not affect other rmqha commands.
 
-The cluster is repaired before the drill ends, even if it fails, is interrupted, or its terminal is closed.
-This can take minutes. A second SIGINT or SIGTERM ends it at once, and it lists what it leaves behind.
+The cluster is repaired before the drill ends, even if it fails, is interrupted, or its terminal is closed. This can
+take minutes. After a second SIGINT or SIGTERM, the drill exits at once and lists what it leaves behind.
 
-Nothing is broken if a node is missing already. Before asking, and before each round, all nodes must run and
-see each other within 30 seconds; otherwise the drill ends with 69.
+No fault is injected if a node is already down. Before it asks for confirmation, and before each round, the drill
+waits up to 30 seconds for all nodes to run and see each other. If they do not, it exits with 69.
 
-After the *--deadline*, no new round starts, and a running one is stopped unless only counting is left; the
-exit code is 75. Repairs still take the time they need. Completed rounds are reported, but the drill has not
-passed.
+After the *--deadline*, no new round starts, and the current round is stopped unless it is already counting its
+messages; the exit code is 75. Repairs still take the time they need. Completed rounds are reported, but the drill has
+not passed.
 
 *--fault* _all|kill|pause|stop-app|restart|partition|close-connections|memory-alarm|drain_
-	@help. _all_ uses every fault. They are
-	carried out on the node's host: see *NODE HOSTS* in *rmqha*(1). Unless the cluster was made by *rmqha
-	cluster up*, the drill asks first, and shows the node and the effect on its clients. systemd may
-	restart a killed node before the drill does. A pause lasts at most 30 seconds unless *--hold* is
-	longer, because peers give up a node that is silent for a minute.
+	@help. _all_ uses every fault. Faults are injected on the node's host: see *NODE HOSTS* in *rmqha*(1). Unless the
+	cluster was created by *rmqha cluster up*, the drill asks first, and shows the node and the effect on its clients.
+	systemd may restart a killed node before the drill does. A pause lasts at most 30 seconds unless *--hold* is
+	longer, because peers consider a node down once it has been silent for a minute.
 
 *--exec* _COMMAND_
-	@help. It is run by /bin/sh, has
-	three minutes, and must exit with 0.
+	@help. The command is run by /bin/sh, and must exit with 0 within three minutes.
 
 *--exec-mend* _COMMAND_
-	@help. With or without it, the cluster must be healthy
-	three minutes later.
+	@help. With or without this option, the cluster must be healthy again within three minutes.
 
 *--on* _leader|follower|random|NODE_
 	@help.
@@ -415,11 +419,13 @@ passed.
 	@help. Counts all rounds together.
 
 *--report* _HTML_
-	@help. If it cannot be written, nothing is broken.
+	@help. If the file cannot be written, the drill does not start.
+
+The tables have these columns:
 
 *DETECTED*
-	Time from the fault until the first publisher noticed its lost connection. For faults made by the
-	broker's own tools, it includes starting the tool, a second or two.
+	Time from the fault until the first publisher noticed its lost connection. For faults injected with the broker's
+	own tools, this includes the second or two that the tool takes to start.
 
 *BACK*
 	Time from the fault until that publisher's next confirm.
@@ -431,7 +437,7 @@ passed.
 	Longest downtime of publishers that kept their connection: the time the broker itself needed.
 
 *IN REPAIR*
-	Longest such time during the repair.
+	Longest wait for confirms that began while the node was being repaired.
 
 *LOST*
 	Messages that were confirmed (or sent, without confirms) but never received.
@@ -440,66 +446,69 @@ passed.
 	Messages received more than once: sent again needlessly, or redelivered.
 
 *LATE*
-	Messages received once, but after a newer one of the same publisher by the same consumer.
+	Messages received once, but out of order: the same consumer had already received a newer message from the same
+	publisher.
 
-If the broken node led the queue, the longest time until another leader was seen is shown below the tables.
-The values of each round are in the *--report* and in JSON (_leader\_moved\_ms_). Losses, duplicates and late
-messages are also shown per publisher: in a table if there was one round, else in the report and in JSON.
+If the broken node led the queue, the longest time until another leader was seen is shown below the tables. The values
+of each round are in the *--report* and in JSON (_leader\_moved\_ms_). Losses, duplicates and late messages are also
+shown per publisher: in a table if there was only one round, otherwise in the report and in JSON.
 
 ## recover
 
-Brings a failed node back into its cluster, or a whole cluster back. It uses what the nodes have on their
-hosts: processes, files, logs and RabbitMQ's own tools; see *NODE HOSTS* in *rmqha*(1). It checks the nodes,
-takes the next step, waits for its effect, and checks again, until all running nodes of the cluster see each
-other.
+Brings a failed node back into its cluster, or a whole cluster back. It works on the nodes' hosts, with their
+processes, files, logs and RabbitMQ's own tools; see *NODE HOSTS* in *rmqha*(1). It checks the nodes, takes the next
+step, waits for its effect, and checks again, until all running nodes of the cluster see each other.
 
-Name all nodes of the cluster, in the context or by *--node*. The result is not healthy while another member
-is down, or while a memory or disk alarm blocks publishers: it then reports the problem and exits with 1.
-*--cluster* does the same if a node is in maintenance, which may be intended.
+Name all nodes of the cluster, in the context or by *--node*. If another member is still down at the end, or a memory
+or disk alarm blocks publishers, the command reports the problem and exits with 1. With *--cluster*, it also does so
+if a node is in maintenance; it does not revive that node, because the maintenance may be intended. These are the
+possible steps:
 
 *start*, *resume*, *restart*
 	The node is not running, is frozen, or only RabbitMQ is stopped. A restart also ends a partition;
 	changes made on that node alone are lost.
 
 *revive*
-	The node is in maintenance and was named: it accepts clients again.
+	The node that you named is in maintenance: it is revived, and accepts clients again.
 
 *cookie*
-	Its Erlang cookie differs: it gets the cookie of the others.
+	The node's Erlang cookie differs: it is replaced by that of the other nodes.
 
 *replace*
-	The cluster has removed the node, or its database is corrupt: the cluster forgets it, its data folder
-	is renamed and kept, and it joins as a new member. Queues with their only copy there are lost to the
-	cluster. Not done while another member is down, because messages that only these two have confirmed
-	would be lost; nor while the only running nodes are clusters of their own and others are down, because
-	those may have been reset.
+	The cluster has removed the node, or the node's database is corrupt. The cluster forgets the node, its data
+	directory is renamed and kept, and it joins as a new member. Queues whose only replica was on that node are lost
+	to the cluster.
+
+	This step is refused while another member is down, because messages that only these two nodes have confirmed would
+	be lost. It is also refused if some nodes are down and each running node forms a cluster of its own, because the
+	running nodes may have been reset.
 
 *join*
-	The node runs as a cluster of its own, for example after a reset: it joins again and loses its own
-	data. Not done while another member is down.
+	The node runs as a cluster of its own, for example after a reset: it joins again and loses its own data. This step
+	is refused while another member is down.
 
 *force-boot*
 	Only with *--force-boot*.
 
 *grow*
-	Quorum queues that lost their member there get one again.
+	Quorum queues that lost their member on this node get a new one.
 
 *rebalance*
 	Leaders of quorum queues are spread over all nodes. Leaders of mirrored queues and streams stay,
 	because an unsynchronised mirror would lose messages as leader. Once all mirrors are synchronised,
 	*rmqha queue rebalance* moves these too.
 
-Steps that lose data say what is lost and ask first; *--yes* accepts all of them. *--dry-run* shows the steps
-as far as they are known, with the commands to run them by hand, and what it would wait for. Problems that
-need a person, such as a full disk, a port used by another process or an unreachable host, are reported with a
-remedy, and the exit code is 1.
+Steps that lose data say what is lost and ask first; *--yes* accepts all of them. *--dry-run* shows the steps as far
+as they are known, with the commands to run them by hand, and what it would wait for. Problems that need an operator,
+such as a full disk, a port used by another process or an unreachable host, are reported with a remedy, and the exit
+code is 1.
 
-A running node whose tools do not answer may only be busy, so it waits for it. The brokers are asked first
-which nodes serve clients: these never count as lost, whatever their hosts report.
+A running node whose tools do not answer may only be busy, so *recover* waits for it. *recover* first asks the brokers
+which nodes serve clients. Those nodes never count as lost, whatever their hosts report.
 
-All steps are recorded in the history. If a recovery was interrupted, or its *--deadline* (default 30m) has
-passed, run the same command again within an hour to continue. Of several recoveries by the same user on the
-same host, only one works on a node at a time.
+All steps are recorded in the history. If a recovery was interrupted, or its *--deadline* (default 30m) has passed,
+run the same command again within an hour to continue. If the same user runs several recoveries on the same host, only
+one of them works on a given node at a time.
 
 On RabbitMQ 4, streams have no replica on a replaced node until you add one (_rabbitmq-streams add\_replica_);
 *rmqha queue list* shows which lack one.
@@ -509,32 +518,35 @@ On RabbitMQ 4, streams have no replica on a replaced node until you add one (_ra
 	last are started first, because the others need their data. With Khepri, all are started at once.
 
 *--force-boot*
-	If a node that stopped last does not come back, start the one that stopped before it without it. Later
-	changes are lost, and messages that only the missing nodes have are unavailable.
-	This is refused if any member of the cluster, according to the lists on the nodes' disks, has not been
-	checked, because its host cannot be reached, its files cannot be read, or it was not named: it may be
-	running, or have stopped last. Confirm with *--lost* that such a member is permanently lost. If the
-	node to start has no such list, the question and *--dry-run* say so: make sure yourself that all
-	members are named.
-	If it is interrupted at this step, the next start of the node may go ahead without asking, because of
-	the file _force\_load_ in its data folder.
-	This works for Mnesia only. If a majority of a Khepri cluster is permanently lost, start one of the
-	remaining nodes and, while it waits for the others, run _rabbitmqctl force\_standalone\_khepri\_boot_
-	there: it continues alone, without what only the others had.
+	If the node that stopped last does not come back, force-boot the node that stopped most recently among those
+	available. Later changes are lost, and messages that only the missing nodes have are unavailable.
+
+	rmqha reads the list of members from the nodes' disks, and refuses to force-boot if it could not check one of
+	them, because that member may be running, or may have stopped last. A member cannot be checked if its host is
+	unreachable, if its files cannot be read, or if you did not name it. Use *--lost* to confirm that such a member is
+	permanently lost. If the node to be started has no list of members, the prompt and *--dry-run* say so; you must
+	then make sure yourself that you have named all members.
+
+	If the recovery is interrupted during this step, the file _force\_load_ may remain in the node's data directory.
+	The node's next start is then a forced boot, without any question.
+
+	This option works for Mnesia only. If a majority of a Khepri cluster is permanently lost, start one of the
+	remaining nodes. While it waits for the others, run _rabbitmqctl force\_standalone\_khepri\_boot_ on it. The node
+	then continues alone, and data that only the other nodes had is lost.
 
 *--lost* _NODE_
-	With *--force-boot*: give up this member, by its Erlang name, as permanently lost; it need not be
-	reachable or named. Repeat for more. If it can be reached, it is checked all the same. Remove it from
-	the cluster afterwards with *rmqha cluster forget*. Until then, the recovery does
-	everything else, reports this, and exits with 1.
+	With *--force-boot*: treat the member with this Erlang name as permanently lost. It need not be reachable, or
+	named in the context or by *--node*. Repeat for more. If it can be reached, it is checked all the same. Remove it
+	from the cluster afterwards with *rmqha cluster forget*. Until then, the recovery does everything else, reports
+	the missing member, and exits with 1.
 
 *--no-rebalance*
 	@help.
 
 ## history
 
-Shows the events of all clusters that *run*, *recover* and *detect* have recorded for this user, the latest
-last. It includes the steps of *rmqha cluster* commands, and of *rmqha queue migrate* as "migration _VHOST_".
+Shows the events of all clusters that *run*, *recover* and *detect* have recorded for this user, oldest first. It
+includes the steps of *rmqha cluster* commands, and of *rmqha queue migrate* as "migration _VHOST_".
 
 *--since* _TIME|DURATION_
 	@help. For example 2026-01-31T12:00:00Z or 2h.
@@ -550,8 +562,8 @@ last. It includes the steps of *rmqha cluster* commands, and of *rmqha queue mig
 Finds out from the logs of the nodes what happened, why, and what to do. It reads logs of RabbitMQ 3.8 to 4.3,
 combines them by time, and shows
 
-- a timeline of important events with the node that logged them; similar events within a minute are one row
-  with their number,
+- a timeline of important events with the node that logged them; similar events within a minute are combined into one
+  row with a count,
 - the causes, root causes first, each with its evidence, the next step, and how certain it is. _certain_: a
   node reports it; _probable_: nothing else fits as well; _possible_: one of several explanations,
 - a summary of what was read.
@@ -560,8 +572,8 @@ Use the logs of all nodes: only a lost node's own log shows whether it was stopp
 The clocks of the nodes should agree.
 
 Without a _LOG_, the logs of the context's nodes are read on their hosts (see *NODE HOSTS* in *rmqha*(1)): for
-rabbit@mq1, _rabbit@mq1.log_ in *--runner-log-folder*. A node without a name in the context is assumed to be
-rabbit@ and its host.
+rabbit@mq1, _rabbit@mq1.log_ in *--runner-log-folder*. A node without a name in the context is assumed to be called
+rabbit@ followed by its host name.
 
 A _LOG_ is a file, a pipe, or - for standard input, in any of these forms:
 
@@ -572,26 +584,26 @@ A _LOG_ is a file, a pipe, or - for standard input, in any of these forms:
   and the files that docker and containerd keep on the host,
 - any of these compressed with gzip, or in UTF-16, as written by PowerShell.
 
-Logs of any length need little memory.
+Memory use stays low, however long the logs are.
 
-Several nodes in one _LOG_ are told apart by the host, pod or service before each line. The name of a node
-comes from the file name (_rabbit@host.log_, also _rabbit@host.log.1_) or from its startup banner; else it is
-the name that other nodes use for that host, or that of the host, pod, service or file.
+If one _LOG_ covers several nodes, they are distinguished by the host, pod or service at the start of each line. A
+node's name is taken from the file name (_rabbit@host.log_, also _rabbit@host.log.1_) or from its startup banner.
+Failing that, rmqha uses the name that other nodes use for that host, or the name of the host, pod, service or file.
 
 RabbitMQ 3.8 and syslog write local times without a time zone. These are read in the time zone of this
 machine; set _TZ_ for another one.
 
 *--since* _WHEN_
-	@help. If a log begins later although its node ran before, there
-	is a warning: add the rotated log. Without a _LOG_, the previous one (_.log.1_, _.log.0_) is then read
-	as well.
+	@help. If a log begins after this time although its node was already running, rmqha warns you to add the rotated
+	log. Without a _LOG_, it reads the rotated log (_.log.1_, _.log.0_) itself.
 
 *--until* _WHEN_
 	@help.
 
 *--limit* _N_
-	@help. Causes are
-	found in all rows in any case.
+	@help. The search for causes always covers all rows.
+
+The causes have these codes:
 
 *DATABASE-CORRUPT*
 	A node cannot read files of its own database.
@@ -621,10 +633,10 @@ machine; set _TZ_ for another one.
 	A node could not start for another reason.
 
 *NODE-HUNG*
-	A node froze and continued: the others lost it, it noticed much later.
+	A node froze and later resumed: the other nodes lost contact with it, and it noticed only much later.
 
 *NETWORK-PARTITION*, *PARTIAL-PARTITION*
-	Running nodes lost each other; with the sides, and how they reacted.
+	Running nodes lost contact with each other. The output shows the sides, and how they reacted.
 
 *STARTED-APART*
 	Nodes started with metadata that had diverged, for example after a forced boot.
@@ -633,13 +645,13 @@ machine; set _TZ_ for another one.
 	A node started again without having stopped, or systemd or the kernel reports that it was killed.
 
 *NODE-SILENT*
-	A node's log ends when the others lost it.
+	A node's log ends at the time when the other nodes lost contact with it.
 
 *NODE-LOST*
-	Others lost a node whose log is missing, or does not mention it.
+	Other nodes lost contact with a node whose log is missing, or does not mention the event.
 
 *NODE-STOPPED*
-	A node that others lost was shut down properly.
+	Other nodes lost contact with a node because it was shut down cleanly.
 
 *MINORITY-PAUSED*
 	A node paused because too many others were gone.
@@ -651,7 +663,7 @@ machine; set _TZ_ for another one.
 	Nodes had more to send each other than their connection could carry.
 
 *MEMORY-ALARM*, *DISK-ALARM*
-	Publishers were blocked; with the duration.
+	Publishers were blocked. The output shows for how long.
 
 *FILE-DESCRIPTORS*
 	A node ran out of file descriptors.
@@ -660,7 +672,7 @@ machine; set _TZ_ for another one.
 	Messages were lost in an unclean stop.
 
 *MIRRORS-UNSYNCHRONISED*, *MIRROR-PROMOTED*
-	A mirrored queue stopped, or continued with what a mirror had.
+	A mirrored queue stopped, or a mirror was promoted and the queue continued with that mirror's messages.
 
 *QUEUE-NOT-REPLICATED*
 	Clients requested queues of a node that was down.
@@ -672,24 +684,25 @@ machine; set _TZ_ for another one.
 	Consumers did not acknowledge messages within _consumer_timeout_.
 
 *HEARTBEAT-STORM*, *HEARTBEATS-MISSED*
-	Clients missed heartbeats: at least ten times, on at least three hosts at once; or fewer.
+	Clients missed heartbeats. It is a storm if this happened at least ten times, on at least three hosts at once.
 
 *CLIENTS-VANISH*, *HANDSHAKES-UNFINISHED*, *LOGINS-REFUSED*
-	This happened at least ten times.
+	At least ten times, clients dropped their connections without closing them, did not finish the handshake, or were
+	refused at login.
 
 *TOOL-COOKIE*
 	A command-line tool used another Erlang cookie.
 
-RabbitMQ does not log which connections an alarm blocks, or how often queues or connections are opened and
-closed; see *rmqha monitor status* for these. A killed process logs nothing either: its end shows when it
-starts again, or in the journal.
+RabbitMQ does not log which connections an alarm blocks, or how often queues or connections are opened and closed; see
+*rmqha monitor status* for these. A killed process logs nothing either: its death becomes visible when it starts
+again, or in the journal.
 
 # EXIT STATUS
 
 *0*
-	*detect*: no node has failed, and all data is there. *can-stop*: yes. *drill*: passed. *run*: stopped
-	by SIGTERM, SIGINT or SIGHUP; with *--once*, all nodes are healthy. *diagnose*: nothing worse than
-	informational events, and no cause.
+	*detect*: no node has failed, and no data is missing. *can-stop*: yes. *drill*: passed. *run*: stopped by SIGTERM,
+	SIGINT or SIGHUP; with *--once*, all nodes are healthy. *diagnose*: only informational events were found, and no
+	cause.
 
 *1*
 	*detect*: a node has failed. *can-stop*: no. *drill*: a limit was exceeded, or a publisher did not
@@ -697,30 +710,29 @@ starts again, or in the journal.
 	found.
 
 *3*
-	*detect*, *can-stop*: no problem is known, but some data is missing; *detect* also if a node runs only
-	according to its peers. *diagnose*: no problem was found, but a log could not be read.
+	*detect*, *can-stop*: no problem is known, but some data is missing. *detect*: also if a node is unreachable but
+	its peers see it running. *diagnose*: no problem was found, but a log could not be read.
 
 *64*
 	Wrong usage, or confirmation is needed but there is no terminal and no *--yes*.
 
 *65*
-	*can-stop*: no such node, several nodes of that name, or no such *--environment* file. *drill*: this
-	broker does not have queues of that type. *diagnose*: all logs are missing, empty, folders, or not
-	from RabbitMQ.
+	*can-stop*: no such node, several nodes of that name, or no such *--environment* file. *drill*: this broker does
+	not support queues of that type. *diagnose*: all logs are missing, empty, directories, or not from RabbitMQ.
 
 *69*
-	*detect*, *can-stop*: no node could be reached; *detect* still shows what it found. *drill*: the
-	cluster was not healthy before, the fault failed, the cluster did not recover in time, or *--report*
-	could not be written. *diagnose*: no log could be read, because of permissions or a disk error.
+	*detect*, *can-stop*: no node could be reached; *detect* still shows what it found. *drill*: the cluster was not
+	healthy before, the fault could not be injected, the cluster did not recover in time, or *--report* could not be
+	written. *diagnose*: no log could be read, because of permissions or a disk error.
 
 *75*
-	*detect*, *can-stop*: no node answered in time. *drill*: some publishers got no confirms before
-	anything was broken, or the *--deadline* passed. *diagnose*: a log from a pipe did not end by the
-	*--deadline* (default: none).
+	*detect*, *can-stop*: no node answered in time. *drill*: some publishers got no confirms before the fault was
+	injected, or the *--deadline* passed. *diagnose*: a log from a pipe did not end by the *--deadline* (default:
+	none).
 
 *77*
-	*detect*, *can-stop*: access denied on all nodes. *run*: the same, so that it cannot join the other
-	controllers.
+	*detect*, *can-stop*: access denied on all nodes. *run*: access denied on all nodes, so it cannot take part in the
+	election.
 
 *129*, *130*, *143*
 	*drill*: interrupted; the cluster was repaired, unless it was interrupted twice.
@@ -770,7 +782,7 @@ Move traffic away from failed nodes; HAProxy's configuration needs _stats socket
 
 Run the controller as a service, with the installed unit: *systemctl enable --now rmqha-failover*.
 
-Kill the node that leads a quorum queue, in a cluster made by *rmqha cluster up*:
+Kill the node that leads a quorum queue, in a cluster created by *rmqha cluster up*:
 
 	*rmqha failover drill*
 

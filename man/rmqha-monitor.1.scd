@@ -17,21 +17,21 @@ rmqha-monitor - check the health of a cluster
 
 # DESCRIPTION
 
-Queries all nodes at once, each over AMQP, its management API and its metrics. A node that is down, frozen or
-cut off only affects its own row: the answer comes within the deadline (*--deadline*; by default 10s, and one
-millisecond more for each queue). What could not be found out is reported as unknown, never as healthy.
+Queries all nodes at once, each over AMQP, its management API and its metrics. A node that is down, frozen or cut off
+only affects its own row: the answer comes within the deadline (*--deadline*; by default 10s plus one millisecond per
+queue). Anything that could not be determined is reported as unknown, never as healthy.
 
 The user needs the tag _monitoring_ and a permission in each vhost. Without the permission, the queues of that
 vhost are hidden, and checks about queues are UNKNOWN at best.
 
-Thresholds come from the options below, else from the context in the configuration file or its variables: see
-*rmqha*(1).
+Thresholds come from the options below or, failing that, from environment variables or the context in the
+configuration file: see *rmqha*(1).
 
 # FINDINGS
 
-All commands report problems by the same codes. *check* can be limited to topics, given here in brackets, or
-to codes. "Critical" marks findings that make the cluster unhealthy. The others are warnings, or critical from
-the second level of their threshold on.
+All commands report problems by the same codes. *check* can be limited to topics, given here in brackets, or to codes.
+"Critical" marks findings that make the cluster unhealthy. The others are warnings; those with a two-level threshold
+become critical at the second level.
 
 *NODE-DOWN* (nodes)
 	Critical: the node is not running.
@@ -40,7 +40,7 @@ the second level of their threshold on.
 	Critical: the node accepts connections but does not answer, because it is frozen or overloaded.
 
 *NODE-UNREACHABLE* (nodes)
-	The other nodes see it running, but it cannot be reached from here.
+	The other nodes see the node running, but it cannot be reached from here.
 
 *NODE-MAINTENANCE* (nodes)
 	The node is in maintenance mode.
@@ -67,10 +67,11 @@ the second level of their threshold on.
 	Critical: the vhost is down on a node, and its queues there are unavailable.
 
 *QUEUE-DOWN* (queues)
-	Critical: the queue is unavailable: its majority, leader or node is missing. For a stream also: all its
-	replicas are on nodes in maintenance mode, or the stream coordinator has lost its majority. The
-	coordinator has a member on every node; only the metrics of RabbitMQ 4.0 to 4.2 report a running node
-	that lacks it. Without them, streams are UNKNOWN while that majority depends on every node that is left.
+	Critical: the queue is unavailable: its majority, leader or node is missing. A stream is also unavailable if all
+	its replicas are on nodes in maintenance mode, or if the stream coordinator has lost its majority. The coordinator
+	normally has a member on every node. Only the metrics of RabbitMQ 4.0 to 4.2 show whether a running node lacks its
+	member. Without those metrics, streams are UNKNOWN when one more missing member would cost the coordinator its
+	majority.
 
 *QUEUE-CRITICAL* (queues)
 	The queue would be unavailable after the loss of one more node.
@@ -88,13 +89,13 @@ the second level of their threshold on.
 	A member is too far behind its leader; needs *--replica-lag-max*.
 
 *CLIENT-CONNECTIONS*, *CLIENT-CHANNELS* (clients)
-	A client has too many connections, or channels on one of them: it probably does not close them.
+	A client has too many connections, or too many channels on one connection: it probably leaks them.
 
 *CLIENT-CHURN* (clients)
-	Clients open connections all the time, for each message perhaps.
+	Clients keep opening new connections, perhaps one per message.
 
 *CLIENT-REDELIVERIES* (clients)
-	Most deliveries are repeats: a consumer returns messages again and again.
+	Most deliveries are redeliveries: a consumer keeps requeuing messages.
 
 *CLIENT-UNROUTABLE* (clients)
 	Messages reach no queue; needs *--unroutable-max*.
@@ -106,15 +107,16 @@ the second level of their threshold on.
 	Free disk space is close to the alarm's limit; the topic includes ALARM-DISK.
 
 *FDS-HIGH*, *SOCKETS-HIGH* (descriptors)
-	The node runs out of file descriptors or sockets.
+	The node is running out of file descriptors or sockets.
 
 *QUEUE-BACKLOG* (backlog)
 	The queue has too many messages.
 
 *QUEUE-DEAD-LETTERS* (backlog)
-	A quorum queue with dead-letter-strategy at-least-once keeps dead letters that their target does not accept, and they take more than
-	half of its max-length or max-length-bytes. Critical: it is full and rejects publishers. In a queue without a limit they count as
-	QUEUE-BACKLOG. Their bytes are known only with management statistics.
+	A quorum queue with dead-letter-strategy at-least-once is holding dead letters that their target does not accept,
+	and they take up more than half of its max-length or max-length-bytes. Critical: the queue is full and rejects
+	publishers. In a queue without a limit, such dead letters count towards QUEUE-BACKLOG. Their size in bytes is
+	known only if management statistics are enabled.
 
 *QUEUE-NO-CONSUMER* (consumers)
 	Messages are waiting and there is no consumer.
@@ -134,8 +136,8 @@ the second level of their threshold on.
 *SCORE-LOW* (score)
 	Critical: the score is below _cluster\_health\_min_.
 
-The *score* goes from 0 to 100. It starts with the share of nodes that are up, by weight, and loses points for
-each cause. With a critical finding it is at most 79. *status --explain* shows the calculation.
+The *score* goes from 0 to 100. It starts from the weighted share of nodes that are up, and loses points for each
+cause. With a critical finding it is at most 79. *status --explain* shows the calculation.
 
 For example, to check only for queues that are unavailable, or close to it:
 
@@ -160,53 +162,50 @@ Shows the score and the reasons for it, nodes, alarms and queues at risk.
 ## check
 
 For Nagios and cron. It always exits with 0 OK, 1 WARNING, 2 CRITICAL or 3 UNKNOWN, even after wrong usage or
-configuration errors, and keeps a deadline of 9s (*--deadline*). What could not be checked is UNKNOWN, never
-OK.
+configuration errors, and finishes within 9s (*--deadline*). Anything that could not be checked is UNKNOWN, never OK.
 
 _CHECK_ is one or more topics or codes from *FINDINGS* (default: all). Queues are queried only if a check
 needs them.
 
 *--format* _nagios|json|prometheus_
-	@help. _nagios_ prints one line of at most 80 characters with the worst
-	finding, the number of others and the reason, then performance data, then each finding with the next
-	step. JSON findings have _vhost_, _queue_ and _node_ if they are about one, and _since_ with
-	*--state-file*; _score\_value_ is the score as a number. A sum such as _messages_ is U, null or
-	missing while some queue cannot be queried. *RMQHA\_FORMAT* and the _[output]_ table do not apply
-	here; use *RMQHA\_MONITOR\_CHECK\_FORMAT* or _[monitor.check]_.
+	@help. _nagios_ first prints a line of at most 80 characters with the worst finding, the number of other findings,
+	and the reason. Performance data follows, and then each finding with the next step. JSON findings have _vhost_,
+	_queue_ and _node_ if they are about one, and _since_ with *--state-file*; _score\_value_ is the score as a
+	number. A sum such as _messages_ is U, null or missing while some queue cannot be queried. *RMQHA\_FORMAT* and the
+	_[output]_ table do not apply here; use *RMQHA\_MONITOR\_CHECK\_FORMAT* or _[monitor.check]_.
 
 *--unreachable-as* _critical|unknown_
 	@help. Refused logins, wrong options and invalid
 	configuration are always UNKNOWN.
 
 *--textfile* _FILE_
-	@help. It is readable by all (0644), for the textfile
-	collector of node_exporter, which reads names that end in _.prom_. It is also written when the cluster
-	cannot be reached. Set an alert on the age of _rmqha_last_run_timestamp_seconds_ too.
+	@help. The file is world-readable (0644), for the textfile collector of node_exporter, which reads files whose
+	names end in _.prom_. The file is written even when the cluster cannot be reached. Set an alert on the age of
+	_rmqha_last_run_timestamp_seconds_ too.
 
 *--state-file* _FILE_
-	@help. *--for*, *--changes-only*, NODE-RESTARTED and
-	*--mirror-sync-delay-max* need it. Several processes, clusters and checks can share a file. A run is
-	compared with earlier runs for the same cluster, even with a node more or less, with the same checks
-	and the same options, such as thresholds, *--for*, *--changes-only*, *--alertmanager* and *--exec*. So
-	a check by hand does not affect what cron reports, unless it is the same command, and changed options
-	start afresh. A damaged file is reported and replaced; a file with other content is left alone. If the
-	file cannot be used, problems are reported at once, and the result is at least UNKNOWN.
+	@help. *--for*, *--changes-only*, NODE-RESTARTED and *--mirror-sync-delay-max* need it. Several processes,
+	clusters and checks can share a file. A run is compared only with earlier runs that had the same cluster, checks
+	and options (such as thresholds, *--for*, *--changes-only*, *--alertmanager* and *--exec*). A cluster counts as
+	the same even if a node was added or removed. So a manual check does not affect what cron reports unless you run
+	exactly the same command, and changing an option starts a new history. A damaged file is reported and replaced; a
+	file with other content is left alone. If the file cannot be used, problems are reported at once, and the result
+	is at least UNKNOWN.
 
 *--for* _N_
-	@help. Until then it is listed as not counted yet.
-	It is resolved by the first run that does not see it. If a run could not check it, it stays as it was,
-	as does the backlog of a queue whose node is down. In the very first run, what could not be checked
-	is reported at once.
+	@help. Until then, the problem is listed as not counted yet. It is resolved by the first run that does not see it.
+	If a run cannot check a problem, its state does not change; this includes the backlog of a queue whose node is
+	down. The very first run reports at once anything that it could not check.
 
 *--changes-only*
 	@help. The exit code is not affected.
 
 ## watch
 
-Shows the status live on a terminal: the score, message rates, nodes, findings, queues at risk and the longest
-ones, and recent events, which are findings that came or went since the start. The age of the data is shown
-next to the score. Queries run in the background, so keys work even while a node hangs. *--deadline* (6s)
-limits each query. If no node answers, the last data stays, with its age.
+Shows the status live on a terminal: the score, message rates, nodes, findings, queues at risk, the longest queues,
+and recent events (findings that appeared or were resolved since the start). The age of the data is shown next to the
+score. Queries run in the background, so keys work even while a node hangs. *--deadline* (6s) limits each query. If no
+node answers, the last data stays on the screen, with its age.
 
 Rates cover all nodes and protocols: messages published, delivered and acknowledged between two queries. ≥
 means that a node did not answer. RabbitMQ 3.8 does not report these rates; only the number of messages is
@@ -218,11 +217,13 @@ shown. CHANGE/s, and the figure next to _messages_, is the growth of queues over
 *--no-queues*
 	@help.
 
+Keys:
+
 *q*, *Ctrl-C*
 	Quit.
 
 *? or h*
-	Show the keys; any key closes them.
+	Show the list of keys; any key closes it.
 
 *1 2 3 4 5*
 	Overview, nodes, queues, findings with the next step, events.
@@ -244,8 +245,8 @@ shown. CHANGE/s, and the figure next to _messages_, is the growth of queues over
 	Show only queues at risk, or all.
 
 */*
-	Filter by part of a name, ignoring case: of a queue, its leader or type, of the object of a finding or
-	event, or of a node in the nodes view. Enter keeps the filter, Escape drops it.
+	Filter by a substring, ignoring case. It is matched against a queue's name, leader or type, the object of a
+	finding or event, and, in the nodes view, the node's name. Enter keeps the filter, Escape drops it.
 
 *↑ ↓*, *PgUp PgDn*
 	Scroll; also k and j, g for the top, G for the end.
@@ -287,13 +288,12 @@ many clients ask, until it is stopped. *--deadline* (10s) limits each query.
 	@help. TLS 1.2 and 1.3 are supported.
 
 *--tls-key* _FILE_
-	@help. It must have no passphrase.
+	@help. The key must not have a passphrase.
 
 *--bearer-token-file* _FILE_
-	@help. The files of certificate, key
-	and token are read once, at the start.
+	@help. The certificate, key and token files are read once, at the start.
 
-It answers GET and HEAD requests:
+*serve* answers GET and HEAD requests:
 
 */metrics*
 	Metrics in Prometheus format, labelled with the context or, without one, the first node's address.
@@ -302,11 +302,11 @@ It answers GET and HEAD requests:
 	200 while the exporter is working.
 
 */readyz*
-	200 if it has reached the cluster within two intervals plus the time of a query.
+	200 if the exporter has reached the cluster within two intervals plus the time of a query.
 
 /nodes/_NAME_
-	200 if the node runs and accepts logins, or may refuse only this one (see below); else 503 with the
-	reason. _NAME_ is its Erlang name or host:port.
+	200 if the node is running and accepts logins, or if it may be refusing only rmqha's login (see below). Otherwise
+	503, with the reason. _NAME_ is the node's Erlang name or host:port.
 
 */*
 	A list of these paths.
@@ -323,8 +323,8 @@ for each server.
 	The node is running; the percentage is its score, as explained by *connect* and *status --format json*.
 
 *up 80% ready*
-	The same, for ten minutes after maintenance: only _ready_ ends the effect of _drain_. At other times
-	it is omitted, so that servers disabled by hand stay disabled.
+	The same, for ten minutes after maintenance: only _ready_ ends the effect of _drain_. At other times _ready_ is
+	omitted, so that servers disabled by hand stay disabled.
 
 *drain*
 	The node is in maintenance mode.
@@ -333,15 +333,15 @@ for each server.
 	The node is down, silent, or refuses logins that others accept.
 
 *#* _reason_
-	Not known, and the server stays as it is: there is no such node or no data yet, packets to all nodes
-	are lost, so that the fault may be in between, or the node may refuse only this login, because of a
-	connection limit, or as all nodes do.
+	The state is unknown, and HAProxy leaves the server as it is. This has one of these reasons: there is no such
+	node; there is no data yet; packets to all nodes are lost, so the fault may be in the network; or the node may be
+	refusing only rmqha's login, because a connection limit is reached or because all nodes refuse that login.
 
-Maintenance is remembered only while *serve* runs. If a node was revived while it was not running, or before
-its first query, HAProxy keeps the server drained. Then run _set server BACKEND/SERVER state ready_ on
-HAProxy's admin socket.
+Maintenance is remembered only while *serve* runs. If a node was revived while *serve* was not running, or before its
+first query, HAProxy keeps the server drained. Then run _set server BACKEND/SERVER state ready_ on HAProxy's admin
+socket.
 
-SIGTERM, SIGINT and SIGHUP stop it with exit code 0. It logs to standard error when the cluster becomes
+SIGTERM, SIGINT and SIGHUP stop *serve* with exit code 0. It logs to standard error when the cluster becomes
 unreachable, and when it is reachable again.
 
 ## Probes and thresholds of status, check, watch and serve
@@ -350,12 +350,11 @@ _LEVELS_ is one number, for a warning, or two, such as 80,90, for warning and cr
 worse when lower, the second number is the lower one.
 
 *--end-to-end*
-	@help. It logs in, declares a
-	classic queue, publishes, waits for the confirm, consumes, and deletes the queue. The queue is
-	exclusive, so nothing is left behind. Its name is _rmqha.end-to-end._ and 16 digits, in the vhost of
-	*--vhost*. The user needs configure, write and read permissions that match this name and
-	_amq.default_. While publishers are blocked, the test takes half of the deadline. Cannot be combined
-	with *--dry-run*.
+	@help. The test logs in, declares a classic queue, publishes, waits for the confirm, consumes, and deletes the
+	queue. The queue is exclusive, so nothing is left behind. Its name is _rmqha.end-to-end._ followed by 16 digits,
+	in the vhost of *--vhost*. The user needs configure, write and read permissions that match this name and
+	_amq.default_. While publishers are blocked, the test takes half of the deadline. Cannot be combined with
+	*--dry-run*.
 
 *--cluster-health-min* _N_
 	@help.
@@ -371,15 +370,14 @@ worse when lower, the second number is the lower one.
 	limits them.
 
 *--queue-backlog-max* _LEVELS_
-	@help. Ready and unacknowledged messages count, and the dead letters that a queue keeps.
+	@help. Ready and unacknowledged messages count, and so do dead letters that the queue is holding.
 
 *--certificate-days-min* _LEVELS_
 	@help.
 
 *--replica-lag-max* _N_
-	@help. This
-	queries every node, and takes longer with more queues. Values of different nodes can be up to 5
-	seconds apart on RabbitMQ 3.x: allow for the messages published in that time.
+	@help. This queries every node, and takes longer with more queues. On RabbitMQ 3.x, the values from different
+	nodes may have been measured up to 5 seconds apart: allow for the messages published in that time.
 
 *--end-to-end-max* _DURATION_
 	@help.
@@ -403,7 +401,7 @@ worse when lower, the second number is the lower one.
 	@help.
 
 *--leader-skew-max* _N_
-	@help. This keeps small clusters quiet.
+	@help. This avoids needless warnings on small clusters.
 
 *--mirror-sync-delay-max* _DURATION_
 	Longest time a mirror may be unsynchronised before it is critical; needs --state-file (default 300s).
@@ -412,14 +410,15 @@ worse when lower, the second number is the lower one.
 ## Alerts of check and serve
 
 *--alertmanager* _URL_
-	@help. It uses API
-	v2. _user:password@_ in the URL is used but never printed. The name of an alert is the code of the
-	finding. Its labels are _cluster_ (the context, else the first node's address), _object_ and
-	_severity_ (critical, warning, unknown); evidence and remedy are annotations. Queues with the same
-	problem and cause share one alert: its _object_ is the node that caused it, else _queues_, and the
-	annotations have the _count_ and the first names. Answers of a proxy or login page do not count. If an
-	Alertmanager does not accept the alerts, *check* is at least UNKNOWN, and *serve* reports it in its
-	log and metrics. One second of the deadline is reserved for this.
+	@help. rmqha uses API v2. _user:password@_ in the URL is used but never printed. The name of an alert is the code
+	of the finding. Its labels are _cluster_ (the context or, without one, the first node's address), _object_ and
+	_severity_ (critical, warning, unknown); evidence and remedy are annotations. Queues with the same problem and
+	cause share one alert: its _object_ is the node that caused the problem, or _queues_ if there is no such node. The
+	annotations have the _count_ and the first few queue names.
+
+	A response from a proxy or a login page does not count as acceptance. If an Alertmanager does not accept the
+	alerts, *check* is at least UNKNOWN, and *serve* reports it in its log and metrics. One second of the deadline is
+	reserved for sending alerts.
 
 *--alertmanager-cacert* _FILE_
 	@help. Default: the system's.
@@ -428,26 +427,26 @@ worse when lower, the second number is the lower one.
 	@help. The file has one line, sent as _Authorization: Bearer_.
 
 *--alert-lifetime* _DURATION_
-	@help. It must be longer than the
-	time between two runs of *check*, or two intervals of *serve*. *serve*, and *check* with
-	*--state-file*, also report resolved alerts at once; otherwise they expire after this time. An alert
-	whose severity has changed also expires, because Alertmanager treats it as a new one.
+	@help. The lifetime must be longer than the time between two runs of *check*, or two intervals of *serve*.
+	*serve*, and *check* with *--state-file*, also report resolved alerts at once; otherwise they expire after this
+	time. An alert whose severity has changed also expires, because Alertmanager treats it as a new one.
 
 *--exec* _COMMAND_
-	@help. It also runs when the severity changes. The JSON line has _status_ (firing or
-	resolved), _time_, _cluster_, _context_ and _finding_, with _code_, _severity_, _object_, and
-	_evidence_ and _remedy_ or, when resolved, _since_. Queues with the same problem and cause share one
-	call: _finding_ is the first, _count_ the number, and _objects_ lists all. *check* needs
-	*--state-file* to know what is new; without it, every finding is new in each run, and none is ever
-	resolved. Up to eight commands run at once, critical findings first. Their output is dropped. If a
-	command fails or is killed, *check* is at least UNKNOWN for ten minutes, and *serve* reports it in its
-	log and metrics. The next runs try again for up to a day, until it succeeds or the state of the
-	problem changes. A command may therefore get the same finding twice.
+	@help. The command also runs when a finding's severity changes. The JSON line has _status_ (firing or resolved),
+	_time_, _cluster_, _context_ and _finding_. A _finding_ has _code_, _severity_ and _object_; it also has
+	_evidence_ and _remedy_ when firing, and _since_ when resolved. Queues with the same problem and cause share one
+	call: _finding_ describes the first queue, _count_ is the number of queues, and _objects_ lists them all. *check*
+	needs *--state-file* to know what is new; without it, every finding is new in each run, and none is ever resolved.
+
+	Up to eight commands run at once, critical findings first. Their output is dropped. If a command fails or is
+	killed, *check* is at least UNKNOWN for ten minutes, and *serve* reports it in its log and metrics. Later runs
+	retry the command for up to a day, until it succeeds or the state of the problem changes. A command may therefore
+	get the same finding twice.
 
 *--exec-timeout* _DURATION_
-	@help. *check* reserves this part of its
-	deadline. *serve* does not query the cluster meanwhile, so it must not exceed *--interval*; remaining
-	findings follow after the next query.
+	@help. *check* reserves this much of its deadline for the commands. *serve* does not query the cluster while
+	commands run, so this limit must not exceed *--interval*. Findings that are left over are handled after the next
+	query.
 
 ## views
 
@@ -464,16 +463,18 @@ Checks the configuration for availability risks, by the rules below. Each findin
 remedy, as a command if there is one. If many queues, connections or users have the same problem, five are
 named and all are counted.
 
-What this user may not see is UNKNOWN; what this broker does not report is SKIPPED. The rules about clients
-are also UNKNOWN or SKIPPED when management statistics are disabled. The rules about users need the tag
-_administrator_; for all others, the tag _monitoring_ and a permission in each vhost are enough. The deadline
-is 20s (*--deadline*).
+A rule is UNKNOWN if this user may not see the data it needs, and SKIPPED if this broker does not report that data.
+The rules about clients are also UNKNOWN or SKIPPED when management statistics are disabled. The rules about users
+need the tag _administrator_; for all others, the tag _monitoring_ and a permission in each vhost are enough. The
+deadline is 20s (*--deadline*).
 
 *--skip* _CODE_
 	@help.
 
 *--environment* _FILE_
-	@help. Some rules need it. It contains the configured values, not those set at run time.
+	@help. Some rules need this file. It contains the configured values, not those set at run time.
+
+Rules:
 
 *AUDIT-SINGLE-NODE*
 	The cluster has only one node.
@@ -522,14 +523,14 @@ is 20s (*--deadline*).
 	*rmqha queue migrate --in-place* was interrupted, and a spare queue holds the messages.
 
 *AUDIT-DELIVERY-LIMIT*
-	A quorum queue has no delivery limit, or one below 5. Critical: one below 0 before RabbitMQ 4, which
-	drops each message that is returned.
+	A quorum queue has no delivery limit, or one below 5. Critical: the limit is below 0 on a version before RabbitMQ
+	4, where the queue then drops every requeued message.
 
 *AUDIT-OVERFLOW*
 	A quorum queue has _overflow: reject-publish-dlx_, and so drops confirmed messages when full.
 
 *AUDIT-DEAD-LETTERS*
-	Dead letters go to a place that does not receive them. Critical: the queue keeps them until it is full.
+	Dead letters are routed to a target that does not receive them. Critical: the queue keeps them until it is full.
 
 *AUDIT-LENGTH-LIMIT*
 	A queue has neither max-length nor max-length-bytes, or a stream neither max-length-bytes nor max-age;
@@ -542,11 +543,11 @@ is 20s (*--deadline*).
 	The default user _guest_ exists.
 
 *AUDIT-DEFAULT-PASSWORD*
-	Critical: the password of a user is its name, empty, or a well-known default. This is checked by its
+	Critical: the password of a user is its name, empty, or a well-known default. This is checked against the password
 	hash, without logging in.
 
 *AUDIT-ADMIN-TAG*
-	A user with the tag _administrator_ has client connections, apart from *rmqha monitor*.
+	A user with the tag _administrator_ has client connections other than those of *rmqha monitor*.
 
 *AUDIT-AMQP-PLAIN*
 	AMQP without TLS is open to other machines.
@@ -584,25 +585,24 @@ position in _names_, from 0.
 	@help.
 
 *--output* _FILE_
-	@help. Each line is on disk before the next one. If a crash
-	has cut off the last line, the next one still starts on a new line.
+	@help. Each line is flushed to disk before the next is written. If a crash has truncated the last line, the next
+	snapshot still starts on a new line.
 
 *--no-queues*
 	@help.
 
 ## diff
 
-Shows what changed between two snapshots: nodes, versions, alarms, findings that are new, gone, better or
-worse, moved leaders, members, queues that were added, deleted or declared again with another type, and
-policies. Numbers such as messages are not compared. What one of the snapshots does not contain is reported as
-not compared.
+Shows what changed between two snapshots: nodes, versions, alarms, findings that are new, gone, better or worse, moved
+leaders, members, queues that were added, deleted or declared again with another type, and policies. Numbers such as
+messages are not compared. Anything that one of the snapshots lacks is reported as not compared.
 
 _FILE_ is written by *rmqha monitor record*, or by *rmqha monitor status --format json*, which has no queues
 and policies. Without a second _FILE_, the first is compared with the cluster now. Damaged lines are skipped,
 with a warning.
 
 *--from* _WHEN_
-	@help. A time or an age means the last snapshot before it.
+	@help. A time or an age selects the last snapshot before that point.
 
 *--to* _WHEN_
 	@help.
@@ -610,7 +610,7 @@ with a warning.
 # EXIT STATUS
 
 *check*
-	0 OK, 1 WARNING, 2 CRITICAL, 3 UNKNOWN; never another.
+	0 OK, 1 WARNING, 2 CRITICAL, 3 UNKNOWN; never any other code.
 
 *watch*
 	0 after q; 64 without a terminal; 129, 130 and 143 after SIGHUP, SIGINT and SIGTERM.
@@ -621,11 +621,12 @@ with a warning.
 All others:
 
 *0*
-	The cluster is healthy; the nodes agree; all rules pass; there is no difference; recorded.
+	*status*: the cluster is healthy. *views*: the nodes agree. *audit*: all rules pass. *diff*: there is no
+	difference. *record*: the snapshots were recorded.
 
 *1*
-	There is a critical finding, or the score is below its threshold; nodes disagree; a rule failed; there
-	is a difference.
+	*status*: there is a critical finding, or the score is below its threshold. *views*: the nodes disagree. *audit*:
+	a rule failed. *diff*: there is a difference.
 
 *3*
 	No problem is known, but some data is missing or could not be compared.

@@ -22,26 +22,26 @@ rmqha-policy - show, plan and change policies
 A policy sets arguments for all queues and exchanges of a vhost whose names match its pattern. These commands
 use the management API of one node that answers.
 
-*Which policy applies?* Of all matching policies, only the one with the highest priority. If several share
-that priority, the broker picks any of them, so give each its own. If a policy has a key that the queue's type
-does not support, such as *max-age* for anything but a stream, none of its keys apply to that queue.
+*Which policy applies?* Only the matching policy with the highest priority. If several share that priority, the broker
+picks any of them, so give each policy a different priority. If a policy has a key that the queue's type does not
+support, such as *max-age* for anything but a stream, none of its keys apply to that queue.
 
-*Operator policies* are chosen in the same way, and then merged with the policy. Of two limits, the lower
-applies; of two *target-group-size*, the higher; of *ha-mode* and *ha-params*, the one with more replicas; of
-anything else that is not a number, the operator's value.
+*Operator policies* are chosen in the same way, and then merged with the policy. If both set a limit, the lower one
+applies. For *target-group-size*, the higher value applies; for *ha-mode* and *ha-params*, the setting with more
+replicas. For any other key that is not a number, the operator policy wins.
 
 *Patterns* are Perl-compatible regular expressions and may match any part of a name. Use *^* and *$* to match
 the whole name.
 
-*What happens to messages?* *set*, *set-ha*, *delete*, *plan* and *apply* compare how the queues and exchanges
-treat messages now, after each single change, and in the end. They show each difference: a limit that is
-lower, or a dead-letter exchange that is lost because another policy takes over. In JSON these are listed under
-_differences_. Where a command asks, the question names the losses.
+*What happens to messages?* *set*, *set-ha*, *delete*, *plan* and *apply* compare how the queues and exchanges treat
+messages now, after each single change, and in the end. They show each difference, such as a lower limit, or a
+dead-letter exchange that is lost because another policy takes over. In JSON these are listed under _differences_. If
+a command asks for confirmation, the prompt says what would be lost.
 
-If rmqha cannot tell what would happen, nothing is changed unless you add *--accept* with the key that is
-shown. This is so for tied policies that treat a queue differently (_policy-tie_), for a pattern that rmqha
-cannot read (_policy-pattern_), and for a policy key that it does not know. *--allow-unknown* accepts the last
-two as well.
+If rmqha cannot tell what would happen, nothing is changed unless you add *--accept* with the key that is shown. This
+applies to tied policies that treat a queue differently (_policy-tie_), to a pattern that rmqha cannot parse
+(_policy-pattern_), and to a policy key that rmqha does not know. For the last two, you can use *--allow-unknown*
+instead.
 
 # COMMANDS
 
@@ -70,14 +70,14 @@ An existing policy is replaced completely, as with *rabbitmqctl set_policy*: key
 given again are lost. The change is shown, with a command to undo it. Keys and values are checked before
 anything is sent.
 
-With *--dry-run*, it shows which queues would change and how, and which keys would have no effect, and refuses
-what this version of the broker would refuse.
+With *--dry-run*, the command shows which queues would change and how, and which keys would have no effect. It also
+rejects anything that this version of the broker would reject.
 
-*Message loss.* A lower _max-length_ or _max-length-bytes_ immediately drops the oldest messages of longer
-queues, unless their _overflow_ is _reject-publish_. Before that, it shows the queues and the number of
-messages, and asks. Without a terminal it needs *--yes*. *--dry-run* shows the same.
+*Message loss.* A lower _max-length_ or _max-length-bytes_ immediately drops the oldest messages of longer queues,
+unless their _overflow_ is _reject-publish_. Before making such a change, rmqha shows the queues and the number of
+messages, and asks for confirmation. Without a terminal it needs *--yes*. *--dry-run* shows the same.
 
-It warns of two settings. _dead-letter-strategy=at-least-once_ has no effect without _overflow=reject-publish_
+rmqha warns about two settings. _dead-letter-strategy=at-least-once_ has no effect without _overflow=reject-publish_
 and a _dead-letter-exchange_. _overflow=reject-publish-dlx_ acts like _drop-head_ on quorum queues.
 
 _PATTERN_
@@ -99,8 +99,7 @@ _KEY=VALUE_
 	@help.
 
 *--allow-unknown*
-	@help. It also accepts patterns that rmqha
-	cannot read.
+	@help. It also accepts patterns that rmqha cannot parse.
 
 *--accept* _KEY_
 	@help.
@@ -153,9 +152,9 @@ takes over. Without a terminal it needs *--yes*.
 
 ## explain
 
-Shows the effective settings of a queue, and which policy sets them. First, every key with its source, and how
-the queue's own arguments, the operator policy and the queue's type affect it. Then every policy of the vhost
-with its fate:
+Shows the effective settings of a queue, and which policy sets them. It first lists every key with its source, and how
+the queue's own arguments, the operator policy and the queue's type affect that key. Then it lists every policy of the
+vhost with one of these results:
 
 *in force*
 	This policy applies.
@@ -167,22 +166,21 @@ with its fate:
 	Another policy has a higher priority.
 
 *not applied*
-	It has a key that the queue's type does not support.
+	The policy has a key that the queue's type does not support.
 
 *other type*
-	Its apply-to excludes this type of queue.
+	The policy's apply-to excludes this type of queue.
 
 *no match*
-	Its pattern does not match.
+	The policy's pattern does not match.
 
-If a key is set both in the queue's arguments and by a policy, the lower limit applies; for other keys, the
-queue's own value. There are exceptions: quorum queues take _overflow_ and _delayed-retry-type_ from the
-policy, and before RabbitMQ 4 also _expires_; streams take everything except _queue-leader-locator_ from it.
-In JSON, _in_force_ of each key is the final value. Warnings point out settings that lose messages: see
-*lint*.
+If a key is set both in the queue's arguments and by a policy, the lower value applies for limits, and the queue's own
+value for other keys. There are exceptions: quorum queues take _overflow_ and _delayed-retry-type_ from the policy,
+and before RabbitMQ 4 also _expires_; streams take everything except _queue-leader-locator_ from the policy. In JSON,
+_in_force_ holds the final value of each key. Warnings point out settings that lose messages: see *lint*.
 
-rmqha applies the broker's rules itself. If the broker still reports something else, a note says so: its
-answers can be up to 10 seconds old.
+rmqha works out the result itself, by the broker's rules. If the broker reports something else, a note says so: the
+broker's answers can be up to 10 seconds old.
 
 ## lint
 
@@ -192,22 +190,22 @@ Finds likely mistakes in policies. *rmqha monitor audit* reports the same.
 	Another policy has the same priority for the same queues.
 
 *POLICY-NOT-APPLIED*
-	It has a key that some matching queues do not support, and so does not apply to them.
+	The policy has a key that some matching queues do not support, and so does not apply to them.
 
 *POLICY-KEY-UNUSED*
 	A key has no effect on the matching queues.
 
 *POLICY-SHADOWED*
-	It applies to none of the queues it matches.
+	The policy applies to none of the queues it matches.
 
 *POLICY-NO-QUEUE*
-	It matches no queue.
+	The policy matches no queue.
 
 *POLICY-INVALID*
-	It has a key or value that is not valid.
+	The policy has a key or value that is not valid.
 
 *POLICY-PATTERN*
-	rmqha cannot read its pattern.
+	rmqha cannot parse the policy's pattern.
 
 These codes are about losing messages, and also cover the arguments of queues:
 
@@ -216,8 +214,8 @@ These codes are about losing messages, and also cover the arguments of queues:
 	confirmed messages.
 
 *POLICY-DEAD-LETTERS*
-	Dead letters go to an exchange or queue that does not exist, or to an exchange without bindings. They
-	are lost. With _dead-letter-strategy=at-least-once_ they stay instead, until the queue is full and
+	Dead letters go to an exchange or queue that does not exist, or to an exchange without bindings. They are lost.
+	With _dead-letter-strategy=at-least-once_ they stay in the source queue instead, until the queue is full and
 	refuses messages.
 
 *POLICY-AT-LEAST-ONCE*
@@ -225,8 +223,8 @@ These codes are about losing messages, and also cover the arguments of queues:
 	_dead-letter-exchange_.
 
 *POLICY-DELIVERY-LIMIT*
-	A quorum queue was declared with an _x-delivery-limit_ below 0. From RabbitMQ 4 on this means no
-	limit; before, each message that is returned once is dropped.
+	A quorum queue was declared with an _x-delivery-limit_ below 0. From RabbitMQ 4 on this means no limit; earlier
+	versions drop a message the first time it is requeued.
 
 *--all-vhosts*
 	@help.
@@ -239,8 +237,8 @@ which messages would be dropped. If several policies share the highest priority,
 It exits with 1 if there is something to change, with 65 if the broker's version does not know a key or an
 *apply_to*, and with 3 if the file names a vhost that does not exist; the rest is still planned.
 
-If a node hangs, other nodes can take up to a minute to answer, when the file has *vhosts* patterns or names a
-vhost without policies. Allow more time then, for example *--deadline* 2m.
+If the file has *vhosts* patterns or names a vhost without policies, a hung node can delay the other nodes' answers by
+up to a minute. In that case allow more time, for example *--deadline* 2m.
 
 _FILE_
 	TOML (\*.toml) or JSON, including definitions exported by RabbitMQ. See *FILES*.
@@ -249,8 +247,7 @@ _FILE_
 	@help.
 
 *--allow-unknown*
-	@help. It also accepts patterns that rmqha
-	cannot read.
+	@help. It also accepts patterns that rmqha cannot parse.
 
 *--accept* _KEY_
 	@help.
@@ -263,20 +260,19 @@ nothing.
 New policies come first, then changes, then deletions. Where possible, the changes are ordered so that no queue
 loses a key in between: without _ha-mode_, for example, it would drop its mirrors.
 
-Before the first change, the current policies of these vhosts are saved to a file that can restore them. There
-is a warning for keys that the broker no longer accepts, such as those for mirrors on RabbitMQ 4. It asks
-before messages are dropped, as *set* does.
+Before the first change, the current policies of these vhosts are saved to a file; apply that file to restore them.
+rmqha warns about keys that the broker no longer accepts, such as the mirroring keys on RabbitMQ 4. It asks before
+messages are dropped, as *set* does.
 
-If the broker's version does not know a key or an *apply_to*, nothing is changed. If the broker refuses a
-policy for another reason, it stops there; run the same command again for the rest. Each change may take 20
+If the broker's version does not know a key or an *apply_to*, nothing is changed. If the broker refuses a policy for
+another reason, *apply* stops at that policy; run the same command again to apply the rest. Each change may take 20
 seconds, unless *--deadline* limits the total.
 
 *--prune*
 	@help. It asks first.
 
 *--allow-unknown*
-	@help. It also accepts patterns that rmqha
-	cannot read.
+	@help. It also accepts patterns that rmqha cannot parse.
 
 *--accept* _KEY_
 	@help.
@@ -286,9 +282,8 @@ seconds, unless *--deadline* limits the total.
 	seconds. The limit is 2 minutes, or *--deadline*.
 
 *--rollback* _FILE_
-	@help. The format is TOML
-	if the name ends in .toml, else JSON. If the file has other content, nothing is changed: it may be the
-	rollback of an earlier run.
+	@help. The format is TOML if the name ends in .toml, else JSON. If the file already exists with different content,
+	nothing is changed, because it may hold the policies saved by an earlier run.
 
 ## export
 
@@ -324,9 +319,9 @@ pattern = ""
 max-length-bytes = 1000000000
 ```
 
-JSON has the same structure. In definitions exported by RabbitMQ, the policies, operator policies and vhosts
-are used, even if the file was edited. Definitions of a single vhost are refused if *--vhost* names another
-one. A policy that names its vhost overrides one that gets there by *vhosts*. Files must be UTF-8.
+JSON has the same structure. In definitions exported by RabbitMQ, the policies, operator policies and vhosts are used,
+even if the file was edited. Definitions of a single vhost are refused if *--vhost* names another one. A policy that
+names its vhost overrides one that matches that vhost through a *vhosts* pattern. Files must be UTF-8.
 
 # EXIT STATUS
 
@@ -345,7 +340,7 @@ one. A policy that names its vhost overrides one that gets there by *vhosts*. Fi
 	A key or value that no broker accepts.
 
 *65*
-	The file or the pattern is invalid, the broker refuses the policy, or it has no mirrored queues.
+	The file or the pattern is invalid, the broker refuses the policy, or the broker does not support mirrored queues.
 
 *77*
 	The user lacks the tag policymaker, the tag administrator for operator policies, or a permission in

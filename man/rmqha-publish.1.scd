@@ -30,9 +30,8 @@ _BODY_
 	@help.
 
 *-l*, *--lines*
-	@help. Byte-order marks and Windows line ends are removed, and
-	UTF-16 is sent as UTF-8, with a warning; the first line decides. For binary messages, use *--null* or
-	*--ndjson*.
+	@help. Byte-order marks and Windows line ends are removed, and UTF-16 is sent as UTF-8, with a warning. The format
+	is detected from the first line. For binary messages, use *--null* or *--ndjson*.
 
 *--raw*
 	@help.
@@ -68,19 +67,20 @@ _BODY_
 	@help. If a connection was lost, the exit code is 3.
 
 *--confirm-timeout* _DURATION_
-	@help. The time starts when all earlier
-	messages are confirmed.
+	@help. For each message, this time starts once all earlier messages are confirmed.
 
 *--nack-timeout* _DURATION_
 	@help.
 
 *--failed* _FILE_
-	@help. Each is an envelope
-	with its fate and the reason. If rmqha is stopped or finds no node, messages that were read but not
-	sent are saved too. Without *--checkpoint*, so are up to 1 MiB of messages still waiting in an input
-	pipe, as far as the first incomplete or invalid record. Everything else is still in the input. The file is created, readable only by its owner, before
-	anything is sent; existing content is kept. It is complete and on disk when rmqha ends. If it cannot
-	be written, no more messages are read. Cannot be combined with *--no-confirm*.
+	@help. Each message is saved as an envelope, with its outcome (_fate_) and the reason. If rmqha is stopped or
+	cannot reach any node, messages that were read but not sent are saved too. Without *--checkpoint*, up to 1 MiB of
+	unread pipe input is also saved, up to the first incomplete or invalid record. Everything else remains in the
+	input.
+
+	The file is created before anything is sent, and only its owner can read it; existing content is kept. The file is
+	complete and on disk when rmqha exits. If it cannot be written, no more messages are read. Cannot be combined with
+	*--no-confirm*.
 
 *--checkpoint* _FILE_
 	@help. See *CHECKPOINTS*.
@@ -136,80 +136,80 @@ consume --format ndjson*. Blank lines are skipped. For example:
 
 	{"exchange":"events","routing_key":"user.new","body":"hello","headers":{"tries":1},"properties":{"delivery_mode":2,"message_id":"7"}}
 
-Either _body_, which is text, or _body_base64_, for other data, is required. Everything else is optional:
-missing values, and each missing header, come from the command line. The properties are content_type,
-content_encoding, delivery_mode, priority, correlation_id, reply_to, expiration (milliseconds, as text),
-message_id, timestamp, type, user_id, app_id and cluster_id.
+Each envelope needs either _body_ (for text) or _body_base64_ (for other data). Everything else is optional: missing
+values, and each missing header, come from the command line. The properties are content_type, content_encoding,
+delivery_mode, priority, correlation_id, reply_to, expiration (milliseconds, as text), message_id, timestamp, type,
+user_id, app_id and cluster_id.
 
-Headers keep their types. Text, true, false, null, arrays and objects are themselves; a number without
-fraction and exponent is a 64-bit integer, any other a double. Other types are an object with one key:
-{"$timestamp":1700000000}, {"$binary":"_base64_"}, {"$double":"nan"} (also inf, -inf), and
-{"$base64":"_base64_"} for text that is not UTF-8, which also works for the exchange, routing key and
-properties. {"$table":{…}} is a table that looks like one of these, {"$fields":[[name,value],…]} a table with
-repeated names.
+Headers keep their types. Strings, true, false, null, arrays and objects map to the corresponding AMQP types. A number
+with no fraction or exponent is a 64-bit integer; any other number is a double. Other types are written as an object
+with one key: {"$timestamp":1700000000}, {"$binary":"_base64_"}, {"$double":"nan"} (also inf, -inf), and
+{"$base64":"_base64_"} for text that is not UTF-8. The last form also works for the exchange, routing key and
+properties. {"$table":{…}} wraps a table that would be mistaken for one of these forms, and
+{"$fields":[[name,value],…]} is a table with repeated names.
 
-Numbers of other types are written the same way, and _header_types_ names their types: int8, uint8, int16, uint16,
-int32, uint32, uint64, float, or decimal:_digits_. Nested values are named by their path:
+Numbers of other types are written as plain JSON numbers, and _header_types_ names their types: int8, uint8, int16,
+uint16, int32, uint32, uint64, float, or decimal:_digits_. Nested values are named by their path:
 
 	"headers":{"tries":1,"order":{"prices":[19.99]}},"header_types":{"tries":"int32","order/prices/0":"decimal:2"}
 
-In a path, ~1 stands for / and ~0 for ~; a field whose name repeats or is not UTF-8 is ~# and its index. To publish
-consumed messages unchanged, add *--no-ids*; a message without a delivery mode still gets that of the command line.
+In a path, ~1 stands for / and ~0 for ~; a field whose name is repeated or is not UTF-8 is written as ~# followed by
+its index. To publish consumed messages unchanged, add *--no-ids*; a message without a delivery mode still gets the
+one from the command line.
 
 The keys redelivered, fate and reason are ignored. Any other key is an error, which ends the run before that
 line.
 
 # ROUTING KEYS
 
-{_name_} in a routing key is replaced by a field of the message's JSON object, {_user.id_} by a field of an
-inner object. {1}, {2}, … are the words of the message, separated by white space. Text, numbers, true and
-false can be used. If a message does not have the field or word, the run ends before it. For literal braces,
-write {{ and }}. With *--ndjson*, the routing key of an envelope is used unchanged.
+{_name_} in a routing key is replaced by a field of the message's JSON object, {_user.id_} by a field of an inner
+object. {1}, {2}, … are the words of the message, separated by white space. Text, numbers, true and false can be used.
+If a message does not have the field or word, the run ends before that message is sent. For literal braces, write {{
+and }}. With *--ndjson*, the routing key of an envelope is used unchanged.
 
 # GUARANTEES
 
-*At least once.* A message counts as confirmed only when the broker has said so. Messages in flight when a
-connection, channel or node is lost are sent again. What is not confirmed in the end is counted, and the exit
-code is not 0. *--no-confirm* gives up all of this. With *--no-mandatory*, a message that no queue receives
-counts as confirmed.
+*At least once.* A message counts as confirmed only when the broker has said so. Messages in flight when a connection,
+channel or node is lost are sent again. Messages that are never confirmed are counted, and the exit code is then not
+0. *--no-confirm* gives up all of this. With *--no-mandatory*, a message that no queue receives counts as confirmed.
 
-*Duplicates* occur when a message arrived but its confirm was lost, and when a message is sent again after a
-nack. If an exchange feeds several queues and one of them refuses the message, the others get it each time, as
-does the dead-letter exchange of a queue with the overflow _reject-publish-dlx_. *--nack-timeout 0s* prevents
-resending after a nack. The summary shows how many messages may be duplicated. Duplicates have the same
-message ID and _x-rmqha-seq_ as the first message, even after continuing from a checkpoint, unless *--no-ids*
-is given.
+*Duplicates* occur when a message arrived but its confirm was lost, and when a message is sent again after a nack. If
+an exchange feeds several queues and one of them refuses the message, the other queues receive it again on every
+attempt. So does the dead-letter exchange of a queue with the overflow _reject-publish-dlx_. *--nack-timeout 0s*
+prevents resending after a nack. The summary shows how many messages may be duplicated. Duplicates have the same
+message ID and _x-rmqha-seq_ as the first message, even after continuing from a checkpoint, unless *--no-ids* is
+given.
 
-*Order.* Messages are sent over one connection and one channel, in the order of the input. After a lost
-connection, the unconfirmed messages are sent first, in order. A consumer may therefore see old messages
-again, but new ones arrive in order, as far as the broker keeps it. A message that was refused with a nack is
-sent again later, and may arrive after messages that followed it. _x-rmqha-seq_ is the position in the input.
-Several publishers have no common order.
+*Order.* Messages are sent over one connection and one channel, in the order of the input. After a lost connection,
+the unconfirmed messages are sent first, in order. A consumer may therefore see old messages again, but new ones
+arrive in order, provided that the broker preserves the order. A message that was refused with a nack is sent again
+later, and may arrive after messages that followed it. _x-rmqha-seq_ is the position in the input. There is no
+ordering between different publishers.
 
 *Refused messages* (nacked by a queue that is full or has no leader) are sent again for *--nack-timeout*:
 every 25 ms at first, every half second later. Then they count as failed. Returned messages, and those for
 which the broker closes the channel, are not sent again.
 
-*Blocked brokers* (memory or disk alarm) are reported. rmqha waits for up to *--blocked-timeout* and keeps up
-heartbeats. SIGINT and SIGTERM then end the run at once. Otherwise they allow a few seconds for outstanding
-confirms; a second signal ends it without waiting.
+*Blocked brokers* (memory or disk alarm) are reported. rmqha waits for up to *--blocked-timeout* and keeps sending
+heartbeats. While the broker is blocked, SIGINT and SIGTERM end the run at once. At other times, rmqha first waits a
+few seconds for outstanding confirms; a second signal skips that wait.
 
 # CHECKPOINTS
 
-*--checkpoint* records on disk how many messages from the start of the input are confirmed without a gap. If
-the run ends early for any reason, including SIGKILL and power failure, run the same command again to
-continue. No message is lost, and at most a window of messages (*--window*) is sent twice, with the same
-message ID and _x-rmqha-seq_. The file is updated after half a window of messages, and at least every second.
-No message is sent that is more than a window ahead of it, so a larger window needs fewer writes.
+*--checkpoint* records on disk how many messages from the start of the input are confirmed without a gap. If the run
+ends early for any reason, including SIGKILL and power failure, run the same command again to continue. No message is
+lost, and at most a window of messages (*--window*) is sent twice, with the same message ID and _x-rmqha-seq_. The
+file is updated after half a window of messages, and at least every second. rmqha never sends more than one window
+beyond the recorded position, so a larger window needs fewer writes.
 
-The input must be the same. A regular file continues at the recorded position; a pipe is read again and the
-finished part skipped. These are errors, reported before anything is sent: an input that differs just before
-that position (up to 1024 messages are compared), another exchange, routing key or vhost, and a file that is
-not a checkpoint. An input that has grown, such as a log, continues with the new messages. *--count* counts
-from the start of the input. Only one process at a time can use a checkpoint.
+The input must be the same. A regular file continues at the recorded position; a pipe is read again and the finished
+part skipped. Before sending anything, rmqha fails if the input differs just before that position (up to 1024 messages
+are compared), if the exchange, routing key or vhost has changed, or if the file is not a checkpoint. An input that
+has grown, such as a log, continues with the new messages. *--count* counts from the start of the input. Only one
+process at a time can use a checkpoint.
 
-A failed message (nacked, returned, refused or unknown) ends the run, and the same command starts with it
-again. With *--failed*, it counts as done once it is saved in that file, and the run continues.
+A failed message (nacked, returned, refused or unknown) ends the run; the next run starts with that message. With
+*--failed*, the message counts as done once it is saved in that file, and the run continues.
 
 # EXIT STATUS
 
@@ -217,14 +217,14 @@ again. With *--failed*, it counts as done once it is saved in that file, and the
 	All messages were confirmed.
 
 *3*
-	Some were not; the first failure is reported.
+	Some messages were not confirmed, or were returned; the first failure is reported.
 
 *65*
 	The input or a message property is invalid, or all messages were refused because of their content or
 	destination, for example because the exchange does not exist.
 
 *69*
-	No node could be reached, or the file of *--failed* could not be written.
+	No node could be reached, or the *--failed* file could not be written.
 
 *77*
 	No message was confirmed, because the user may not publish there.

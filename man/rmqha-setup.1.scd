@@ -2,7 +2,7 @@ rmqha-setup(1)
 
 # NAME
 
-rmqha-setup - plan and apply a cluster's set-up from files
+rmqha-setup - plan and apply a cluster's definitions from files
 
 # SYNOPSIS
 
@@ -16,28 +16,28 @@ rmqha-setup - plan and apply a cluster's set-up from files
 
 # DESCRIPTION
 
-A set-up is what a cluster is configured with at run time: vhosts with their limits, users and permissions,
-exchanges, queues, bindings, policies, and parameters such as shovels and federation upstreams. These commands
-compare a file with the cluster and change only what differs, so a second run changes nothing.
+Definitions are a cluster's run-time configuration: vhosts with their limits, users and permissions, exchanges,
+queues, bindings, policies, and parameters such as shovels and federation upstreams. These commands compare a file
+with the cluster and change only what differs, so a second run changes nothing.
 
-The user needs the tag _administrator_. The cluster's own name, ID and tags are never part of a set-up.
+The user needs the tag _administrator_. The cluster's own name, ID and tags are always left out.
 
-Neither is what belongs to clients and plugins: exclusive and server-named queues, the queues of MQTT and STOMP
-subscribers, what federation links declare, and the bindings of all these. They are not exported, compared or pruned.
+So are objects that belong to clients and plugins: exclusive and server-named queues, the queues of MQTT and STOMP
+subscribers, objects declared by federation links, and the bindings of all these. They are not exported, compared or
+pruned.
 
 # COMMANDS
 
 ## plan
 
-Shows what files would change, one line per object. Deletions come with the messages, consumers and connections
-that they would affect, policies with their effect on queues. Messages are counted at that moment. "About" marks a
-count that may be some seconds old: that of a stream, or of a quorum queue that is in use or cannot be asked over
-AMQP.
+Shows what files would change, one line per object. For a deletion, it shows the messages, consumers and connections
+affected; for a policy, its effect on queues. Messages are counted when the plan runs. "About" marks a count that may
+be a few seconds old. This applies to streams, and to quorum queues that are in use or cannot be queried over AMQP.
 
-The plan then shows how messages would be treated differently: where they no longer arrive, and where they expire,
-are dropped, refused or dead-lettered. This covers the end state and the states in between. If rmqha does not know
-what an argument, a policy key or an exchange type of an existing object does, and the change touches that object,
-the plan names it with a key for *--accept*. New objects never need it.
+The plan then shows how messages would be treated differently: where they no longer arrive, and where they expire, are
+dropped, refused or dead-lettered. This covers the end state and the states in between. An existing object may have an
+argument, a policy key or an exchange type that rmqha does not know. If the change affects such an object, the plan
+reports it, with a key for *--accept*. New objects never need *--accept*.
 
 Some things are not possible: the type or the arguments of a queue cannot be changed, and shovels need a plugin.
 The plan lists these with a remedy, and still covers everything else.
@@ -46,38 +46,39 @@ It exits with 0 if there is nothing to change, with 1 if there is, and with 3 if
 needs *--accept*.
 
 _FILE_
-	TOML (\*.toml) or JSON, including definitions exported by RabbitMQ. Several files count as one; if they
-	contradict each other, the message names both places. See *FILES*.
+	TOML (\*.toml) or JSON, including definitions exported by RabbitMQ. Several files count as one; if they contradict
+	each other, the error names both places. See *FILES*.
 
 *--set* _NAME=VALUE_
-	@help. Other users of the machine can see it.
+	@help. Other users of the machine can see the value on the command line.
 
 *--set-file* _NAME=FILE_
-	@help. The last line end is left out. Plans and errors show _\*\*\*_ for the value, except in the names of
+	@help. A trailing newline is removed. Plans and errors show _\*\*\*_ for the value, except in the names of
 	objects, in bindings and in policies.
 
 *--allow-unknown*
 	@help.
 
 *--prune*
-	Delete what the files leave out: everything in the vhosts that they list under _vhosts_; elsewhere, only
-	the kinds of objects that the files define in that vhost. Patterns do not count. A file without _queues_
-	deletes no queue; with _queues = []_, it deletes all queues in the listed vhosts.
+	Delete objects that are missing from the files. Only kinds of objects that have a list in the files are pruned: a
+	file without _queues_ deletes no queue. In the vhosts listed under _vhosts_, all those kinds are pruned, so
+	_queues = []_ deletes all queues there. In any other vhost, a kind is pruned only if the files define an object of
+	that kind in that vhost. Vhost patterns do not count.
 
 *--prune-cluster*
 	@help. A vhost that is protected from deletion stays. The user who is logged in is never deleted, and
 	neither option deletes that user's permissions.
 
 *--replace*
-	@help. A queue loses its messages, and what is published while a queue or exchange is missing is lost too.
-	Bindings are restored, also those of clients and federation links, and so are auto-delete exchanges.
+	@help. A replaced queue loses its messages. Messages published while a queue or exchange is missing are lost too.
+	Bindings are restored, including those of clients and federation links, and so are auto-delete exchanges.
 
 *--accept* _KEY_
 	@help.
 
 ## apply
 
-Applies set-up files to the cluster, in this order:
+Applies the files to the cluster, in this order:
 
 . vhosts, users and permissions
 . new exchanges, queues and bindings
@@ -85,43 +86,43 @@ Applies set-up files to the cluster, in this order:
 . parameters, such as shovels, which would otherwise declare their queues themselves
 . deletions
 
-Policies are set before the new queues. In a vhost where they change what existing queues or exchanges do, they are
-set after the replacements, so that dead letters find their new route.
+Policies are set before the new queues. The exception is a vhost where they change the behaviour of existing queues or
+exchanges. There they are set after the replacements, so that the new route for dead letters already exists.
 
-Apply asks before it deletes anything or drops messages. It counts the messages of a queue or vhost again right
-before deleting it, and leaves it if there are more than the question said. *--yes* agrees to any number. If a
+Apply asks before it deletes anything or drops messages. Right before deleting a queue or vhost, it counts the
+messages again, and skips the deletion if there are more than you agreed to. *--yes* agrees to any number. If a
 difference still needs *--accept*, apply changes nothing and exits with 1.
 
-Before a replacement, apply tries the new declaration in a temporary vhost, _rmqha-trial-_ and a random name. If the
-broker refuses it, the old queue or exchange stays. What a replacement deletes is saved in
-_~/.local/state/rmqha/setup_ until it is back. After a failure or a crash, the next apply by the same user on this
-machine restores it.
+Before a replacement, apply tries the new declaration in a temporary vhost, named _rmqha-trial-_ with a random suffix.
+If the broker refuses it, the old queue or exchange stays. The definitions that a replacement deletes are saved in
+_~/.local/state/rmqha/setup_ until they have been restored. After a failure or a crash, the next apply by the same
+user on this machine restores them.
 
 If the broker refuses an object, apply reports it with the broker's reason and continues with the others. At the end
 it compares the cluster with the files again. It exits with 3 if something was refused, is not possible, or still
-differs. If the broker stops answering, run the same command again for the rest.
+differs. If the broker stops answering, run the same command again to apply the rest.
 
-To delete queues, a user needs permissions in their vhost. Apply gives them to the user who is logged in, and
-takes them back at the end, also when it is interrupted.
+To delete queues, a user needs permissions in their vhost. Apply grants them to the user who is logged in, and revokes
+them at the end, even if it is interrupted.
 
-It has the options of *plan*.
+*apply* takes the same options as *plan*.
 
 ## export
 
-Writes the cluster's set-up, with hashes in place of passwords. Passwords in parameters, such as those in the URIs
-of shovels and federation upstreams, become variables, and a note names them.
+Writes the cluster's definitions, with hashes in place of passwords. Passwords in parameters, such as those in the
+URIs of shovels and federation upstreams, become variables, and a note names them.
 
 _FILE_
-	TOML (\*.toml), or definitions that RabbitMQ can import if they have no variables. The file is readable by
-	its owner only. An existing file is replaced, except with *--dry-run*. Without _FILE_, the set-up goes to
-	standard output, as TOML or with *--format* json as definitions.
+	A name that ends in .toml selects TOML. Any other selects JSON, which RabbitMQ can import if it contains no
+	variables. The file is readable by its owner only. An existing file is replaced, except with *--dry-run*. Without
+	_FILE_, the definitions go to standard output: as TOML or, with *--format* json, as JSON.
 
 ## diff
 
-Compares two set-ups, and shows what changes from the first to the second. It exits with 0 if they are the same,
-and with 1 if they differ. *--set*, *--set-file* and *--allow-unknown* are those of *plan*.
+Compares two sets of definitions, and shows what changes from the first to the second. It exits with 0 if they are the
+same, and with 1 if they differ. *--set*, *--set-file* and *--allow-unknown* work as for *plan*.
 
-What only one side has is a difference, whichever side that is. What a file leaves out counts as it would on a new
+An object that exists on only one side is a difference. A field that a file leaves out takes the default for a new
 object: a user has no tags, and a queue has the default type of its vhost.
 
 _BEFORE_, _AFTER_
@@ -129,10 +130,9 @@ _BEFORE_, _AFTER_
 
 ## backup
 
-Saves the cluster's whole set-up, with password hashes and the passwords in URIs, to a new file that only its owner
-can read, and prints its name. It is a definitions file, so RabbitMQ can import it too. Durable
-subscriptions of STOMP and MQTT clients are included, unless their bindings have arguments, as those of MQTT do from
-RabbitMQ 3.13 on.
+Saves all of the cluster's definitions, with password hashes and the passwords in URIs, to a new file that only its
+owner can read, and prints the file's name. RabbitMQ can import this file too. Durable subscriptions of STOMP and MQTT
+clients are included, unless their bindings have arguments, as those of MQTT do from RabbitMQ 3.13 on.
 
 With *--dry-run* it only names the files that it would write and delete. With *--format* json it prints _file_,
 _deleted_ and _dry_run_.
@@ -141,39 +141,40 @@ _deleted_ and _dry_run_.
 	Directory for the backups (default: _~/.local/state/rmqha/backups_).
 
 *--keep* _N_
-	Delete all but the newest _N_ backups of this cluster. A backup is this cluster's if it has both its name and its
-	internal ID. All other files stay, including backups without an ID (default: keep all).
+	Delete all but the newest _N_ backups of this cluster. A backup belongs to this cluster if both the cluster name
+	and the internal cluster ID match. All other files stay, including backups without an ID (default: keep all).
 
 ## restore
 
-Restores a backup, or definitions exported by RabbitMQ, into an empty cluster of the same or a newer version. What
-a newer version no longer accepts is left out or translated, and reported: ha-\* keys, _queue-master-locator_, and
-the queue arguments _x-queue-master-locator_, _x-queue-version_ 1 and _x-consumer-timeout_. On RabbitMQ 4, a vhost
+Restores a backup, or definitions exported by RabbitMQ, into an empty cluster of the same or a newer version. Settings
+that a newer version no longer accepts are left out or translated, and reported: ha-\* keys, _queue-master-locator_,
+and the queue arguments _x-queue-master-locator_, _x-queue-version_ 1 and _x-consumer-timeout_. On RabbitMQ 4, a vhost
 without a default queue type in the backup gets classic, whatever the default of the new nodes is.
 
-Restore compares what each queue and exchange did in the version of the backup with what it will do. For example, a
-policy that only mirrored queues is left out, and a policy with a length limit that it outranked takes over. Such a
-difference needs *--accept*. The default delivery limit and the priority levels of quorum queues are shown, and do
-not need it.
+Restore compares how each queue and exchange behaved on the old version with how it will behave on the new one. For
+example, a policy that does nothing but mirroring is left out, so a lower-priority policy with a length limit may take
+over. Such a difference needs *--accept*. The default delivery limit and the priority levels of quorum queues are
+shown, but do not need *--accept*.
 
 If the cluster has vhosts, exchanges or queues that are not in the backup, nothing is changed. If a restore was
-interrupted, run the same command again. The user who is logged in keeps the password of the new cluster.
+interrupted, run the same command again. The user who is logged in keeps the password set on the new cluster.
 
 *--quorum*
-	RabbitMQ 4 has no mirrored queues. Make quorum queues of those that were mirrored, where possible;
-	otherwise they become classic queues with a single replica.
+	RabbitMQ 4 has no mirrored queues. Convert mirrored queues to quorum queues where possible. Queues that are not
+	converted become classic queues with a single replica.
 
 *--accept* _KEY_
 	@help.
 
 ## schema
 
-Prints the JSON schema of set-up files. Editors use it to complete and check what you type: save it, and begin a
-TOML file with _#:schema ./rmqha-setup.json_, or a JSON file with a member _$schema_.
+Prints the JSON schema of the files that *plan* and *apply* read. Editors use it to complete and check what you type:
+save it, and begin a TOML file with _#:schema ./rmqha-setup.json_, or a JSON file with the key _$schema_.
 
 # FILES
 
-Files have lists with the names and members of RabbitMQ's definitions. Members with a default can be left out:
+The lists and fields in a file have the same names as in RabbitMQ's definitions. Fields with a default can be left
+out:
 
 ```
 vhost = "shop"                            # for entries that name none
@@ -221,13 +222,13 @@ Each entry can also be on one line, as *export* writes it: _queues = [{ name = "
 _queues = ["invoices"]_.
 
 _vhosts_
-	_name_, _description_, _tags_, _default_queue_type_, _limits_, _protected_from_deletion_ (RabbitMQ 4.0.6
-	and later). What is left out stays as it is.
+	_name_, _description_, _tags_, _default_queue_type_, _limits_, _protected_from_deletion_ (RabbitMQ 4.0.6 and
+	later). Fields that are left out are not changed.
 
 _users_
 	_name_, _tags_, _limits_, and one of _password_file_ (relative to this file), _password_command_,
-	_password_variable_, _password_hash_ with _hashing_algorithm_, or _plain_text_password_. What is left
-	out stays as it is. *plan* and *diff* run a _password_command_ too, and name it.
+	_password_variable_, _password_hash_ with _hashing_algorithm_, or _plain_text_password_. Fields that are left out
+	are not changed. *plan* and *diff* run a _password_command_ too, and say that they do.
 
 _permissions_
 	_user_, _vhost_, and the patterns _configure_, _write_ and _read_ (default: none).
@@ -240,34 +241,34 @@ _exchanges_
 	_arguments_.
 
 _queues_
-	_name_, _vhost_, _type_, _durable_ (true), _auto_delete_ (false), _arguments_. A new queue without a type
-	gets the default of its vhost; an existing one keeps its own.
+	_name_, _vhost_, _type_, _durable_ (true), _auto_delete_ (false), _arguments_. A new queue without a type gets the
+	default of its vhost; an existing queue keeps its type.
 
 _bindings_
-	_source_, _destination_, _destination_type_ (default queue), _vhost_, _routing_key_, _arguments_.
-	Where TOML and JSON cannot show the types of the arguments, as with a void value, a decimal or a short
-	integer, *export* and *backup* add the binding's _properties_key_. With it, rmqha binds the exact arguments
-	over AMQP; RabbitMQ's own import does not. Remove it when you change the arguments.
+	_source_, _destination_, _destination_type_ (default queue), _vhost_, _routing_key_, _arguments_. TOML and JSON
+	cannot express some argument types, such as void, decimal or short integer. For such a binding, *export* and
+	*backup* add its _properties_key_. rmqha uses this key to create the binding with the exact arguments over AMQP;
+	RabbitMQ's own import does not. Remove the key when you change the arguments.
 
 _policies_
-	As in *rmqha-policy*(1); files of *policy apply* work here too.
+	As in *rmqha-policy*(1); files for *policy apply* work here too.
 
 _parameters_, _global_parameters_
 	_component_ (not for global ones), _name_, _vhost_, _value_.
 
-*Patterns.* In permissions, policies and the settings of vhosts, a _\*_ in the name of a vhost stands for any
-text. Such an entry is for all matching vhosts of the cluster and the files, but creates none. An entry that
+*Patterns.* In permissions, policies and the settings of vhosts, a _\*_ in the name of a vhost stands for any text.
+Such an entry applies to all matching vhosts in the cluster and in the files, but creates no vhost. An entry that
 names the vhost in full takes precedence. Write _\\\*_ for the character itself.
 
-*Variables.* _${name}_ in a value is replaced by *--set* and *--set-file*, so that one file serves staging and
-production. _"${size:number}"_ becomes a number. Write _$${_ for the characters _${_, and _"${:null}"_ for null,
-which TOML does not have. In the login, the vhost or the query of an AMQP URI, a value is percent-encoded unless it
-is already valid there: _a/b_ and _a%2Fb_ give the same URI.
+*Variables.* _${name}_ in a value is replaced by the value from *--set* or *--set-file*, so that one file serves
+staging and production. _"${size:number}"_ becomes a number. Write _$${_ for the characters _${_, and _"${:null}"_ for
+null, which TOML does not have. In the login, the vhost or the query of an AMQP URI, a value is percent-encoded unless
+it is already valid there: _a/b_ and _a%2Fb_ give the same URI.
 
-*Definitions.* Files exported by RabbitMQ 3 and 4 are read as they are, whole or of a single vhost. With
-*--vhost*, the export of a single vhost is applied to that one. They may contain _password_ in plain text, but
-no _password_command_. A new queue without a type gets the default that the definitions give its vhost, else it is
-classic. A warning says so where the other type could be meant.
+*Definitions.* Files exported by RabbitMQ 3 and 4 are read as they are, whether they cover the cluster or a single
+vhost. The export of a single vhost is applied to the vhost named by *--vhost*, if given. Such files may contain
+_password_ in plain text, but no _password_command_. A new queue without a type gets its vhost's default type from the
+definitions, or classic if they have none. rmqha warns if another type may have been intended.
 
 *Limits.* A file has at most 64 MiB and 1,000 levels of nesting, and a TOML key at most 32 parts.
 

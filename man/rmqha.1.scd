@@ -47,7 +47,7 @@ rmqha consume jobs                              # print the messages of that que
 	Declare, list and delete queues, move their messages, and repair their replication.
 
 *rmqha-setup*(1)
-	Plan and apply a cluster's whole set-up from files.
+	Plan and apply a cluster's definitions from files.
 
 *rmqha-policy*(1)
 	Show, plan and change policies.
@@ -90,9 +90,8 @@ it can be repeated.
 	@help. See *NODES*.
 
 *--uri* _URI_
-	@help. Without a vhost, also after
-	a trailing slash, the default vhost is used. In the user name and password, write / as %2F, ? as %3F
-	and @ as %40.
+	@help. If the URI names no vhost, the default vhost is used, even if the URI ends in a slash. In the user name and
+	password, write / as %2F, ? as %3F and @ as %40.
 
 *--vhost* _NAME_
 	@help.
@@ -187,10 +186,10 @@ it can be repeated.
 *--runner-namespace* _NAME_
 	@help.
 
-*--runner-log-folder* _FOLDER_
+*--runner-log-folder* _DIR_
 	@help.
 
-*--runner-home* _FOLDER_
+*--runner-home* _DIR_
 	@help.
 
 ## Output
@@ -210,10 +209,10 @@ it can be repeated.
 ## Changes
 
 *--dry-run*
-	@help. Nothing is changed in the cluster, on its hosts or in files, apart
-	from rmqha's own state. *monitor check* and *monitor serve* send no alerts, and run no commands. Commands
-	that only read accept it. Those that cannot show their effect beforehand refuse it: *publish*, *consume*, the
-	benchmarks, *--end-to-end*, and the commands that start and stop local clusters.
+	@help. Nothing is changed in the cluster, on its hosts or in files, apart from rmqha's own state. *monitor check*
+	and *monitor serve* send no alerts, and run no commands. Commands that only read accept this option. Commands that
+	cannot predict their effect refuse it: *publish*, *consume*, the benchmarks, *--end-to-end*, and the commands that
+	start and stop local clusters.
 
 *-y*, *--yes*
 	@help.
@@ -238,9 +237,9 @@ it can be repeated.
 *in_order*
 	The first node in the list; the others are only a fallback.
 
-A node that fails twice in a row, or once by not answering in time, is quarantined: all commands of this user
-try it only after all others. The quarantine lasts 5 seconds, doubles with each further failure up to a
-minute, and ends when the node works again.
+A node is quarantined after two failures in a row, or after one timeout. All commands of this user then try that node
+last. The quarantine lasts 5 seconds, doubles with each further failure up to a minute, and ends when the node works
+again.
 
 To see how a strategy spreads 160 connections:
 
@@ -251,10 +250,10 @@ To see how a strategy spreads 160 connections:
 Every option can be set in three ways. A flag overrides an environment variable, which overrides the
 configuration file.
 
-The variable of an option is *RMQHA\_* and its name in capitals. Options of a command include the command:
-*RMQHA\_VHOST*, *RMQHA\_PUBLISH\_WINDOW*, *RMQHA\_QUEUE\_DECLARE\_TYPE*. A switch is _true_ or _false_.
-Options that can be repeated take several values, one per line, or separated by spaces on a single line. A
-variable that looks like a misspelt option is ignored, with a warning.
+The variable for an option is *RMQHA\_* followed by the option's name in capitals. If the option belongs to one
+command, the name of the command comes first: *RMQHA\_VHOST*, *RMQHA\_PUBLISH\_WINDOW*, *RMQHA\_QUEUE\_DECLARE\_TYPE*.
+A switch is _true_ or _false_. Options that can be repeated take several values, one per line, or separated by spaces
+on a single line. A variable that looks like a misspelt option is ignored, with a warning.
 
 The configuration file is TOML. Its keys are the option names, with underscores. An unknown key is an error. A
 context is a named cluster:
@@ -295,10 +294,10 @@ so on.
 
 *--dry-run* and *--yes* cannot be set in a file.
 
-Commands use the context of *--context* or *RMQHA\_CONTEXT*, else _current_ in the file, else the newest local
-cluster (see *rmqha-cluster*(1)). Nodes given as flags or variables need no context.
+Commands use the context named by *--context* or *RMQHA\_CONTEXT*. Otherwise they use _current_ from the file or,
+failing that, the newest local cluster (see *rmqha-cluster*(1)). Nodes given as flags or variables need no context.
 
-A path that begins with _~/_ is in the home folder. Other relative paths start from the folder of the
+A path that begins with _~/_ is in the home directory. Other relative paths start from the directory of the
 configuration file.
 
 # NODES
@@ -323,7 +322,7 @@ file, each is a key of the node.
 :  The node's Erlang name
 |  ssh=_[USER@]HOST[:PORT]_
 :  ssh
-:  Where its tools run
+:  Where to run RabbitMQ's tools
 
 _WHERE_ is a port, an address, a path, or a URL. Missing parts are taken from the node:
 
@@ -347,10 +346,10 @@ are *failover drill*, *failover recover*, *failover diagnose*, the *cluster* com
 nodes, and, up to RabbitMQ 3.12, *queue repair*. Nodes on this host are reached directly, including those of
 *rmqha cluster up*. All others are reached by *ssh* or, in containers, by *docker* or *kubectl*.
 
-*rmqha* runs the system's *ssh* with the user's configuration, keys and agent. It must be able to log in
-without a question (test it with _ssh HOST true_), know the host's key, and find a POSIX shell there. The host
-is the node's address or, if that is only a forwarded port, the part of its Erlang name after the _@_. To set
-another one, use _ssh=[USER@]HOST[:PORT]_:
+*rmqha* runs the system's *ssh* with the user's configuration, keys and agent. The login must work without a prompt
+(test it with _ssh HOST true_), the host's key must be known, and the host must have a POSIX shell. The host is the
+node's address or, if that is only a forwarded port, the part of its Erlang name after the _@_. To set another one,
+use _ssh=[USER@]HOST[:PORT]_:
 
 	*--node* _10.0.0.1,name=rabbit@mq1,ssh=admin@mq1.example.com:2222_
 
@@ -361,18 +360,18 @@ Nodes are started and stopped by systemd. If something else starts them, give th
 
 	*--runner-start* '_service rabbitmq-server start_'
 
-It runs on the node's host and must end once the node is starting. It is not run by a shell: quotes keep words
-together, but pipes and variables need a script. _{node}_ is replaced by the name of the node (rabbit@mq1),
+The command runs on the node's host, and must exit once it has launched the node. It is not run by a shell: quotes
+keep words together, but pipes and variables need a script. _{node}_ is replaced by the name of the node (rabbit@mq1),
 _{host}_ by the part after the _@_:
 
 	*--runner-start* '_env RABBITMQ\_NODENAME={node} rabbitmq-server -detached_'
 
-The process of a node is found by RabbitMQ's pid file, _mnesia/NODE.pid_ in *--runner-home*.
+A node's process is found through RabbitMQ's pid file, _mnesia/NODE.pid_ in *--runner-home*.
 
-Nodes in containers are reached with *--runner-kind* _docker_ or _kubectl_, which run these tools on this
-host. By default, the container or pod of a node has the first part of its host as its name: _mq-0_ for
-rabbit@mq-0.mq-nodes. To set another name, use *--runner-container* or *--runner-pod*, with _{node}_ and
-_{host}_ as above:
+Nodes in containers are reached with *--runner-kind* _docker_ or _kubectl_, which run these tools on this host. By
+default, the name of a node's container or pod is the first part of the node's host name: _mq-0_ for
+rabbit@mq-0.mq-nodes. To set another name, use *--runner-container* or *--runner-pod*, with _{node}_ and _{host}_ as
+above:
 
 	*--runner-kind* _docker_ *--runner-container* '_prod-{host}-1_'
 
@@ -381,8 +380,8 @@ _docker start_ and _docker stop_. Pods are stopped by _kubectl delete pod_ and s
 stopping a node restarts it; pods cannot be paused. The log is the standard output of the container, unless
 *--runner-log-folder* is given.
 
-A node without _name=_ is called by the name that its broker reports, or that *failover detect* has last seen.
-If neither is known, it is _rabbit@_ and the host name.
+If a node has no _name=_, rmqha uses the name that the broker reports, or the one that *failover detect* saw last. If
+neither is known, it assumes _rabbit@_ followed by the host name.
 
 # PASSWORDS
 
@@ -390,19 +389,19 @@ A password comes from the URI, *--password-file*, *--password-command* or the va
 you are asked for it on the terminal. There is no option for the password itself, because every user of a
 machine can read command lines. Passwords never appear in the output.
 
-With a client certificate and neither user nor password, the certificate is the login (SASL EXTERNAL). The
-management API does not accept such a login, so *monitor* and *policy* also need a user and a password.
-Metrics that require a login (the broker's _prometheus.authentication.enabled_) get the same user and
-password, but never over plain HTTP while TLS is on.
+If you give a client certificate but no user or password, rmqha logs in with the certificate (SASL EXTERNAL). The
+management API does not accept such a login, so *monitor* and *policy* also need a user and a password. If the metrics
+endpoint requires a login (the broker's _prometheus.authentication.enabled_), rmqha uses the same user and password.
+While TLS is on, it never sends them over plain HTTP.
 
-A command that uses a second cluster (*--to-context*, *setup diff*, *bench compare*) logs in there with that context's
-own password or certificate, whatever options and variables say. They apply only to a context that has neither; with
-*--to-context* only if it also names no other user.
+A command that uses a second cluster (*--to-context*, *setup diff*, *bench compare*) logs in to it with the password
+or certificate of that cluster's context. A login given by options or variables is used only if the context has
+neither. With *--to-context*, the context must also not name a different user.
 
-The time to get a password counts towards the *--deadline*. Without a deadline, a person at a terminal has an
-extra minute for the prompt, or for questions of the password command.
+The time spent getting a password counts towards the *--deadline*. If you set no deadline and are at a terminal, you
+have an extra minute to answer the prompt or the password command.
 
-The password is read once, at the start. After changing it, restart commands that keep running.
+The password is read once, at the start. After changing it, restart long-running commands.
 
 # ENVIRONMENT
 
@@ -421,19 +420,20 @@ The password is read once, at the start. After changing it, restart commands tha
 	With _true_, the same as *--yes* for every command. Each skipped question is reported as a warning.
 
 *NO\_COLOR*, *CLICOLOR\_FORCE*
-	Never use colour; use colour even if the output is not a terminal.
+	The first turns colour off. The second turns it on even if the output is not a terminal.
 
 *COLUMNS*
-	Width of tables if the output is not a terminal. By default, nothing is cut there and each row is one line.
+	Width of tables if the output is not a terminal. By default, such tables are not truncated, and each row is one
+	line.
 
 *XDG\_CONFIG\_HOME*, *XDG\_STATE\_HOME*
-	Folders for configuration and state (default _~/.config_ and _~/.local/state_).
+	Directories for configuration and state (default _~/.config_ and _~/.local/state_).
 
 # FILES
 
 _~/.config/rmqha/config.toml_, _/etc/rmqha/config.toml_
-	Configuration files; the first overrides the second. *--config* replaces both. Users who may not read
-	the second can work without it, but must name a cluster.
+	Configuration files; the first overrides the second. *--config* replaces both. Users who cannot read the second
+	file can still use rmqha, but must specify the cluster themselves.
 
 _~/.local/state/rmqha/_
 	Node state (quarantine, round-robin position) and local clusters. Several processes can use it at the
@@ -478,8 +478,8 @@ _~/.local/state/rmqha/_
 	Invalid configuration, such as an unknown key in the file.
 
 *129, 130, 143*
-	Stopped by SIGHUP, SIGINT or SIGTERM, after a clean shutdown. A second SIGINT or SIGTERM ends it at
-	once, unless it comes within half a second of the first. Under *nohup*(1), SIGHUP is ignored.
+	Stopped by SIGHUP, SIGINT or SIGTERM, after a clean shutdown. A second SIGINT or SIGTERM ends rmqha at once,
+	unless it comes within half a second of the first. Under *nohup*(1), SIGHUP is ignored.
 
 For example, to act only if the cluster is unhealthy (1), and not if it could not be reached (69, 75):
 
