@@ -229,35 +229,7 @@ this is reported once, and the controller continues.
 
 *Several controllers* can run on different hosts. They elect an active controller through RabbitMQ, and only that one
 acts. Every controller must be able to reach HAProxy's sockets. Controllers may use different addresses for the same
-nodes, provided that they can query the management API or the metrics, which report the node names.
-
-All controllers consume from the quorum queue _rmqha.failover_ (in the vhost of *--vhost*; declared if needed), which
-has a single active consumer. The controller that holds the token message in this queue is the active one. Before each
-action, it records the action in the token, and waits until a majority of the queue's members has confirmed the token
-and it has been delivered back. So each failure is handled once, even if the active controller is killed, cut off, or
-frozen for a while.
-
-This has two costs. If a controller dies or is replaced after recording an action and before running it, the next
-controller corrects the traffic, but does not run the hooks for that action. And while the queue has no majority, no
-controller acts.
-
-The active controller renews the token every few seconds. If that controller dies, or the node it is connected to
-dies, another controller takes over. This takes as long as detecting a failed node (*--interval* times *--down-after*,
-but between 2 and 15 seconds). If the node freezes or loses its network instead, what happens depends on the RabbitMQ
-version:
-
-*RabbitMQ 4.3 and later*
-	Another controller takes over, in the same time.
-
-*RabbitMQ 4.0 to 4.2*
-	The same controller continues through another node. If the controller was lost too, another one takes over once
-	the cluster has detected the node's failure (_net\_ticktime_, a minute).
-
-*RabbitMQ 3.8 to 3.13*
-	Another controller takes over once the cluster has detected the node's failure.
-
-If the frozen node led the queue _rmqha.failover_, add ten seconds: RabbitMQ needs this long to elect another
-leader.
+nodes, provided that they can query the management API or the metrics, which report the node names. See *SEVERAL CONTROLLERS*.
 
 *--interval* _DURATION_
 	@help. With *--interval 1s --down-after 2*, the controller reacts to a killed node within three seconds and to a
@@ -696,6 +668,38 @@ The causes have these codes:
 RabbitMQ does not log which connections an alarm blocks, or how often queues or connections are opened and closed; see
 *rmqha monitor status* for these. A killed process logs nothing either: its death becomes visible when it starts
 again, or in the journal.
+
+# SEVERAL CONTROLLERS
+
+This section describes how the controllers of *run* elect the active one, and how long a takeover takes.
+
+All controllers consume from the quorum queue _rmqha.failover_ (in the vhost of *--vhost*; declared if needed), which
+has a single active consumer. The controller that holds the token message in this queue is the active one. Before each
+action, it records the action in the token, and waits until a majority of the queue's members has confirmed the token
+and it has been delivered back. So each failure is handled once, even if the active controller is killed, cut off, or
+frozen for a while.
+
+This has two costs. If a controller dies or is replaced after recording an action and before running it, the next
+controller corrects the traffic, but does not run the hooks for that action. And while the queue has no majority, no
+controller acts.
+
+The active controller renews the token every few seconds. If that controller dies, or the node it is connected to
+dies, another controller takes over. This takes as long as detecting a failed node (*--interval* times *--down-after*,
+but between 2 and 15 seconds). If the node freezes or loses its network instead, what happens depends on the RabbitMQ
+version:
+
+*RabbitMQ 4.3 and later*
+	Another controller takes over, in the same time.
+
+*RabbitMQ 4.0 to 4.2*
+	The same controller continues through another node. If the controller was lost too, another one takes over once
+	the cluster has detected the node's failure (_net\_ticktime_, a minute).
+
+*RabbitMQ 3.8 to 3.13*
+	Another controller takes over once the cluster has detected the node's failure.
+
+If the frozen node led the queue _rmqha.failover_, add ten seconds: RabbitMQ needs this long to elect another
+leader.
 
 # EXIT STATUS
 
