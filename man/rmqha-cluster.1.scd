@@ -652,19 +652,30 @@ _~/.local/state/rmqha/clusters/NAME/_
 
 *1*
 	*status*: not all nodes accept clients, or some differ from _FILE_. *upgrade-check*: something has to be done
-	first. *join*, *forget*, *form*, *dissolve*: refused, or you declined. *drain*, *rolling-restart*,
-	*rolling-upgrade*: the cluster cannot spare the node, or something else is in doubt.
+	first. *init*: a file was changed, and *--force* was not given. *join*, *forget*, *form*, *dissolve*: refused, or
+	you declined. *drain*, *rolling-restart*, *rolling-upgrade*: the cluster cannot spare the node, or something else
+	is in doubt.
 
 *3*
 	*down --all*: some clusters could not be removed; the messages say why. *status* _FILE_, *upgrade-check*: not
 	everything is known. *join*: some queues did not get a member. *drain*: something is left on the node, or not
 	everything is known. *rolling-restart*, *rolling-upgrade*: the leaders were not rebalanced.
 
+*64*
+	Wrong usage, no such local cluster, or no such node in a local cluster.
+
+*65*
+	*drain*, *revive*, *rolling-restart --only*: no such node.
+
 *69*
-	The server is not installed, or could not be started.
+	The server is not installed, or could not be started; or another rmqha command is making changes to the same
+	nodes.
 
 *75*
 	Not all nodes accepted clients in time.
+
+*78*
+	The cluster file, or the file given to *--conf*, does not exist.
 
 Other exit codes, and the options common to all commands, are described in *rmqha*(1).
 

@@ -52,7 +52,7 @@ in the same command.
 	Unknown setting, or invalid value.
 
 *78*
-	No such context, or the configuration file cannot be read.
+	There is no context called _NAME_, or the configuration file cannot be read.
 
 Other exit codes, and the options common to all commands, are described in *rmqha*(1).
 

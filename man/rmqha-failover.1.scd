@@ -721,8 +721,9 @@ leader.
 	Wrong usage, or confirmation is needed but there is no terminal and no *--yes*.
 
 *65*
-	*can-stop*: no such node, several nodes of that name, or no such *--environment* file. *drill*: this broker does
-	not support queues of that type. *diagnose*: all logs are missing, empty, directories, or not from RabbitMQ.
+	*can-stop*, *recover*: no such node, or several nodes of that name. *can-stop*: no such *--environment* file.
+	*drill*: this broker does not support queues of that type. *diagnose*: all logs are missing, empty, directories,
+	or not from RabbitMQ.
 
 *69*
 	*detect*, *can-stop*: no node could be reached; *detect* still shows what it found. *drill*: the cluster was not

@@ -29,8 +29,9 @@ it. All other commands query the management API and the Prometheus endpoints of 
 status*, and finish within their deadline even if a node hangs. The broker updates the numbers of messages and
 consumers every five seconds; "-" means not known.
 
-Commands work on the queues of one vhost (*--vhost*). Commands that change something ask first, or need
-*--yes*; *--dry-run* shows what they would do.
+Commands work on the queues of one vhost (*--vhost*). *delete*, *purge*, *rebalance*, *repair* and *migrate* ask
+before they change anything; without a terminal, they need *--yes*. *declare*, *sync*, *move* and *copy* do not ask.
+With *--dry-run*, all of them show what they would do.
 
 *status*, *delete*, *purge*, *sync*, *repair* and *migrate* take one or more _QUEUE_ names, or *--pattern*, a regular
 expression as in policies. It may match any part of a name: use ^ and $ to match the whole name.
@@ -545,8 +546,9 @@ if their declares are accepted.
 	Success, or nothing to do. *status*: no replica is missing.
 
 *1*
-	No such queue, or you declined. *migrate*: not all queues are ready. *status*: no queue matches, a queue is at risk, or a replica is
-	missing or not known. *repair*: nothing could be done.
+	No such queue, a change needs *--accept*, or you declined. *list*: no such node for *--on-node*. *migrate*: not
+	all queues are ready. *status*: no queue matches, a queue is at risk, or a replica is missing or not known.
+	*repair*: nothing could be done.
 
 *3*
 	Some queues failed or are incomplete; each is reported. *rebalance*: the leaders are still not balanced.
@@ -561,7 +563,8 @@ if their declares are accepted.
 	support mirrored queues. *delete*: the broker refused every deletion.
 
 *69*
-	No node could be reached. *migrate*: a queue could not be emptied. *delete*, *purge*: no answer came, and the result is not known.
+	No node could be reached. *rebalance*: refused, because a mirror is not synchronised or leaders are already
+	moving. *migrate*: a queue could not be emptied. *delete*, *purge*: no answer came, and the result is not known.
 
 *75*
 	The deadline passed.

@@ -272,6 +272,27 @@ definitions, or classic if they have none. rmqha warns if another type may have 
 
 *Limits.* A file has at most 64 MiB and 1,000 levels of nesting, and a TOML key at most 32 parts.
 
+# EXIT STATUS
+
+*0*
+	Success, or nothing to do. *diff*: there is no difference.
+
+*1*
+	*plan*: there is something to change. *diff*: there is a difference. *apply*, *restore*: a change needs *--accept*, or
+	you declined.
+
+*3*
+	*plan*: something is not possible, or needs *--accept*. *apply*: something was refused, is not possible, or still
+	differs.
+
+*64*
+	Wrong usage. *restore*: the cluster is not empty. *diff*: an argument is neither a file nor a context.
+
+*65*
+	A file does not exist, or is invalid.
+
+Other exit codes, and the options common to all commands, are described in *rmqha*(1).
+
 # EXAMPLES
 
 ```

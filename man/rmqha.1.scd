@@ -212,10 +212,71 @@ it can be repeated.
 	@help. Nothing is changed in the cluster, on its hosts or in files, apart from rmqha's own state. *monitor check*
 	and *monitor serve* send no alerts, and run no commands. Commands that only read accept this option. Commands that
 	cannot predict their effect refuse it: *publish*, *consume*, the benchmarks, *--end-to-end*, and the commands that
-	start and stop local clusters.
+	start and stop local clusters. See *PREVIEWS*.
 
 *-y*, *--yes*
 	@help.
+
+# PREVIEWS
+
+There are several ways to see what would happen without changing anything:
+
+*--dry-run*
+	Add it to the command that you are about to run. The command shows what it would do.
+
+*setup plan*, *policy plan*
+	Compare files with the cluster, and show what *apply* would change. They exit with 1 if there is something to
+	change, so a script can use them to detect drift. *cluster status* _FILE_ does the same for *cluster form*.
+
+*queue migrate --plan*, *cluster upgrade-check*
+	Check readiness: they list what you have to do before the migration or the upgrade can start, and exit with 0 if
+	it can start now.
+
+*cluster secure --check*
+	Reports unsafe users, and exits with 1 if there are any.
+
+*cluster* _COMMAND_ *--emit sh*
+	Prints the steps as a shell script that you can review and run yourself. It is an option of *form*,
+	*dissolve*, *join*, *forget*, *rolling-restart* and *rolling-upgrade*.
+
+If a plan contains something impossible, *setup plan* lists it, plans the rest, and exits with 3. *policy plan* does
+the same for a vhost that does not exist, but exits with 65 for a key that the broker does not know.
+
+# OVERRIDING SAFETY CHECKS
+
+Commands refuse changes that could lose data or make queues unavailable. *--yes* only answers questions; it does not
+override a refusal. These options do:
+
+[[ *Option*
+:[ *Commands*
+:< *What it allows*
+|  *--accept* _KEY_
+:  queue delete, move, copy, migrate; consume --peek; policy set, set-ha, delete, plan, apply; setup plan, apply, restore
+:  Go ahead despite one objection. The refusal shows its key.
+|  *--allow-unknown*
+:  policy set, plan, apply; setup plan, apply, diff
+:  Use policy keys that rmqha does not know.
+|  *--replace*
+:  setup plan, apply
+:  Delete and redeclare queues and exchanges that cannot be changed. Their messages are lost.
+|  *--discard-data*
+:  cluster form, join
+:  Delete the data of a node that joins.
+|  *--force*
+:  cluster drain
+:  Drain a node that the cluster cannot spare.
+|  *--force*
+:  cluster forget
+:  Remove a node even if queues lose their majority or their only replica.
+|  *--force*
+:  cluster init
+:  Overwrite files that were changed. Secrets are kept.
+|  *--force-boot*
+:  failover recover
+:  Start a cluster without the node that stopped last. Later changes are lost.
+|  *--lost* _NODE_
+:  failover recover
+:  Force-boot even though this member cannot be checked.
 
 # STRATEGIES
 
@@ -445,22 +506,23 @@ _~/.local/state/rmqha/_
 	Success; the answer is yes.
 
 *1*
-	The answer is no: the cluster is unhealthy, or fewer messages arrived than requested.
+	The answer is no: the cluster is unhealthy, a plan has changes, or fewer messages arrived than requested. Most
+	commands also exit with 1 if they refuse a change as unsafe, or if you decline.
 
 *3*
 	Partial success, such as a health report without the queues of one vhost; each failure is listed.
 
 *64*
-	Wrong usage, such as an unknown option.
+	Wrong usage, such as an unknown option. Also: confirmation is needed, but there is no terminal and no *--yes*.
 
 *65*
-	Invalid input, or something named does not exist, such as the file given to *policy plan*.
+	Invalid input, such as a malformed or missing file given to *policy plan*.
 
 *68*
 	Unknown host name, such as a misspelt *--node*.
 
 *69*
-	No node could be reached, or the output could not be written.
+	No node could be reached, the cluster is in no state for the operation, or the output could not be written.
 
 *70*
 	A bug in rmqha.
@@ -484,6 +546,74 @@ _~/.local/state/rmqha/_
 For example, to act only if the cluster is unhealthy (1), and not if it could not be reached (69, 75):
 
 	*rmqha monitor status; [ $? = 1 ] && ./page-me*
+
+## When something does not exist
+
+The exit code depends on what is missing, and on the command:
+
+[[ *Missing*
+:< *Commands or options*
+:[ *Code*
+|  Queue
+:  queue, policy explain
+:  1
+|  Queue
+:  consume, bench run
+:  65
+|  Queue
+:  publish (the message is returned)
+:  3
+|  Exchange
+:  publish
+:  65
+|  Policy
+:  policy show, delete
+:  1
+|  Vhost
+:  policy, the target of queue migrate
+:  1
+|  Vhost
+:  any login over AMQP
+:  77
+|  Node
+:  queue list --on-node
+:  1
+|  Node
+:  cluster drain, revive, rolling-restart; failover can-stop, recover
+:  65
+|  Local cluster, or its node
+:  cluster kill, stop, forget and the like
+:  64
+|  Context
+:  --context, RMQHA_CONTEXT, setup diff
+:  64
+|  Context
+:  context show, use; _current_ in the configuration file
+:  78
+|  Input file
+:  publish, setup, policy, monitor diff, failover diagnose, bench report
+:  65
+|  Configuration file
+:  --config, --password-file, --cacert, --conf; cluster form, status
+:  78
+
+## When a change is refused as unsafe
+
+The exit code is 1, as for *cluster drain*, *cluster forget*, *queue migrate*, and any change that needs *--accept*.
+These are the exceptions:
+
+*3*
+	*queue move* or *copy* stopped at a message that would be lost. *setup plan* found a change that needs *--accept*.
+	*cluster drain* or *rolling-upgrade* could not complete its checks.
+
+*64*
+	*setup restore*: the cluster is not empty.
+
+*69*
+	*queue rebalance*: a mirror is not synchronised, or leaders are already moving. *failover drill*: the cluster is
+	already degraded. Also: another rmqha command is making changes to the same nodes.
+
+*monitor check* follows the convention of Nagios instead of all the above: see *rmqha-monitor*(1).
 
 # SEE ALSO
 
