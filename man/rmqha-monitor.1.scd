@@ -17,9 +17,12 @@ rmqha-monitor - check the health of a cluster
 
 # DESCRIPTION
 
-Queries all nodes at once, each over AMQP, its management API and its metrics. A node that is down, frozen or cut off
-only affects its own row: the answer comes within the deadline (*--deadline*; by default 10s plus one millisecond per
-queue). Anything that could not be determined is reported as unknown, never as healthy.
+To find out how a cluster is doing, start with *status*. *HOW IS MY CLUSTER?* in *rmqha*(1) says when to use *check*,
+*audit*, *rmqha cluster status* or *rmqha failover detect* instead.
+
+These commands query all nodes at once, each over AMQP, its management API and its metrics. A node that is down,
+frozen or cut off only affects its own row: the answer comes within the deadline (*--deadline*; by default 10s plus
+one millisecond per queue). Anything that could not be determined is reported as unknown, never as healthy.
 
 The user needs the tag _monitoring_ and a permission in each vhost. Without the permission, the queues of that
 vhost are hidden, and checks about queues are UNKNOWN at best.
@@ -710,4 +713,4 @@ rmqha monitor diff /var/lib/rmqha/prod.ndjson --from 2026-01-30T18:00:00Z
 
 # SEE ALSO
 
-*rmqha*(1), *rmqha-connect*(1)
+*rmqha*(1), *rmqha-connect*(1), *rmqha-failover*(1), *rmqha-cluster*(1)

@@ -26,6 +26,23 @@ rmqha publish -r jobs "hello"                   # publish a message to the queue
 rmqha consume jobs                              # print the messages of that queue
 ```
 
+# HOW IS MY CLUSTER?
+
+Start with *rmqha monitor status*. It shows the health score, the nodes, alarms and queues at risk. Four other commands
+answer narrower questions:
+
+*monitor check*
+	For Nagios or cron: the same findings, with Nagios exit codes.
+
+*monitor audit*
+	Before anything fails: which settings put availability at risk?
+
+*cluster status*
+	Around a join or an upgrade: which members and versions are there?
+
+*failover detect*
+	When a node has failed: how, since when, and what should I do?
+
 # COMMANDS
 
 *rmqha-connect*(1)
