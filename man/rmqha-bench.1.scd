@@ -125,7 +125,7 @@ behind (their names begin with _rmqha.bench._).
 
 *--assert* _CONDITION_
 	@help. See
-	*FIGURES*.
+	*METRICS*.
 
 *--baseline* _FILE_
 	@help.
@@ -225,7 +225,7 @@ The load has the same options as *run*, but lasts 10 minutes by default.
 	@help. A pause lasts at most 30s, because the other nodes would otherwise consider the node down.
 
 *--assert* _CONDITION_
-	@help. See *FIGURES*.
+	@help. See *METRICS*.
 
 *--growth-max* _PERCENT_
 	@help. The check also fails if no node reports its memory use; reading it requires the tag _monitoring_.
@@ -266,7 +266,7 @@ connection needs a file descriptor on both sides: *rmqha* raises its own limit a
 
 *--assert* _CONDITION_
 	Exit with 1 unless this is true; repeat for more. Examples: _open==1000_; _'rate>500'_ (connections opened per
-	second); _'p99<50ms'_, or another latency from *FIGURES* (time to open a connection for the first time);
+	second); _'p99<50ms'_, or another latency from *METRICS* (time to open a connection for the first time);
 	_lost==0_; _failed==0_ (failed attempts); _missing==0_ (connections lost and not reopened);
 	_'longest\_missing<5s'_ (time until all were open again).
 
@@ -312,10 +312,10 @@ agents.
 *--once*
 	@help.
 
-# FIGURES
+# METRICS
 
-*--assert* compares one of the figures below with a number, by *<*, *<=*, *>*, *>=*, *==* or *!=*. If a run did not
-measure a figure, the condition is false. For example:
+*--assert* compares one of the metrics below with a number, by *<*, *<=*, *>*, *>=*, *==* or *!=*. If a run did not
+measure a metric, the condition is false. For example:
 
 	*rmqha bench run --rate 5000 --assert 'p99<20ms' --assert lost==0*
 

@@ -2,7 +2,7 @@ rmqha-context(1)
 
 # NAME
 
-rmqha-context - name clusters, and choose the default one for commands
+rmqha-context - save clusters under names, and choose the default one
 
 # SYNOPSIS
 

@@ -210,9 +210,9 @@ and recent events (findings that appeared or were resolved since the start). The
 score. Queries run in the background, so keys work even while a node hangs. *--deadline* (6s) limits each query. If no
 node answers, the last data stays on the screen, with its age.
 
-Rates cover all nodes and protocols: messages published, delivered and acknowledged between two queries. ≥
-means that a node did not answer. RabbitMQ 3.8 does not report these rates; only the number of messages is
-shown. CHANGE/s, and the figure next to _messages_, is the growth of queues over ten seconds.
+Rates cover all nodes and protocols: messages published, delivered and acknowledged between two queries. ≥ means that
+a node did not answer. RabbitMQ 3.8 does not report these rates; only the number of messages is shown. CHANGE/s, and
+the number next to _messages_, is the growth of queues over ten seconds.
 
 *--interval* _DURATION_
 	@help. If a query takes longer, the next one waits.

@@ -76,7 +76,7 @@ answer narrower questions:
 	Form, secure, restart and upgrade clusters, and run one on this machine.
 
 *rmqha-context*(1)
-	Name clusters, and choose the default one for commands.
+	Save clusters under names, and choose the default one.
 
 *rmqha-completion*(1)
 	Print the completion script for a shell.
@@ -203,10 +203,10 @@ it can be repeated.
 *--runner-namespace* _NAME_
 	@help.
 
-*--runner-log-folder* _DIR_
+*--runner-log-folder* _FOLDER_
 	@help.
 
-*--runner-home* _DIR_
+*--runner-home* _FOLDER_
 	@help.
 
 ## Output
@@ -257,7 +257,8 @@ There are several ways to see what would happen without changing anything:
 	*dissolve*, *join*, *forget*, *rolling-restart* and *rolling-upgrade*.
 
 If a plan contains something impossible, *setup plan* lists it, plans the rest, and exits with 3. *policy plan* does
-the same for a vhost that does not exist, but exits with 65 for a key that the broker does not know.
+the same if one of the file's vhosts does not exist. It exits with 65 if none of them exists, or if the broker does
+not know a key.
 
 # OVERRIDING SAFETY CHECKS
 
@@ -587,7 +588,7 @@ The exit code depends on what is missing, and on the command:
 :  policy show, delete
 :  1
 |  Vhost
-:  policy, the target of queue migrate
+:  policy (but see *PREVIEWS*), the target of queue migrate
 :  1
 |  Vhost
 :  any login over AMQP
