@@ -19,7 +19,6 @@ namespace {
 using base::Error;
 using base::ExitCode;
 
-constexpr release::Series k_oldest{3, 10}; ///< whose rabbitmq.conf takes all that is written here
 
 struct InitOptions {
     std::string name = "rabbitmq";
@@ -38,6 +37,14 @@ struct InitOptions {
     DeploymentOptions deployment;
 };
 
+/// The first series whose rabbitmq.conf takes all that is written here.
+release::Series oldest_series()
+{
+    return std::ranges::find_if(release::releases(), [](release::Release const& one) {
+               return has(release::Version{one.series}, release::Feature::leader_locator_setting);
+           })->series;
+}
+
 release::Series series_wanted(std::string const& text)
 {
     auto const all = release::releases();
@@ -46,9 +53,9 @@ release::Series series_wanted(std::string const& text)
     }
     auto const version = release::parse_version(text);
     if (!version || version->patch || release::find_release(version->series) == nullptr ||
-        version->series < k_oldest) {
+        version->series < oldest_series()) {
         throw Error(ExitCode::usage,
-                    fmt::format("--release \"{}\": not a release series from {} to {}", text, to_string(k_oldest),
+                    fmt::format("--release \"{}\": not a release series from {} to {}", text, to_string(oldest_series()),
                                 to_string(all.back().series)),
                     "Give it without a patch number, such as 4.2: the newest patch is installed.");
     }
@@ -229,7 +236,7 @@ struct Target {
     void add_broker() const
     {
         command.add_text("--name", options->name, "NAME", "Name of the cluster (default rabbitmq)");
-        command.add_text("--release", options->release, "SERIES", "RabbitMQ release series, 3.10 to 4.3 (default 4.3)");
+        command.add_text("--release", options->release, "SERIES", fmt::format("RabbitMQ release series, {0} to {1} (default {1})", to_string(oldest_series()), to_string(release::releases().back().series)));
         command
             .add_text("--plugins", options->plugins, "A,B",
                       "Plugins besides rabbitmq_management and rabbitmq_prometheus")

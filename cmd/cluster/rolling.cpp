@@ -179,7 +179,7 @@ Script script_for(BrokerAccess& access, RollingReport const& plan, safety::StopF
         return runner.describe(node, argv);
     };
     bool const mirrors =
-        std::ranges::any_of(facts.snapshot.nodes, [](auto const& node) { return node.version.starts_with("3."); });
+        std::ranges::any_of(facts.snapshot.nodes, [](auto const& node) { return release::is_known_to_have(node.version, release::Feature::mirroring); });
     Script script{.what = fmt::format("{} the nodes, one at a time", options.verb()), .steps = {}};
     for (auto const& planned : plan.plan) {
         if (planned.done) {

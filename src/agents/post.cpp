@@ -4,6 +4,7 @@
 #include "base/units.hpp"
 #include "messaging/consumer.hpp"
 #include "messaging/publisher.hpp"
+#include "release/features.hpp"
 
 #include <sys/eventfd.h>
 
@@ -31,7 +32,7 @@ client::Connector Reach::connector(base::Stop& stop) const
 std::unique_ptr<amqp::Channel> Reach::declare(amqp::QueueSpec queue, base::Stop& stop) const
 {
     auto attempt = connector(stop).connect(deadline);
-    if (attempt.server && attempt.server->version.starts_with("3.8.")) {
+    if (attempt.server && !release::has(attempt.server->version, release::Feature::quorum_queue_expiry)) {
         // There neither quorum queues nor their messages expire, and a run would wait for agents that are gone.
         std::erase_if(queue.arguments, [](auto const& argument) { return argument.name == "x-queue-type"; });
     }

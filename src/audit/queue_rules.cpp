@@ -4,6 +4,7 @@
 #include "policy/effective.hpp"
 #include "policy/in_force.hpp"
 #include "policy/pitfalls.hpp"
+#include "release/features.hpp"
 
 #include <fmt/format.h>
 
@@ -18,7 +19,6 @@ namespace {
 constexpr std::size_t k_members_min = 3; ///< two survive the loss of none
 /// Each lost connection of a consumer is a delivery too; fewer than these a bad day takes.
 constexpr std::int64_t k_deliveries_min = 5;
-constexpr std::int64_t k_deliveries_default = 20; ///< of RabbitMQ 4.0 on
 constexpr std::size_t k_leaders_many = 5;         ///< fewer may be on one node by chance
 
 Finding queues_not_told(char const* code, Facts const& facts)
@@ -80,8 +80,10 @@ std::optional<Finding> effective_not_told(char const* code, Facts const& facts)
 /// From 4.0 on a quorum queue has a limit unless told otherwise.
 std::optional<std::int64_t> default_limit(std::string const& version)
 {
-    auto const major = base::parse_integer(version.substr(0, version.find('.')), 0, 1000);
-    return major.value_or(0) >= 4 ? std::optional(k_deliveries_default) : std::nullopt;
+    if (release::is_known_to_have(version, release::Feature::default_delivery_limit)) {
+        return release::k_default_delivery_limit;
+    }
+    return std::nullopt;
 }
 
 } // namespace

@@ -1,6 +1,7 @@
 #include "deploy/broker_conf.hpp"
 
 #include "deploy/template.hpp"
+#include "release/features.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -11,10 +12,6 @@ namespace rmqha::deploy {
 namespace {
 
 using release::Series;
-
-constexpr Series k_without_size_hint{3, 8};
-constexpr Series k_khepri_only{4, 3}; ///< decides by majority, and has no other handling of partitions
-constexpr Series k_default_type{4, 0};
 
 constexpr std::string_view k_conf =
     R"(# rabbitmq.conf of all nodes of %name%. See https://www.rabbitmq.com/docs/configure
@@ -82,7 +79,7 @@ std::vector<std::pair<std::string, std::string>> peer_settings(std::vector<std::
     for (std::size_t i = 0; i < nodes.size(); ++i) {
         settings.emplace_back(fmt::format("cluster_formation.classic_config.nodes.{}", i + 1), nodes[i]);
     }
-    if (series > k_without_size_hint) {
+    if (release::has(release::Version{series}, release::Feature::cluster_size_hint)) {
         settings.emplace_back("cluster_formation.target_cluster_size_hint", std::to_string(nodes.size()));
     }
     return settings;
@@ -90,7 +87,7 @@ std::vector<std::pair<std::string, std::string>> peer_settings(std::vector<std::
 
 bool handles_partitions(Series series)
 {
-    return series < k_khepri_only;
+    return release::has(release::Version{series}, release::Feature::mnesia);
 }
 
 std::string broker_conf(Cluster const& cluster)
@@ -114,7 +111,8 @@ std::string broker_conf(Cluster const& cluster)
 
 std::string queue_settings(Cluster const& cluster)
 {
-    return std::string(k_leaders) + (cluster.series < k_default_type ? "" : std::string(k_queue_type));
+    bool const has_default = release::has(release::Version{cluster.series}, release::Feature::node_default_queue_type);
+    return std::string(k_leaders) + (has_default ? std::string(k_queue_type) : "");
 }
 
 std::string disk_setting(Cluster const& cluster)

@@ -2,14 +2,13 @@
 #include "deploy/deploy.hpp"
 #include "deploy/placement.hpp"
 #include "deploy/template.hpp"
+#include "release/features.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 namespace rmqha::deploy {
 namespace {
-
-constexpr release::Series k_without_mirrors{4, 0};
 
 constexpr std::string_view k_secrets =
     R"(# Made once for this cluster: keep it out of repositories. A new cookie would need all nodes to restart together.
@@ -245,7 +244,7 @@ std::vector<File> files_of(Kubernetes const& wanted, Secrets const& secrets)
                                  {"placement", without_last_line_end(affinity(selector, wanted.zones) +
                                                                      spread_constraint(selector, wanted.zones))},
                                  {"memory", mebibytes(cluster.memory.value_or(0))},
-                                 {"mirrors", cluster.series < k_without_mirrors ? std::string(k_await_mirrors) : ""},
+                                 {"mirrors", release::has(release::Version{cluster.series}, release::Feature::mirroring) ? std::string(k_await_mirrors) : ""},
                                  {"storage_class", storage_class(wanted)},
                                  {"disk", mebibytes(wanted.disk)},
                                  {"image", wanted.monitor_image},

@@ -3,6 +3,7 @@
 #include "base/error.hpp"
 #include "base/stop.hpp"
 #include "health/members.hpp"
+#include "release/features.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -109,10 +110,10 @@ void Leadership::join(base::TimePoint deadline)
     channel.declare_queue(spec, deadline);
     channel.select_confirms(deadline);
     publish(token_text({.number = 0, .holder = m_holder, .nodes = {}}));
-    using health::Release;
-    auto const release = health::release_of(m_at.server ? m_at.server->version : std::string()).value_or(Release());
-    bool const has_lease = release >= Release(4, 3);
-    m_stands_in = m_left && release >= Release(4, 0) && !has_lease;
+    auto const version = m_at.server ? m_at.server->version : std::string();
+    bool const has_lease = release::is_known_to_have(version, release::Feature::consumer_timeout_argument);
+    m_stands_in =
+        m_left && release::is_known_to_have(version, release::Feature::active_consumer_priority) && !has_lease;
     m_priority = m_stands_in ? m_priority + 1 : 0;
     amqp::ConsumeOptions consumer;
     if (has_lease) {

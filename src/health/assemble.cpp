@@ -314,6 +314,9 @@ Snapshot assemble(Answers answers)
 {
     Snapshot snapshot;
     snapshot.received = answers.received;
+    if (auto const khepri = khepri_of(answers); value_of(khepri) != nullptr) {
+        snapshot.khepri = *value_of(khepri);
+    }
     auto members = members_told(answers);
     auto const names = names_of(answers, members);
     if (auto const told = cluster_nodes(answers, teller_of_queues(answers, names)); value_of(told) != nullptr) {

@@ -6,7 +6,6 @@
 
 #include <algorithm>
 #include <array>
-#include <sstream>
 #include <utility>
 
 namespace rmqha::health {
@@ -263,18 +262,6 @@ CutOff cut_off_of(std::vector<Detected> const& nodes)
     return cut_off;
 }
 
-/// RabbitMQ from 4.3 on keeps its metadata in Khepri, without a choice.
-bool uses_khepri(Snapshot const& snapshot)
-{
-    std::pair<int, int> constexpr k_first{4, 3};
-    return std::ranges::any_of(snapshot.nodes, [&](Node const& node) {
-        std::pair<int, int> release;
-        char dot = 0;
-        std::istringstream text(node.version);
-        return text >> release.first >> dot >> release.second && release >= k_first;
-    });
-}
-
 std::string minority_of(Snapshot const& snapshot)
 {
     auto const all = snapshot.members ? snapshot.members->size() : snapshot.nodes.size();
@@ -284,7 +271,7 @@ std::string minority_of(Snapshot const& snapshot)
             most = std::max(most, side_of(node, snapshot));
         }
     }
-    if (most > all / 2 || most == 0 || !uses_khepri(snapshot)) {
+    if (most > all / 2 || most == 0 || snapshot.khepri != true) {
         return {};
     }
     return fmt::format("only {} of {} nodes are connected, and the metadata store needs {}: declaring queues and "

@@ -1,6 +1,7 @@
 #include "health/members.hpp"
 
 #include "base/units.hpp"
+#include "release/features.hpp"
 
 #include <algorithm>
 #include <optional>
@@ -29,18 +30,6 @@ bool on_host(std::string const& member, std::string const& host)
 }
 
 } // namespace
-
-std::optional<Release> release_of(std::string const& version)
-{
-    auto const dot = version.find('.');
-    auto const major = base::parse_integer(version.substr(0, dot), 0, 1000);
-    if (dot == std::string::npos || !major) {
-        return std::nullopt;
-    }
-    auto const rest = version.substr(dot + 1);
-    auto const minor = base::parse_integer(rest.substr(0, rest.find_first_not_of("0123456789")), 0, 1000);
-    return minor ? std::optional(Release(static_cast<int>(*major), static_cast<int>(*minor))) : std::nullopt;
-}
 
 std::string version_told(NodeAnswers const& answers)
 {
@@ -148,16 +137,16 @@ management::Answer<bool> khepri_of(Answers const& answers)
             return flag->state == "enabled";
         }
     }
-    std::optional<Release> oldest;
+    std::optional<release::Version> oldest;
     for (NodeAnswers const& node : answers.nodes) {
-        if (auto const release = release_of(version_told(node))) {
-            oldest = std::min(oldest.value_or(*release), *release);
+        if (auto const version = release::parse_version(version_told(node))) {
+            oldest = std::min(oldest.value_or(*version), *version);
         }
     }
-    if (oldest && *oldest < Release(3, 13)) {
+    if (oldest && !release::has(*oldest, release::Feature::khepri)) {
         return false;
     }
-    if (oldest && *oldest >= Release(4, 3)) {
+    if (oldest && !release::has(*oldest, release::Feature::mnesia)) {
         return true;
     }
     auto const* const problem = problem_of(answers.cluster.flags);
@@ -168,11 +157,11 @@ bool may_list_the_dead(Answers const& answers)
 {
     bool told = false;
     for (NodeAnswers const& node : answers.nodes) {
-        auto const release = release_of(version_told(node));
-        if (release >= Release(3, 13)) {
+        auto const version = release::parse_version(version_told(node));
+        if (version && release::has(*version, release::Feature::lists_dead_members)) {
             return true;
         }
-        told = told || release;
+        told = told || version;
     }
     return !told;
 }

@@ -12,11 +12,6 @@
 
 namespace rmqha::health {
 
-using Release = std::pair<int, int>;
-
-/// "4.0.5" as 4, 0; nothing of a text that is no version.
-std::optional<Release> release_of(std::string const& version);
-
 /// What the node says it is, by any way; empty when it does not say.
 std::string version_told(NodeAnswers const& answers);
 

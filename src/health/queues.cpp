@@ -3,6 +3,7 @@
 #include "base/units.hpp"
 #include "health/members.hpp"
 #include "policy/effective.hpp"
+#include "release/features.hpp"
 
 #include <algorithm>
 #include <map>
@@ -75,7 +76,7 @@ std::optional<int> wanted_replicas(management::Queue const& queue, WantedCopies 
 bool is_rebalanced(management::Queue const& queue, std::string const& version)
 {
     return queue.type == "quorum" || (queue.mirrors && !queue.mirrors->empty()) ||
-           (queue.type == "stream" && release_of(version).value_or(Release(3, 12)) >= Release(3, 12));
+           (queue.type == "stream" && release::has(version, release::Feature::stream_rebalancing));
 }
 
 void add_depths(std::vector<Queue>& queues, Snapshot const& snapshot, Answers const& answers)

@@ -168,6 +168,7 @@ struct Snapshot {
     /// Of the cluster whose queues these are, should the configured nodes be of several.
     /// `nodes` may lack names: of nodes that are down and were given by an address that is in no name.
     base::Told<std::set<std::string>> members;
+    std::optional<bool> khepri;               ///< whether that is the metadata store; nothing when it is not known
     std::optional<std::vector<Queue>> queues; ///< nothing when no node told
     std::string queues_source;                ///< who told, or why nobody did
     bool queues_denied = false;               ///< nobody did for want of a permission of this user

@@ -2,6 +2,7 @@
 
 #include "health/members.hpp"
 #include "health/questions.hpp"
+#include "release/features.hpp"
 
 #include <algorithm>
 
@@ -11,8 +12,8 @@ namespace {
 /// Other releases do not report that a node runs without a coordinator, as one does that lost its data.
 bool reports_coordinator(NodeAnswers const& node)
 {
-    auto const release = release_of(version_told(node));
-    return value_of(node.depths) != nullptr && release >= Release(4, 0) && release < Release(4, 3);
+    return value_of(node.depths) != nullptr &&
+           release::is_known_to_have(version_told(node), release::Feature::stream_coordinator_metrics);
 }
 
 } // namespace

@@ -2,6 +2,7 @@
 
 #include "local/certificates.hpp"
 #include "local/ports.hpp"
+#include "release/features.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -207,7 +208,7 @@ std::vector<std::string> plugins_with(std::vector<std::string> const& wanted)
 
 bool needs_first_node_alone(Server const& server)
 {
-    return server.version.starts_with("3.8.");
+    return !release::has(server.version, release::Feature::parallel_first_boot);
 }
 
 std::vector<LocalNode> nodes_of(int count, std::uint16_t base_port, std::vector<std::string> const& plugins)

@@ -1,8 +1,10 @@
 #include "local/server.hpp"
 
 #include "base/error.hpp"
+#include "base/file.hpp"
 #include "base/process.hpp"
 #include "base/spelling.hpp"
+#include "release/version.hpp"
 
 #include <unistd.h>
 
@@ -91,12 +93,6 @@ bool older(Found const& a, Found const& b)
     return ::strverscmp(a.version.c_str(), b.version.c_str()) < 0;
 }
 
-/// "3.10" of "3.10.8".
-std::string series_of(std::string const& version)
-{
-    return version.substr(0, version.rfind('.'));
-}
-
 std::string system_hint()
 {
     return "Install it (apt-get install rabbitmq-server; its service need not run), or name another one with --server.";
@@ -153,9 +149,9 @@ Server present_server(Server const& known)
     if (version_in(home)) {
         return known;
     }
-    auto const series = series_of(known.version);
+    auto const series = release::series_text(known.version);
     auto found = servers_below(home.parent_path());
-    std::erase_if(found, [&](Found const& one) { return series_of(one.version) != series; });
+    std::erase_if(found, [&](Found const& one) { return release::series_text(one.version) != series; });
     if (found.empty()) {
         throw Error(ExitCode::unavailable, fmt::format("RabbitMQ {} is no longer in {}", known.version, home.string()),
                     fmt::format("Install RabbitMQ {} there again: the nodes' data is for that.", series));

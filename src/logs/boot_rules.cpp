@@ -1,5 +1,6 @@
 #include "logs/cause_rules.hpp"
 #include "logs/words.hpp"
+#include "release/releases.hpp"
 
 #include <fmt/format.h>
 
@@ -61,19 +62,30 @@ void add_outcome(Case const& the_case, Cause& cause, std::string const& node)
     }
 }
 
+/// "3.10, 3.11, ...": from the oldest series to the newest.
+std::string upgrade_path_text()
+{
+    std::string text;
+    for (auto const series : release::path_of_upgrade(release::releases().front().series, release::releases().back().series)) {
+        text += (text.empty() ? "" : ", ") + to_string(series);
+    }
+    return text;
+}
+
 /// How a node starts without the others, by release: Mnesia up to 4.2, Khepri from 4.0.
 std::string forced_boot(Case const& the_case, std::string const& node)
 {
-    auto const release = the_case.release_of(node);
-    if (release && *release >= 403) {
+    auto const version = release::parse_version(the_case.version_of(node));
+    if (version && !release::has(*version, release::Feature::mnesia)) {
         return fmt::format(
             "rabbitmqctl force_standalone_khepri_boot on {} (on one node only, while that node is waiting to boot)",
             node);
     }
     auto const text = fmt::format("rabbitmqctl force_boot on {}", node);
-    return release && *release < 400 ? text
-                                     : text + " (with Khepri, rabbitmqctl force_standalone_khepri_boot, on one node "
-                                              "only, while that node is waiting to boot)";
+    return version && !release::has(*version, release::Feature::supported_khepri)
+               ? text
+               : text + " (with Khepri, rabbitmqctl force_standalone_khepri_boot, on one node only, while that node is "
+                        "waiting to boot)";
 }
 
 /// When others removed the node from the cluster, before `time`; nothing when they did not.
@@ -196,9 +208,9 @@ Causes feature_flag_missing(Case const& the_case)
                 node, listed(subjects(episodes)));
             cause.remedy =
                 fmt::format("its data is intact. Reinstall the previous release on {} and start it. When all nodes are "
-                            "running: rabbitmqctl enable_feature_flag all. Then upgrade one series at a time (3.10, "
-                            "3.11, 3.12, 3.13, 4.2, 4.3), and run that command after each",
-                            node);
+                            "running: rabbitmqctl enable_feature_flag all. Then upgrade one series at a time ({}), "
+                            "and run that command after each",
+                            node, upgrade_path_text());
             add_outcome(the_case, cause, node);
         });
 }
@@ -241,7 +253,7 @@ Causes cluster_disagrees(Case const& the_case)
                            "{} belongs to a cluster that no longer knows it: it was removed, or {} was reset", node,
                            listed(peers));
                        // From 4.0 on join_cluster resets, and a reset before it may do harm.
-                       bool const resets = the_case.release_of(node).value_or(0) < 400;
+                       bool const resets = !release::is_known_to_have(the_case.version_of(node), release::Feature::reset_on_join);
                        cause.remedy = fmt::format(
                            "if {1} was reset, keep {0}, which may have the only data left, and let {1} join it. If {0} "
                            "was removed, run on {0}: rabbitmqctl stop_app; {2}rabbitmqctl join_cluster {1}; "

@@ -4,6 +4,7 @@
 #include "logs/words.hpp"
 
 #include "base/units.hpp"
+#include "release/version.hpp"
 
 #include <fmt/chrono.h>
 #include <fmt/format.h>
@@ -109,24 +110,17 @@ bool Case::unrest(Time first, Time last) const
                        [&](Episode const* episode) { return around(episode->first, episode->last); });
 }
 
-std::optional<int> Case::release_of(std::string const& node) const
+std::string Case::version_of(std::string const& node) const
 {
-    std::optional<int> own;
-    std::optional<int> any;
+    std::string own;
+    std::string any;
     for (auto const* const start : of({Kind::start})) {
-        auto const& version = start->detail;
-        auto const dot = version.find('.');
-        auto const number = [](std::string const& text) {
-            return base::parse_integer(text.substr(0, text.find('.')), 0, 99);
-        };
-        auto const major = number(version);
-        auto const minor = dot == std::string::npos ? std::nullopt : number(version.substr(dot + 1));
-        if (major && minor) {
-            any = static_cast<int>(*major * 100 + *minor);
+        if (release::parse_version(start->detail)) {
+            any = start->detail;
             own = facts.node_of(*start) == node ? any : own;
         }
     }
-    return own ? own : any;
+    return own.empty() ? any : own;
 }
 
 std::string moment_text(Time time)

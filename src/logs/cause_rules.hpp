@@ -26,9 +26,9 @@ struct Case {
     /// A node was lost, began to run, died or was parted from others around these times: what happened then may be its
     /// consequence.
     bool unrest(Time first, Time last) const;
-    /// The release that the node started last, 403 of "4.3.6"; where its log does not tell, that of another. Remedies
+    /// The version that the node started last; if its log does not say, that of another node; else empty. Remedies
     /// depend on it.
-    std::optional<int> release_of(std::string const& node) const;
+    std::string version_of(std::string const& node) const;
 };
 
 /// Times as people read them: "2026-01-31 12:00:05Z".

@@ -1,5 +1,7 @@
 #include "logs/cause_rules.hpp"
 
+#include "release/features.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -70,7 +72,8 @@ Causes consumers_time_out(Case const& the_case)
         fmt::format("consumers of {} did not acknowledge messages within {}, {}: the broker closed their channels and "
                     "redelivers the messages",
                     distinct_text(episodes, "queue"), episodes.front()->detail, times_text(total(episodes)));
-    bool const by_queue = the_case.release_of(cause.nodes.front()).value_or(0) >= 312;
+    bool const by_queue =
+        release::is_known_to_have(the_case.version_of(cause.nodes.front()), release::Feature::consumer_timeout_policy);
     cause.remedy = fmt::format("acknowledge each message as soon as it is processed, and lower the prefetch. If "
                                "processing takes longer, raise consumer_timeout in rabbitmq.conf{}",
                                by_queue ? ", or consumer-timeout in a policy for those queues alone" : "");

@@ -15,9 +15,6 @@ using audit::Finding;
 using audit::Seen;
 using health::Severity;
 
-constexpr release::Series k_without_mirrors{4, 0};
-constexpr release::Series k_denies_features{4, 3}; // as its modules declare them: these were only deprecated before
-
 /// How policies are judged by a release: as by its latest patch.
 policy::Rules rules_of(release::Release const& release)
 {
@@ -202,8 +199,11 @@ void add_removed_features(UpgradeFacts const& facts, release::Release const& bef
                           std::vector<Finding>& out)
 {
     add_settings(facts, before, release, out);
-    bool const drops_mirrors = begins(k_without_mirrors, before, release);
-    bool const denies = begins(k_denies_features, before, release);
+    auto const changes = [&](release::Feature feature) {
+        return has(release::Version{before.series}, feature) != has(release::Version{release.series}, feature);
+    };
+    bool const drops_mirrors = changes(release::Feature::mirroring);
+    bool const denies = changes(release::Feature::denies_deprecated_features);
     if (!drops_mirrors && !denies) {
         return;
     }

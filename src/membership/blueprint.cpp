@@ -1,6 +1,7 @@
 #include "membership/blueprint.hpp"
 
 #include "deploy/broker_conf.hpp"
+#include "release/features.hpp"
 
 #include <fmt/format.h>
 
@@ -8,8 +9,7 @@ namespace rmqha::membership {
 
 std::string settings_text(Blueprint const& cluster, std::string const& version)
 {
-    auto const known = release::parse_version(version);
-    auto const series = known ? known->series : release::releases().back().series;
+    auto const series = release::version_or_newest(version).series;
     auto const peers = deploy::peer_settings(cluster.nodes, series);
     std::map<std::string, std::string> settings(peers.begin(), peers.end());
     settings["cluster_name"] = cluster.name;

@@ -1,5 +1,7 @@
 #include "membership/join.hpp"
 
+#include "release/version.hpp"
+
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -16,14 +18,10 @@ using Words = std::vector<std::string>;
 
 constexpr auto k_write_time = std::chrono::seconds(30); // without a majority a change of metadata gets no answer
 
-/// "4.3.6" is of the series "4.3", "27.3.4" of the Erlang release "27".
-std::string first_parts(std::string const& version, int parts)
+/// "27" of "27.3.4".
+std::string erlang_release(std::string const& version)
 {
-    std::size_t end = 0;
-    for (int i = 0; i < parts && end != std::string::npos; ++i) {
-        end = version.find('.', i == 0 ? 0 : end + 1);
-    }
-    return version.substr(0, end);
+    return version.substr(0, version.find('.'));
 }
 
 /// Flags that are on at `one`, and at `other` do not stand as `known` says.
@@ -49,16 +47,16 @@ std::optional<Stuck> unlike_versions(Node const& joiner, Node const& peer)
                      "Check what it reports:",
                      {{silent.name, Words{"rabbitmqctl", "cluster_status"}}}};
     }
-    auto const series = first_parts(peer.version, 2);
-    if (first_parts(joiner.version, 2) != series) {
+    auto const series = release::series_text(peer.version);
+    if (release::series_text(joiner.version) != series) {
         return Stuck{joiner.name,
                      fmt::format("it runs RabbitMQ {}, and the cluster {}: a node of another series can damage the "
                                  "cluster's metadata even when it fails to join",
                                  joiner.version, peer.version),
                      fmt::format("Install RabbitMQ {} on it, with an empty data folder, and try again.", series)};
     }
-    auto const release = first_parts(peer.erlang, 1);
-    if (first_parts(joiner.erlang, 1) != release) {
+    auto const release = erlang_release(peer.erlang);
+    if (erlang_release(joiner.erlang) != release) {
         return Stuck{joiner.name,
                      fmt::format("it runs on Erlang {}, and the cluster on {}", joiner.erlang, peer.erlang),
                      fmt::format("Install Erlang {} on it, and try again.", release)};

@@ -2,6 +2,7 @@
 #include "base/units.hpp"
 #include "messaging/consume_run.hpp"
 #include "messaging/last_words.hpp"
+#include "release/features.hpp"
 
 #include <algorithm>
 #include <exception>
@@ -29,11 +30,7 @@ std::string hint_of(amqp::Failure const& failure)
 /// Whether its quorum queues wait for no node that is gone. A broker that does not tell its version is a new one.
 bool gives_back_at_once(std::string_view version)
 {
-    auto const dot = std::min(version.find('.'), version.size());
-    auto const rest = version.substr(std::min(dot + 1, version.size()));
-    auto const major = base::parse_integer(version.substr(0, dot), 0, 99);
-    auto const minor = base::parse_integer(rest.substr(0, rest.find('.')), 0, 99);
-    return major && minor && std::pair(*major, *minor) < std::pair<std::int64_t, std::int64_t>(4, 3);
+    return !release::has(version, release::Feature::disconnected_consumer_grace);
 }
 
 } // namespace

@@ -2,6 +2,7 @@
 
 #include "amqp/property_list.hpp"
 #include "base/stop.hpp"
+#include "release/features.hpp"
 
 #include <poll.h>
 
@@ -199,7 +200,7 @@ void ConsumeRun::connect()
     m_told = false;
     m_at.channel->listen(this);
     m_subscribed = false;
-    if (m_at.server && m_at.server->version.starts_with("3.8.")) {
+    if (m_at.server && !release::has(m_at.server->version, release::Feature::streams)) {
         m_position.take_for_queue(); // it has no streams, nor an objection to an offset
     }
 }

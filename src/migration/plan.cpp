@@ -211,9 +211,8 @@ private:
     /// Before RabbitMQ 3.13 the broker stores such messages in the form of AMQP 0-9-1, which a move keeps.
     void consider_amqp10()
     {
-        auto const version = release::parse_version(m_facts.source.version);
         if (m_facts.amqp10_clients > 0 && !m_places.empty() &&
-            (!version || version->series >= release::Series{3, 13})) {
+            release::has(m_facts.source.version, release::Feature::message_containers)) {
             add({{.object = {Kind::vhost, m_facts.source.vhost},
                   .key = "amqp-1.0",
                   .text =

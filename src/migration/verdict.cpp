@@ -46,7 +46,7 @@ private:
             if (m_behavior.priorities > 1) {
                 add({.key = "priority", .text = "messages with a higher priority property will be delivered first"});
             }
-        } else if (m_version.series < release::Series{4, 3}) {
+        } else if (!release::has(m_version, release::Feature::strict_quorum_priorities)) {
             add({.verdict = Verdict::meaning,
                  .key = "x-max-priority",
                  .text = m_behavior.priorities > 1
@@ -140,7 +140,7 @@ private:
                  .remedy = "This requires a user with the tag monitoring."});
             return;
         }
-        bool const per_consumer = m_version.series >= release::Series{4, 3};
+        bool const per_consumer = release::has(m_version, release::Feature::global_prefetch_per_consumer);
         judge_consumers_that([](Subscriber const& one) { return one.global_prefetch; },
                              {.verdict = per_consumer ? Verdict::ready : Verdict::clients,
                               .key = "global-prefetch",
@@ -153,7 +153,7 @@ private:
                               .key = "exclusive-consumer",
                               .text = "an exclusive consumer would no longer be alone",
                               .remedy = "Use a single active consumer (x-single-active-consumer)."});
-        if (m_version.series < release::Series{4, 0}) {
+        if (release::has(m_version, release::Feature::mirroring)) {
             judge_consumers_that([](Subscriber const& one) { return one.cancels_on_failover; },
                                  {.verdict = Verdict::clients,
                                   .key = "x-cancel-on-ha-failover",
@@ -233,8 +233,7 @@ std::string_view to_string(Verdict verdict)
 
 release::Version target_version(Facts const& facts)
 {
-    constexpr release::Series k_newest{99, 0};
-    return release::parse_version(facts.target.version).value_or(release::Version{k_newest, std::nullopt});
+    return release::version_or_newest(facts.target.version);
 }
 
 std::vector<Reason> reasons_to_stay(topology::Queue const& queue, Facts const& facts,
@@ -281,7 +280,7 @@ std::optional<Reason> reason_of(topology::Difference const& difference, Facts co
     using topology::Impact;
     auto const& key = difference.key;
     if (key == "delivery-limit" ||
-        (key == "max-priority" && target_version(facts).series < release::Series{4, 3})) {
+        (key == "max-priority" && !release::has(facts.target.version, release::Feature::strict_quorum_priorities))) {
         return std::nullopt;
     }
     if (key == "max-length-bytes" && is_same_operator_cap(difference.object.name, models)) {

@@ -2,7 +2,7 @@
 
 #include "migration/facts.hpp"
 #include "migration/policies.hpp"
-#include "release/releases.hpp"
+#include "release/features.hpp"
 #include "topology/difference.hpp"
 
 #include <set>

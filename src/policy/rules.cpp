@@ -1,6 +1,6 @@
 #include "policy/rules.hpp"
 
-#include "base/units.hpp"
+#include "release/features.hpp"
 
 #include <fmt/format.h>
 
@@ -9,33 +9,10 @@
 namespace rmqha::policy {
 namespace {
 
-struct Version {
-    std::int64_t major = 99;
-    std::int64_t minor = 0;
-    std::int64_t patch = 0;
+using release::Version;
 
-    auto operator<=>(Version const&) const = default;
-};
-
-/// "3.12.7", "4.3.0-rc.1"; without a third number its first release.
-Version parse(std::string_view text)
-{
-    std::array<std::int64_t, 3> numbers{};
-    std::size_t count = 0;
-    for (std::size_t at = 0; count < numbers.size() && at < text.size(); ++count) {
-        auto const end = std::min(text.find_first_not_of("0123456789", at), text.size());
-        auto const number = base::parse_integer(text.substr(at, end - at), 0, 1000);
-        if (!number) {
-            break;
-        }
-        numbers.at(count) = *number;
-        at = end < text.size() && text[end] == '.' ? end + 1 : text.size();
-    }
-    return count >= 2 ? Version{numbers[0], numbers[1], numbers[2]} : Version{};
-}
-
-constexpr Version k_oldest{3, 8};
-constexpr Version k_never{};
+constexpr Version k_oldest{{3, 8}};
+constexpr Version k_never{{99, 0}};
 
 /// The versions that know a key, where those are not all.
 struct Span {
@@ -48,64 +25,60 @@ struct Span {
 // Source: the validators that 3.8.9, 3.10.8, 4.0.5 and 4.3.6 register; for the series between, release notes and pull
 // requests of rabbitmq-server: 7368 (ha-*), 7981, 8218, 9541 and 9639.
 constexpr std::array k_spans{
-    Span{"consumer-disconnected-timeout", {4, 3}},
-    Span{"consumer-timeout", {3, 12}},
-    Span{"dead-letter-strategy", {3, 10}},
-    Span{"delayed-retry-max", {4, 3}, {4, 3}},
-    Span{"delayed-retry-min", {4, 3}, {4, 3}},
-    Span{"delayed-retry-type", {4, 3}, {4, 3}},
-    Span{"ha-mode", k_oldest, {3, 11, 10}, {3, 13}},
-    Span{"ha-params", k_oldest, {3, 11, 10}, {3, 13}},
-    Span{"ha-promote-on-failure", k_oldest, k_never, {3, 13}},
-    Span{"ha-promote-on-shutdown", k_oldest, k_never, {3, 13}},
-    Span{"ha-sync-batch-size", k_oldest, {3, 11, 10}, {3, 13}},
-    Span{"ha-sync-mode", k_oldest, {3, 11, 10}, {3, 13}},
-    Span{"initial-cluster-size", {3, 9}},
-    Span{"max-age", {3, 9}},
-    Span{"overflow", k_oldest, {3, 12}},
-    Span{"queue-leader-locator", {3, 9}},
-    Span{"queue-master-locator", k_oldest, {3, 11}, {4, 2}}, // operators: not yet in 3.10.8
-    Span{"queue-version", {3, 10}, {3, 12}},
-    Span{"stream-filter-size-bytes", {3, 13}},
-    Span{"stream-max-segment-size-bytes", {3, 9}},
-    Span{"target-group-size", {3, 12, 7}, {3, 12, 7}},
+    Span{"consumer-disconnected-timeout", {{4, 3}}},
+    Span{"consumer-timeout", {{3, 12}}},
+    Span{"dead-letter-strategy", {{3, 10}}},
+    Span{"delayed-retry-max", {{4, 3}}, {{4, 3}}},
+    Span{"delayed-retry-min", {{4, 3}}, {{4, 3}}},
+    Span{"delayed-retry-type", {{4, 3}}, {{4, 3}}},
+    Span{"ha-mode", k_oldest, {{3, 11}, 10}, {{3, 13}}},
+    Span{"ha-params", k_oldest, {{3, 11}, 10}, {{3, 13}}},
+    Span{"ha-promote-on-failure", k_oldest, k_never, {{3, 13}}},
+    Span{"ha-promote-on-shutdown", k_oldest, k_never, {{3, 13}}},
+    Span{"ha-sync-batch-size", k_oldest, {{3, 11}, 10}, {{3, 13}}},
+    Span{"ha-sync-mode", k_oldest, {{3, 11}, 10}, {{3, 13}}},
+    Span{"initial-cluster-size", {{3, 9}}},
+    Span{"max-age", {{3, 9}}},
+    Span{"overflow", k_oldest, {{3, 12}}},
+    Span{"queue-leader-locator", {{3, 9}}},
+    Span{"queue-master-locator", k_oldest, {{3, 11}}, {{4, 2}}}, // operators: not yet in 3.10.8
+    Span{"queue-version", {{3, 10}}, {{3, 12}}},
+    Span{"stream-filter-size-bytes", {{3, 13}}},
+    Span{"stream-max-segment-size-bytes", {{3, 9}}},
+    Span{"target-group-size", {{3, 12}, 7}, {{3, 12}, 7}},
 };
 
 /// What policies may say to a broker of this version.
 void add_vocabulary(Rules& rules, Version version)
 {
-    auto const from = [](Version first) {
-        return fmt::format("from RabbitMQ {}.{}{} on", first.major, first.minor,
-                           first.patch == 0 ? "" : fmt::format(".{}", first.patch));
-    };
-    Version const series{version.major, version.minor};
+    auto const from = [](Version first) { return fmt::format("from RabbitMQ {} on", to_string(first)); };
     for (auto const& span : k_spans) {
         std::string const key(span.key);
         if (version < span.first) {
             rules.unknown[key] = from(span.first);
-        } else if (series > span.last) {
-            rules.unknown[key] = fmt::format("up to RabbitMQ {}.{}", span.last.major, span.last.minor);
+        } else if (version.series > span.last.series) {
+            rules.unknown[key] = "up to RabbitMQ " + to_string(span.last);
         } else if (span.first_operators != k_never && version < span.first_operators) {
             rules.unknown_to_operators[key] = from(span.first_operators);
         }
     }
-    rules.applies_to_types = version >= Version{3, 12};
+    rules.applies_to_types = version >= Version{{3, 12}};
 }
 
 /// What queues make of the keys that they take.
 void add_meanings(Rules& rules, Version version)
 {
-    if (version >= Version{3, 12}) {
+    if (version >= Version{{3, 12}}) {
         rules.idle_classic.insert("queue-mode");
     }
-    if (version >= Version{4, 3}) {
+    if (version >= Version{{4, 3}}) {
         rules.idle_classic.insert("consumer-timeout");
     }
-    if (version >= Version{3, 10}) {
+    if (version >= Version{{3, 10}}) {
         rules.idle_quorum = {"max-in-memory-bytes", "max-in-memory-length"};
     }
     rules.quorum_policy_first = {"overflow", "delayed-retry-type"};
-    if (version < Version{4, 0}) {
+    if (version < Version{{4, 0}}) {
         rules.quorum_policy_first.insert("expires");
         rules.unlimited_deliveries = false;
     }
@@ -137,11 +110,11 @@ bool Rules::refuses(std::string_view type, std::string_view key) const
 
 Rules rules_of(std::string_view version)
 {
-    auto const v = parse(version);
+    auto const v = release::version_or_newest(version);
     Rules rules;
     add_vocabulary(rules, v);
     add_meanings(rules, v);
-    if (v < Version{3, 8, 13}) { // a classic queue took everything, and streams came later
+    if (v < Version{{3, 8}, 13}) { // a classic queue took everything, and streams came later
         rules.quorum_only = {"dead-letter-exchange", "dead-letter-routing-key", "delivery-limit",
                              "max-in-memory-bytes",  "max-in-memory-length",    "max-length",
                              "max-length-bytes"};
@@ -158,20 +131,20 @@ Rules rules_of(std::string_view version)
                     "max-age",
                     "stream-max-segment-size-bytes",
                     "initial-cluster-size"};
-    if (v < Version{4, 1}) {
+    if (v < Version{{4, 1}}) {
         rules.quorum.insert("single-active-consumer");
     }
-    if (v < Version{3, 10}) {
+    if (v < Version{{3, 10}}) {
         rules.quorum.insert("message-ttl");
     }
-    if (v < Version{3, 9}) {
+    if (v < Version{{3, 9}}) {
         return rules;
     }
     rules.classic = {"max-age", "stream-max-segment-size-bytes", "initial-cluster-size"};
-    if (v < Version{4, 0}) {
+    if (v < Version{{4, 0}}) {
         rules.classic.insert("queue-leader-locator");
     }
-    if (v >= Version{3, 10}) {
+    if (v >= Version{{3, 10}}) {
         rules.classic.insert({"delivery-limit", "dead-letter-strategy"});
     }
     rules.stream = {"expires",
@@ -191,13 +164,13 @@ Rules rules_of(std::string_view version)
                     "ha-promote-on-shutdown",
                     "ha-promote-on-failure",
                     "queue-master-locator"};
-    if (v < Version{4, 1}) {
+    if (v < Version{{4, 1}}) {
         rules.stream.insert("single-active-consumer");
     }
-    if (v >= Version{3, 10}) {
+    if (v >= Version{{3, 10}}) {
         rules.stream.insert("dead-letter-strategy");
     }
-    if (v >= Version{3, 12, 7}) {
+    if (v >= Version{{3, 12}, 7}) {
         rules.classic.insert({"max-in-memory-length", "max-in-memory-bytes", "target-group-size"});
         rules.stream.insert("target-group-size");
     }

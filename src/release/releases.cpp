@@ -1,11 +1,6 @@
 #include "release/releases.hpp"
 
-#include "base/units.hpp"
-
-#include <fmt/format.h>
-
 #include <algorithm>
-#include <array>
 #include <map>
 
 namespace rmqha::release {
@@ -13,16 +8,38 @@ namespace {
 
 std::vector<Release> table_of_releases()
 {
+    using namespace std::chrono;
     return {
-        {.series = {3, 8}, .from = {}, .erlang = "23.2 to 24.3", .erlang_first = 23, .erlang_last = 24},
-        {.series = {3, 9}, .from = {{{3, 8}, {}}}, .erlang = "24.3 to 25.2", .erlang_first = 24, .erlang_last = 25},
+        {.series = {3, 8},
+         .support_ends = 2022y / July / 31,
+         .adds = {{Feature::mnesia}, {Feature::mirroring}},
+         .from = {},
+         .erlang = "23.2 to 24.3",
+         .erlang_first = 23,
+         .erlang_last = 24},
+        {.series = {3, 9},
+         .support_ends = 2023y / January / 31,
+         .adds = {{Feature::streams},
+                  {Feature::quorum_queue_expiry},
+                  {Feature::parallel_first_boot},
+                  {Feature::cluster_size_hint}},
+         .from = {{{3, 8}, {}}},
+         .erlang = "24.3 to 25.2",
+         .erlang_first = 24,
+         .erlang_last = 25},
         // RabbitMQ documents the way over 3.9; from 3.8 is what an upgrade from Debian 11 to 12 does, and a live test.
         {.series = {3, 10},
+         .support_ends = 2023y / July / 31,
+         .adds = {{Feature::leader_locator_setting},
+                  {Feature::classic_queue_type_argument},
+                  {Feature::vhost_metadata_updates}},
          .from = {{{3, 8}, {}}, {{3, 9}, {}}},
          .erlang = "24.3 to 25.3",
          .erlang_first = 24,
          .erlang_last = 25},
         {.series = {3, 11},
+         .support_ends = 2023y / December / 31,
+         .adds = {{Feature::vhost_default_queue_type}, {Feature::relaxed_redeclaration, 16}},
          .from = {{{3, 10}, {}}},
          .erlang = "25.0 to 25.3",
          .erlang_first = 25,
@@ -30,6 +47,8 @@ std::vector<Release> table_of_releases()
          .flags = {"quorum_queue", "implicit_default_bindings", "virtual_host_metadata", "maintenance_mode_status",
                    "user_limits"}},
         {.series = {3, 12},
+         .support_ends = 2024y / February / 21,
+         .adds = {{Feature::stream_rebalancing}, {Feature::consumer_timeout_policy}},
          .from = {{{3, 11}, 18}},
          .erlang = "25.0 to 26.2",
          .erlang_first = 25,
@@ -37,8 +56,26 @@ std::vector<Release> table_of_releases()
          .flags = {"empty_basic_get_metric", "drop_unroutable_metric", "stream_queue", "classic_mirrored_queue_version",
                    "classic_queue_type_delivery_support", "stream_single_active_consumer", "feature_flags_v2",
                    "direct_exchange_routing_v2", "listener_records_in_ets", "tracking_records_in_ets"}},
-        {.series = {3, 13}, .from = {{{3, 12}, {}}}, .erlang = "26.0 to 26.2", .erlang_first = 26, .erlang_last = 26},
+        {.series = {3, 13},
+         .support_ends = 2024y / September / 17,
+         .adds = {{Feature::khepri}, {Feature::message_containers}, {Feature::lists_dead_members}},
+         .from = {{{3, 12}, {}}},
+         .erlang = "26.0 to 26.2",
+         .erlang_first = 26,
+         .erlang_last = 26},
         {.series = {4, 0},
+         .support_ends = 2025y / April / 15,
+         .adds = {{Feature::supported_khepri},
+                  {Feature::node_default_queue_type},
+                  {Feature::reset_on_join},
+                  {Feature::default_delivery_limit},
+                  {Feature::two_quorum_priorities},
+                  {Feature::ignores_published_x_death},
+                  {Feature::active_consumer_priority},
+                  {Feature::native_amqp10},
+                  {Feature::vhost_deletion_protection},
+                  {Feature::stream_coordinator_metrics}},
+         .removes = {Feature::mirroring},
          .from = {{{3, 13}, {}}},
          .erlang = "26.2 to 27",
          .erlang_first = 26,
@@ -54,6 +91,7 @@ std::vector<Release> table_of_releases()
                       {"amqp1_0.default_user", {}, "use anonymous_login_user after the upgrade"},
                       {"amqp1_0.default_vhost", {}, "use default_vhost"}}},
         {.series = {4, 1},
+         .support_ends = 2026y / January / 31,
          .from = {{{3, 13}, {}}, {{4, 0}, {}}},
          .erlang = "26.2 to 27",
          .erlang_first = 26,
@@ -62,12 +100,23 @@ std::vector<Release> table_of_releases()
                       {"cluster_formation.etcd.ssl_options.dh", {}, "remove it"},
                       {"cluster_formation.etcd.ssl_options.dhfile", {}, "remove it"}}},
         {.series = {4, 2},
+         .support_ends = 2026y / July / 31,
          .from = {{{3, 13}, {}}, {{4, 0}, {}}, {{4, 1}, {}}},
          .erlang = "26.2 to 27",
          .erlang_first = 26,
          .erlang_last = 27,
          .settings = {{"*.cacerts", {}, "use cacertfile"}}},
         {.series = {4, 3},
+         .support_ends = 2026y / November / 30,
+         .adds = {{Feature::denies_deprecated_features},
+                  {Feature::strict_quorum_priorities},
+                  {Feature::quorum_counts_properties},
+                  {Feature::uncounted_nacks},
+                  {Feature::consumer_timeout_argument},
+                  {Feature::disconnected_consumer_grace},
+                  {Feature::global_prefetch_per_consumer},
+                  {Feature::complete_bindings_export}},
+         .removes = {Feature::mnesia, Feature::stream_coordinator_metrics},
          .from = {{{4, 2}, {}}},
          .erlang = "27",
          .erlang_first = 27,
@@ -78,40 +127,6 @@ std::vector<Release> table_of_releases()
 }
 
 } // namespace
-
-std::string to_string(Series series)
-{
-    return fmt::format("{}.{}", series.major, series.minor);
-}
-
-std::string to_string(Version const& version)
-{
-    return version.patch ? fmt::format("{}.{}", to_string(version.series), *version.patch) : to_string(version.series);
-}
-
-std::optional<Version> parse_version(std::string_view text)
-{
-    std::array<int, 3> numbers{};
-    std::size_t count = 0;
-    while (count < numbers.size()) {
-        auto const end = std::min(text.find_first_not_of("0123456789"), text.size());
-        auto const number = base::parse_integer(text.substr(0, end), 0, 1000);
-        if (!number) {
-            return std::nullopt;
-        }
-        numbers.at(count++) = static_cast<int>(*number);
-        text.remove_prefix(end);
-        if (!text.starts_with('.')) {
-            break;
-        }
-        text.remove_prefix(1);
-    }
-    bool const ends = text.empty() || (count == 3 && text.find_first_of("-+~.") == 0);
-    if (count < 2 || !ends) {
-        return std::nullopt;
-    }
-    return Version{{numbers[0], numbers[1]}, count == 3 ? std::optional(numbers[2]) : std::nullopt};
-}
 
 std::span<Release const> releases()
 {

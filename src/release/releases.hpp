@@ -1,34 +1,16 @@
 #pragma once
 
+#include "release/features.hpp"
+#include "release/version.hpp"
+
+#include <chrono>
 #include <optional>
 #include <span>
-#include <string>
 #include <string_view>
 #include <vector>
 
 /// RabbitMQ's releases: their versions, and what each can do.
 namespace rmqha::release {
-
-struct Series {
-    int major = 0;
-    int minor = 0;
-
-    auto operator<=>(Series const&) const = default;
-};
-std::string to_string(Series series); ///< "4.2"
-
-/// "4.2.1"; "4.2" is any release of the series.
-struct Version {
-    Series series;
-    std::optional<int> patch;
-
-    auto operator<=>(Version const&) const = default;
-    /// Whether a node of version `other` runs this.
-    bool includes(Version const& other) const { return series == other.series && (!patch || patch == other.patch); }
-};
-std::string to_string(Version const& version);
-/// "3.10.8", "4.3.0-rc.1", "4.2"; nothing for anything else. Pure.
-std::optional<Version> parse_version(std::string_view text);
 
 /// A setting of rabbitmq.conf that a release no longer starts with.
 struct RemovedSetting {
@@ -37,9 +19,17 @@ struct RemovedSetting {
     std::string_view instead; ///< what to do about it
 };
 
-/// A release series as the end of an upgrade.
+struct AddedFeature {
+    Feature feature{};
+    int patch = 0; ///< the first of the series that has it
+};
+
+/// A release series: how it differs from the one before, and what an upgrade to it requires.
 struct Release {
     Series series;
+    std::optional<std::chrono::sys_days> support_ends; ///< the last day of community support, once that is set
+    std::vector<AddedFeature> adds;
+    std::vector<Feature> removes;
     std::vector<Version> from; ///< nodes of which version can be upgraded; with a patch: from that one on
     std::string_view erlang;   ///< "26.2 to 27"
     int erlang_first = 0;      ///< the same as major versions
@@ -50,8 +40,8 @@ struct Release {
     std::vector<RemovedSetting> settings;
 };
 
-/// RabbitMQ 3.8 to 4.3, the oldest first. Source: the upgrade guide, the table of Erlang versions and the release notes
-/// on rabbitmq.com, and the feature flags that the releases themselves declare.
+/// The oldest first. Source: the upgrade guide, the table of Erlang versions and the release notes
+/// on rabbitmq.com, and the feature flags that the releases themselves declare; endoflife.date for the support.
 std::span<Release const> releases();
 /// Null for a series that is not among them.
 Release const* find_release(Series series);

@@ -14,8 +14,7 @@ struct Support {
     std::optional<std::chrono::sys_days> ends;
 };
 
-/// By the version a node says, "3.10.8". All before 3.8 have ended with it at the latest. Source: endoflife.date and
-/// the release notes of 3.10, read in 2026.
+/// By the version a node says, "3.10.8". All before 3.8 have ended with it at the latest.
 Support support_of(std::string_view version);
 
 } // namespace rmqha::release

@@ -7,6 +7,7 @@
 #include "health/members.hpp"
 #include "health/queues.hpp"
 #include "management/fields.hpp"
+#include "release/features.hpp"
 #include "safety/stalled_members.hpp"
 
 #include <nlohmann/json.hpp>
@@ -25,7 +26,7 @@ std::map<std::string, management::RaftLogs const*> members_in_metrics(health::Sn
     std::map<std::string, management::RaftLogs const*> told;
     for (std::size_t i = 0; i < answers.nodes.size(); ++i) {
         auto const& version = snapshot.nodes[i].version;
-        if (version.starts_with("3.") && !version.starts_with("3.13.")) {
+        if (!release::has(version, release::Feature::lists_dead_members)) {
             continue; // there the list of queues tells who takes part
         }
         auto const& node = answers.nodes[i];

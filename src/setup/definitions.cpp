@@ -1,7 +1,7 @@
 #include "setup/definitions.hpp"
 
+#include "release/features.hpp"
 #include "setup/form.hpp"
-#include "setup/series.hpp"
 
 #include "base/json.hpp"
 
@@ -24,7 +24,7 @@ ordered_json joined(ordered_json const& tags)
     return fmt::format("{}", fmt::join(tags.get<std::vector<std::string>>(), ","));
 }
 
-ordered_json entry_of(Object const& object, Series series)
+ordered_json entry_of(Object const& object, bool names_classic)
 {
     auto const& form = form_of(object.id.kind);
     auto entry = ordered_json::object();
@@ -44,7 +44,7 @@ ordered_json entry_of(Object const& object, Series series)
     if (object.id.kind == Kind::queue) {
         auto const type = object.fields.find("type");
         entry.erase("type");
-        if (type != object.fields.end() && (type->second != "\"classic\"" || series >= Series{3, 10})) {
+        if (type != object.fields.end() && (type->second != "\"classic\"" || names_classic)) {
             entry["arguments"]["x-queue-type"] = value_of(type->second);
         }
     } else if (object.id.kind == Kind::user) {
@@ -79,10 +79,10 @@ ordered_json with_metadata(ordered_json vhost)
 
 ordered_json definitions_of(std::vector<Object> const& objects, std::string const& version)
 {
-    auto const series = series_of(version);
+    bool const names_classic = release::has(version, release::Feature::classic_queue_type_argument);
     auto root = ordered_json::object();
     for (auto const& object : objects) {
-        auto entry = entry_of(object, series);
+        auto entry = entry_of(object, names_classic);
         if (object.id.kind == Kind::vhost) {
             entry = with_metadata(std::move(entry));
             if (auto limits = limits_of(object); !limits.is_null()) {

@@ -1,10 +1,10 @@
 #include "setup/plan.hpp"
 
+#include "release/features.hpp"
 #include "setup/form.hpp"
 #include "setup/ownership.hpp"
 #include "setup/pruning.hpp"
 #include "setup/secrets.hpp"
-#include "setup/series.hpp"
 #include "setup/topologies.hpp"
 
 #include "base/encoding.hpp"
@@ -25,7 +25,7 @@ namespace {
 class Planner {
 public:
     Planner(Desired const& desired, Desired const& actual, PlanOptions const& options)
-        : m_desired(desired), m_actual(actual), m_options(options), m_series(series_of(options.version))
+        : m_desired(desired), m_actual(actual), m_options(options), m_version(release::version_or_newest(options.version))
     {
     }
 
@@ -52,17 +52,17 @@ private:
     {
         struct Setting {
             char const* name;
-            Series since;
+            release::Feature feature;
             char const* otherwise; ///< what older versions do anyway
             char const* release;
             char const* way;
         };
         constexpr std::array k_settings{
-            Setting{"default_queue_type", {3, 11}, "\"classic\"", "3.11", "Give each queue its type instead."},
-            Setting{"protected_from_deletion", {4, 0}, "false", "4.0.6", "Remove it from the file."}};
+            Setting{"default_queue_type", release::Feature::vhost_default_queue_type, "\"classic\"", "3.11", "Give each queue its type instead."},
+            Setting{"protected_from_deletion", release::Feature::vhost_deletion_protection, "false", "4.0.6", "Remove it from the file."}};
         for (auto const& setting : k_settings) {
             auto const found = object.fields.find(setting.name);
-            if (found == object.fields.end() || m_series >= setting.since) {
+            if (found == object.fields.end() || has(m_version, setting.feature)) {
                 continue;
             }
             if (found->second != setting.otherwise) {
@@ -93,7 +93,7 @@ private:
         }
         bool const about_limits =
             std::ranges::all_of(fields, [](FieldChange const& field) { return field.name.starts_with("limits"); });
-        if (there.id.kind == Kind::vhost && m_series < Series{3, 10} && !about_limits) {
+        if (there.id.kind == Kind::vhost && !release::has(m_version, release::Feature::vhost_metadata_updates) && !about_limits) {
             m_plan.obstacles.push_back({title_of(there.id), unchangeable(fields), "This requires RabbitMQ 3.10."});
             return;
         }
@@ -188,7 +188,7 @@ private:
     Desired const& m_desired;
     Desired const& m_actual;
     PlanOptions const& m_options;
-    Series m_series;
+    release::Version m_version;
     Plan m_plan;
 };
 

@@ -7,6 +7,7 @@
 #include "base/spelling.hpp"
 #include "base/units.hpp"
 #include "policy/desired_text.hpp"
+#include "release/features.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -281,8 +282,7 @@ private:
     void add_algorithm(Fields& fields) const
     {
         if (fields.contains("password_hash")) {
-            bool const old = m_version.starts_with("3.5.") || m_version.starts_with("3.4.") ||
-                             m_version.starts_with("3.3.") || m_version.starts_with("2.");
+            bool const old = release::hashes_with_md5(m_version);
             fields.emplace("hashing_algorithm",
                            old ? "\"rabbit_password_hashing_md5\"" : "\"rabbit_password_hashing_sha256\"");
         }

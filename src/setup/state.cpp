@@ -1,8 +1,8 @@
 #include "setup/state.hpp"
 
+#include "release/features.hpp"
 #include "setup/binding_types.hpp"
 #include "setup/ownership.hpp"
-#include "setup/series.hpp"
 #include "setup/topologies.hpp"
 #include "topology/collect.hpp"
 
@@ -104,7 +104,7 @@ void read_clients(session::Management& api, ClusterState& cluster, std::string c
     // bindings, so only their properties_key stays unknown.
     if (auto const* const problem = management::problem_of(answer);
         problem != nullptr && problem->kind == management::Problem::Kind::failed &&
-        series_of(cluster.version) >= Series{4, 3}) {
+        release::has(cluster.version, release::Feature::complete_bindings_export)) {
         return;
     }
     for (auto const& binding : api.value(std::move(answer), "bindings")) {

@@ -1,6 +1,6 @@
 #include "setup/translate.hpp"
 
-#include "setup/series.hpp"
+#include "release/features.hpp"
 
 #include "base/json.hpp"
 #include "policy/effective.hpp"
@@ -144,7 +144,8 @@ void translate_mirrored(Desired& state, TranslateOptions const& options, std::ve
 
 bool is_older(std::string const& version, std::string const& than)
 {
-    return series_of(version) < series_of(than) && series_of(than) != k_newest;
+    auto const other = release::parse_version(than);
+    return other && release::version_or_newest(version).series < other->series;
 }
 
 std::vector<std::string> translate(Desired& state, TranslateOptions const& options)
@@ -160,11 +161,11 @@ std::vector<std::string> translate(Desired& state, TranslateOptions const& optio
     std::erase_if(state.policies.policies, [](policy::Policy const& one) { return one.definition.empty(); });
     for (auto& object : state.objects) {
         // Else it would get the default of the new nodes, and clients that name no type could not declare their queues.
-        if (object.id.kind == Kind::vhost && series_of(options.to) >= Series{4, 0}) {
+        if (object.id.kind == Kind::vhost && release::has(options.to, release::Feature::node_default_queue_type)) {
             object.fields.emplace("default_queue_type", "\"classic\"");
         }
     }
-    if (series_of(options.to) >= Series{4, 3}) {
+    if (release::has(options.to, release::Feature::denies_deprecated_features)) {
         for (auto& object : state.objects) {
             if (is_classic(object)) {
                 translate_classic(object, notes);

@@ -1,6 +1,6 @@
 #include "topology/behavior.hpp"
 
-#include "release/releases.hpp"
+#include "release/features.hpp"
 
 #include "base/units.hpp"
 #include "policy/in_force.hpp"
@@ -41,15 +41,9 @@ bool is_one_of(auto const& list, std::string_view word)
     return std::ranges::find(list, word) != list.end();
 }
 
-bool is_at_least(std::string const& version, release::Series series)
-{
-    auto const parsed = release::parse_version(version);
-    return !parsed || parsed->series >= series;
-}
-
 int quorum_priorities(std::string const& version)
 {
-    return is_at_least(version, {4, 3}) ? 32 : is_at_least(version, {4, 0}) ? 2 : 1;
+    return release::has(version, release::Feature::strict_quorum_priorities) ? 32 : release::has(version, release::Feature::two_quorum_priorities) ? 2 : 1;
 }
 
 std::vector<Policy> exchange_policies(std::vector<Policy> policies)
@@ -130,7 +124,7 @@ Policies::Policies(std::string const& version, std::string vhost, std::vector<Po
       m_evaluator(policies, policy::rules_of(version)),
       m_exchange_evaluator(exchange_policies(std::move(policies)), {}),
       m_quorum_priorities(quorum_priorities(version)),
-      m_quorum_counts_properties(is_at_least(version, {4, 3}))
+      m_quorum_counts_properties(release::has(version, release::Feature::quorum_counts_properties))
 {
     for (auto const kind : {PolicyKind::policy, PolicyKind::operator_policy}) {
         for (auto const& verdict : m_evaluator.verdicts(subject({}), kind)) {

@@ -2,6 +2,7 @@
 
 #include "base/digest.hpp"
 #include "base/file.hpp"
+#include "release/features.hpp"
 
 #include <fmt/format.h>
 
@@ -22,12 +23,12 @@ void Browsing::configure(messaging::ConsumeOptions& options) const
 {
     auto const& type = m_facts.queue.type;
     options.poll = m_facts.behavior ? m_facts.queue.auto_delete : type != "quorum" && type != "stream";
-    options.nack_rest = type == "quorum" && m_facts.runs_at_least(4, 3);
+    options.nack_rest = type == "quorum" && release::has(m_facts.version, release::Feature::uncounted_nacks);
 }
 
 bool Browsing::counts_returns() const
 {
-    if (m_facts.queue.type == "classic" || m_facts.is_stream() || m_facts.runs_at_least(4, 3)) {
+    if (m_facts.queue.type == "classic" || m_facts.is_stream() || release::has(m_facts.version, release::Feature::uncounted_nacks)) {
         return false;
     }
     return !m_facts.behavior || m_facts.behavior->delivery_limit;

@@ -6,6 +6,7 @@
 
 #include "base/units.hpp"
 #include "output/console.hpp"
+#include "release/features.hpp"
 
 #include <fmt/format.h>
 
@@ -112,7 +113,7 @@ void Move::Run::find_source_differences()
              .text = "a copy may count as a failed delivery, and its delivery limit is not known",
              .vhost = m_source.vhost});
     }
-    auto const clients = m_source.behavior && m_source.runs_at_least(4, 0) ? amqp10_connections(m_here) : 0;
+    auto const clients = m_source.behavior && release::has(m_source.version, release::Feature::native_amqp10) ? amqp10_connections(m_here) : 0;
     if (clients > 0) {
         m_report.differences.push_back(
             {.object = m_source.object(),

@@ -1,6 +1,6 @@
 #include "transfer/queue_facts.hpp"
 
-#include "release/releases.hpp"
+#include "release/features.hpp"
 #include "session/management.hpp"
 #include "topology/collect.hpp"
 #include "transfer/control.hpp"
@@ -40,7 +40,7 @@ nlohmann::json optional_answer(session::Session& session, std::string const& pat
 /// From RabbitMQ 3.9 on every type refuses a consumer with an offset and no prefetch limit, each in its own words.
 std::string probed_type(Control& control, std::string const& queue)
 {
-    if (control.version().starts_with("3.8.")) {
+    if (!release::has(control.version(), release::Feature::streams)) {
         return "";
     }
     auto const refusal = control.attempt([&](amqp::Channel& channel, base::TimePoint deadline) {
@@ -57,12 +57,6 @@ std::string probed_type(Control& control, std::string const& queue)
 }
 
 } // namespace
-
-bool QueueFacts::runs_at_least(int major, int minor) const
-{
-    auto const parsed = release::parse_version(version);
-    return !parsed || parsed->series >= release::Series{major, minor};
-}
 
 QueueFacts inspect_queue(session::Session& session, Control& control, std::string const& name)
 {

@@ -27,8 +27,6 @@ struct QueueFacts {
 
     topology::Object object() const { return {topology::Kind::queue, queue.name}; }
     bool is_stream() const { return queue.type == "stream"; }
-    /// An unreadable version counts as the newest.
-    bool runs_at_least(int major, int minor) const;
 };
 
 /// Asks over AMQP, and the management API if the user may. Takes no message. Throws Error(no) when there is no such

@@ -4,6 +4,7 @@
 
 #include "amqp/property_list.hpp"
 #include "base/units.hpp"
+#include "release/features.hpp"
 
 #include <fmt/format.h>
 
@@ -218,7 +219,7 @@ std::optional<Hazard> expiry_hazard(Comparison const& queues, std::string const&
                                   *target.dead_letter_exchange, target.dead_letter_routing_key.value_or(routing_key))};
     }
     if (auto const queue =
-            queues.target.runs_at_least(4, 0) ? std::nullopt : cycle_queue(queues, routing_key, encoded_properties)) {
+            release::has(queues.target.version, release::Feature::ignores_published_x_death) ? std::nullopt : cycle_queue(queues, routing_key, encoded_properties)) {
         return Hazard{"dead-letter-cycle", fmt::format("it would expire in the target, and be dropped on its way to "
                                                        "queue \"{}\", which its x-death header already names",
                                                        *queue)};

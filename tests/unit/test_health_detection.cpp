@@ -317,7 +317,9 @@ TEST_CASE("that too few nodes are left for the metadata store is told where it i
     take_down(snapshot, 2);
     take_down(snapshot, 3);
     CHECK(health::detect(snapshot).minority.empty());
-    snapshot.nodes[0].version = "4.3.6";
+    snapshot.khepri = false;
+    CHECK(health::detect(snapshot).minority.empty());
+    snapshot.khepri = true;
     CHECK_THAT(health::detect(snapshot).minority, Catch::StartsWith("only 1 of 3 nodes are connected"));
 }
 

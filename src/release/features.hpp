@@ -1,0 +1,67 @@
+#pragma once
+
+#include "release/version.hpp"
+
+#include <string_view>
+
+namespace rmqha::release {
+
+/// Something that only some releases of RabbitMQ do. The table in releases.cpp says which.
+enum class Feature {
+    // Clusters
+    mnesia,                     ///< metadata can be kept in Mnesia, which needs cluster_partition_handling
+    khepri,                     ///< or in Khepri. Between the two, ask the broker: health::khepri_of()
+    supported_khepri,           ///< no longer experimental: later releases can read its data
+    parallel_first_boot,        ///< the nodes of a new cluster can start together
+    cluster_size_hint,          ///< cluster_formation.target_cluster_size_hint
+    leader_locator_setting,     ///< queue_leader_locator in rabbitmq.conf
+    node_default_queue_type,    ///< default_queue_type in rabbitmq.conf; a vhost without one of its own follows it
+    reset_on_join,              ///< join_cluster resets the node itself
+    denies_deprecated_features, ///< transient shared queues and global prefetch are refused by default
+    // Queues
+    mirroring,
+    streams,
+    stream_rebalancing,          ///< rebalancing moves the leaders of streams, too
+    quorum_queue_expiry,         ///< x-expires
+    classic_queue_type_argument, ///< x-queue-type "classic" in definitions is the same as none
+    relaxed_redeclaration,       ///< quorum_queue.property_equivalence.relaxed_checks_on_redeclaration
+    default_delivery_limit,      ///< of quorum queues: k_default_delivery_limit
+    two_quorum_priorities,       ///< at least
+    strict_quorum_priorities,    ///< 32 levels
+    quorum_counts_properties,    ///< towards max-length-bytes
+    uncounted_nacks,             ///< basic.nack does not count towards a delivery limit
+    ignores_published_x_death,   ///< the x-death header of a published message does not count towards a cycle
+    // Consumers
+    consumer_timeout_policy,      ///< consumer-timeout for single queues
+    consumer_timeout_argument,    ///< x-consumer-timeout for single consumers
+    active_consumer_priority,     ///< a consumer of a higher priority takes over as the single active one
+    disconnected_consumer_grace,  ///< quorum queues wait for a node that is gone before they requeue its messages
+    global_prefetch_per_consumer, ///< quorum queues apply a channel's prefetch limit to each consumer
+    // Messages
+    message_containers, ///< messages of other protocols are stored in their own form
+    native_amqp10,
+    // Management
+    vhost_metadata_updates, ///< the description and tags of a vhost can be changed
+    vhost_default_queue_type,
+    vhost_deletion_protection,
+    complete_bindings_export,   ///< definitions have all bindings
+    lists_dead_members,         ///< a member of a quorum queue is "online" while its node runs, even if it has died
+    stream_coordinator_metrics, ///< metrics show whether a node runs the stream coordinator
+};
+
+inline constexpr int k_default_delivery_limit = 20;
+
+/// Versions before the first in the table count as that one, those after the last as the last.
+bool has(Version const& version, Feature feature);
+/// The same of a version as a broker reports it. One that cannot be read counts as the newest.
+bool has(std::string_view version, Feature feature);
+/// As has(), but false for a version that cannot be read.
+bool is_known_to_have(std::string_view version, Feature feature);
+
+/// The version that was read, or else one that is newer than all.
+Version version_or_newest(std::string_view version);
+
+/// Whether password hashes that name no algorithm are MD5, as before RabbitMQ 3.6.
+bool hashes_with_md5(std::string_view version);
+
+} // namespace rmqha::release
