@@ -72,3 +72,13 @@ foreach(version IN LISTS RMQHA_LIVE_VERSIONS)
     set_tests_properties(${version}/moving PROPERTIES LABELS live TIMEOUT 1800 ENVIRONMENT XDG_STATE_HOME=${RMQHA_LIVE_STATE}
         FIXTURES_REQUIRED cluster-${version}-live RESOURCE_LOCK cluster-${version}-live)
 endforeach()
+
+# Each guide makes its own hosts, with the RabbitMQ versions that it shows.
+if(RMQHA_LIVE_CHOICE STREQUAL "all")
+    file(GLOB guides CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/docs/*.md)
+    foreach(guide IN LISTS guides)
+        get_filename_component(name ${guide} NAME_WE)
+        add_test(NAME guide/${name} COMMAND ${PROJECT_SOURCE_DIR}/tests/guides/run $<TARGET_FILE:rmqha> ${guide})
+        set_tests_properties(guide/${name} PROPERTIES LABELS cluster TIMEOUT 3600 SKIP_RETURN_CODE 77 RESOURCE_LOCK guides)
+    endforeach()
+endif()

@@ -1,5 +1,3 @@
-#include "live/manual_commands.hpp"
-
 #include "base/file.hpp"
 #include "messaging/envelope_value.hpp"
 #include "support/brokers.hpp"
@@ -13,7 +11,6 @@
 #include <nlohmann/json.hpp>
 
 #include <csignal>
-#include <regex>
 #include <set>
 #include <sstream>
 
@@ -38,7 +35,7 @@ std::string lines_of(int first, int count)
 }
 
 /// Mirrored queues, each bound to the exchange `events`.
-void set_up_old(test::LiveCluster& cluster, int queues = k_queues)
+void set_up_old(test::LiveCluster& cluster)
 {
     auto const make = [&](std::string const& method, std::string const& path, json const& body) {
         REQUIRE(cluster.manage(1, method, path, body.dump()).status == 201);
@@ -48,7 +45,7 @@ void set_up_old(test::LiveCluster& cluster, int queues = k_queues)
           {"apply-to", "queues"},
           {"definition", {{"ha-mode", "all"}, {"ha-sync-mode", "automatic"}}}});
     make("PUT", "/api/exchanges/%2F/events", {{"type", "direct"}});
-    for (int i = 0; i < queues; ++i) {
+    for (int i = 0; i < k_queues; ++i) {
         auto const name = fmt::format("q{}", i);
         make("PUT", "/api/queues/%2F/" + name, {{"durable", true}});
         make("POST", "/api/bindings/%2F/e/events/q/" + name, {{"routing_key", name}});
@@ -166,37 +163,4 @@ TEST_CASE("mirrored queues in use become quorum queues of another vhost, and no 
     std::string const permission = R"({"configure": ".*", "write": ".*", "read": ".*"})";
     REQUIRE(cluster.manage(1, "PUT", "/api/permissions/new/rmqha", permission).status / 100 == 2);
     migrate_in_use(own, {own.name(), "new", {"--to-vhost", "new"}});
-}
-
-TEST_CASE("the manual's page leads from mirrored queues to a cluster of RabbitMQ 4, and back", "[own][once]")
-{
-    constexpr int k_messages = 500;
-    auto const commands =
-        test::commands_in(test::manual_part("rmqha-queue", "# FROM MIRRORED TO QUORUM QUEUES", "# EXIT STATUS"));
-    REQUIRE(commands.size() > 4);
-    test::OwnCluster const old_own(test::server_of("3.10"), {"--nodes", "2"});
-    test::OwnCluster const new_own(test::server_under_test());
-    test::LiveCluster old_cluster(old_own.name());
-    test::LiveCluster new_cluster(new_own.name());
-    set_up_old(old_cluster, 2);
-    test::TemporaryFolder const folder;
-    REQUIRE(test::run_rmqha({"--context", old_own.name(), "publish", "-e", "events", "-r", "q0", "--repeat",
-                             std::to_string(k_messages), "waiting"})
-                .status == 0);
-
-    for (auto const& [shown, answer] : commands) {
-        auto command = std::regex_replace(shown, std::regex("context old"), "context " + old_own.name());
-        command = std::regex_replace(command, std::regex("context new"), "context " + new_own.name());
-        auto const done = test::type_in(folder.path(), command);
-        CAPTURE(shown, done.output, done.errors);
-        REQUIRE((done.status == 0 || shown.ends_with("audit"))); // a single node has its risks
-        for (auto const& line : answer) {
-            CHECK_THAT(done.errors + done.output, Catch::Contains(line));
-        }
-        if (shown.ends_with("queue list")) {
-            CHECK(test::wait_until(1min, [&] { return messages_in(new_cluster, "/") == k_messages; }));
-        }
-    }
-    CHECK(test::take_all(old_cluster, "q0").size() == k_messages);
-    CHECK(test::take_all(new_cluster, "q0").empty());
 }

@@ -1,0 +1,162 @@
+"""The world of each guide: the hosts that it speaks of, and what happens to them while the reader types.
+
+A guide's <!-- test: rabbit2 crashes --> calls the method rabbit2_crashes() of its scene.
+"""
+import json
+import time
+
+from hosts import OPERATOR, broker_prefix
+
+PASSWORD = "guides-secret"
+CURRENT = "4.2"
+
+
+def wait_until(what, condition, timeout=600):
+    deadline = time.monotonic() + timeout
+    while not condition():
+        if time.monotonic() > deadline:
+            raise TimeoutError(f"not after {timeout} s: {what}")
+        time.sleep(1)  # between two polls
+
+
+class Scene:
+    """The operator's host, with rmqha installed."""
+
+    def __init__(self, network, program):
+        self.network = network
+        self.variables = {}  # of the reader's shell
+        self.operator = network.add_host("operator")
+        self.operator.run('install "$PROGRAM" /usr/local/bin/rmqha', PROGRAM=program)
+
+    def as_operator(self, script):
+        return self.operator.run(script, OPERATOR)
+
+    def api(self, host, method, path, body=None):
+        data = "--data-binary @-" if body is not None else ""
+        answer = self.operator.run(f"curl -fsS -u ops:{PASSWORD} -H content-type:application/json -X {method} {data} "
+                                   f"'http://{host}:15672/api/{path}'", stdin=json.dumps(body))
+        return json.loads(answer) if answer else None
+
+    def start_cluster(self, name, hosts, version):
+        """A running cluster with the administrator ops, whose password is in the operator's file ops.password."""
+        settings = [f"cluster_name = {name}", "default_user = ops", f"default_pass = {PASSWORD}",
+                    "cluster_partition_handling = pause_minority", "cluster_formation.peer_discovery_backend = classic_config",
+                    *(f"cluster_formation.classic_config.nodes.{i} = rabbit@{host}" for i, host in enumerate(hosts, 1))]
+        servers = [self.network.add_server(host, version) for host in hosts]
+        for server in servers:
+            server.write("/etc/rabbitmq/rabbitmq.conf", "\n".join(settings) + "\n")
+            server.write("/etc/rabbitmq/enabled_plugins", "[rabbitmq_management,rabbitmq_prometheus].\n")
+            server.run(f"cd /var/lib/rabbitmq; printf {name}cookie >.erlang.cookie; chown rabbitmq: .erlang.cookie; "
+                       "chmod 400 .erlang.cookie")
+            server.start_broker()
+        for host in hosts:
+            wait_until(f"{host} sees all nodes of {name}", lambda host=host: self.running_nodes(host) == len(hosts))
+        self.as_operator(f"umask 077; echo {PASSWORD} >ops.password")
+
+    def running_nodes(self, host):
+        try:
+            return sum(node["running"] for node in self.api(host, "GET", "nodes"))
+        except RuntimeError:  # it is still starting
+            return 0
+
+    def declare(self, host, queue, queue_type):
+        self.api(host, "PUT", f"queues/%2F/{queue}", {"durable": True, "arguments": {"x-queue-type": queue_type}})
+
+    def publish(self, host, queue, count):
+        self.as_operator(f"seq {count} | rmqha publish --node {host} --user ops --password-file ops.password -r {queue} --lines")
+
+    def expect_messages(self, host, expected):
+        """Asks RabbitMQ's own tool."""
+        def counts():
+            listed = self.network.hosts[host].run("rabbitmqctl -q list_queues name messages --formatter json")
+            return {queue["name"]: queue["messages"] for queue in json.loads(listed)}
+        wait_until(f"the queues of {host} hold {expected}", lambda: counts() == expected, timeout=120)
+
+
+class GettingStarted(Scene):
+    def __init__(self, network, program):
+        super().__init__(network, program)
+        self.variables["RMQHA_CLUSTER_UP_SERVER"] = broker_prefix(CURRENT) / "lib" / "rabbitmq"
+
+
+class Monitoring(Scene):
+    MESSAGES = {"orders": 120, "mail": 0}
+
+    def __init__(self, network, program):
+        super().__init__(network, program)
+        self.start_cluster("prod", ["rabbit1", "rabbit2", "rabbit3"], CURRENT)
+        for queue in self.MESSAGES:
+            self.declare("rabbit1", queue, "quorum")
+        self.publish("rabbit1", "orders", self.MESSAGES["orders"])
+
+    def mail_piles_up(self):
+        self.publish("rabbit1", "mail", 5000)
+
+
+class Incidents(Monitoring):
+    def rabbit2_crashes(self):
+        self.network.hosts["rabbit2"].kill_broker()
+
+    def the_power_fails(self):
+        servers = [host for host in self.network.hosts.values() if host is not self.operator]
+        for server in servers:
+            server.power_off()
+        for server in servers:
+            server.boot()
+
+    def no_message_is_lost(self):
+        self.expect_messages("rabbit2", self.MESSAGES)
+
+
+class ClusterLifecycle(Scene):
+    def __init__(self, network, program):
+        super().__init__(network, program)
+        self.install("rabbit1", "rabbit2", "rabbit3")
+
+    def install(self, *hosts):
+        """As Debian's package leaves a host: a node runs, alone and without plugins."""
+        servers = [self.network.add_server(host, "3.13", upgrades=["4.1"]) for host in hosts]
+        for server in servers:
+            server.start_broker()
+        for server in servers:
+            wait_until(f"{server.name} listens", lambda server=server: server.run("ss -Hltn sport = 5672"))
+
+    def rabbit4_is_installed(self):
+        self.install("rabbit4")
+
+    def no_message_is_lost(self):
+        self.expect_messages("rabbit4", {"jobs": 100})
+
+    def all_nodes_have_the_new_setting(self):
+        for host in ("rabbit1", "rabbit2", "rabbit4"):
+            value = self.network.hosts[host].run("rabbitmqctl eval 'vm_memory_monitor:get_vm_memory_high_watermark().'")
+            if "0.5" not in value:
+                raise RuntimeError(f"the memory high watermark of {host} is {value}")
+
+
+class MigrateToQuorumQueues(Scene):
+    MESSAGES = {"orders": 500, "mail": 20}
+
+    def __init__(self, network, program):
+        super().__init__(network, program)
+        self.start_cluster("old", ["old1", "old2"], "3.13")
+        self.start_cluster("new", ["new1", "new2", "new3"], CURRENT)
+        mirrored = {"ha-mode": "all", "ha-sync-mode": "automatic", "max-length": 100000}
+        self.api("old1", "PUT", "policies/%2F/ha", {"pattern": ".*", "apply-to": "queues", "definition": mirrored})
+        self.api("old1", "PUT", "exchanges/%2F/shop", {"type": "direct", "durable": True})
+        for queue, count in self.MESSAGES.items():
+            self.declare("old1", queue, "classic")
+            self.api("old1", "POST", f"bindings/%2F/e/shop/q/{queue}", {"routing_key": queue})
+            self.publish("old1", queue, count)
+
+    def all_messages_are_in_new(self):
+        self.expect_messages("new1", self.MESSAGES)
+        self.expect_messages("old1", dict.fromkeys(self.MESSAGES, 0))
+
+    def all_messages_are_in_old(self):
+        self.expect_messages("old1", self.MESSAGES)
+        self.expect_messages("new1", dict.fromkeys(self.MESSAGES, 0))
+
+
+SCENES = {"getting-started": GettingStarted, "monitoring": Monitoring, "incidents": Incidents,
+          "cluster-lifecycle": ClusterLifecycle, "migrate-to-quorum-queues": MigrateToQuorumQueues}
