@@ -5,7 +5,7 @@
 #include "setup/state.hpp"
 
 #include "base/file.hpp"
-#include "policy/desired_text.hpp"
+#include "config/document.hpp"
 
 #include <fmt/format.h>
 
@@ -30,7 +30,7 @@ base::ExitCode write_out(Context& context, ExportOptions const& options)
     }
     session::Management api(context, setup::k_setup_time);
     auto const state = setup::get_exact_setup(context, api);
-    bool const toml = options.file.empty() ? context.wants_table() : policy::is_toml(options.file);
+    bool const toml = options.file.empty() ? context.wants_table() : config::is_toml(options.file);
     auto const exported = toml ? setup::to_toml(state.setup) : setup::to_definitions(state.setup, state.version);
     if (options.file.empty()) {
         context.console.answer(exported.text);

@@ -2,7 +2,7 @@
 #include "base/json.hpp"
 #include "base/shell.hpp"
 #include "policy/desired.hpp"
-#include "policy/desired_text.hpp"
+#include "config/document.hpp"
 #include "policy/members.hpp"
 
 #include <fmt/format.h>
@@ -170,7 +170,7 @@ WantedPolicy read_operator_policy(json const& parameter, std::string const& plac
 DesiredState parse_desired(std::string const& text, ReadOptions const& options)
 {
     auto const& path = options.path;
-    auto const root = object_in_file(text, path);
+    auto const root = config::object_in_file(text, path);
     if (!is_of_broker(root)) {
         Members members(root, path);
         for (auto const* const name : {"policies", "vhosts", "parameters"}) {

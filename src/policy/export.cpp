@@ -1,7 +1,7 @@
 #include "policy/export.hpp"
 
 #include "base/json.hpp"
-#include "policy/desired_text.hpp"
+#include "config/document.hpp"
 #include "policy/toml_text.hpp"
 
 #include <fmt/format.h>
@@ -96,7 +96,7 @@ ordered_json to_definitions(Exported exported)
 
 std::string to_file(std::string const& path, Exported exported)
 {
-    return is_toml(path) ? to_toml(std::move(exported))
+    return config::is_toml(path) ? to_toml(std::move(exported))
                          : base::json_text(to_definitions(std::move(exported)), 2) + "\n";
 }
 

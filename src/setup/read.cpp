@@ -1,13 +1,12 @@
+#include "base/error.hpp"
+#include "base/spelling.hpp"
+#include "base/units.hpp"
+#include "config/document.hpp"
+#include "release/features.hpp"
 #include "setup/binding_types.hpp"
 #include "setup/entry.hpp"
 #include "setup/secrets.hpp"
 #include "setup/setup.hpp"
-
-#include "base/error.hpp"
-#include "base/spelling.hpp"
-#include "base/units.hpp"
-#include "policy/desired_text.hpp"
-#include "release/features.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -25,7 +24,7 @@ using base::Error;
 using base::ExitCode;
 using nlohmann::json;
 
-constexpr policy::FileKind k_file_kind{.made_by = "rmqha setup export",
+constexpr config::FileKind k_file_kind{.made_by = "rmqha setup export",
                                        .example = R"({"vhosts": [{"name": "shop"}], "queues": []})"};
 
 /// Global parameters that say which cluster it is, and are no part of what it is set up with.
@@ -57,12 +56,12 @@ class Reader {
 public:
     Reader(std::string const& text, ReadOptions const& options)
         : m_options(options),
-          m_root(policy::object_in_file(text, options.path, k_file_kind)),
+          m_root(config::object_in_file(text, options.path, k_file_kind)),
           m_version(version_in(m_root))
     {
         options.checkpoint();
-        m_lines = policy::entry_lines(text, options.path);
-        bool const toml = policy::is_toml(options.path);
+        m_lines = config::entry_lines(text, options.path);
+        bool const toml = config::is_toml(options.path);
         m_entries = {.folder = std::filesystem::path(options.path).parent_path().string(),
                      .vhost = options.default_vhost,
                      .patterns = m_version.empty(),
@@ -117,7 +116,7 @@ private:
         }
         if (!found->is_array()) {
             throw Error(ExitCode::data, fmt::format("{}: {}: not a list", m_options.path, name),
-                        policy::is_toml(m_options.path) ? fmt::format("Begin each entry with [[{}]].", name) : "");
+                        config::is_toml(m_options.path) ? fmt::format("Begin each entry with [[{}]].", name) : "");
         }
         return &*found;
     }
@@ -315,7 +314,7 @@ private:
 
     ReadOptions const& m_options;
     json m_root;
-    policy::EntryLines m_lines;
+    config::EntryLines m_lines;
     std::string m_version;
     bool m_one_vhost = false;
     EntryOptions m_entries;

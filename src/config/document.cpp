@@ -1,4 +1,4 @@
-#include "policy/desired_text.hpp"
+#include "config/document.hpp"
 
 #include "base/error.hpp"
 #include "base/json.hpp"
@@ -15,7 +15,7 @@
 #include <utility>
 #include <vector>
 
-namespace rmqha::policy {
+namespace rmqha::config {
 namespace {
 
 using base::Error;
@@ -250,4 +250,4 @@ EntryLines entry_lines(std::string const& text, std::string const& path)
     return is_toml(path) ? lines_in_toml(plain) : lines_in_json(plain);
 }
 
-} // namespace rmqha::policy
+} // namespace rmqha::config

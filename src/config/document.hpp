@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-namespace rmqha::policy {
+namespace rmqha::config {
 
 /// Whether a file of this name is TOML: it ends in .toml, in whatever case. All others are JSON.
 bool is_toml(std::string const& path);
@@ -28,4 +28,4 @@ using EntryLines = std::map<std::string, std::vector<int>, std::less<>>;
 /// Of a text that object_in_file() has read.
 EntryLines entry_lines(std::string const& text, std::string const& path);
 
-} // namespace rmqha::policy
+} // namespace rmqha::config
