@@ -2,7 +2,7 @@
 #include "cmd/cli/options.hpp"
 #include "cmd/cli/rules.hpp"
 #include "cmd/queue/commands.hpp"
-#include "cmd/queue/counts.hpp"
+#include "queues/counter.hpp"
 #include "session/management.hpp"
 #include "topology/collect.hpp"
 #include "topology/deletion.hpp"
@@ -27,6 +27,7 @@ namespace rmqha::cmd {
 namespace {
 
 using queues::Listed;
+using queues::QueueCounter;
 
 constexpr base::milliseconds k_remove_time =
     std::chrono::seconds(30); ///< for all of it, when no --deadline says otherwise

@@ -1,15 +1,15 @@
-#include "cmd/queue/counts.hpp"
+#include "queues/counter.hpp"
 
-#include "cmd/cli/command.hpp"
 #include "session/connection.hpp"
 #include "topology/collect.hpp"
 
 #include "amqp/failure.hpp"
 #include "management/request.hpp"
+#include "output/console.hpp"
 
 #include <algorithm>
 
-namespace rmqha::cmd {
+namespace rmqha::queues {
 namespace {
 
 constexpr base::milliseconds k_count_time{3'000}; ///< for one question to the broker
@@ -17,13 +17,13 @@ constexpr base::milliseconds k_tick_pause{250};
 
 } // namespace
 
-QueueCounter::QueueCounter(Context& context) : m_context(context), m_api(context, k_count_time) {}
+QueueCounter::QueueCounter(session::Session& session) : m_session(session), m_api(session, k_count_time) {}
 
 QueueCounter::~QueueCounter()
 {
     try {
         if (m_attempt && !m_amqp_failed) {
-            m_attempt->channel->close(m_context.clock.now() + k_count_time);
+            m_attempt->channel->close(m_session.clock.now() + k_count_time);
         }
     } catch (...) { // the counts stand
     }
@@ -36,7 +36,7 @@ bool QueueCounter::read_depth(management::Queue& queue)
         return false;
     }
     try {
-        m_api.allow(m_context, k_count_time);
+        m_api.allow(m_session, k_count_time);
         auto const depth = topology::get_depth(m_api, queue.vhost, queue.name);
         if (!depth || !depth->ready || !depth->unacknowledged) {
             return false;
@@ -45,7 +45,7 @@ bool QueueCounter::read_depth(management::Queue& queue)
         queue.messages_unacknowledged = depth->unacknowledged;
         return true;
     } catch (base::Error const& error) { // the question is asked all the same
-        m_context.console.detail(error.what());
+        m_session.console.detail(error.what());
         m_api_failed = true;
         return false;
     }
@@ -53,13 +53,13 @@ bool QueueCounter::read_depth(management::Queue& queue)
 
 std::optional<amqp::QueueState> QueueCounter::declare_passively(std::string const& name)
 {
-    auto const deadline = m_context.clock.now() + k_count_time;
+    auto const deadline = m_session.clock.now() + k_count_time;
     try {
         if (m_amqp_failed) {
             return std::nullopt;
         }
         if (!m_attempt) {
-            m_attempt = make_quiet_connector(m_context, "queue counts", m_context.stop, {}).connect(deadline);
+            m_attempt = make_quiet_connector(m_session, "queue counts", m_session.stop, {}).connect(deadline);
         }
         try {
             return m_attempt->channel->declare_queue({.name = name, .passive = true}, deadline);
@@ -70,7 +70,7 @@ std::optional<amqp::QueueState> QueueCounter::declare_passively(std::string cons
             m_attempt->channel->reopen(deadline); // it is another connection's own, or just gone
         }
     } catch (base::Error const& error) {
-        m_context.console.detail(error.what());
+        m_session.console.detail(error.what());
         m_amqp_failed = true;
     }
     return std::nullopt;
@@ -95,8 +95,8 @@ QueueCounter::Current QueueCounter::count(health::Queue& queue, base::TimePoint 
                (queue.messages_ready != state->messages ||
                 (state->consumers == 0 && queue.messages_unacknowledged > 0U));
     };
-    while (is_behind() && m_context.clock.now() < tick_deadline) {
-        m_context.clock.sleep_until(m_context.clock.now() + k_tick_pause, m_context.stop);
+    while (is_behind() && m_session.clock.now() < tick_deadline) {
+        m_session.clock.sleep_until(m_session.clock.now() + k_tick_pause, m_session.stop);
         state = declare_passively(queue.name);
         has_depth = read_depth(queue);
     }
@@ -117,4 +117,4 @@ QueueCounter::Current QueueCounter::count(health::Queue& queue, base::TimePoint 
     return Current::ready;
 }
 
-} // namespace rmqha::cmd
+} // namespace rmqha::queues

@@ -7,15 +7,13 @@
 
 #include <optional>
 
-namespace rmqha::cmd {
+namespace rmqha::queues {
 
-class Context;
-
-/// Counts the messages of queues of the context's vhost anew: the queue list is up to 5 s old.
+/// Counts the messages of queues of the session's vhost anew: the queue list is up to 5 s old.
 class QueueCounter {
 public:
     /// Connects when it first has to.
-    explicit QueueCounter(Context& context);
+    explicit QueueCounter(session::Session& session);
     QueueCounter(QueueCounter const&) = delete;
     QueueCounter& operator=(QueueCounter const&) = delete;
     ~QueueCounter();
@@ -31,11 +29,11 @@ private:
     bool read_depth(management::Queue& queue);
     std::optional<amqp::QueueState> declare_passively(std::string const& name);
 
-    Context& m_context;
+    session::Session& m_session;
     session::Management m_api;
     std::optional<client::Attempt> m_attempt;
     bool m_amqp_failed = false;
     bool m_api_failed = false;
 };
 
-} // namespace rmqha::cmd
+} // namespace rmqha::queues
