@@ -4,11 +4,9 @@
 #include "cmd/cli/tree.hpp"
 #include "session/management.hpp"
 
-#include "base/encoding.hpp"
 #include "base/process.hpp"
 
 #include <CLI/CLI.hpp>
-#include <fmt/format.h>
 
 #include <algorithm>
 #include <map>
@@ -18,43 +16,12 @@ namespace rmqha::cmd {
 
 namespace {
 
-constexpr int k_most_names = 200;
 constexpr auto k_patience = std::chrono::seconds(1); // a person waits at the prompt
-
-/// The broker's regular expression for what begins with `prefix`.
-std::string beginning_with(std::string_view prefix)
-{
-    constexpr std::string_view k_special = R"(\^$.|?*+()[]{})";
-    std::string pattern = "^";
-    for (char const letter : prefix) {
-        if (k_special.find(letter) != std::string_view::npos) {
-            pattern += '\\';
-        }
-        pattern += letter;
-    }
-    return pattern;
-}
-
-std::string path_to(std::string const& kind, std::string const& prefix, std::string const& vhost)
-{
-    if (kind == "vhosts") {
-        return management::path::k_vhosts;
-    }
-    if (kind == "nodes") {
-        return "/api/nodes?columns=name";
-    }
-    auto const list = fmt::format("/api/{}/{}", kind, base::percent_encoded(vhost));
-    if (kind != "queues" && kind != "exchanges") {
-        return list; // there are few
-    }
-    return fmt::format("{}?page=1&page_size={}&use_regex=true&name={}&columns=name", list, k_most_names,
-                       base::percent_encoded(beginning_with(prefix)));
-}
 
 base::ExitCode print_names(Context& context, std::string const& kind, std::string const& prefix)
 {
     session::Management api(context, k_patience);
-    auto const path = path_to(kind, prefix, context.settings().vhost);
+    auto const path = management::names_path(kind, context.settings().vhost, prefix);
     for (auto const& name : api.get(path, management::read_names, kind)) {
         bool const fits = name.starts_with(prefix) && !name.empty();
         if (fits && std::none_of(name.begin(), name.end(), [](unsigned char letter) { return letter < ' '; })) {

@@ -24,7 +24,7 @@ policy::PolicyQueue get_queue(session::Management& api, std::string const& vhost
 {
     auto const subject = fmt::format(R"(queue "{}" in vhost "{}")", name, vhost);
     auto queue =
-        api.value(management::read_policy_queue(api.get(management::path_of("/api/queues", vhost, name))), subject);
+        api.value(management::read_policy_queue(api.get(management::queue_path(vhost, name))), subject);
     if (!queue) {
         throw base::Error(ExitCode::no, subject + ": no such queue",
                           "Choose the vhost with --vhost. Before RabbitMQ 4, the broker also reports a queue as "

@@ -69,7 +69,7 @@ std::optional<std::vector<Difference>> differences(Context& context, DeclareOpti
     constexpr base::milliseconds k_patience{3'000};
     try {
         session::Management api(context, std::min(context.deadline(k_declare_time), context.clock.now() + k_patience));
-        auto const result = api.get(management::path_of("/api/queues", context.settings().vhost, options.name));
+        auto const result = api.get(management::queue_path(context.settings().vhost, options.name));
         auto const answer = management::read_policy_queue(result);
         auto const state = management::read_queue(result);
         auto const* const there = management::value_of(answer);

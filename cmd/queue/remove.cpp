@@ -63,8 +63,7 @@ queues::View read_removable(Context& context)
         session::Management api(context, k_remove_time);
         snapshot.queues.emplace();
         for (auto& queue :
-             api.get("/api/queues?columns=vhost,name,type,messages,messages_ready,messages_unacknowledged,consumers",
-                     management::read_queues, "queues")) {
+             api.get(management::path::k_queue_counts, management::read_queues, "queues")) {
             snapshot.queues->push_back({std::move(queue)});
         }
     }

@@ -111,6 +111,14 @@ Answer<Whoami> read_whoami(http::Result const& result)
     return answer;
 }
 
+Answer<std::string> read_cluster_id(http::Result const& result)
+{
+    if (auto problem = problem_in(result)) {
+        return problem->kind == Problem::Kind::not_supported ? Answer<std::string>(std::string()) : *problem;
+    }
+    return text(base::parsed_json<nlohmann::json>(std::get<http::Response>(result).body), "value");
+}
+
 Answer<Overview> read_overview(http::Result const& result)
 {
     return object_of<Overview>(result, [](json const& body) {

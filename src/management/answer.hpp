@@ -42,6 +42,8 @@ Problem const* problem_of(Answer<Value> const& answer)
 }
 
 Answer<Whoami> read_whoami(http::Result const& result);
+/// Reads path::k_cluster_id; empty when the cluster has no ID.
+Answer<std::string> read_cluster_id(http::Result const& result);
 Answer<Overview> read_overview(http::Result const& result);
 Answer<std::vector<Node>> read_nodes(http::Result const& result);
 /// Reads nodes/NAME/memory.

@@ -28,6 +28,20 @@ http::Request request(bool tls, config::Node const& node, config::Service const&
     return made;
 }
 
+/// The broker's regular expression for what begins with `prefix`.
+std::string beginning_with(std::string_view prefix)
+{
+    constexpr std::string_view k_special = R"(\^$.|?*+()[]{})";
+    std::string pattern = "^";
+    for (char const letter : prefix) {
+        if (k_special.find(letter) != std::string_view::npos) {
+            pattern += '\\';
+        }
+        pattern += letter;
+    }
+    return pattern;
+}
+
 } // namespace
 
 std::string path_of(std::string_view kind, std::string_view vhost, std::string_view name)
@@ -35,14 +49,36 @@ std::string path_of(std::string_view kind, std::string_view vhost, std::string_v
     return fmt::format("{}/{}/{}", kind, base::percent_encoded(vhost), base::percent_encoded(name));
 }
 
+std::string queue_path(std::string_view vhost, std::string_view name)
+{
+    return path_of("/api/queues", vhost, name);
+}
+
 std::string path_of(Queue const& queue)
 {
-    return path_of("/api/queues", queue.vhost, queue.name);
+    return queue_path(queue.vhost, queue.name);
 }
 
 std::string members_path_of(Queue const& queue)
 {
     return path_of("/api/queues/quorum", queue.vhost, queue.name);
+}
+
+std::string names_path(std::string_view kind, std::string_view vhost, std::string_view prefix)
+{
+    constexpr int k_most_names = 200;
+    if (kind == "vhosts") {
+        return path::k_vhosts;
+    }
+    if (kind == "nodes") {
+        return "/api/nodes?columns=name";
+    }
+    auto list = fmt::format("/api/{}/{}", kind, base::percent_encoded(vhost));
+    if (kind != "queues" && kind != "exchanges") {
+        return list; // there are few
+    }
+    return fmt::format("{}?page=1&page_size={}&use_regex=true&name={}&columns=name", list, k_most_names,
+                       base::percent_encoded(beginning_with(prefix)));
 }
 
 bool has_address(std::string_view name)

@@ -21,9 +21,14 @@ struct Access {
 /// Where something of a vhost is: path_of("/api/queues", "/", "orders") is "/api/queues/%2F/orders".
 std::string path_of(std::string_view kind, std::string_view vhost, std::string_view name);
 /// "/api/queues/%2F/orders".
+std::string queue_path(std::string_view vhost, std::string_view name);
 std::string path_of(Queue const& queue);
 /// "/api/queues/quorum/%2F/orders": where RabbitMQ from 3.13 on has what concerns its members.
 std::string members_path_of(Queue const& queue);
+
+/// Path of a list for read_names(); `kind` is "vhosts", "nodes", "queues", "exchanges" or "policies". Queues and
+/// exchanges can be many, so the broker is asked only for the first 200 whose names begin with `prefix`.
+std::string names_path(std::string_view kind, std::string_view vhost, std::string_view prefix);
 
 /// Whether a path can name what is called so. "", "." and ".." are lost from it on the way, also when written %2E: a
 /// request about ORDERS/./contents would be one about ORDERS/contents.
@@ -86,6 +91,7 @@ inline constexpr char const* k_connection_use =
 inline constexpr char const* k_channel_use =
     "/api/channels?columns=user,connection_details.peer_host,message_stats.redeliver_details.rate,"
     "message_stats.return_unroutable_details.rate,message_stats.drop_unroutable_details.rate";
+inline constexpr char const* k_cluster_id = "/api/global-parameters/internal_cluster_id";
 inline constexpr char const* k_vhosts = "/api/vhosts";
 /// Of administrators only up to RabbitMQ 3.10 (of any management user on 4.0).
 inline constexpr char const* k_feature_flags = "/api/feature-flags?columns=name,state,stability";
@@ -103,6 +109,9 @@ inline constexpr char const* k_consumers =
 /// What only statistics tell; for brokers whose Prometheus endpoint does not answer.
 inline constexpr char const* k_queue_statistics =
     "/api/queues?columns=vhost,name,messages,messages_ready,messages_unacknowledged,consumers,policy";
+/// The queues with their types and counts, which any management user may list.
+inline constexpr char const* k_queue_counts =
+    "/api/queues?columns=vhost,name,type,messages,messages_ready,messages_unacknowledged,consumers";
 /// Which policies queues have; up to 10 s behind what is in force.
 inline constexpr char const* k_policy_queues =
     "/api/queues?columns=vhost,name,type,arguments,policy,operator_policy,effective_policy_definition";

@@ -235,7 +235,7 @@ bool BrokerVhost::remove_unused(std::string const& queue)
     if (!found) {
         return true;
     }
-    auto const path = management::path_of("/api/queues", m_vhost, queue);
+    auto const path = management::queue_path(m_vhost, queue);
     if (found->type != "classic") {
         bool const spare = original_of(*found).has_value(); // no client consumes from that, so no figure is outdated
         bool const single = found->arguments.contains("x-single-active-consumer"); // which refuses basic.get
@@ -264,7 +264,7 @@ bool BrokerVhost::remove_unused(std::string const& queue)
 std::vector<topology::Binding> BrokerVhost::bindings_to(topology::Object const& destination)
 {
     auto const path = destination.kind == Kind::queue
-                          ? management::path_of("/api/queues", m_vhost, destination.name) + "/bindings"
+                          ? management::queue_path(m_vhost, destination.name) + "/bindings"
                           : management::path_of("/api/exchanges", m_vhost, destination.name) + "/bindings/destination";
     return m_api.get(path, topology::read_bindings, "bindings of " + title_of(destination));
 }

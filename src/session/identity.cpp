@@ -3,11 +3,6 @@
 #include "session/connection.hpp"
 #include "session/management.hpp"
 
-#include "base/json.hpp"
-#include "management/fields.hpp"
-
-#include <nlohmann/json.hpp>
-
 #include <algorithm>
 
 namespace rmqha::session {
@@ -18,10 +13,10 @@ namespace {
 std::string cluster_id_of(Session& session)
 {
     constexpr base::milliseconds k_timeout{5'000};
-    auto const result = Management(session, session.clock.now() + k_timeout)
-                            .get("/api/global-parameters/internal_cluster_id", k_timeout);
-    auto const* const response = std::get_if<http::Response>(&result);
-    return response == nullptr ? "" : management::text(base::parsed_json<nlohmann::json>(response->body), "value");
+    Management api(session, session.clock.now() + k_timeout);
+    auto const answer = management::read_cluster_id(api.get(management::path::k_cluster_id, k_timeout));
+    auto const* const id = management::value_of(answer);
+    return id == nullptr ? "" : *id;
 }
 
 /// Whether a queue that is declared over one channel exists for the other. Nothing without the permission.

@@ -26,7 +26,6 @@ namespace {
 using nlohmann::json;
 
 constexpr char const* k_definitions = "/api/definitions";
-constexpr char const* k_cluster_id = "/api/global-parameters/internal_cluster_id";
 constexpr char const* k_vhosts = "/api/vhosts?columns=name,description,tags,default_queue_type";
 constexpr char const* k_exchanges =
     "/api/exchanges?disable_stats=true&columns=name,vhost,type,durable,auto_delete,internal,arguments";
@@ -74,17 +73,6 @@ bool has_descriptions(Setup const& state)
     });
 }
 
-/// Definitions of RabbitMQ 4.3 leave it out.
-std::string cluster_id(session::Management& api)
-{
-    auto const result = api.get(k_cluster_id);
-    auto const problem = management::problem_in(result);
-    if (problem && problem->kind != management::Problem::Kind::not_supported) {
-        api.fail(*problem, "cluster ID");
-    }
-    return problem ? "" : management::text(base::parsed_json<json>(std::get<http::Response>(result).body), "value");
-}
-
 /// Of one vhost. What is not in the state goes into `found`, if it is a client's.
 void read_clients(session::Management& api, ClusterState& cluster, std::string const& vhost, std::vector<Object>& found)
 {
@@ -130,7 +118,9 @@ ClusterState get_setup(session::Management& api, policy::Checkpoint const& check
 {
     auto read = parse_setup(body_of(api, k_definitions, "definitions"),
                             {.path = "definitions of the cluster", .of_cluster = true, .checkpoint = checkpoint});
-    ClusterState state{.version = read.version, .id = cluster_id(api)};
+    // The definitions of RabbitMQ 4.3 do not include the cluster's ID.
+    ClusterState state{.version = read.version,
+                       .id = api.get(management::path::k_cluster_id, management::read_cluster_id, "cluster ID")};
     if (!has_descriptions(read)) {
         // Those of RabbitMQ 3 have only the names of vhosts.
         add(read, list_of(state.version, "vhosts", base::parsed_json<json>(body_of(api, k_vhosts, "vhosts"))));

@@ -125,14 +125,14 @@ Topology get_topology(session::Management& api, std::string const& vhost)
 std::optional<Queue> get_queue(session::Management& api, std::string const& vhost, std::string const& name)
 {
     auto const object =
-        queue_object(api, management::path_of("/api/queues", vhost, name) + "?disable_stats=true", name);
+        queue_object(api, management::queue_path(vhost, name) + "?disable_stats=true", name);
     return object.is_null() ? std::nullopt : std::optional(queue_in(object));
 }
 
 std::optional<Depth> get_depth(session::Management& api, std::string const& vhost, std::string const& name)
 {
     constexpr auto k_totals = "?disable_stats=true&enable_queue_totals=true";
-    auto const object = queue_object(api, management::path_of("/api/queues", vhost, name) + k_totals, name);
+    auto const object = queue_object(api, management::queue_path(vhost, name) + k_totals, name);
     if (object.is_null()) {
         return std::nullopt;
     }
