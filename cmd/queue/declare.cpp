@@ -161,7 +161,7 @@ bool exists(amqp::Channel& channel, std::string const& name, base::TimePoint dea
         channel.declare_queue({.name = name, .passive = true}, deadline);
         return true;
     } catch (amqp::Failure const& failure) { // one whose node is down is not found either, and cannot be declared
-        if (std::string_view(failure.what()).find("no queue '") == std::string_view::npos) {
+        if (failure.cause() != amqp::Cause::no_queue) {
             throw;
         }
         return false;
@@ -228,9 +228,7 @@ base::ExitCode declare(Context& context, DeclareOptions const& options)
     try {
         state = attempt.channel->declare_queue(spec, deadline);
     } catch (amqp::Failure const& failure) {
-        constexpr std::uint16_t k_precondition_failed = 406;
-        bool const differs = std::string_view(failure.what()).find("inequivalent arg") != std::string_view::npos;
-        if (failure.reply_code() != k_precondition_failed || !differs) {
+        if (failure.cause() != amqp::Cause::inequivalent) {
             throw;
         }
         auto const found = differences(context, options, spec);

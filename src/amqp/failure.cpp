@@ -98,6 +98,19 @@ Retry retry_of_close(bool on_channel, std::uint16_t code, std::string_view text)
     return for_good ? Retry::never : Retry::other_node;
 }
 
+Cause cause_of(std::uint16_t code, std::string_view text)
+{
+    // Names come later in the text, and may contain any of these words.
+    auto const head = text.substr(0, text.find('\''));
+    if (code == 404 && head.ends_with("no queue ")) {
+        return Cause::no_queue;
+    }
+    if (code == 404 && head.ends_with("no exchange ")) {
+        return Cause::no_exchange;
+    }
+    return code == 406 && contains(head, "inequivalent arg") ? Cause::inequivalent : Cause::other;
+}
+
 Retry retry_of(FailureKind kind)
 {
     return kind == FailureKind::denied      ? Retry::never
@@ -118,7 +131,8 @@ Failure::Failure(FailureKind kind, std::string const& reason, std::uint16_t repl
     : Error(exit_code_of(kind, reply_code, retry), reason, std::move(hint)),
       m_kind(kind),
       m_reply_code(reply_code),
-      m_retry(retry)
+      m_retry(retry),
+      m_cause(cause_of(reply_code, reason))
 {
 }
 

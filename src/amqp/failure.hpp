@@ -21,6 +21,14 @@ enum class FailureKind {
     cancelled,      ///< basic.cancel: the consumer is no more, what it held goes back when the channel is reopened
 };
 
+/// Why the broker closed a channel, where one reply code stands for several things.
+enum class Cause {
+    other,
+    no_queue,     ///< 404: it does not exist, unlike a queue whose node is down
+    no_exchange,  ///< 404
+    inequivalent, ///< 406: declared with other properties or arguments than it has
+};
+
 /// What helps after a failure.
 enum class Retry {
     other_node, ///< try the next node at once
@@ -38,6 +46,7 @@ public:
     /// AMQP reply code of a close, 0 when there was none.
     std::uint16_t reply_code() const noexcept { return m_reply_code; }
     Retry retry() const noexcept { return m_retry; }
+    Cause cause() const noexcept { return m_cause; }
 
 private:
     Failure(FailureKind kind, std::string const& reason, std::uint16_t reply_code, std::string hint, Retry retry);
@@ -45,6 +54,7 @@ private:
     FailureKind m_kind;
     std::uint16_t m_reply_code;
     Retry m_retry;
+    Cause m_cause;
 };
 
 /// The failure that a connection.close (`on_channel` false) or channel.close stands for. The classification follows

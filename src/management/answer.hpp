@@ -23,8 +23,17 @@ struct Problem {
         failed,        ///< the broker answered with an error
         unreadable,    ///< an answer that is not what the API promises
     };
+    /// What the broker's reason says, where callers act on it.
+    enum class Cause {
+        other,
+        not_empty,           ///< failed: a queue was to be deleted only if it is empty
+        in_use,              ///< failed: a queue or exchange was to be deleted only if it is unused
+        statistics_disabled, ///< failed: the management plugin collects no statistics
+        not_administrator,   ///< permission: the user lacks the administrator tag
+    };
     Kind kind = Kind::failed;
     std::string reason; ///< lower case, no final stop: "refused", "user lacks the tag monitoring", ...
+    Cause cause = Cause::other;
 };
 
 template <typename Value>

@@ -37,7 +37,7 @@ Problem problem_of_401(nlohmann::json const& body)
         return {Problem::Kind::permission, "user lacks the monitoring tag"};
     }
     if (reason == "Not administrator user") {
-        return {Problem::Kind::permission, "user lacks the administrator tag"};
+        return {Problem::Kind::permission, "user lacks the administrator tag", Problem::Cause::not_administrator};
     }
     return {Problem::Kind::permission, reason.empty() ? "user lacks a permission" : reason};
 }
@@ -51,6 +51,20 @@ Problem problem_of_404(nlohmann::json const& body)
         return {Problem::Kind::permission, "user has no permission in this vhost"};
     }
     return {Problem::Kind::not_supported, "not supported by this broker"};
+}
+
+Problem::Cause cause_in(std::string_view reason)
+{
+    // A name comes before these words, and may contain them.
+    if (reason.ends_with(" not empty")) {
+        return Problem::Cause::not_empty;
+    }
+    if (reason.ends_with(" in use")) {
+        return Problem::Cause::in_use;
+    }
+    return reason.find("Stats in management UI are disabled") != std::string_view::npos
+               ? Problem::Cause::statistics_disabled
+               : Problem::Cause::other;
 }
 
 } // namespace
@@ -72,7 +86,8 @@ std::optional<Problem> problem_in(http::Result const& result, int also_fine)
         return problem_of_404(body);
     }
     std::string const reason = text_of(body, "reason");
-    return Problem{Problem::Kind::failed, reason.empty() ? fmt::format("HTTP status {}", response.status) : reason};
+    return Problem{Problem::Kind::failed, reason.empty() ? fmt::format("HTTP status {}", response.status) : reason,
+                   cause_in(reason)};
 }
 
 } // namespace rmqha::management

@@ -252,9 +252,8 @@ bool BrokerVhost::remove_unused(std::string const& queue)
     auto const answer =
         management::read_written(m_api.write({.method = "DELETE", .path = path + "?if-empty=true&if-unused=true"}));
     auto const* const problem = management::problem_of(answer);
-    bool const used =
-        problem != nullptr && problem->kind == management::Problem::Kind::failed &&
-        (problem->reason.find("empty") != std::string::npos || problem->reason.find("in use") != std::string::npos);
+    using Cause = management::Problem::Cause;
+    bool const used = problem != nullptr && (problem->cause == Cause::not_empty || problem->cause == Cause::in_use);
     if (problem != nullptr && !used) {
         m_api.fail(*problem, queue_title(queue));
     }

@@ -48,7 +48,7 @@ amqp::QueueState Control::queue_state(std::string const& queue, std::string cons
     auto const refusal = attempt([&](amqp::Channel& channel, base::TimePoint deadline) {
         state = channel.declare_queue({.name = queue, .passive = true, .arguments = {}}, deadline);
     });
-    if (refusal && is_missing_queue(*refusal)) {
+    if (refusal && refusal->cause() == amqp::Cause::no_queue) {
         throw base::Error(base::ExitCode::no, fmt::format(R"(queue "{}" in vhost "{}": no such queue)", queue, vhost),
                           "See `rmqha queue list`, or create it with `rmqha queue declare`.");
     }
@@ -63,11 +63,6 @@ void Control::disconnect() noexcept
     if (auto const channel = std::move(m_channel)) {
         channel->close(std::chrono::steady_clock::now() + std::chrono::seconds(1));
     }
-}
-
-bool is_missing_queue(std::exception const& error)
-{
-    return std::string_view(error.what()).find("no queue '") != std::string_view::npos;
 }
 
 } // namespace rmqha::transfer

@@ -40,7 +40,4 @@ private:
     std::string m_version;
 };
 
-/// Whether the broker said that there is no such queue.
-bool is_missing_queue(std::exception const& error);
-
 } // namespace rmqha::transfer

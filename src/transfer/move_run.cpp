@@ -40,7 +40,9 @@ void Move::Run::run(MoveProgress const& progress)
         }
     } catch (base::Error const& error) {
         clean_up();
-        if (is_missing_queue(error) || std::string_view(error.what()).find("no exchange '") != std::string::npos) {
+        auto const* const failure = dynamic_cast<amqp::Failure const*>(&error);
+        auto const cause = failure != nullptr ? failure->cause() : amqp::Cause::other;
+        if (cause == amqp::Cause::no_queue || cause == amqp::Cause::no_exchange) {
             m_source_control.queue_state(m_order.from, m_source.vhost); // says so if it was deleted
             if (m_target) {
                 m_target_control.queue_state(m_order.to, m_target->vhost);

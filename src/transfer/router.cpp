@@ -95,7 +95,7 @@ bool Router::may_name_queue(std::string const& key)
     auto const refusal = m_control.attempt([&](amqp::Channel& channel, base::TimePoint deadline) {
         channel.declare_queue({.name = key, .passive = true, .arguments = {}}, deadline);
     });
-    return m_names[key] = !refusal || !is_missing_queue(*refusal);
+    return m_names[key] = !refusal || refusal->cause() != amqp::Cause::no_queue;
 }
 
 void Router::remove_relays()
