@@ -67,6 +67,11 @@ Management::Management(Session& session, config::Settings const& settings, base:
 {
 }
 
+Management::Management(Session& session, http::Transport& transport, base::TimePoint deadline)
+    : Management(session, session.settings(), session.credentials(), deadline, nullptr, &transport)
+{
+}
+
 Management Management::unstoppable(Session& session, base::milliseconds time)
 {
     return {session, session.settings(), session.credentials(), session.clock.now() + time,
@@ -74,14 +79,14 @@ Management Management::unstoppable(Session& session, base::milliseconds time)
 }
 
 Management::Management(Session& session, config::Settings const& settings, base::Credentials const& credentials,
-                       base::TimePoint deadline, std::unique_ptr<base::Stop const> never)
+                       base::TimePoint deadline, std::unique_ptr<base::Stop const> never, http::Transport* transport)
     : m_never(std::move(never)),
-      m_transport(http::make_curl_transport()),
+      m_transport(transport != nullptr ? nullptr : http::make_curl_transport()),
       m_deadline(deadline),
       m_clock(session.clock),
       m_external(credentials.external),
       m_client(settings.nodes, {credentials, settings.tls, settings.connection_timeout},
-               {*m_transport, m_never ? *m_never : session.stop, session.clock})
+               {transport != nullptr ? *transport : *m_transport, m_never ? *m_never : session.stop, session.clock})
 {
 }
 

@@ -25,6 +25,8 @@ public:
     /// Of another cluster; both must outlive it.
     Management(Session& session, config::Settings const& settings, base::Credentials const& credentials,
                base::TimePoint deadline);
+    /// Over the caller's transport, which must outlive it.
+    Management(Session& session, http::Transport& transport, base::TimePoint deadline);
     /// For what has to be put right within `time` even when the command was told to stop.
     static Management unstoppable(Session& session, base::milliseconds time);
 
@@ -58,10 +60,11 @@ public:
 
 private:
     Management(Session& session, config::Settings const& settings, base::Credentials const& credentials,
-               base::TimePoint deadline, std::unique_ptr<base::Stop const> never);
+               base::TimePoint deadline, std::unique_ptr<base::Stop const> never,
+               http::Transport* transport = nullptr);
 
     std::unique_ptr<base::Stop const> m_never; ///< null: the session's stop counts
-    std::unique_ptr<http::Transport> m_transport;
+    std::unique_ptr<http::Transport> m_transport; ///< null: the caller has one
     base::TimePoint m_deadline;
     base::Clock const& m_clock;
     bool m_external; ///< the login is by client certificate
