@@ -148,13 +148,12 @@ Contents BrokerVhost::contents(std::string const& queue)
         state = channel.declare_queue({.name = queue, .passive = true, .arguments = {}}, deadline);
     });
     auto const depth = topology::get_depth(m_api, m_vhost, queue);
-    if (!depth || !depth->total || !depth->ready) {
+    auto const count = topology::count_messages(depth.value_or(topology::Depth{}), state);
+    if (!count.ready || !count.held) {
         throw base::Error(base::ExitCode::unavailable, queue_title(queue) + " does not report its messages",
                           "Check it with `rmqha queue status`, then run the same command again.");
     }
-    return {.ready = std::max<std::uint64_t>(state.messages, *depth->ready),
-            .held = *depth->total - std::min(*depth->total, *depth->ready),
-            .consumers = state.consumers};
+    return {.ready = *count.ready, .held = *count.held, .consumers = state.consumers};
 }
 
 void BrokerVhost::await_figures(std::vector<std::string> const& queues)

@@ -111,9 +111,12 @@ QueueCounter::Current QueueCounter::count(health::Queue& queue, base::TimePoint 
         return Current::none;
     }
     // Messages may have been delivered or given back since the other counts were taken: the larger total counts.
-    auto const earlier = has_depth ? sum() + held_back : listed;
+    auto const counted = topology::count_messages({.ready = number(queue.messages_ready),
+                                                   .unacknowledged = queue.messages_unacknowledged,
+                                                   .total = sum() + held_back},
+                                                  state);
     queue.messages_ready = state->messages;
-    queue.messages = std::max(earlier, sum() + held_back);
+    queue.messages = std::max(has_depth ? 0 : listed, number(counted.total));
     return Current::ready;
 }
 

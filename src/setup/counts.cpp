@@ -2,85 +2,60 @@
 
 #include "setup/state.hpp"
 
-#include "base/encoding.hpp"
-#include "base/json.hpp"
-#include "management/fields.hpp"
-#include "management/problem.hpp"
-
-#include <fmt/format.h>
-#include <nlohmann/json.hpp>
+#include "topology/collect.hpp"
 
 #include <algorithm>
-#include <set>
+#include <map>
 
 namespace rmqha::setup {
 namespace {
 
-constexpr char const* k_totals = "?disable_stats=true&enable_queue_totals=true";
 constexpr base::milliseconds k_count_time = std::chrono::seconds(30);
 
-bool is_missing(http::Result const& result)
+using Depths = std::map<std::string, topology::Depth>;
+
+/// Of a queue or a vhost, by the queues' names. Nothing when the broker does not report them.
+std::optional<Depths> depths_of(session::Management& api, Identity const& id)
 {
-    auto const* const response = std::get_if<http::Response>(&result);
-    return response != nullptr && response->status == 404;
+    try {
+        if (id.kind == Kind::vhost) {
+            return topology::get_depths(api, id.vhost, k_count_time);
+        }
+        auto const depth = topology::get_depth(api, id.vhost, id.names.front(), k_count_time);
+        return depth ? Depths{{id.names.front(), *depth}} : Depths{};
+    } catch (base::Error const&) {
+        return std::nullopt;
+    }
 }
 
-/// Of a queue as the management API lists it.
-MessageCount count_listed(nlohmann::json const& queue, std::string const& vhost, Channels& channels)
+MessageCount count_queue(Channels& channels, std::string const& vhost, std::string const& name,
+                         topology::Depth const& depth)
 {
-    auto const total = management::number(queue, "messages");
-    auto const type = management::text(queue, "type");
-    if (type != "quorum") {
-        return {.number = total, .exact = type != "stream"};
+    std::optional<amqp::QueueState> declared;
+    if (depth.type == "quorum") {
+        channels.run(vhost, [&](amqp::Channel& channel, base::TimePoint deadline) {
+            declared = channel.declare_queue({.name = name, .passive = true, .arguments = {}}, deadline);
+        });
     }
-    amqp::QueueState now;
-    if (channels.run(vhost, [&](amqp::Channel& channel, base::TimePoint deadline) {
-            now = channel.declare_queue({.name = management::text(queue, "name"), .passive = true, .arguments = {}},
-                                        deadline);
-        })) {
-        return {.number = total};
-    }
-    auto const ready = management::number(queue, "messages_ready");
-    if (!total || !ready) { // it has not had its first tick, or cannot answer: then its 0 means nothing
-        return {.number = now.messages > 0 ? std::optional<std::uint64_t>(now.messages) : std::nullopt};
-    }
-    auto const held = *total - std::min(*total, *ready); // by consumers, or as dead letters
-    return {.number = std::max(*total, held + now.messages),
-            .exact = held == 0 && now.consumers == 0 && now.messages >= *ready};
-}
-
-/// Hands the count of each wanted queue of a vhost to `take`. Whether the broker listed them.
-bool count_vhost(session::Management& api, Channels& channels, std::string const& vhost,
-                 std::function<bool(std::string const&)> const& is_wanted,
-                 std::function<void(std::string const&, MessageCount)> const& take)
-{
-    auto const result = api.get("/api/queues/" + base::percent_encoded(vhost) + k_totals, k_count_time);
-    return is_missing(result) || !management::for_each_item(result, [&](nlohmann::json const& queue) {
-               if (auto const name = management::text(queue, "name"); is_wanted(name)) {
-                   take(name, count_listed(queue, vhost, channels));
-               }
-           });
+    auto const count = topology::count_messages(depth, declared);
+    return {.number = count.total, .exact = count.exact};
 }
 
 } // namespace
 
 MessageCount count_messages(session::Management& api, Channels& channels, Identity const& id)
 {
+    auto const depths = depths_of(api, id);
+    if (!depths) {
+        return {};
+    }
     MessageCount sum{.number = 0, .exact = true};
-    if (id.kind == Kind::vhost) {
-        auto const add = [&sum](std::string const& /*name*/, MessageCount const& one) {
-            sum = {.number = sum.number && one.number ? std::optional(*sum.number + *one.number) : std::nullopt,
-                   .exact = sum.exact && one.exact};
-        };
-        auto const all = [](std::string const& /*name*/) { return true; };
-        return count_vhost(api, channels, id.vhost, all, add) ? sum : MessageCount{};
+    for (auto const& [name, depth] : *depths) {
+        auto const one = count_queue(channels, id.vhost, name, depth);
+        sum = {.number = sum.number && one.number ? std::optional(*sum.number + *one.number) : std::nullopt,
+               .exact = sum.exact && one.exact};
     }
-    auto const result =
-        api.get(management::path_of("/api/queues", id.vhost, id.names.front()) + k_totals, k_count_time);
-    if (management::problem_in(result)) {
-        return is_missing(result) ? sum : MessageCount{};
-    }
-    return count_listed(base::parsed_json<nlohmann::json>(std::get<http::Response>(result).body), id.vhost, channels);
+    return sum;
 }
 
 void count_deletions(session::Session& session, session::Management& api, Plan& plan)
@@ -100,12 +75,13 @@ void count_deletions(session::Session& session, session::Management& api, Plan& 
             change.messages = count_messages(api, channels, id);
         }
     }
-    for (auto const& vhost : queues) {
-        auto const& changes = vhost.second;
+    for (auto const& [vhost, changes] : queues) {
         api.allow(session, k_setup_time);
-        count_vhost(
-            api, channels, vhost.first, [&](std::string const& name) { return changes.contains(name); },
-            [&](std::string const& name, MessageCount const& count) { changes.at(name)->messages = count; });
+        for (auto const& [name, depth] : depths_of(api, {.kind = Kind::vhost, .vhost = vhost}).value_or(Depths{})) {
+            if (auto const found = changes.find(name); found != changes.end()) {
+                found->second->messages = count_queue(channels, vhost, name, depth);
+            }
+        }
     }
     api.allow(session, k_setup_time);
 }

@@ -20,6 +20,19 @@ namespace {
 
 using nlohmann::json;
 
+constexpr char const* k_totals = "?disable_stats=true&enable_queue_totals=true";
+
+http::Result get_within(session::Management& api, std::string const& path, std::optional<base::milliseconds> timeout)
+{
+    return timeout ? api.get(path, *timeout) : api.get(path);
+}
+
+std::string depths_path(std::string const& vhost)
+{
+    return fmt::format("/api/queues/{}{}&columns=name,type,messages,messages_ready,messages_unacknowledged",
+                       base::percent_encoded(vhost), k_totals);
+}
+
 Arguments arguments_in(json const& item)
 {
     Arguments arguments;
@@ -47,14 +60,16 @@ Depth depth_in(json const& item)
 {
     return {.ready = management::number(item, "messages_ready"),
             .unacknowledged = management::number(item, "messages_unacknowledged"),
-            .total = management::number(item, "messages")};
+            .total = management::number(item, "messages"),
+            .type = queue_in(item).type};
 }
 
 /// Null when there is no such queue.
-json queue_object(session::Management& api, std::string const& path, std::string const& name)
+json queue_object(session::Management& api, std::string const& path, std::string const& name,
+                  std::optional<base::milliseconds> timeout = {})
 {
     auto const subject = fmt::format("queue \"{}\"", name);
-    auto const result = api.get(path);
+    auto const result = get_within(api, path, timeout);
     if (auto const problem = management::problem_in(result)) {
         if (problem->kind == management::Problem::Kind::not_supported) {
             return nullptr;
@@ -129,24 +144,37 @@ std::optional<Queue> get_queue(session::Management& api, std::string const& vhos
     return object.is_null() ? std::nullopt : std::optional(queue_in(object));
 }
 
-std::optional<Depth> get_depth(session::Management& api, std::string const& vhost, std::string const& name)
+std::optional<Depth> get_depth(session::Management& api, std::string const& vhost, std::string const& name,
+                               std::optional<base::milliseconds> timeout)
 {
-    constexpr auto k_totals = "?disable_stats=true&enable_queue_totals=true";
-    auto const object = queue_object(api, management::queue_path(vhost, name) + k_totals, name);
+    auto const object = queue_object(api, management::queue_path(vhost, name) + k_totals, name, timeout);
     if (object.is_null()) {
         return std::nullopt;
     }
     auto depth = depth_in(object);
     if (!depth.total) { // before RabbitMQ 3.13 only the list has them
-        auto const path = fmt::format("/api/queues/{}{}&columns=name,messages,messages_ready,messages_unacknowledged",
-                                      base::percent_encoded(vhost), k_totals);
-        management::for_each_item(api.get(path), [&](json const& item) {
+        management::for_each_item(get_within(api, depths_path(vhost), timeout), [&](json const& item) {
             if (!depth.total && management::text(item, "name") == name) {
                 depth = depth_in(item);
             }
         });
     }
     return depth;
+}
+
+std::map<std::string, Depth> get_depths(session::Management& api, std::string const& vhost,
+                                        std::optional<base::milliseconds> timeout)
+{
+    std::map<std::string, Depth> depths;
+    auto const problem = management::for_each_item(get_within(api, depths_path(vhost), timeout), [&](json const& item) {
+        if (auto& depth = depths[management::text(item, "name")]; !depth.total) { // a queue may be listed twice
+            depth = depth_in(item);
+        }
+    });
+    if (problem && problem->kind != management::Problem::Kind::not_supported) {
+        api.fail(*problem, fmt::format("queues of vhost \"{}\"", vhost));
+    }
+    return depths;
 }
 
 } // namespace rmqha::topology

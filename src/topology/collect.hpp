@@ -1,10 +1,11 @@
 #pragma once
 
+#include "topology/message_count.hpp"
 #include "topology/topology.hpp"
 
 #include "management/answer.hpp"
 
-#include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -22,15 +23,13 @@ Topology get_topology(session::Management& api, std::string const& vhost);
 /// One queue; nothing when there is none.
 std::optional<Queue> get_queue(session::Management& api, std::string const& vhost, std::string const& name);
 
-/// What a queue holds.
-struct Depth {
-    base::Told<std::uint64_t> ready;
-    base::Told<std::uint64_t> unacknowledged;
-    base::Told<std::uint64_t> total{}; ///< both, and the dead letters that a quorum queue holds back
-};
-/// Of a classic queue the figures are those of this moment. Those of a quorum queue are as old as its last tick: up to
-/// 5 s by default. Nothing when there is no such queue.
-std::optional<Depth> get_depth(session::Management& api, std::string const& vhost, std::string const& name);
+/// The figures of a classic queue are current. Those of a quorum queue are as old as its last tick: up to 5 s by
+/// default. Nothing when there is no such queue. `timeout` limits each request.
+std::optional<Depth> get_depth(session::Management& api, std::string const& vhost, std::string const& name,
+                               std::optional<base::milliseconds> timeout = {});
+/// The same of all queues of a vhost, by name; none when there is no such vhost.
+std::map<std::string, Depth> get_depths(session::Management& api, std::string const& vhost,
+                                        std::optional<base::milliseconds> timeout = {});
 
 /// The lists of /api/queues, /api/exchanges and /api/bindings. Pure.
 management::Answer<std::vector<Queue>> read_queues(http::Result const& result);
