@@ -80,18 +80,8 @@ void Run::lock()
 
 void Run::record(char const* step, std::string const& subject, std::function<void()> const& work)
 {
-    auto const write = [&](char const* state, std::string const& end) {
-        m_journal.write({.node = {}, .to = step, .reason = subject + end, .state = state}, m_source.clock.wall());
-    };
     m_source.stop.throw_if_requested();
-    write("begun", "");
-    try {
-        work();
-    } catch (base::Error const& error) {
-        write("failed", fmt::format(" failed: {}", error.what()));
-        throw;
-    }
-    write("done", " done");
+    m_journal.record(step, subject, m_source.clock, work);
 }
 
 void Run::finish()

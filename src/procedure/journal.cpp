@@ -1,5 +1,6 @@
 #include "procedure/journal.hpp"
 
+#include "base/error.hpp"
 #include "base/json.hpp"
 #include "base/units.hpp"
 
@@ -37,6 +38,22 @@ void Journal::write(Line const& line, Wall now) const
     add("reason", line.reason);
     add("state", line.state);
     m_history.append(base::json_text(json));
+}
+
+void Journal::record(std::string const& step, std::string const& subject, base::Clock const& clock,
+                     std::function<void()> const& work) const
+{
+    auto const write_state = [&](char const* state, std::string const& end) {
+        write({.node = {}, .to = step, .reason = subject + end, .state = state}, clock.wall());
+    };
+    write_state("begun", "");
+    try {
+        work();
+    } catch (base::Error const& error) {
+        write_state("failed", std::string(" failed: ") + error.what());
+        throw;
+    }
+    write_state("done", " done");
 }
 
 void Journal::read(std::function<void(Line const&, Wall time)> const& take) const

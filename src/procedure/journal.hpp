@@ -1,5 +1,6 @@
 #pragma once
 
+#include "base/clock.hpp"
 #include "base/event_log.hpp"
 
 #include <chrono>
@@ -25,6 +26,9 @@ public:
     };
     /// Throws Error(unavailable) when it cannot be written.
     void write(Line const& line, Wall now) const;
+    /// Runs `work` between a line "begun" and a line "done", or "failed" if it throws Error, which is passed on.
+    void record(std::string const& step, std::string const& subject, base::Clock const& clock,
+                std::function<void()> const& work) const;
     /// The lines of this cluster and event, the oldest first.
     void read(std::function<void(Line const&, Wall time)> const& take) const;
     /// Whether a step was begun, and no work has come to a good end since. With a `node`, other nodes do not count.

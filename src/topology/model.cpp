@@ -172,6 +172,7 @@ std::pair<std::vector<Binding const*>, bool> Model::matches(Exchange const& exch
 Route Model::route(Message const& message) const
 {
     Route result;
+    std::set<std::string> visited; // exchanges
     for (std::vector<std::string> open{message.exchange}; !open.empty();) {
         auto const name = std::move(open.back());
         open.pop_back();
@@ -182,10 +183,7 @@ Route Model::route(Message const& message) const
             continue;
         }
         auto const* const current = exchange(name);
-        if (current == nullptr) {
-            result.missing.insert(name);
-        }
-        if (current == nullptr || !result.exchanges.insert(name).second) {
+        if (current == nullptr || !visited.insert(name).second) {
             continue;
         }
         auto const [matching, sure] = matches(*current, message);

@@ -21,8 +21,6 @@ struct Message {
 /// Where a message goes. Where its key or headers are open, or an exchange's type is not known: where it can go.
 struct Route {
     std::set<std::string> queues{};
-    std::set<std::string> exchanges{}; ///< that it passes, the first one included
-    std::set<std::string> missing{};   ///< exchanges on its way that do not exist
 
     bool operator==(Route const&) const = default;
 };

@@ -22,11 +22,6 @@ Count least_of(Count a, Count b)
     return a && b ? std::min(a, b) : a ? a : b;
 }
 
-std::uint64_t rest_of(std::uint64_t all, std::uint64_t used)
-{
-    return all - std::min(all, used);
-}
-
 } // namespace
 
 void Move::Run::run(MoveProgress const& progress)

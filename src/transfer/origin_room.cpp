@@ -1,8 +1,9 @@
 #include "transfer/origin_room.hpp"
 
+#include "transfer/room.hpp"
+
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <utility>
 
 namespace rmqha::transfer {
@@ -26,7 +27,7 @@ OriginRoom::Room& OriginRoom::room_of(topology::Model const& model, std::string 
     }
     auto const rest = [](std::int64_t limit, std::optional<std::uint64_t> used) {
         auto const all = static_cast<std::uint64_t>(limit);
-        return all - std::min(all, used.value_or(all));
+        return rest_of(all, used.value_or(all));
     };
     if (behavior.max_length && !topology::is_accepted("max-length", m_accepted)) {
         room.messages = rest(*behavior.max_length, m_gauges.messages(queue));

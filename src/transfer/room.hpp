@@ -5,6 +5,12 @@
 
 namespace rmqha::transfer {
 
+/// `all` less `used`, but not below 0.
+inline std::uint64_t rest_of(std::uint64_t all, std::uint64_t used)
+{
+    return all > used ? all - used : 0;
+}
+
 /// How a move deals with the length limits of its target.
 struct RoomPlan {
     std::optional<std::uint64_t> max_length{}; ///< no more is taken from the source than fits under these

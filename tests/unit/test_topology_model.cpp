@@ -87,7 +87,7 @@ TEST_CASE("a message follows bindings, other exchanges and alternate exchanges",
     CHECK(model.route({"work", "loop"}).queues.empty());
     CHECK(model.route({"work"}).queues == Names{"orders", "unrouted"});
     CHECK(model.route({"", "retry"}).queues == Names{"retry"});
-    CHECK(model.route({"gone", "key"}).missing == Names{"gone"});
+    CHECK(model.route({"gone", "key"}).queues.empty());
     CHECK(model.route({"amq.headers", "", topology::Arguments{{"a", "1"}, {"b", "2"}}}).queues == Names{"retry"});
     CHECK(model.route({"amq.headers", "", topology::Arguments{{"a", "1"}}}).queues.empty());
 }
