@@ -22,6 +22,18 @@ Count least_of(Count a, Count b)
     return a && b ? std::min(a, b) : a ? a : b;
 }
 
+/// Throws Error(no) if the queue is gone. Any other failure is dropped, so that it does not hide the original error.
+void throw_if_deleted(Control& control, std::string const& queue, std::string const& vhost)
+{
+    try {
+        control.queue_state(queue, vhost);
+    } catch (base::Error const& error) {
+        if (error.code() == base::ExitCode::no) {
+            throw;
+        }
+    }
+}
+
 } // namespace
 
 void Move::Run::run(MoveProgress const& progress)
@@ -35,12 +47,11 @@ void Move::Run::run(MoveProgress const& progress)
         }
     } catch (base::Error const& error) {
         clean_up();
-        auto const* const failure = dynamic_cast<amqp::Failure const*>(&error);
-        auto const cause = failure != nullptr ? failure->cause() : amqp::Cause::other;
-        if (cause == amqp::Cause::no_queue || cause == amqp::Cause::no_exchange) {
-            m_source_control.queue_state(m_order.from, m_source.vhost); // says so if it was deleted
+        // The broker's refusals arrive here with these codes, also that of a queue or relay that no longer exists.
+        if (error.code() == base::ExitCode::data || error.code() == base::ExitCode::partial) {
+            throw_if_deleted(m_source_control, m_order.from, m_source.vhost);
             if (m_target) {
-                m_target_control.queue_state(m_order.to, m_target->vhost);
+                throw_if_deleted(m_target_control, m_order.to, m_target->vhost);
             }
         }
         throw;
