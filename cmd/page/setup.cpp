@@ -1,13 +1,13 @@
 #include "cmd/page/setup.hpp"
 
 #include "cmd/cli/differences.hpp"
-#include "setup/form.hpp"
 
 #include "base/json.hpp"
 #include "base/units.hpp"
 #include "output/table.hpp"
 #include "output/text.hpp"
 #include "policy/requests.hpp"
+#include "setup/form.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -109,7 +109,7 @@ std::string obstacles_text(setup::Plan const& plan, bool color)
 {
     std::string text;
     for (auto const& obstacle : plan.obstacles) {
-        text += output::styled("cannot", output::Style::warning, color) + " " +
+        text += output::styled("skip", output::Style::warning, color) + "   " +
                 output::escaped(fmt::format("{}: {}", obstacle.object, obstacle.reason)) + "\n       " +
                 output::escaped(obstacle.way) + "\n";
     }

@@ -38,11 +38,6 @@ void answer_plan(Context& context, setup::SetupComparison const& compared, std::
     }
     answer_notes(console, notes);
     console.answer(setup_page(compared, objections, console.layout()));
-    if (auto const left = compared.plan.not_in_files.size() + compared.policies_not_in_files; left > 0) {
-        console.note(
-            fmt::format("{} object{} not in the file; --prune deletes those in its vhosts, --prune-cluster all", left,
-                        left == 1 ? " is" : "s are"));
-    }
 }
 
 void answer_done(Context& context, setup::SetupComparison const& compared, std::vector<setup::Refusal> const& refusals,

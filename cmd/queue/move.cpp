@@ -2,6 +2,7 @@
 #include "cmd/cli/options.hpp"
 #include "cmd/queue/commands.hpp"
 #include "cmd/queue/move_page.hpp"
+
 #include "session/identity.hpp"
 #include "session/other_session.hpp"
 
@@ -71,7 +72,9 @@ base::ExitCode run(Context& context, MoveOptions const& options)
     auto& console = context.console;
     auto const obstacles = move.obstacles();
     if (context.dry_run() || !obstacles.empty()) {
-        console.answer(preview_text(move, {.format = context.format(), .layout = console.layout()}));
+        if (context.dry_run() || !context.wants_table() || obstacles.size() > 1) { // else the error says it all
+            console.answer(preview_text(move, {.format = context.format(), .layout = console.layout()}));
+        }
         topology::refuse(obstacles);
         return base::ExitCode::ok;
     }

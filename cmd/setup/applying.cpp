@@ -2,11 +2,11 @@
 
 #include "cmd/page/setup.hpp"
 #include "cmd/page/setup_answer.hpp"
-#include "setup/pending.hpp"
 
 #include "base/units.hpp"
 #include "policy/losses.hpp"
 #include "policy/requests.hpp"
+#include "setup/pending.hpp"
 
 #include <fmt/format.h>
 
@@ -23,8 +23,8 @@ std::vector<topology::Difference> objections_of(SetupRun const& run, Accepted co
     return topology::unaccepted(run.compared.consequences.objections, topology::Impact::change, accepted.keys());
 }
 
-/// "delete vhost "a" (12 messages, 1 connection), queue "b" in vhost "/" (...) and 30 more"; empty when nothing goes.
-/// What holds messages comes first, and the messages of the rest are added up.
+/// "delete vhost "a" (12 messages, 1 connection), queue "b" in vhost "/" (...) and 30 other objects"; empty when
+/// nothing goes. What holds messages comes first, and the messages of the rest are added up.
 std::string deletions_text(setup::SetupComparison const& compared)
 {
     constexpr std::size_t k_most = 5;
@@ -60,7 +60,7 @@ std::string deletions_text(setup::SetupComparison const& compared)
         }
     }
     auto text = count == 0 ? "" : fmt::format("delete {}", fmt::join(names, ", "));
-    text += count > k_most ? fmt::format(" and {} more", count - k_most) : "";
+    text += count > k_most ? " and " + base::counted(count - k_most, "other object") : "";
     if (more_unknown || more_messages > 0) {
         text +=
             fmt::format(" ({})", more_unknown ? "unknown number of messages" : base::counted(more_messages, "message"));
@@ -79,6 +79,22 @@ std::string question_of(setup::SetupComparison const& compared)
     return fmt::format("{}", fmt::join(parts, " and "));
 }
 
+/// Notes how many objects the cluster has besides those of the files, and which option would delete them.
+void note_unlisted(Context& context, SetupRun const& run)
+{
+    auto const count = run.compared.plan.not_in_files.size() + run.compared.policies_not_in_files;
+    if (count == 0 || !context.wants_table()) {
+        return;
+    }
+    auto const* const rest = run.is_restore ? "backup, and will be kept"
+                             : run.options.prune
+                                 ? "file; deleting vhosts, users and global parameters requires "
+                                   "--prune-cluster"
+                                 : "file; --prune deletes those in its vhosts, --prune-cluster deletes all";
+    context.console.note(
+        fmt::format("{} {} not in the {}", base::counted(count, "object"), count == 1 ? "is" : "are", rest));
+}
+
 } // namespace
 
 SetupRun begin_run(Context& context, session::Management& api, setup::PlanOptions options)
@@ -94,6 +110,7 @@ ExitCode show_run(Context& context, SetupRun const& run, Accepted const& accepte
 {
     auto const objections = objections_of(run, accepted);
     answer_plan(context, run.compared, run.notes, objections);
+    note_unlisted(context, run);
     return run.compared.plan.obstacles.empty() && objections.empty() ? ExitCode::ok : ExitCode::partial;
 }
 

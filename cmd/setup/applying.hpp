@@ -2,6 +2,7 @@
 
 #include "cmd/cli/command.hpp"
 #include "cmd/cli/differences.hpp"
+
 #include "setup/comparison.hpp"
 
 #include <string>
@@ -15,6 +16,7 @@ struct SetupRun {
     setup::PlanOptions options;
     setup::SetupComparison compared{};
     std::vector<std::string> notes{};
+    bool is_restore = false; ///< which has no --prune
 };
 
 /// Reads the cluster, and who is logged in.

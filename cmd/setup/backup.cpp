@@ -1,12 +1,12 @@
 #include "cmd/cli/options.hpp"
 #include "cmd/setup/applying.hpp"
 #include "cmd/setup/commands.hpp"
-#include "setup/backups.hpp"
-#include "setup/export.hpp"
-#include "setup/translate.hpp"
 
 #include "base/file.hpp"
 #include "base/units.hpp"
+#include "setup/backups.hpp"
+#include "setup/export.hpp"
+#include "setup/translate.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -129,6 +129,7 @@ ExitCode restore(Context& context, RestoreOptions const& options)
 {
     session::Management api(context, setup::k_setup_time);
     auto run = begin_run(context, api, {});
+    run.is_restore = true;
     auto const saved = read_backup(context, options, run.actual);
     setup::ClusterState restored{.setup = saved.setup, .version = run.actual.version};
     run.notes =
@@ -152,7 +153,7 @@ ExitCode restore(Context& context, RestoreOptions const& options)
 void add_setup_backup(Command setup)
 {
     auto const options = std::make_shared<BackupOptions>();
-    auto const saving = setup.add_command("backup", "Save the cluster's whole set-up, for cron");
+    auto const saving = setup.add_command("backup", "Save all of the cluster's definitions; suitable for cron");
     saving.add_text("--dir", options->folder, "DIR", "directory for the backups (default: in the state directory)");
     saving.add_number("--keep", options->keep, {.low = 1, .high = 1'000'000},
                       "delete all but the newest N backups of this cluster (default: keep all)");

@@ -4,9 +4,9 @@
 #include "cmd/page/setup_answer.hpp"
 #include "cmd/setup/commands.hpp"
 #include "cmd/setup/source.hpp"
-#include "session/other_cluster.hpp"
 
 #include "policy/requests.hpp"
+#include "session/other_cluster.hpp"
 
 #include <filesystem>
 
@@ -59,7 +59,8 @@ ExitCode diff(Context& context, DiffOptions const& options)
 void add_setup_diff(Command setup)
 {
     auto const options = std::make_shared<DiffOptions>();
-    auto const diffing = setup.add_command("diff", "Compare two set-ups: files, or clusters by their contexts");
+    auto const diffing =
+        setup.add_command("diff", "Compare the definitions of two files or clusters (named by their contexts)");
     diffing.add_text("before", options->before, "A", "file or context").required();
     diffing.add_text("after", options->after, "B", "file or context; the output shows what changed since BEFORE")
         .required();

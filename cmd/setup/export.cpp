@@ -2,10 +2,10 @@
 
 #include "cmd/cli/options.hpp"
 #include "cmd/setup/commands.hpp"
-#include "setup/state.hpp"
 
 #include "base/file.hpp"
 #include "config/document.hpp"
+#include "setup/state.hpp"
 
 #include <fmt/format.h>
 
@@ -54,10 +54,11 @@ base::ExitCode write_out(Context& context, ExportOptions const& options)
 void add_setup_export(Command setup)
 {
     auto const options = std::make_shared<ExportOptions>();
-    auto const exporting = setup.add_command("export", "Write the cluster's set-up in the format of apply");
+    auto const exporting =
+        setup.add_command("export", "Write the cluster's definitions in the format that apply reads");
     exporting.add_text("file", options->file, "FILE",
                        "file to write or replace: TOML (*.toml) or definitions (default: standard output)");
-    exporting.set_examples({{"rmqha setup export shop.toml", "keep the set-up under version control"},
+    exporting.set_examples({{"rmqha setup export shop.toml", "keep the definitions under version control"},
                             {"rmqha setup export --format json", "definitions that RabbitMQ can import"}});
     exporting.set_action(Effect::plans, write_out, options);
 }

@@ -67,7 +67,7 @@ void add_setup_plan(Command setup)
                            {"rmqha setup plan shop.toml production.toml --set size=3", "two files, and a variable"}});
     planning.set_action(Effect::reads, plan, request);
 
-    auto const applying = setup.add_command("apply", "Apply set-up files to the cluster");
+    auto const applying = setup.add_command("apply", "Apply definition files to the cluster");
     add_plan_options(applying, *request);
     applying.set_examples({{"rmqha setup apply shop.toml", "create what is missing, and change what differs"},
                            {"rmqha setup apply shop.toml --prune --dry-run", "also show what would be deleted"},

@@ -11,7 +11,7 @@ namespace rmqha::cmd {
 
 void add_setup_schema(Command setup)
 {
-    auto const schema = setup.add_command("schema", "Print the JSON schema of set-up files, for editors");
+    auto const schema = setup.add_command("schema", "Print the JSON schema of definition files, for editors");
     schema.set_examples({{"rmqha setup schema > rmqha-setup.json",
                           "then begin shop.toml with \"#:schema ./rmqha-setup.json\", as Taplo and VS Code read it"}});
     schema.set_action(Effect::reads, [](Context& context) -> ExitStatus {

@@ -6,7 +6,7 @@ namespace rmqha::cmd {
 void add_setup(Command root)
 {
     auto const setup =
-        root.add_command("setup", "Plan and apply a cluster's set-up from files: users, vhosts, queues, policies");
+        root.add_command("setup", "Plan and apply a cluster's definitions from files: users, vhosts, queues, policies");
     add_setup_plan(setup);
     add_setup_export(setup);
     add_setup_diff(setup);

@@ -1,14 +1,13 @@
 #include "setup/comparison.hpp"
 
-#include "setup/counts.hpp"
-#include "setup/password.hpp"
-#include "setup/pending.hpp"
-#include "topology/policy_change.hpp"
-
 #include "base/units.hpp"
 #include "output/console.hpp"
 #include "policy/loss_figures.hpp"
 #include "policy/requests.hpp"
+#include "setup/counts.hpp"
+#include "setup/password.hpp"
+#include "setup/pending.hpp"
+#include "topology/policy_change.hpp"
 
 #include <fmt/format.h>
 
@@ -107,9 +106,9 @@ Desired desired_of(session::Session& session, Setup const& files, ClusterState c
     set_aside_unmanaged(desired, listing);
     keep_subscriptions(desired);
     if (auto const& left = desired.unmanaged; !left.empty()) {
-        session.console.warn(fmt::format("leaving out what belongs to clients and plugins: {}{}",
-                                         title_of(left.front().id),
-                                         left.size() > 1 ? fmt::format(" and {} more", left.size() - 1) : ""));
+        session.console.warn(
+            fmt::format("leaving out what belongs to clients and plugins: {}{}", title_of(left.front().id),
+                        left.size() > 1 ? " and " + base::counted(left.size() - 1, "other object") : ""));
     }
     warn_of_untyped(session, files.untyped, actual.setup);
     return desired;

@@ -273,7 +273,7 @@ void settle_password(Wanted& wanted, EntryOptions const& options)
     }
     if (options.definitions && fields.contains("password_command")) {
         throw Error(ExitCode::data, wanted.place + ": password_command: not run from definitions exported by RabbitMQ",
-                    "RabbitMQ never writes this member. If you added it, move the user to a set-up file of your own.");
+                    "RabbitMQ never writes this member. If you added it, move the user to a file of your own.");
     }
     if (auto const file = fields.find("password_file"); file != fields.end()) {
         auto const path =

@@ -1,13 +1,12 @@
 #include "setup/export.hpp"
 
+#include "base/json.hpp"
+#include "policy/export.hpp"
+#include "policy/toml_text.hpp"
 #include "setup/backups.hpp"
 #include "setup/definitions.hpp"
 #include "setup/form.hpp"
 #include "setup/secrets.hpp"
-
-#include "base/json.hpp"
-#include "policy/export.hpp"
-#include "policy/toml_text.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -202,7 +201,7 @@ Exported to_toml(Desired const& actual)
     for (auto const& object : actual.objects) {
         lists[object.id.kind] += line_of(object, secrets);
     }
-    std::string text = "# The set-up of a RabbitMQ cluster: see rmqha-setup(1).\n";
+    std::string text = "# The definitions of a RabbitMQ cluster: see rmqha-setup(1).\n";
     for (auto const& form : forms()) {
         auto const& lines = lists[form.kind];
         text += fmt::format("\n{} = [{}{}]\n", form.list, lines.empty() ? "" : "\n", lines);

@@ -1,15 +1,14 @@
 #include "setup/plan.hpp"
 
+#include "base/encoding.hpp"
+#include "base/json.hpp"
+#include "base/spelling.hpp"
 #include "release/features.hpp"
 #include "setup/form.hpp"
 #include "setup/ownership.hpp"
 #include "setup/pruning.hpp"
 #include "setup/secrets.hpp"
 #include "setup/topologies.hpp"
-
-#include "base/encoding.hpp"
-#include "base/json.hpp"
-#include "base/spelling.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -25,7 +24,10 @@ namespace {
 class Planner {
 public:
     Planner(Desired const& desired, Desired const& actual, PlanOptions const& options)
-        : m_desired(desired), m_actual(actual), m_options(options), m_version(release::version_or_newest(options.version))
+        : m_desired(desired),
+          m_actual(actual),
+          m_options(options),
+          m_version(release::version_or_newest(options.version))
     {
     }
 
@@ -57,9 +59,10 @@ private:
             char const* release;
             char const* way;
         };
-        constexpr std::array k_settings{
-            Setting{"default_queue_type", release::Feature::vhost_default_queue_type, "\"classic\"", "3.11", "Give each queue its type instead."},
-            Setting{"protected_from_deletion", release::Feature::vhost_deletion_protection, "false", "4.0.6", "Remove it from the file."}};
+        constexpr std::array k_settings{Setting{"default_queue_type", release::Feature::vhost_default_queue_type,
+                                                "\"classic\"", "3.11", "Give each queue its type instead."},
+                                        Setting{"protected_from_deletion", release::Feature::vhost_deletion_protection,
+                                                "false", "4.0.6", "Remove it from the file."}};
         for (auto const& setting : k_settings) {
             auto const found = object.fields.find(setting.name);
             if (found == object.fields.end() || has(m_version, setting.feature)) {
@@ -84,16 +87,16 @@ private:
         }
         bool const declared = there.id.kind == Kind::exchange || there.id.kind == Kind::queue;
         if (declared && !m_options.replace) {
-            m_plan.obstacles.push_back(
-                {title_of(there.id), unchangeable(fields),
-                 there.id.kind == Kind::queue
-                     ? "To keep its messages: rmqha queue migrate, or queue move. To lose them: --replace."
-                     : "Use --replace to delete it and declare it again, with its bindings."});
+            m_plan.obstacles.push_back({title_of(there.id), unchangeable(fields),
+                                        there.id.kind == Kind::queue
+                                            ? way_to_change_queue(fields)
+                                            : "Use --replace to delete it and declare it again, with its bindings."});
             return;
         }
         bool const about_limits =
             std::ranges::all_of(fields, [](FieldChange const& field) { return field.name.starts_with("limits"); });
-        if (there.id.kind == Kind::vhost && !release::has(m_version, release::Feature::vhost_metadata_updates) && !about_limits) {
+        if (there.id.kind == Kind::vhost && !release::has(m_version, release::Feature::vhost_metadata_updates) &&
+            !about_limits) {
             m_plan.obstacles.push_back({title_of(there.id), unchangeable(fields), "This requires RabbitMQ 3.10."});
             return;
         }
@@ -112,6 +115,15 @@ private:
                                   .before = there,
                                   .after = std::move(wanted),
                                   .fields = std::move(fields)});
+    }
+
+    static std::string way_to_change_queue(std::vector<FieldChange> const& fields)
+    {
+        bool const migrates = std::ranges::any_of(fields, [](FieldChange const& field) {
+            return field.name == "type" && field.before == R"("classic")" && field.after == R"("quorum")";
+        });
+        return migrates ? "Use rmqha queue migrate to keep its messages, or --replace to delete them with the queue."
+                        : "--replace deletes the queue with its messages. To keep them, first use rmqha queue move.";
     }
 
     static std::string unchangeable(std::vector<FieldChange> const& fields)

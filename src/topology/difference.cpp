@@ -242,9 +242,10 @@ std::string risk_text(std::vector<Difference> const& differences)
             objects.emplace(one.vhost, one.object);
         }
     }
-    return objects.empty() ? ""
-                           : fmt::format("risk losing messages of {}{}", title_of(objects.begin()->second),
-                                         objects.size() > 1 ? fmt::format(" and {} more", objects.size() - 1) : "");
+    return objects.empty()
+               ? ""
+               : fmt::format("risk losing messages of {}{}", title_of(objects.begin()->second),
+                             objects.size() > 1 ? " and " + base::counted(objects.size() - 1, "other object") : "");
 }
 
 void refuse(std::vector<Difference> const& obstacles)
@@ -259,7 +260,9 @@ void refuse(std::vector<Difference> const& obstacles)
     auto const& first = *std::ranges::max_element(obstacles, {}, &Difference::impact);
     throw base::Error(base::ExitCode::no,
                       fmt::format("{}: {}{}", title_of(first.object), first.text,
-                                  obstacles.size() == 1 ? "" : fmt::format(" (and {} more)", obstacles.size() - 1)),
+                                  obstacles.size() == 1 ? ""
+                                                        : fmt::format(" (and {})", base::counted(obstacles.size() - 1,
+                                                                                                 "other objection"))),
                       fmt::format("Nothing was changed. {}{}To go ahead anyway, add --accept {}.", first.remedy,
                                   first.remedy.empty() ? "" : " ", fmt::join(keys, " --accept ")));
 }

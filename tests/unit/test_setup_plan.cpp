@@ -4,7 +4,6 @@
 #include "setup/plugins.hpp"
 #include "setup/refusal.hpp"
 #include "setup/steps.hpp"
-
 #include "support/catch.hpp"
 #include "support/setup_samples.hpp"
 
@@ -75,6 +74,10 @@ TEST_CASE("what cannot be changed is an obstacle, or replaced with its bindings"
     CHECK(stuck.obstacles.front().object == "queue \"q\" in vhost \"/\"");
     CHECK(stuck.obstacles.front().reason == "cannot be changed: type \"classic\" -> \"quorum\"");
     CHECK_THAT(stuck.obstacles.front().way, Catch::Contains("--replace"));
+    CHECK_THAT(stuck.obstacles.front().way, Catch::Contains("queue migrate"));
+    auto const limited =
+        plan("vhosts = [\"/\"]\nqueues = [{ name = \"q\", arguments = { x-max-length = 77 } }]", k_shop);
+    CHECK_THAT(limited.obstacles.at(0).way, Catch::Contains("queue move") && !Catch::Contains("migrate"));
     auto const replaced = plan(wanted, k_shop, {.replace = true});
     CHECK(changes_in(replaced) == std::vector<std::string>{"replace queue \"q\" in vhost \"/\""});
     REQUIRE(replaced.lost.size() == 1);
@@ -214,10 +217,10 @@ TEST_CASE("a password that is there already changes nothing", "[setup]")
     auto const hash = first.objects.front().fields.at("password_hash");
     CHECK(hash == "\"" + setup::password_hash("salt", "one") + "\"");
     CHECK(management::has_password({.name = "u",
-                               .tags = {},
-                               .password_hash = setup::password_hash("salt", "one"),
-                               .hashing = "rabbit_password_hashing_sha256"},
-                              "one") == true);
+                                    .tags = {},
+                                    .password_hash = setup::password_hash("salt", "one"),
+                                    .hashing = "rabbit_password_hashing_sha256"},
+                                   "one") == true);
     CHECK_FALSE(first.objects.front().fields.contains("plain_text_password"));
     auto again = with("one");
     setup::settle_passwords(again.objects, first.objects, [] { return std::string("othr"); });

@@ -1,6 +1,5 @@
-#include "topology/deletion.hpp"
-
 #include "support/catch.hpp"
+#include "topology/deletion.hpp"
 
 using namespace rmqha;
 
@@ -26,7 +25,7 @@ TEST_CASE("deleting a queue tells whose messages no longer arrive, and what is n
         return keys;
     };
     CHECK(topology::risk_text(differences_by_deleting(vhost, {"dead"})) ==
-          "risk losing messages of queue \"work\" and 1 more");
+          "risk losing messages of queue \"work\" and 1 other object");
     CHECK(unknown_keys("dead").empty());
     CHECK(differences_by_deleting(vhost, {"odd"}).empty()); // its argument goes with it
     CHECK(unknown_keys("shard") == std::vector<std::string>{"x-consistent-hash"});
