@@ -2,9 +2,9 @@
 
 #include "cmd/cli/options.hpp"
 #include "cmd/cli/tree.hpp"
-#include "session/management.hpp"
 
 #include "base/process.hpp"
+#include "session/management.hpp"
 
 #include <CLI/CLI.hpp>
 

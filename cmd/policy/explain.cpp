@@ -23,8 +23,7 @@ struct ExplainOptions {
 policy::PolicyQueue get_queue(session::Management& api, std::string const& vhost, std::string const& name)
 {
     auto const subject = fmt::format(R"(queue "{}" in vhost "{}")", name, vhost);
-    auto queue =
-        api.value(management::read_policy_queue(api.get(management::queue_path(vhost, name))), subject);
+    auto queue = api.value(management::read_policy_queue(api.get(management::queue_path(vhost, name))), subject);
     if (!queue) {
         throw base::Error(ExitCode::no, subject + ": no such queue",
                           "Choose the vhost with --vhost. Before RabbitMQ 4, the broker also reports a queue as "

@@ -1,15 +1,15 @@
 #include "cmd/cli/options.hpp"
 #include "cmd/queue/arguments.hpp"
 #include "cmd/queue/commands.hpp"
-#include "queues/arguments.hpp"
-#include "session/connection.hpp"
-#include "session/management.hpp"
 
 #include "base/json.hpp"
 #include "base/units.hpp"
 #include "output/table.hpp"
 #include "policy/key.hpp"
 #include "policy/pitfalls.hpp"
+#include "queues/arguments.hpp"
+#include "session/connection.hpp"
+#include "session/management.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>

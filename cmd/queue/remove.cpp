@@ -1,17 +1,17 @@
 #include "cmd/cli/differences.hpp"
 #include "cmd/cli/options.hpp"
 #include "cmd/queue/commands.hpp"
-#include "queues/counter.hpp"
-#include "queues/removal.hpp"
-#include "session/management.hpp"
-#include "topology/collect.hpp"
-#include "topology/deletion.hpp"
 
 #include "base/stop.hpp"
 #include "base/units.hpp"
 #include "output/json.hpp"
 #include "output/or_null.hpp"
 #include "output/table.hpp"
+#include "queues/counter.hpp"
+#include "queues/removal.hpp"
+#include "session/management.hpp"
+#include "topology/collect.hpp"
+#include "topology/deletion.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>

@@ -1,11 +1,5 @@
 #include "migration/broker_vhost.hpp"
 
-#include "migration/arguments.hpp"
-#include "session/connection.hpp"
-#include "topology/binding_arguments.hpp"
-#include "topology/collect.hpp"
-#include "transfer/router.hpp"
-
 #include "amqp/channel.hpp"
 #include "amqp/failure.hpp"
 #include "base/encoding.hpp"
@@ -13,8 +7,13 @@
 #include "base/units.hpp"
 #include "management/request.hpp"
 #include "messaging/envelope_value.hpp"
+#include "migration/arguments.hpp"
 #include "output/console.hpp"
 #include "policy/requests.hpp"
+#include "session/connection.hpp"
+#include "topology/binding_arguments.hpp"
+#include "topology/collect.hpp"
+#include "transfer/router.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -178,9 +177,8 @@ void BrokerVhost::wait_until_unused(std::string const& queue)
         }
         auto const held = base::counted(now.held, "unacknowledged message");
         if (waited >= k_acknowledgement_time) {
-            auto const holders =
-                read_holders(m_api.get(fmt::format("/api/vhosts/{}/channels?columns=name,user,messages_unacknowledged",
-                                                   base::percent_encoded(m_vhost))));
+            auto const holders = read_holders(m_api.get(fmt::format(
+                "/api/vhosts/{}/channels?columns=name,user,messages_unacknowledged", base::percent_encoded(m_vhost))));
             throw base::Error(
                 base::ExitCode::no, fmt::format("{} has {}", queue_title(queue), held),
                 fmt::format("They would be lost with the queue. {}Run the same command again when they are "

@@ -1,12 +1,11 @@
 #include "migration/run.hpp"
 
-#include "migration/broker_vhost.hpp"
-#include "migration/in_place.hpp"
-#include "procedure/lock.hpp"
-
 #include "base/stop.hpp"
 #include "base/units.hpp"
+#include "migration/broker_vhost.hpp"
+#include "migration/in_place.hpp"
 #include "output/console.hpp"
+#include "procedure/lock.hpp"
 
 #include <fmt/format.h>
 

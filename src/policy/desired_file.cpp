@@ -1,8 +1,8 @@
 #include "base/error.hpp"
 #include "base/json.hpp"
 #include "base/shell.hpp"
-#include "policy/desired.hpp"
 #include "config/document.hpp"
+#include "policy/desired.hpp"
 #include "policy/members.hpp"
 
 #include <fmt/format.h>

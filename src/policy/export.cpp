@@ -97,7 +97,7 @@ ordered_json to_definitions(Exported exported)
 std::string to_file(std::string const& path, Exported exported)
 {
     return config::is_toml(path) ? to_toml(std::move(exported))
-                         : base::json_text(to_definitions(std::move(exported)), 2) + "\n";
+                                 : base::json_text(to_definitions(std::move(exported)), 2) + "\n";
 }
 
 } // namespace rmqha::policy

@@ -1,11 +1,10 @@
 #include "queues/counter.hpp"
 
-#include "session/connection.hpp"
-#include "topology/collect.hpp"
-
 #include "amqp/failure.hpp"
 #include "management/request.hpp"
 #include "output/console.hpp"
+#include "session/connection.hpp"
+#include "topology/collect.hpp"
 
 #include <algorithm>
 

@@ -1,9 +1,8 @@
 #pragma once
 
-#include "session/management.hpp"
-
 #include "client/connector.hpp"
 #include "health/snapshot.hpp"
+#include "session/management.hpp"
 
 #include <optional>
 

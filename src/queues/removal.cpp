@@ -1,10 +1,9 @@
 #include "queues/removal.hpp"
 
-#include "queues/counter.hpp"
-
 #include "base/units.hpp"
 #include "health/snapshots.hpp"
 #include "health/unreached.hpp"
+#include "queues/counter.hpp"
 
 #include <fmt/format.h>
 
@@ -44,8 +43,7 @@ View read_removable(session::Session& session)
     if (!snapshot.queues && !nodes_known) {
         session::Management api(session, k_remove_time);
         snapshot.queues.emplace();
-        for (auto& queue :
-             api.get(management::path::k_queue_counts, management::read_queues, "queues")) {
+        for (auto& queue : api.get(management::path::k_queue_counts, management::read_queues, "queues")) {
             snapshot.queues->push_back({std::move(queue)});
         }
     }
@@ -115,7 +113,8 @@ RemovalOutcome remove_queue(session::Management& api, management::Queue const& q
             .code = problem->kind == Kind::permission ? base::ExitCode::denied : base::ExitCode::data};
 }
 
-RemovalOutcome remove_agreed(session::Management& api, Recount const& count_again, Listed const& agreed, Removal removal)
+RemovalOutcome remove_agreed(session::Management& api, Recount const& count_again, Listed const& agreed,
+                             Removal removal)
 {
     auto const most = removal.doomed(agreed.queue);
     if (!most || agreed.has("QUEUE-DOWN")) {

@@ -1,8 +1,7 @@
 #pragma once
 
-#include "queues/view.hpp"
-
 #include "base/error.hpp"
+#include "queues/view.hpp"
 
 #include <functional>
 #include <string>

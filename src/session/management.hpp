@@ -1,12 +1,11 @@
 #pragma once
 
-#include "session/session.hpp"
-
 #include "base/clock.hpp"
 #include "base/error.hpp"
 #include "base/stop.hpp"
 #include "management/answer.hpp"
 #include "management/client.hpp"
+#include "session/session.hpp"
 
 #include <memory>
 #include <string>
@@ -60,10 +59,9 @@ public:
 
 private:
     Management(Session& session, config::Settings const& settings, base::Credentials const& credentials,
-               base::TimePoint deadline, std::unique_ptr<base::Stop const> never,
-               http::Transport* transport = nullptr);
+               base::TimePoint deadline, std::unique_ptr<base::Stop const> never, http::Transport* transport = nullptr);
 
-    std::unique_ptr<base::Stop const> m_never; ///< null: the session's stop counts
+    std::unique_ptr<base::Stop const> m_never;    ///< null: the session's stop counts
     std::unique_ptr<http::Transport> m_transport; ///< null: the caller has one
     base::TimePoint m_deadline;
     base::Clock const& m_clock;

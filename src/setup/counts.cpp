@@ -1,7 +1,6 @@
 #include "setup/counts.hpp"
 
 #include "setup/state.hpp"
-
 #include "topology/collect.hpp"
 
 #include <algorithm>

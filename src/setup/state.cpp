@@ -1,17 +1,16 @@
 #include "setup/state.hpp"
 
-#include "release/features.hpp"
-#include "setup/binding_types.hpp"
-#include "setup/ownership.hpp"
-#include "setup/topologies.hpp"
-#include "topology/collect.hpp"
-
 #include "base/encoding.hpp"
 #include "base/json.hpp"
 #include "management/fields.hpp"
 #include "management/problem.hpp"
 #include "output/console.hpp"
 #include "policy/requests.hpp"
+#include "release/features.hpp"
+#include "setup/binding_types.hpp"
+#include "setup/ownership.hpp"
+#include "setup/topologies.hpp"
+#include "topology/collect.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>

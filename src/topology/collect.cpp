@@ -1,13 +1,12 @@
 #include "topology/collect.hpp"
 
-#include "session/management.hpp"
-
 #include "base/encoding.hpp"
 #include "base/json.hpp"
 #include "management/fields.hpp"
 #include "management/problem.hpp"
 #include "management/request.hpp"
 #include "policy/requests.hpp"
+#include "session/management.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -139,8 +138,7 @@ Topology get_topology(session::Management& api, std::string const& vhost)
 
 std::optional<Queue> get_queue(session::Management& api, std::string const& vhost, std::string const& name)
 {
-    auto const object =
-        queue_object(api, management::queue_path(vhost, name) + "?disable_stats=true", name);
+    auto const object = queue_object(api, management::queue_path(vhost, name) + "?disable_stats=true", name);
     return object.is_null() ? std::nullopt : std::optional(queue_in(object));
 }
 

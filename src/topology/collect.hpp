@@ -1,9 +1,8 @@
 #pragma once
 
+#include "management/answer.hpp"
 #include "topology/message_count.hpp"
 #include "topology/topology.hpp"
-
-#include "management/answer.hpp"
 
 #include <map>
 #include <optional>

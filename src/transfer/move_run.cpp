@@ -1,10 +1,9 @@
 #include "transfer/move_run.hpp"
 
+#include "output/console.hpp"
 #include "session/connection.hpp"
 #include "session/other_session.hpp"
 #include "transfer/check.hpp"
-
-#include "output/console.hpp"
 
 #include <fmt/format.h>
 

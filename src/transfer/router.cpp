@@ -1,8 +1,7 @@
 #include "transfer/router.hpp"
 
-#include "topology/model.hpp"
-
 #include "base/digest.hpp"
+#include "topology/model.hpp"
 
 #include <fmt/format.h>
 

@@ -1,6 +1,5 @@
 #include "amqp/failure.hpp"
 #include "management/problem.hpp"
-
 #include "support/catch.hpp"
 
 using namespace rmqha;

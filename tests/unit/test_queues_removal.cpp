@@ -1,5 +1,4 @@
 #include "queues/removal.hpp"
-
 #include "support/catch.hpp"
 #include "support/error_of.hpp"
 #include "support/fake_management.hpp"
@@ -117,7 +116,8 @@ TEST_CASE("without AMQP, a recount is current for a classic queue and not for a 
     test::ScriptedServer const server([](test::Peer& peer) {
         peer.read_until("\r\n\r\n");
         std::string const body = R"({"name":"q","messages":9,"messages_ready":7,"messages_unacknowledged":2})";
-        peer.send(fmt::format("HTTP/1.1 200 OK\r\nConnection: close\r\nContent-Length: {}\r\n\r\n{}", body.size(), body));
+        peer.send(
+            fmt::format("HTTP/1.1 200 OK\r\nConnection: close\r\nContent-Length: {}\r\n\r\n{}", body.size(), body));
     });
     test::FakeContext context(
         {{.host = "127.0.0.1", .port = test::refusing_port(), .management_port = server.port(), .name = {}}});

@@ -1,5 +1,4 @@
 #include "session/management.hpp"
-
 #include "support/catch.hpp"
 #include "support/error_of.hpp"
 #include "support/fake_management.hpp"

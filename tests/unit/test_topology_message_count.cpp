@@ -1,8 +1,7 @@
-#include "topology/message_count.hpp"
-
 #include "setup/counts.hpp"
 #include "support/catch.hpp"
 #include "support/fake_management.hpp"
+#include "topology/message_count.hpp"
 
 using namespace rmqha;
 

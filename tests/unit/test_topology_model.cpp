@@ -1,7 +1,6 @@
-#include "topology/difference.hpp"
-
 #include "base/error.hpp"
 #include "support/catch.hpp"
+#include "topology/difference.hpp"
 
 #include <fmt/format.h>
 
