@@ -196,7 +196,7 @@ void add_policy_apply(Command policy)
     add_file_options(applying, options->file);
     applying.add_flag("--wait", options->wait, "wait until the broker reports the new policies for all changed queues");
     applying.add_text("--rollback", options->rollback, "FILE",
-                      "file for the previous policies (default: in the state folder; its name is printed)");
+                      "file for the previous policies (default: in the state directory; its name is printed)");
     applying.set_examples(
         {{"rmqha policy apply policies.toml --wait", "change only what differs"},
          {"rmqha policy apply policies.toml --prune --yes", "make the vhosts match the file exactly"}});

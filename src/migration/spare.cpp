@@ -1,10 +1,9 @@
 #include "migration/spare.hpp"
 
-#include "migration/arguments.hpp"
-#include "migration/policies.hpp"
-
 #include "base/error.hpp"
 #include "base/json.hpp"
+#include "migration/arguments.hpp"
+#include "migration/policies.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -23,7 +22,8 @@ topology::Arguments noted_arguments(topology::Queue const& spare, char const* ke
     auto const json =
         base::parsed_json<nlohmann::json>(found == spare.arguments.end() ? "" : topology::string_in(found->second));
     if (!json.is_object()) {
-        throw base::Error(base::ExitCode::data, fmt::format("queue \"{}\" was not made by this command", spare.name),
+        throw base::Error(base::ExitCode::data,
+                          fmt::format("queue \"{}\" was not declared by this command", spare.name),
                           "Move its messages with `rmqha queue move`, delete it, and run the command again.");
     }
     topology::Arguments arguments;

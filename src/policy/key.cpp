@@ -124,7 +124,7 @@ std::string wanted(Key const& key)
     case ValueKind::age:
         return "a number with a unit (Y, M, D, h, m or s), such as 7D";
     case ValueKind::params:
-        return "a number of copies or a list of node names";
+        return "a number of replicas or a list of node names";
     case ValueKind::word:
         break;
     }
@@ -183,7 +183,7 @@ void add_mirroring_problems(management::PolicyDefinition const& definition, std:
     if (mode == "\"all\"" && has("ha-params")) {
         problems.emplace_back("ha-params: not allowed with ha-mode all");
     } else if (mode == "\"exactly\"" && !params.is_number_integer()) {
-        problems.emplace_back("ha-params: ha-mode exactly requires a number of copies");
+        problems.emplace_back("ha-params: ha-mode exactly requires a number of replicas");
     } else if (mode == "\"nodes\"" && !is_node_list(params)) {
         problems.emplace_back("ha-params: ha-mode nodes requires a list of node names");
     }

@@ -37,7 +37,8 @@ management::PolicyDefinition definition_of(Mirroring const& mirroring)
         throw base::Error(base::ExitCode::usage, message, hint);
     };
     if (mirroring.mode == "exactly" && !mirroring.params) {
-        refuse("--mode exactly: missing number of copies", "Give it with --params, including the leader: --params 2.");
+        refuse("--mode exactly: missing number of replicas",
+               "Give it with --params, including the leader: --params 2.");
     }
     if (mirroring.mode != "exactly" && mirroring.params) {
         refuse("--params: requires --mode exactly", "");

@@ -99,7 +99,7 @@ private:
                              (refused(id.names.at(0)) || (id.names.at(1) == "exchange" && refused(id.names.at(2))));
         if (lacking) {
             m_plan.obstacles.push_back(
-                {title_of(id), "its exchange cannot be made", "Run the same command again later."});
+                {title_of(id), "its exchange cannot be declared", "Run the same command again later."});
         }
         return lacking;
     }

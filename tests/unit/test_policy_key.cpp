@@ -63,7 +63,7 @@ TEST_CASE("a definition is checked as a whole")
     CHECK(problems_of({{"of-a-plugin", "1"}}, {.allow_unknown = true}).empty());
     CHECK(check({{"ha-sync-mode", "\"manual\""}}) == Problems{"ha-sync-mode: requires ha-mode"});
     CHECK(check({{"ha-mode", "\"all\""}, {"ha-params", "2"}}) == Problems{"ha-params: not allowed with ha-mode all"});
-    CHECK(check({{"ha-mode", "\"exactly\""}}) == Problems{"ha-params: ha-mode exactly requires a number of copies"});
+    CHECK(check({{"ha-mode", "\"exactly\""}}) == Problems{"ha-params: ha-mode exactly requires a number of replicas"});
     CHECK(check({{"ha-mode", "\"nodes\""}, {"ha-params", "2"}}) ==
           Problems{"ha-params: ha-mode nodes requires a list of node names"});
     CHECK(check({{"ha-mode", "\"nodes\""}, {"ha-params", "[\"rabbit@a\"]"}}).empty());
