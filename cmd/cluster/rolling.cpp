@@ -5,9 +5,6 @@
 #include "cmd/cluster/rolling_page.hpp"
 #include "cmd/cluster/script.hpp"
 #include "cmd/cluster/upgrade_question.hpp"
-#include "maintenance/rolling_procedure.hpp"
-#include "runner/tool.hpp"
-#include "session/connection.hpp"
 
 #include "base/error.hpp"
 #include "base/process.hpp"
@@ -15,7 +12,11 @@
 #include "base/units.hpp"
 #include "health/snapshots.hpp"
 #include "health/unreached.hpp"
+#include "maintenance/rolling_procedure.hpp"
 #include "output/text.hpp"
+#include "queues/rebalance.hpp"
+#include "runner/tool.hpp"
+#include "session/connection.hpp"
 
 #include <fmt/format.h>
 
@@ -116,16 +117,13 @@ void run_hook(Context& context, RollingOptions const& options, std::string const
     }
 }
 
-/// Returns why leaders were not spread. A mirror that is not synchronised would lose messages as the leader.
+/// Returns why leaders were not rebalanced.
 std::string rebalance_leaders(Context& context, BrokerAccess& access)
 {
     try {
         auto const snapshot = access.brokers().ask().snapshot;
-        bool const synchronised = snapshot.queues && std::ranges::all_of(*snapshot.queues, [](auto const& queue) {
-                                      return health::unsynchronised_mirrors(queue).empty();
-                                  });
         runner::run_well(access.runner(), access.names().front(),
-                         {.argv = {"rabbitmq-queues", "rebalance", synchronised ? "all" : "quorum"},
+                         {.argv = queues::rebalance_command(snapshot),
                           .input = {},
                           .deadline = context.clock.now() + k_balance_time},
                          context.stop);

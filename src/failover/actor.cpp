@@ -1,5 +1,6 @@
 #include "failover/actor.hpp"
 
+#include "queues/rebalance.hpp"
 #include "session/management.hpp"
 
 #include "amqp/failure.hpp"
@@ -293,9 +294,7 @@ void Actor::rebalance()
 {
     try {
         session::Management api(m_session, m_session.clock.now() + k_rebalance_time);
-        api.value(
-            management::read_written(api.write({.method = "POST", .path = "/api/rebalance/queues", .body = "{}"})),
-            "rebalance");
+        queues::rebalance(api);
         auto const now = m_session.clock.wall();
         tell({.at = now,
               .kind = "rebalanced",

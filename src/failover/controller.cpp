@@ -2,6 +2,7 @@
 
 #include "base/units.hpp"
 #include "health/findings.hpp"
+#include "queues/rebalance.hpp"
 
 #include <fmt/format.h>
 
@@ -39,14 +40,6 @@ std::optional<bool> replicas_current(std::string const& node, health::Snapshot c
         return (!member || (queue.online && has(*queue.online, node))) &&
                (!mirror || has(queue.synchronised_mirrors, node));
     });
-}
-
-bool mirrors_synchronised(health::Snapshot const& snapshot)
-{
-    return snapshot.queues && snapshot.hidden_vhosts.empty() &&
-           std::ranges::all_of(*snapshot.queues, [](health::Queue const& queue) {
-               return health::unsynchronised_mirrors(queue).empty();
-           });
 }
 
 Controller::Controller(ControllerOptions const& options, Ledger& ledger, Acts acts, std::vector<Watched> const& before)
@@ -234,7 +227,8 @@ void Controller::carry_out(Watched const& node, Stage from, std::chrono::system_
 void Controller::spread_leaders(health::Snapshot const& snapshot)
 {
     m_spreading_since = m_spreading_since.value_or(snapshot.taken);
-    if (mirrors_synchronised(snapshot)) {
+    auto const verdict = queues::may_rebalance(snapshot);
+    if (verdict) {
         m_acts.rebalance();
     } else if (snapshot.taken - *m_spreading_since < m_options.catch_up) {
         return;
@@ -244,8 +238,7 @@ void Controller::spread_leaders(health::Snapshot const& snapshot)
                      .node = {},
                      .from = {},
                      .to = "trouble",
-                     .why = "queue leaders are not moved: not known whether all mirrors are synchronised, and an "
-                            "unsynchronised leader would lose messages",
+                     .why = "queue leaders are not moved: " + verdict.refusal,
                      .since = *m_spreading_since});
     }
     m_rebalance_due = false;

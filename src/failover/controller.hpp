@@ -113,8 +113,4 @@ private:
 /// mirrors synchronised. Nothing when the queues are not known, or not those of all vhosts. Pure.
 std::optional<bool> replicas_current(std::string const& node, health::Snapshot const& snapshot);
 
-/// Whether it is known that all mirrors of all queues are synchronised. When the broker spreads leaders it may choose
-/// any mirror, and then drops the other copies (RabbitMQ 3, rabbit_mirror_queue_misc:transfer_leadership). Pure.
-bool mirrors_synchronised(health::Snapshot const& snapshot);
-
 } // namespace rmqha::failover

@@ -99,7 +99,7 @@ Decision finish(Facts const& facts, Wanted const& wanted, Tried const& tried)
                     .node = first.name,
                     .reason = "the leaders of quorum queues moved to the remaining nodes",
                     .loss = {},
-                    // Not "all": of a mirrored queue a node that is just back may be made the leader, without messages.
+                    // Not "all", which needs queues::may_rebalance(): a recovery sees hosts, not mirrors.
                     .commands = {{first.name, Words{"rabbitmq-queues", "rebalance", "quorum"}}},
                     .finishing = true};
     }

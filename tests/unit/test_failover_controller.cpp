@@ -492,16 +492,3 @@ TEST_CASE("replicas are current when members are online and mirrors synchronised
     snapshot.queues->front().synchronised_mirrors = {"b"};
     CHECK(failover::replicas_current("b", snapshot) == true);
 }
-
-TEST_CASE("mirrors are synchronised when each is known to be, wherever it is", "[failover]")
-{
-    health::Snapshot snapshot;
-    CHECK_FALSE(failover::mirrors_synchronised(snapshot));
-    snapshot.queues = {queue({"a", "b"}, {"a"}), mirrored_queue({"b", "elsewhere"})};
-    snapshot.queues->back().synchronised_mirrors = {"b"};
-    CHECK_FALSE(failover::mirrors_synchronised(snapshot));
-    snapshot.queues->back().synchronised_mirrors.emplace_back("elsewhere");
-    CHECK(failover::mirrors_synchronised(snapshot));
-    snapshot.hidden_vhosts = {"orders"};
-    CHECK_FALSE(failover::mirrors_synchronised(snapshot));
-}

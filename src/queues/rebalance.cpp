@@ -1,0 +1,138 @@
+#include "queues/rebalance.hpp"
+
+#include "base/units.hpp"
+#include "output/console.hpp"
+#include "queues/view.hpp"
+#include "session/management.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <iterator>
+
+namespace rmqha::queues {
+namespace {
+
+constexpr auto k_rebalance_poll = std::chrono::milliseconds(500);
+constexpr auto k_leaders_timeout = std::chrono::seconds(10); ///< for one snapshot
+/// Time without a move after which the broker has finished. RabbitMQ 3.10 moves mirrored queues first, one after the
+/// other, and quorum queues last.
+constexpr auto k_leaders_settled = std::chrono::seconds(10);
+
+} // namespace
+
+RebalanceVerdict may_rebalance(health::Snapshot const& snapshot)
+{
+    if (!snapshot.queues) {
+        return {.refusal = "no node returned its queue list, so mirrors may be unsynchronised",
+                .remedy = "Check that this user can query the management API."};
+    }
+    if (!snapshot.hidden_vhosts.empty()) {
+        return {.refusal =
+                    fmt::format("this user may not see the queues of vhosts {}, so mirrors may be unsynchronised",
+                                fmt::join(snapshot.hidden_vhosts, ", ")),
+                .remedy = "Use a user with the tag administrator, or with any permission there."};
+    }
+    auto const& queues = *snapshot.queues;
+    auto const is_behind = [](health::Queue const& queue) { return !health::unsynchronised_mirrors(queue).empty(); };
+    auto const first = std::ranges::find_if(queues, is_behind);
+    if (first == queues.end()) {
+        return {};
+    }
+    auto const count = static_cast<std::size_t>(std::ranges::count_if(queues, is_behind));
+    return {.refusal = fmt::format(
+                "{} of the queues {} an unsynchronised mirror, such as {}: moving their leaders would lose messages",
+                base::format_count(count), count == 1 ? "has" : "have", health::queue_label(*first)),
+            .remedy = "Synchronise them first, in each vhost: rmqha queue sync --all"};
+}
+
+void rebalance(session::Management& api)
+{
+    api.value(management::read_written(api.write({.method = "POST", .path = "/api/rebalance/queues", .body = "{}"})),
+              "rebalance");
+}
+
+std::vector<std::string> rebalance_command(health::Snapshot const& snapshot)
+{
+    return {"rabbitmq-queues", "rebalance", may_rebalance(snapshot) ? "all" : "quorum"};
+}
+
+Rebalancer::Rebalancer(session::Session& session, base::TimePoint deadline)
+    : m_session(session), m_deadline(deadline), m_rules(health::rules_of(session.settings())), m_snapshots(session, {})
+{
+    refresh(deadline);
+}
+
+void Rebalancer::check()
+{
+    require_safe();
+    auto const before = m_leaders;
+    m_session.clock.sleep_until(m_session.clock.now() + k_rebalance_poll, m_session.stop);
+    refresh(m_deadline);
+    if (m_leaders.of_node != before.of_node) { // the broker would silently drop a second request
+        throw base::Error(base::ExitCode::unavailable,
+                          "leaders are already moving, because of another rebalance or an election",
+                          "Wait until it has finished, then try again.");
+    }
+}
+
+Leaders Rebalancer::run(base::milliseconds default_timeout)
+{
+    refresh(m_deadline); // a question may have taken long
+    require_safe();
+    session::Management api(m_session, default_timeout);
+    rebalance(api);
+    return await_settled(api.deadline());
+}
+
+void Rebalancer::refresh(base::TimePoint deadline)
+{
+    auto snapshot = m_snapshots.take(std::min(deadline, m_session.clock.now() + k_leaders_timeout));
+    m_verdict = may_rebalance(snapshot);
+    auto const view = view_of(std::move(snapshot), m_rules);
+    check_all_visible(view);
+    std::vector<health::Queue const*> queues;
+    queues.reserve(view.queues.size());
+    for (auto const& one : view.queues) {
+        queues.push_back(&one.queue);
+    }
+    auto const members = view.members.value_or(view.running);
+    m_down.clear();
+    std::ranges::set_difference(members, view.running, std::back_inserter(m_down));
+    std::set<std::string> running; // without a node that was reset, and is a cluster of its own
+    std::ranges::set_intersection(members, view.running, std::inserter(running, running.end()));
+    m_leaders = leaders_of(queues, running);
+}
+
+void Rebalancer::require_safe() const
+{
+    if (!m_verdict) {
+        throw base::Error(base::ExitCode::unavailable, m_verdict.refusal, m_verdict.remedy);
+    }
+}
+
+Leaders Rebalancer::await_settled(base::TimePoint deadline)
+{
+    auto& clock = m_session.clock;
+    auto& console = m_session.console;
+    for (auto moved = clock.now();;) {
+        clock.sleep_until(std::min(clock.now() + k_rebalance_poll, deadline), m_session.stop);
+        auto const last = m_leaders.of_node;
+        refresh(deadline);
+        if (m_leaders.of_node != last) {
+            moved = clock.now();
+        }
+        console.progress(fmt::format("{} of {} leaders still to move", m_leaders.moves(), m_leaders.total));
+        if (m_leaders.moves() == 0 || clock.now() - moved >= k_leaders_settled) {
+            console.clear_progress();
+            return m_leaders;
+        }
+        if (clock.now() >= deadline) {
+            console.clear_progress();
+            throw base::Error(base::ExitCode::timeout, "the deadline passed while leaders were still moving",
+                              "The broker continues. Check progress with `rmqha queue rebalance --dry-run`.");
+        }
+    }
+}
+
+} // namespace rmqha::queues
