@@ -4,9 +4,9 @@
 #include "cmd/cluster/commands.hpp"
 #include "cmd/cluster/members_page.hpp"
 #include "cmd/cluster/node_meant.hpp"
-#include "cmd/queue/commands.hpp"
 
 #include "health/snapshots.hpp"
+#include "queues/repairer.hpp"
 
 #include <fmt/format.h>
 
@@ -52,10 +52,11 @@ queues::View queues_of(Context& context, std::string const& peer)
 }
 
 /// Returns how many queues got no member. Until all have one, the join counts as unfinished.
-std::size_t add_replicas(Context& context, JoinOptions const& nodes, procedure::Journal const& journal)
+std::size_t add_replicas(Context& context, runner::Runner& runner, JoinOptions const& nodes,
+                         procedure::Journal const& journal)
 {
     journal.write({.node = nodes.node, .to = "replicas", .state = "begun"}, context.clock.wall());
-    auto const failed = fill_up(context, queues_of(context, nodes.to), nodes.node);
+    auto const failed = queues::add_replicas_on(context, runner, queues_of(context, nodes.to), nodes.node);
     if (failed == 0) {
         journal.write({.node = nodes.node, .to = "done", .state = "closed"}, context.clock.wall());
     }
@@ -86,7 +87,8 @@ ExitCode join_cluster(Context& context, JoinOptions const& options)
     std::optional<MembersReport::Replicas> replicas;
     auto const count_replicas = [&] { // before anything is changed
         if (!options.no_replicas && !replicas) {
-            replicas.emplace(MembersReport::Replicas{.wanted = queues_short_of(queues_of(context, peer), joiner)});
+            replicas.emplace(
+                MembersReport::Replicas{.wanted = queues::plan_replicas_on(queues_of(context, peer), joiner).size()});
         }
     };
     auto const outcome = membership::join(
@@ -118,7 +120,7 @@ ExitCode join_cluster(Context& context, JoinOptions const& options)
         count_replicas();
     }
     if (replicas && replicas->wanted > 0 && outcome.done() && !context.dry_run()) {
-        replicas->failed = add_replicas(context, {.node = joiner, .to = peer}, journal);
+        replicas->failed = add_replicas(context, *runner, {.node = joiner, .to = peer}, journal);
     }
     auto report = members_report(outcome, *runner);
     report.node = joiner;

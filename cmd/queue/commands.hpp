@@ -24,9 +24,4 @@ void add_queue_migrate(Command queue);
 /// Adds the arguments; `options` must live as long as the option tree. With an empty `all_help` there is no --all.
 void add_queue_choice(Command sub, queues::Choice& choice, std::string const& all_help);
 
-/// Quorum queues of all vhosts that have fewer than three members, and none on this node.
-std::size_t queues_short_of(queues::View const& view, std::string const& node);
-/// Gives each of them a member there, and waits until it has caught up. Returns how many failed, and shows why.
-std::size_t fill_up(Context& context, queues::View const& view, std::string const& node);
-
 } // namespace rmqha::cmd

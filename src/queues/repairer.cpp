@@ -1,0 +1,188 @@
+#include "queues/repairer.hpp"
+
+#include "base/shell.hpp"
+#include "base/stop.hpp"
+#include "base/units.hpp"
+#include "output/console.hpp"
+#include "queues/members.hpp"
+#include "queues/raft.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <optional>
+
+namespace rmqha::queues {
+namespace {
+
+constexpr base::milliseconds k_repair_time = std::chrono::minutes(10); ///< when no --deadline says otherwise
+constexpr auto k_repair_pause = std::chrono::milliseconds(500);        ///< between two polls
+
+/// Between two polls. Throws when the deadline has come.
+void pause_repair(session::Session& session, session::Management const& api, management::Queue const& queue,
+                  RepairStep const& step)
+{
+    if (session.clock.now() >= api.deadline()) {
+        throw base::Error(
+            base::ExitCode::timeout,
+            fmt::format("{}: the deadline passed before it could {}", health::queue_label(queue), step_text(step)),
+            "Run the same command again to continue, or allow more time with --deadline.");
+    }
+    session.clock.sleep_until(session.clock.now() + k_repair_pause, session.stop);
+}
+
+/// Waits until the queue's members are as the step wants them; one added is online.
+void await_step(session::Session& session, session::Management& api, management::Queue const& queue,
+                RepairStep const& step)
+{
+    bool const adding = step.kind == RepairStep::Kind::add;
+    auto const contains = [&](std::vector<std::string> const& list) {
+        return std::ranges::find(list, step.node) != list.end();
+    };
+    for (;;) {
+        auto const now = api.get(path_of(queue), management::read_queue, health::queue_label(queue));
+        if (adding ? contains(now.members) && now.online && contains(*now.online) : !contains(now.members)) {
+            return;
+        }
+        pause_repair(session, api, queue, step);
+    }
+}
+
+/// Waits until the member that the step added has a vote, and all that was committed when this began.
+void await_log(session::Session& session, session::Management& api, management::Queue const& queue,
+               RepairStep const& step)
+{
+    std::optional<std::uint64_t> goal;
+    for (;;) {
+        auto const raft = raft_of(api, queue);
+        if (!goal) {
+            goal = committed(raft);
+        }
+        if (goal && has_caught_up(raft, step.node, *goal)) {
+            return;
+        }
+        if (auto const lag = lag_of(raft, step.node)) {
+            session.console.progress(fmt::format("{}: {}: {} log entries to go", health::queue_label(queue),
+                                                 step_text(step), base::format_count(*lag)));
+        }
+        pause_repair(session, api, queue, step);
+    }
+}
+
+/// A queue that was just declared, or changed, takes no other change until all its members know.
+bool is_yet_to_settle(base::Error const& problem)
+{
+    return std::string_view(problem.what()).find("cluster_change_not_permitted") != std::string_view::npos;
+}
+
+} // namespace
+
+std::string step_text(RepairStep const& step)
+{
+    return step.kind == RepairStep::Kind::add ? "add a member on " + step.node : "remove the member on " + step.node;
+}
+
+std::vector<RepairJob> plan_repairs(session::Session& session, Choice const& choice, std::size_t target)
+{
+    auto const view = read_view(session, k_repair_time);
+    auto const& members = members_of(view);
+    std::vector<RepairJob> jobs;
+    for (auto const& one : chosen_queues(session, view, choice)) {
+        auto repair = repair_of(
+            one.queue, {.running = view.running, .members = members, .target = target, .drained = view.drained});
+        if (choice.names.empty() && one.queue.type != "quorum") {
+            continue; // all, or by pattern: those it is about
+        }
+        jobs.push_back({.listed = one, .repair = std::move(repair)});
+    }
+    return jobs;
+}
+
+std::vector<RepairJob> plan_replicas_on(View const& view, std::string const& node)
+{
+    std::vector<RepairJob> jobs;
+    auto members = members_of(view);
+    members.insert(node);
+    for (auto const& one : view.queues) {
+        RepairWorld world{.running = {node}, .members = members};
+        for (auto const& member : one.queue.members) { // no others are to get one
+            if (view.running.contains(member)) {
+                world.running.insert(member);
+            }
+        }
+        auto repair = repair_of(one.queue, world);
+        std::erase_if(repair.steps, [](RepairStep const& step) { return step.kind != RepairStep::Kind::add; });
+        if (one.queue.type == "quorum" && repair.refusal.empty() && !repair.steps.empty()) {
+            jobs.push_back({.listed = one, .repair = std::move(repair)});
+        }
+    }
+    return jobs;
+}
+
+Repairer::Repairer(session::Session& session, runner::Runner& runner)
+    : m_session(session), m_api(session, k_repair_time), m_changer(session, m_api, runner)
+{
+}
+
+bool Repairer::take_steps(RepairJob const& job)
+{
+    auto const& queue = job.listed.queue;
+    for (auto const& step : job.repair.steps) {
+        m_session.stop.throw_if_requested();
+        m_session.console.progress(fmt::format("{}: {}", health::queue_label(queue), step_text(step)));
+        bool const reports_raft = !raft_of(m_api, queue).empty(); // then also of a member that is added
+        auto problem = m_changer.take(queue, step);
+        while (problem && is_yet_to_settle(*problem)) {
+            pause_repair(m_session, m_api, queue, step);
+            problem = m_changer.take(queue, step);
+        }
+        if (problem) {
+            m_session.console.clear_progress();
+            std::string commands;
+            for (auto const& each : job.repair.steps) {
+                commands += "\n" + base::shell_line(command_of(queue, each));
+            }
+            m_session.console.error(
+                fmt::format("{}: {}", health::queue_label(queue), problem->what()),
+                "RabbitMQ before 3.13 can change members only with its own tools. Run this on one of "
+                "its nodes, and wait after each command:" +
+                    commands);
+            return false;
+        }
+        m_changed = true;
+        await_step(m_session, m_api, queue, step);
+        if (reports_raft && step.kind == RepairStep::Kind::add) {
+            await_log(m_session, m_api, queue, step);
+        }
+    }
+    m_session.console.clear_progress();
+    return true;
+}
+
+bool Repairer::apply(RepairJob const& job)
+{
+    try {
+        return take_steps(job);
+    } catch (base::Error const& error) {
+        if (error.code() == base::ExitCode::denied || m_session.clock.now() >= m_api.deadline()) {
+            throw;
+        }
+        m_api.get(management::path::k_whoami, management::read_whoami, "user"); // throws when no node answers
+        m_session.console.clear_progress();
+        m_session.console.error(error.what(), error.hint());
+        return false;
+    }
+}
+
+std::size_t add_replicas_on(session::Session& session, runner::Runner& runner, View const& view,
+                            std::string const& node)
+{
+    Repairer repairer(session, runner);
+    std::size_t failed = 0;
+    for (auto const& job : plan_replicas_on(view, node)) {
+        failed += repairer.apply(job) ? 0U : 1U;
+    }
+    return failed;
+}
+
+} // namespace rmqha::queues

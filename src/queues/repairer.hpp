@@ -1,0 +1,55 @@
+#pragma once
+
+#include "queues/choice.hpp"
+#include "queues/member_changer.hpp"
+#include "queues/repair.hpp"
+#include "queues/view.hpp"
+
+#include <string>
+#include <vector>
+
+namespace rmqha::queues {
+
+/// A queue and its planned repair.
+struct RepairJob {
+    Listed listed;
+    Repair repair;
+};
+
+/// "add a member on rabbit@b". Pure.
+std::string step_text(RepairStep const& step);
+
+/// Plans `target` members for each chosen queue; queues of other types are included only if named. Throws Error.
+std::vector<RepairJob> plan_repairs(session::Session& session, Choice const& choice, std::size_t target);
+
+/// Plans a member on `node` for the quorum queues of all vhosts that have fewer than three, and none there. The node is
+/// in the cluster, or about to join it.
+std::vector<RepairJob> plan_replicas_on(View const& view, std::string const& node);
+
+/// Applies repairs step by step, and waits until each new member has caught up. Not thread-safe.
+class Repairer {
+public:
+    /// Both must outlive it.
+    Repairer(session::Session& session, runner::Runner& runner);
+
+    /// Returns whether all steps were taken. A problem of this queue alone is reported on the console. Throws Error for
+    /// what affects other queues too: access denied, the deadline, no node reachable.
+    bool apply(RepairJob const& job);
+    /// Whether any step of any job was taken.
+    bool changed() const noexcept { return m_changed; }
+
+private:
+    /// Returns false when the remaining steps must be taken by hand.
+    bool take_steps(RepairJob const& job);
+
+    session::Session& m_session;
+    session::Management m_api;
+    MemberChanger m_changer;
+    bool m_changed = false;
+};
+
+/// Applies plan_replicas_on(). Returns the number of queues that failed. Throws as Repairer::apply() does.
+std::size_t add_replicas_on(session::Session& session, runner::Runner& runner, View const& view,
+                            std::string const& node);
+
+} // namespace rmqha::queues
