@@ -2,14 +2,17 @@
 
 #include "cmd/cli/command.hpp"
 #include "cmd/cli/node_naming.hpp"
+#include "runner/host_access.hpp"
 #include "runner/make.hpp"
+#include "runner/ssh.hpp"
 
 #include "base/error.hpp"
 #include "base/file.hpp"
+#include "base/node_name.hpp"
 #include "config/configuration.hpp"
 #include "failover/sightings.hpp"
-#include "health/named_node.hpp"
 #include "health/snapshots.hpp"
+#include "local/manifest.hpp"
 
 #include <fmt/format.h>
 
@@ -82,6 +85,22 @@ std::unique_ptr<runner::Runner> host_runner(Context& context, config::Settings c
                                           .sudo = settings.runner.sudo});
 }
 
+/// The context's nodes, which are called `names`; those of a local cluster with their numbers.
+std::vector<base::NodeIdentity> node_identities(Context& context, std::vector<std::string> const& names)
+{
+    auto const& settings = context.settings();
+    auto const cluster = runs_local_cluster(context) ? local::load_manifest(settings.context) : std::nullopt;
+    std::vector<base::NodeIdentity> nodes;
+    for (std::size_t i = 0; i < names.size(); ++i) {
+        nodes.push_back({.name = names[i], .address = config::label(settings.nodes.at(i))});
+        if (cluster) {
+            auto const node = std::ranges::find(cluster->nodes, names[i], &local::LocalNode::name);
+            nodes.back().number = node == cluster->nodes.end() ? 0 : node->number;
+        }
+    }
+    return nodes;
+}
+
 } // namespace
 
 bool runs_local_cluster(Context& context)
@@ -118,14 +137,24 @@ KnownNodes known_nodes(Context& context)
 
 std::string known_node(Context& context, std::vector<std::string> const& names, std::string const& word)
 {
-    health::Snapshot nodes;
-    for (std::size_t i = 0; i < names.size(); ++i) {
-        health::Node node;
-        node.address = config::label(context.settings().nodes[i]);
-        node.name = names[i];
-        nodes.nodes.push_back(std::move(node));
+    return names[base::resolve_node(node_identities(context, names), word).value()];
+}
+
+std::string known_or_new_node(Context& context, std::vector<std::string> const& names, std::string const& word)
+{
+    if (runs_local_cluster(context)) { // it has no other nodes
+        auto cluster = local::require_manifest(context.settings().context);
+        return local::find_node(cluster, word).name;
     }
-    return health::named_node(nodes, word).name;
+    if (auto const found = base::resolve_node(node_identities(context, names), word, {.allow_unknown = true})) {
+        return names[*found];
+    }
+    constexpr auto* k_allowed = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_-.@";
+    if (word.empty() || word.starts_with('-') || word.find_first_not_of(k_allowed) != std::string::npos) {
+        throw base::Error(base::ExitCode::usage, fmt::format("\"{}\" is not a node name", word),
+                          "Give the node's Erlang name or its host: rabbit@rabbit4, rabbit4");
+    }
+    return word.find('@') != std::string::npos ? word : runner::node_name({.host = word}, runner::own_host_name());
 }
 
 std::vector<std::string> known_names(Context& context)

@@ -28,9 +28,12 @@ struct KnownNodes {
 /// By the settings, else by the word of the brokers and what `failover detect` has learnt before; where nobody tells,
 /// as packages name a node. Throws Error(usage) when two would be called the same, and Interrupted.
 KnownNodes known_nodes(Context& context);
-/// The node that a person means, by its Erlang name: one of the context's, which are called `names`. Throws Error(data)
-/// naming the nodes there are.
+/// Erlang name of the context's node that a user means: see base::resolve_node(). `names`: of the context's nodes.
+/// Throws Error(data).
 std::string known_node(Context& context, std::vector<std::string> const& names, std::string const& word);
+/// The same, or a node that is not in the context yet, given by its Erlang name or its host. Throws Error(usage) for
+/// what is no node name, or no node of a local cluster.
+std::string known_or_new_node(Context& context, std::vector<std::string> const& names, std::string const& word);
 /// The names alone: asks nobody when the settings have them.
 std::vector<std::string> known_names(Context& context);
 

@@ -1,7 +1,6 @@
 #include "cmd/cli/options.hpp"
 #include "cmd/cluster/broker_access.hpp"
 #include "cmd/cluster/commands.hpp"
-#include "session/connection.hpp"
 
 #include "base/error.hpp"
 #include "base/units.hpp"
@@ -10,6 +9,7 @@
 #include "output/or_null.hpp"
 #include "output/text.hpp"
 #include "safety/stop_answer.hpp"
+#include "session/connection.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -163,7 +163,7 @@ ExitCode revive_node(Context& context, DrainOptions const& options)
 void add_cluster_drain(Command cluster)
 {
     auto const options = std::make_shared<DrainOptions>();
-    constexpr auto* k_node = "Node: rabbit2, rabbit@rabbit2, or its address";
+    constexpr auto* k_node = "Node: rabbit2, rabbit@rabbit2, its address, or its number in a local cluster";
     auto const drain = cluster.add_command(
         "drain", "Put a node into maintenance mode: its clients and leaders move to the other nodes");
     drain.add_text("node", options->node, "NODE", k_node).required();

@@ -2,11 +2,10 @@
 #include "cmd/cli/runner.hpp"
 #include "cmd/cluster/commands.hpp"
 #include "cmd/cluster/members_page.hpp"
-#include "cmd/cluster/node_meant.hpp"
-#include "recover/look.hpp"
 
 #include "health/snapshots.hpp"
 #include "health/unreached.hpp"
+#include "recover/look.hpp"
 
 #include <fmt/format.h>
 
@@ -46,8 +45,8 @@ void add_queues(Context& context, membership::ForgetFacts& facts)
             return;
         }
         facts.has_streams = std::ranges::count(*stop_facts.snapshot.queues, "stream", &health::Queue::type) > 0;
-        facts.objections =
-            membership::objections_to_leaving(std::move(stop_facts), facts.leaver, facts.nodes.node(facts.leaver).serves);
+        facts.objections = membership::objections_to_leaving(std::move(stop_facts), facts.leaver,
+                                                             facts.nodes.node(facts.leaver).serves);
     } catch (Error const& error) {
         facts.no_objections = error.what();
     }
@@ -72,7 +71,7 @@ void add_settled_queues(Context& context, membership::ForgetFacts& facts, base::
 ExitCode forget_node(Context& context, ForgetOptions const& options)
 {
     auto const known = known_nodes(context);
-    auto const leaver = node_meant(context, known.names, options.node);
+    auto const leaver = known_or_new_node(context, known.names, options.node);
     auto nodes = known.names;
     if (!recover::contains(nodes, leaver)) {
         nodes.push_back(leaver);

@@ -3,7 +3,6 @@
 #include "cmd/cli/runner.hpp"
 #include "cmd/cluster/commands.hpp"
 #include "cmd/cluster/members_page.hpp"
-#include "cmd/cluster/node_meant.hpp"
 
 #include "health/snapshots.hpp"
 #include "queues/repairer.hpp"
@@ -66,8 +65,8 @@ std::size_t add_replicas(Context& context, runner::Runner& runner, JoinOptions c
 ExitCode join_cluster(Context& context, JoinOptions const& options)
 {
     auto const known = known_nodes(context);
-    auto const joiner = node_meant(context, known.names, options.node);
-    auto const peer = node_meant(context, known.names, options.to);
+    auto const joiner = known_or_new_node(context, known.names, options.node);
+    auto const peer = known_or_new_node(context, known.names, options.to);
     if (joiner == peer) {
         throw Error(ExitCode::usage, fmt::format("{}: a node cannot join itself", joiner),
                     "Name a member of the cluster it is to join: --to NODE");

@@ -6,7 +6,7 @@
 #include "base/json.hpp"
 #include "base/units.hpp"
 #include "health/detection.hpp"
-#include "health/named_node.hpp"
+#include "base/node_name.hpp"
 #include "output/json.hpp"
 #include "output/table.hpp"
 
@@ -55,7 +55,7 @@ std::deque<ordered_json> events_of(HistoryOptions const& options, std::chrono::s
         auto event = base::parsed_json<ordered_json>(line);
         auto const time = event.is_object() ? base::parse_time(text_of(event, "time")) : std::nullopt;
         if (!time || *time < since ||
-            !(options.about.empty() || health::may_mean(options.about, text_of(event, "node")))) {
+            !(options.about.empty() || base::may_mean(options.about, text_of(event, "node")))) {
             return;
         }
         events.push_back(std::move(event));

@@ -3,6 +3,7 @@
 #include "base/error.hpp"
 #include "base/file.hpp"
 #include "base/json.hpp"
+#include "base/node_name.hpp"
 #include "base/spelling.hpp"
 #include "base/units.hpp"
 #include "local/ports.hpp"
@@ -203,13 +204,14 @@ std::vector<std::string> cluster_names()
 
 LocalNode& find_node(LocalCluster& cluster, std::string const& text)
 {
+    std::vector<base::NodeIdentity> nodes;
     std::vector<std::string> known;
-    for (auto& node : cluster.nodes) {
-        auto const shorter = node.name.substr(0, node.name.find('@'));
-        if (text == node.name || text == shorter || text == std::to_string(node.number)) {
-            return node;
-        }
-        known.insert(known.end(), {shorter, node.name});
+    for (auto const& node : cluster.nodes) {
+        nodes.push_back({.name = node.name, .number = node.number});
+        known.insert(known.end(), {node.name.substr(0, node.name.find('@')), node.name});
+    }
+    if (auto const found = base::resolve_node(nodes, text, {.allow_unknown = true, .code = ExitCode::usage})) {
+        return cluster.nodes[*found];
     }
     throw Error(
         ExitCode::usage, fmt::format("cluster \"{}\" has no node \"{}\"", cluster.name, text),

@@ -1,5 +1,7 @@
 #include "serve/collected.hpp"
 
+#include "health/named_node.hpp"
+
 #include <algorithm>
 
 namespace rmqha::serve {
@@ -75,10 +77,9 @@ Collected after(Collected const& before, Collection collection)
 
 Node const* find_node(Snapshot const& snapshot, std::string const& name)
 {
-    auto const found = std::find_if(snapshot.nodes.begin(), snapshot.nodes.end(), [&](Node const& node) {
-        return !name.empty() && (node.name == name || node.address == name);
-    });
-    return found == snapshot.nodes.end() ? nullptr : &*found;
+    // No short forms: a balancer's URL must not come to mean another node when the cluster changes.
+    auto const found = base::resolve_node(health::identities_of(snapshot), name, {.allow_unknown = true, .exact = true});
+    return found ? &snapshot.nodes[*found] : nullptr;
 }
 
 bool cut_off(Collection const& collection)

@@ -73,10 +73,30 @@ TEST_CASE("a node that does not exist is an error that names the nodes and the n
 TEST_CASE("what is called by its name alone may be meant by a part of it")
 {
     for (auto const* const word : {"rabbit3@localhost", "rabbit3", "localhost"}) {
-        CHECK(health::may_mean(word, "rabbit3@localhost"));
+        CHECK(base::may_mean(word, "rabbit3@localhost"));
     }
-    CHECK(health::may_mean("mq1", "mq1:5672"));
-    CHECK(health::may_mean("::1", "[::1]:5672"));
-    CHECK_FALSE(health::may_mean("rabbit", "rabbit3@localhost"));
-    CHECK_FALSE(health::may_mean("rabbit3", ""));
+    CHECK(base::may_mean("mq1", "mq1:5672"));
+    CHECK(base::may_mean("::1", "[::1]:5672"));
+    CHECK_FALSE(base::may_mean("rabbit", "rabbit3@localhost"));
+    CHECK_FALSE(base::may_mean("rabbit3", ""));
+}
+
+TEST_CASE("a number names a node only if the node has one", "[health]")
+{
+    auto nodes = health::identities_of(of_one_host());
+    CHECK(test::error_of([&] { base::resolve_node(nodes, "2"); }).code() == base::ExitCode::data);
+    CHECK_FALSE(base::resolve_node(nodes, "0", {.allow_unknown = true}));
+    nodes[1].number = 2;
+    CHECK(base::resolve_node(nodes, "2") == std::size_t{1});
+}
+
+TEST_CASE("allowing unknown nodes does not allow ambiguous names, and exact matching knows no short forms", "[health]")
+{
+    auto const nodes = health::identities_of(of_one_host());
+    CHECK_FALSE(base::resolve_node(nodes, "rabbit9", {.allow_unknown = true}));
+    CHECK(test::error_of([&] {
+              base::resolve_node(nodes, "localhost", {.allow_unknown = true, .code = base::ExitCode::usage});
+          }).code() == base::ExitCode::usage);
+    CHECK_FALSE(base::resolve_node(nodes, "rabbit2", {.allow_unknown = true, .exact = true}));
+    CHECK(base::resolve_node(nodes, "rabbit2@localhost", {.exact = true}) == std::size_t{2});
 }
