@@ -1,11 +1,12 @@
 #include "cmd/cli/options.hpp"
-#include "cmd/cluster/broker_access.hpp"
+#include "cmd/cli/runner.hpp"
 #include "cmd/cluster/commands.hpp"
 
 #include "base/error.hpp"
 #include "base/units.hpp"
 #include "config/configuration.hpp"
 #include "health/unreached.hpp"
+#include "maintenance/broker_access.hpp"
 #include "output/or_null.hpp"
 #include "output/text.hpp"
 #include "safety/stop_answer.hpp"
@@ -22,6 +23,7 @@ namespace {
 
 using base::Error;
 using base::ExitCode;
+using maintenance::BrokerAccess;
 using maintenance::Load;
 
 constexpr auto k_settling_time = std::chrono::seconds(10);
@@ -107,8 +109,9 @@ ExitCode show_step(Context& context, BrokerAccess& access, MaintenanceStep const
 ExitCode drain_node(Context& context, DrainOptions const& options)
 {
     auto const deadline = drain_deadline(context, options);
-    BrokerAccess access(context);
-    auto const node = access.node_meant(options.node);
+    auto const names = known_names(context);
+    BrokerAccess access(context, names, make_runner(context, names));
+    auto const node = known_node(context, names, options.node);
     if (!options.force) {
         require_stoppable(context, access, node);
     }
@@ -140,8 +143,9 @@ ExitCode drain_node(Context& context, DrainOptions const& options)
 ExitCode revive_node(Context& context, DrainOptions const& options)
 {
     auto const deadline = drain_deadline(context, options);
-    BrokerAccess access(context);
-    auto const node = access.node_meant(options.node);
+    auto const names = known_names(context);
+    BrokerAccess access(context, names, make_runner(context, names));
+    auto const node = known_node(context, names, options.node);
     if (context.dry_run()) {
         return show_step(context, access,
                          {.node = node,

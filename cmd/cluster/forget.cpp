@@ -36,8 +36,7 @@ void add_queues(Context& context, membership::ForgetFacts& facts)
     try {
         auto collecting = health::collect_options(context, {});
         collecting.deadline = context.clock.now() + k_stop_facts_time;
-        auto const transport = http::make_curl_transport();
-        auto stop_facts = safety::collect_stop_facts(collecting, *transport, context.stop);
+        auto stop_facts = safety::collect_stop_facts(collecting, context.transport(), context.stop);
         fail_unless_reached(stop_facts.snapshot);
         facts.seen = stop_facts.snapshot.running;
         if (!stop_facts.snapshot.queues) {

@@ -4,7 +4,6 @@
 #include "cmd/cli/options.hpp"
 #include "cmd/cluster/views.hpp"
 
-#include "http/transport.hpp"
 #include "local/local.hpp"
 
 #include <memory>
@@ -34,14 +33,13 @@ base::TimePoint deadline_of_local(Context& context);
 template <typename Act>
 auto in_world(Context& context, Act const& act)
 {
-    auto const transport = http::make_curl_transport();
     BootView boot(context.console);
     local::World const world{context.clock,
-                                 context.stop,
-                                 *transport,
-                                 [&](auto const& progress) { boot.show(progress); },
-                                 [&](auto const& text) { boot.warn(text); },
-                                 deadline_of_local(context)};
+                             context.stop,
+                             context.transport(),
+                             [&](auto const& progress) { boot.show(progress); },
+                             [&](auto const& text) { boot.warn(text); },
+                             deadline_of_local(context)};
     return act(world);
 }
 

@@ -3,7 +3,6 @@
 #include "cmd/cli/command.hpp"
 
 #include "base/units.hpp"
-#include "http/transport.hpp"
 #include "local/manifest.hpp"
 #include "local/probe.hpp"
 
@@ -17,13 +16,12 @@ std::string losses_of(Context& context, std::vector<std::string> const& names)
 {
     constexpr auto k_patience = std::chrono::seconds(3);
     std::vector<std::string> losses;
-    auto const transport = http::make_curl_transport();
     for (auto const& name : names) {
         try {
             auto const cluster = local::load_manifest(name);
-            auto const queues =
-                cluster ? local::queues_of(*cluster, *transport, context.clock.now() + k_patience, context.stop)
-                        : std::uint64_t{0}; // it never started
+            auto const queues = cluster ? local::queues_of(*cluster, context.transport(),
+                                                           context.clock.now() + k_patience, context.stop)
+                                        : std::uint64_t{0}; // it never started
             if (queues != std::uint64_t{0}) {
                 losses.push_back(
                     fmt::format("cluster \"{}\" with {}", name,

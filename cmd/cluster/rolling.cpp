@@ -1,6 +1,6 @@
 #include "cmd/cli/options.hpp"
 #include "cmd/cli/procedures.hpp"
-#include "cmd/cluster/broker_access.hpp"
+#include "cmd/cli/runner.hpp"
 #include "cmd/cluster/commands.hpp"
 #include "cmd/cluster/rolling_page.hpp"
 #include "cmd/cluster/script.hpp"
@@ -12,6 +12,7 @@
 #include "base/units.hpp"
 #include "health/snapshots.hpp"
 #include "health/unreached.hpp"
+#include "maintenance/broker_access.hpp"
 #include "maintenance/rolling_procedure.hpp"
 #include "output/text.hpp"
 #include "queues/rebalance.hpp"
@@ -28,6 +29,7 @@ namespace {
 
 using base::Error;
 using base::ExitCode;
+using maintenance::BrokerAccess;
 using maintenance::RollingWanted;
 
 constexpr base::milliseconds k_rolling_time = std::chrono::hours(24); ///< when no --deadline says otherwise
@@ -50,11 +52,11 @@ struct RollingOptions {
 };
 
 /// In the configured order, whatever order they were named in.
-std::vector<std::string> nodes_to_restart(BrokerAccess const& access, RollingOptions const& options)
+std::vector<std::string> nodes_to_restart(Context& context, BrokerAccess const& access, RollingOptions const& options)
 {
     std::vector<std::string> named;
     for (auto const& word : options.only) {
-        named.push_back(access.node_meant(word));
+        named.push_back(known_node(context, access.names(), word));
     }
     auto nodes = access.names();
     std::erase_if(nodes, [&](auto const& node) { return !named.empty() && std::ranges::count(named, node) == 0; });
@@ -226,8 +228,9 @@ ExitCode roll(Context& context, RollingOptions const& options)
     if (wanted.to) {
         require_upgradable(context, *wanted.to, before.stopped);
     }
-    BrokerAccess access(context);
-    wanted.nodes = nodes_to_restart(access, options);
+    auto const names = known_names(context);
+    BrokerAccess access(context, names, make_runner(context, names));
+    wanted.nodes = nodes_to_restart(context, access, options);
     auto& console = context.console;
     auto const facts = access.brokers().ask();
     fail_unless_reached(facts.snapshot);

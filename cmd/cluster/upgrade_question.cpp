@@ -2,14 +2,13 @@
 
 #include "cmd/cli/command.hpp"
 #include "cmd/cli/runner.hpp"
-#include "maintenance/upgrade_facts.hpp"
-#include "session/connection.hpp"
 
 #include "base/error.hpp"
 #include "base/file.hpp"
 #include "health/snapshots.hpp"
 #include "health/unreached.hpp"
-#include "http/transport.hpp"
+#include "maintenance/upgrade_facts.hpp"
+#include "session/connection.hpp"
 
 #include <fmt/format.h>
 
@@ -82,9 +81,8 @@ UpgradeReport ask_for_upgrade(Context& context, UpgradeQuestion const& question)
     auto const deadline = deadline_after_login(context, k_upgrade_time);
     auto collecting = health::collect_options(context, {});
     collecting.deadline = std::min(deadline, context.clock.now() + k_upgrade_time / 2) - health::k_last_words;
-    auto const transport = http::make_curl_transport();
     health::Snapshot snapshot;
-    auto facts = maintenance::collect_upgrade_facts(collecting, *transport, context.stop, snapshot);
+    auto facts = maintenance::collect_upgrade_facts(collecting, context.transport(), context.stop, snapshot);
     fail_unless_reached(snapshot);
     if (auto* const nodes = std::get_if<std::vector<maintenance::UpgradeFacts::Node>>(&facts.nodes)) {
         std::erase_if(*nodes, [&](auto const& node) { return !node.running && question.without.contains(node.name); });

@@ -132,8 +132,7 @@ ExitCode can_stop(Context& context, CanStopOptions const& options)
     }
     collecting.deadline = deadline - health::k_last_words;
     auto const taken = context.clock.wall();
-    auto const transport = http::make_curl_transport();
-    auto facts = safety::collect_stop_facts(collecting, *transport, context.stop);
+    auto facts = safety::collect_stop_facts(collecting, context.transport(), context.stop);
     fail_unless_reached(facts.snapshot);
     facts.partition_handling = partition_handling(environments);
     ask_for_stream_members(context, facts.snapshot);

@@ -1,0 +1,40 @@
+#include "maintenance/broker_access.hpp"
+
+#include "health/snapshots.hpp"
+#include "output/console.hpp"
+
+namespace rmqha::maintenance {
+namespace {
+
+/// A node that is down cannot say its name.
+health::CollectOptions options_with_names(session::Session& session, std::vector<std::string> const& names)
+{
+    auto collecting = health::collect_options(session, {});
+    for (std::size_t i = 0; i < collecting.nodes.size(); ++i) {
+        collecting.nodes[i].name = names.at(i);
+    }
+    return collecting;
+}
+
+} // namespace
+
+BrokerAccess::BrokerAccess(session::Session& session, std::vector<std::string> names,
+                           std::unique_ptr<runner::Runner> runner)
+    : m_session(session),
+      m_names(std::move(names)),
+      m_runner(std::move(runner)),
+      m_brokers(options_with_names(session, m_names), {session.transport(), *m_runner, session.clock, session.stop})
+{
+}
+
+DrainWorld BrokerAccess::drain_world(base::TimePoint deadline)
+{
+    return {.runner = *m_runner,
+            .clock = m_session.clock,
+            .stop = m_session.stop,
+            .deadline = deadline,
+            .look = [this] { return m_brokers.ask().snapshot; },
+            .waits = [this](Load const& load) { m_session.console.progress("still there: " + text_of(load)); }};
+}
+
+} // namespace rmqha::maintenance
