@@ -3,23 +3,19 @@
 #include "cmd/cluster/commands.hpp"
 #include "cmd/page/audit.hpp"
 #include "cmd/page/setup_answer.hpp"
-#include "management/password.hpp"
 
 #include "base/file.hpp"
-#include "base/json.hpp"
-#include "base/random.hpp"
 #include "base/shell.hpp"
 #include "config/configuration.hpp"
 #include "config/edit.hpp"
 #include "config/settings.hpp"
+#include "setup/accounts.hpp"
 
 #include <fmt/format.h>
-#include <nlohmann/json.hpp>
 
 #include <algorithm>
 #include <array>
 #include <filesystem>
-#include <set>
 
 namespace rmqha::cmd {
 
@@ -35,20 +31,6 @@ struct SecureOptions {
     std::string folder;
     bool check = false;
 };
-
-/// A user to be made, or kept as it is.
-struct NewUser {
-    std::string name;
-    std::string tag;
-    std::filesystem::path file;
-    std::string password; ///< empty: an existing user's, which nobody wrote down
-    bool is_new = false;  ///< the file has to be written
-};
-
-std::vector<User> secured_users(session::Management& api)
-{
-    return api.get(management::path::k_users, management::read_users, "users");
-}
 
 /// The rules of `monitor audit` that are about users. TLS takes certificates, and a change on the nodes.
 ExitCode check_users(Context& context, session::Management& api)
@@ -76,77 +58,8 @@ ExitCode check_users(Context& context, session::Management& api)
     return wrong ? ExitCode::no : audit.findings.empty() ? ExitCode::ok : ExitCode::partial;
 }
 
-/// An existing user keeps its tags. Throws Error(config) when it cannot be the administrator without another.
-void check_tags(Context& context, User const& existing, NewUser const& wanted)
-{
-    auto const has = [&](std::string const& tag) { return std::ranges::count(existing.tags, tag) > 0; };
-    if (has(wanted.tag) || has("administrator")) {
-        return;
-    }
-    auto const problem = fmt::format("user \"{}\" exists, and does not have the tag {}", wanted.name, wanted.tag);
-    if (wanted.tag == "administrator") {
-        throw Error(ExitCode::config, problem, "Choose another name with --admin. Nothing was changed.");
-    }
-    context.console.warn(problem + "; it stays as it is");
-}
-
-/// With the password of its file, or a new one. Throws Error(config) when the user is there with another.
-NewUser user_for(Context& context, std::vector<User> const& users, NewUser user)
-{
-    constexpr int k_letters = 24;
-    auto const there = std::ranges::find(users, user.name, &User::name);
-    if (std::filesystem::exists(user.file)) {
-        config::Settings where;
-        where.password_file = user.file.string();
-        user.password = read_password(context, where, context.deadline(setup::k_setup_time));
-    } else if (there == users.end()) {
-        user.password = base::random_word(k_letters);
-        user.is_new = true;
-    }
-    if (there != users.end() && !user.password.empty() && management::has_password(*there, user.password) == false) {
-        throw Error(
-            ExitCode::config,
-            fmt::format("user \"{}\" exists, and its password is not the one in {}", user.name, user.file.string()),
-            "Correct the file, or choose another name. Nothing was changed.");
-    }
-    if (there != users.end()) {
-        check_tags(context, *there, user);
-    }
-    return user;
-}
-
-/// Both users as a set-up: the administrator may do everything in all vhosts. Who monitors may do nothing, but the
-/// broker lists queues only to those who have a permission, be it an empty one. What exists stays as it is,
-/// and a user whose password is not on file gets no permission either.
-setup::Desired users_wanted(std::vector<NewUser> const& users, setup::ClusterState const& state)
-{
-    nlohmann::json root{{"users", nlohmann::json::array()}};
-    for (auto const& user : users) {
-        nlohmann::json entry{{"name", user.name}, {"tags", {user.tag}}};
-        if (!user.password.empty()) {
-            entry["password"] = user.password;
-        }
-        root["users"].push_back(entry);
-    }
-    root["permissions"] = nlohmann::json::array();
-    for (auto const& [user, pattern] : {std::pair(users.front(), ".*"), std::pair(users.back(), "^$")}) {
-        if (!user.password.empty()) {
-            root["permissions"].push_back(
-                {{"user", user.name}, {"vhost", "*"}, {"configure", pattern}, {"write", pattern}, {"read", pattern}});
-        }
-    }
-    auto wanted =
-        setup::expanded(setup::parse_setup(base::json_text(root), {.path = "users"}), setup::vhosts_of(state.setup));
-    std::set<setup::Identity> existing;
-    for (auto const& object : state.setup.objects) {
-        existing.insert(object.id);
-    }
-    std::erase_if(wanted.objects, [&](setup::Object const& object) { return existing.contains(object.id); });
-    return wanted;
-}
-
 /// Once guest is gone, a context that logged in as guest logs in as the administrator.
-void replace_guest_login(Context& context, NewUser const& admin)
+void replace_guest_login(Context& context, setup::Account const& admin)
 {
     auto& configuration = context.configuration();
     auto const* const entry = configuration.context();
@@ -180,33 +93,6 @@ void replace_guest_login(Context& context, NewUser const& admin)
     }
 }
 
-/// As the new administrator, so that nobody is locked out.
-void remove_guest(Context& context, NewUser const& admin)
-{
-    base::Credentials const credentials{.user = admin.name, .password = admin.password};
-    session::Management api(context, context.settings(), credentials, context.deadline(setup::k_setup_time));
-    api.get(management::path::k_whoami, management::read_whoami, fmt::format("login as \"{}\"", admin.name));
-    auto const users = secured_users(api);
-    if (std::ranges::find(users, "guest", &User::name) == users.end()) {
-        return;
-    }
-    auto const connections = setup::get_usage(api).by_user;
-    auto const count = connections ? fmt::format("{}", connections->contains("guest") ? connections->at("guest") : 0)
-                                   : "an unknown number of";
-    if (!context.confirmed(fmt::format("delete user \"guest\", who has {} connections", count))) {
-        context.console.note("user \"guest\" is still there");
-        return;
-    }
-    auto const written =
-        management::read_written(api.write({.method = "DELETE", .path = "/api/users/guest", .repeatable = true}));
-    if (auto const* const problem = management::problem_of(written);
-        problem != nullptr && problem->kind != management::Problem::Kind::not_supported) { // else it is gone
-        api.fail(*problem, "user \"guest\"");
-    }
-    context.console.answer_line("user \"guest\": deleted");
-    replace_guest_login(context, admin);
-}
-
 ExitCode secure(Context& context, SecureOptions const& options)
 {
     session::Management api(context, setup::k_setup_time);
@@ -220,11 +106,17 @@ ExitCode secure(Context& context, SecureOptions const& options)
     bool const keeps_guest = options.admin == "guest" || options.monitor == "guest";
     std::filesystem::path const folder =
         options.folder.empty() ? base::config_home() / "passwords" : std::filesystem::path(options.folder);
-    auto const there = secured_users(api);
-    std::vector<NewUser> users;
+    auto const there = api.get(management::path::k_users, management::read_users, "users");
+    auto const password_in = [&](std::filesystem::path const& file) {
+        config::Settings where;
+        where.password_file = file.string();
+        return read_password(context, where, context.deadline(setup::k_setup_time));
+    };
+    std::vector<setup::Account> users;
     for (auto const& [name, tag] :
          {std::pair(options.admin, "administrator"), std::pair(options.monitor, "monitoring")}) {
-        users.push_back(user_for(context, there, {.name = name, .tag = tag, .file = folder / (name + ".password")}));
+        users.push_back(setup::account_for(
+            context, there, {.name = name, .tag = tag, .file = folder / (name + ".password")}, password_in));
     }
     auto const& admin = users.front();
     if (admin.password.empty()) {
@@ -235,7 +127,7 @@ ExitCode secure(Context& context, SecureOptions const& options)
     auto const state = setup::get_setup(api);
     setup::PlanOptions const planning{.user =
                                           api.get(management::path::k_whoami, management::read_whoami, "login").name};
-    auto const compared = setup::compare_setups(users_wanted(users, state), state, planning);
+    auto const compared = setup::compare_setups(setup::desired_accounts(users, state), state, planning);
     if (context.dry_run()) {
         std::vector<std::string> notes;
         if (!keeps_guest && std::ranges::count(there, "guest", &User::name) > 0) {
@@ -244,19 +136,15 @@ ExitCode secure(Context& context, SecureOptions const& options)
         answer_plan(context, compared, notes);
         return ExitCode::ok;
     }
-    for (auto const& user : users) {
-        if (user.is_new) { // first, so that no password is lost
-            base::write_file(user.file, user.password + "\n");
-            context.console.note(fmt::format("password of user \"{}\": {}", user.name, user.file.string()));
-        }
-    }
+    setup::save_new_passwords(context, users);
     if (!compared.empty()) {
         answer_done(context, compared, setup::carry_out(context, api, compared, state, planning));
     }
     if (keeps_guest) {
         context.console.note("user \"guest\" stays, because --admin or --monitor names it");
-    } else {
-        remove_guest(context, admin);
+    } else if (setup::delete_guest(context, admin, [&](auto const& question) { return context.confirmed(question); })) {
+        context.console.answer_line("user \"guest\": deleted");
+        replace_guest_login(context, admin);
     }
     base::Credentials const credentials{.user = admin.name, .password = admin.password};
     session::Management checking(context, context.settings(), credentials, context.deadline(setup::k_setup_time));
