@@ -4,12 +4,12 @@
 #include "cmd/cluster/commands.hpp"
 #include "cmd/cluster/members_page.hpp"
 #include "cmd/cluster/script.hpp"
-#include "membership/forming.hpp"
-#include "runner/make.hpp"
 
 #include "base/error.hpp"
 #include "base/units.hpp"
 #include "health/snapshots.hpp"
+#include "membership/forming.hpp"
+#include "runner/make.hpp"
 
 #include <fmt/format.h>
 
@@ -43,7 +43,7 @@ public:
         m_report.dry_run = context.dry_run();
     }
 
-    procedure::World world(std::function<bool(recover::Step const&)> agrees)
+    procedure::World world(std::function<bool(procedure::Step const&)> agrees)
     {
         auto& console = m_context.console;
         return {.runner = *m_runner,
@@ -61,15 +61,15 @@ public:
     }
 
     /// `end`: what is so after the steps.
-    ExitCode show_plan(std::vector<recover::Decision> const& plan, std::string const& end, std::string const& emit)
+    ExitCode show_plan(std::vector<procedure::Decision> const& plan, std::string const& end, std::string const& emit)
     {
         procedure::Outcome planned;
         for (auto const& decision : plan) {
-            if (auto const* const step = std::get_if<recover::Step>(&decision)) {
+            if (auto const* const step = std::get_if<procedure::Step>(&decision)) {
                 planned.taken.push_back({*step});
-            } else if (auto const* const stuck = std::get_if<recover::Stuck>(&decision)) {
+            } else if (auto const* const stuck = std::get_if<procedure::Stuck>(&decision)) {
                 planned.stuck = *stuck;
-            } else if (auto const* const wait = std::get_if<recover::Wait>(&decision)) {
+            } else if (auto const* const wait = std::get_if<procedure::Wait>(&decision)) {
                 planned.stuck = {wait->node, "it does not run yet", "Plan again once it does."};
             }
         }

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "cmd/cluster/script.hpp"
+
 #include "membership/procedure.hpp"
 
 #include <nlohmann/json_fwd.hpp>
@@ -14,7 +15,7 @@ namespace rmqha::cmd {
 /// What a change of the cluster's members has done, or would do.
 struct MembersReport {
     struct Entry {
-        recover::Step step;
+        procedure::Step step;
         std::vector<std::string> commands; ///< as a person would type them
     };
     /// Quorum queues that want a member on the new node.
@@ -28,7 +29,7 @@ struct MembersReport {
     bool dry_run = false;
     std::vector<Entry> entries{};
     std::optional<Replicas> replicas{}; ///< nothing: not asked about
-    std::optional<recover::Stuck> stuck{};
+    std::optional<procedure::Stuck> stuck{};
     std::vector<std::string> remedy{}; ///< the command lines that its remedy ends with
 };
 

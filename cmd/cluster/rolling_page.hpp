@@ -22,7 +22,7 @@ struct RollingReport {
     std::size_t nodes = 0;              ///< to be restarted, those that were already included
     std::string rebalance_problem{};    ///< why leaders were not spread at the end
     std::string next_step{};            ///< once all is done
-    std::optional<recover::Stuck> stuck;
+    std::optional<procedure::Stuck> stuck;
 };
 
 std::string rolling_page(RollingReport const& report);

@@ -34,7 +34,7 @@ struct RecoverOptions {
     bool no_rebalance = false;
 };
 
-std::string question_of(recover::Step const& step)
+std::string question_of(procedure::Step const& step)
 {
     return fmt::format("{} {}, and lose {}", step.code, step.node, step.loss);
 }
@@ -60,11 +60,11 @@ ExitCode foresee(Context& context, runner::Runner& runner, std::vector<std::stri
     auto const facts = recover::look_at_all(runner, nodes, deadline, context.clock, context.stop);
     RecoveryReport report{.what = what, .dry_run = true, .entries = {}, .stuck = {}, .facts = facts};
     for (auto const& decision : recover::foreseen_steps(facts, wanted, tried)) {
-        if (auto const* const step = std::get_if<recover::Step>(&decision)) {
+        if (auto const* const step = std::get_if<procedure::Step>(&decision)) {
             report.entries.push_back({*step, command_lines(step->commands, runner), {}});
-        } else if (auto const* const wait = std::get_if<recover::Wait>(&decision)) {
+        } else if (auto const* const wait = std::get_if<procedure::Wait>(&decision)) {
             report.waits.push_back(wait->reason);
-        } else if (auto const* const stuck = std::get_if<recover::Stuck>(&decision)) {
+        } else if (auto const* const stuck = std::get_if<procedure::Stuck>(&decision)) {
             report.stuck = *stuck;
             report.remedy = command_lines(stuck->commands, runner);
         }

@@ -12,7 +12,7 @@ namespace rmqha::cmd {
 /// What a recovery has done, or in a dry run would do.
 struct RecoveryReport {
     struct Entry {
-        recover::Step step;
+        procedure::Step step;
         std::vector<std::string> commands;
         std::string problem; ///< why it failed
     };
@@ -20,7 +20,7 @@ struct RecoveryReport {
     bool dry_run = false;
     std::vector<Entry> entries;
     std::vector<std::string> waits{}; ///< of a dry run: what would be waited for
-    std::optional<recover::Stuck> stuck;
+    std::optional<procedure::Stuck> stuck;
     std::vector<std::string> remedy{}; ///< the command lines that its remedy ends with
     recover::Facts const& facts;
 };

@@ -6,7 +6,7 @@
 
 namespace rmqha::cmd {
 
-std::vector<std::string> command_lines(std::vector<recover::Command> const& commands, runner::Runner const& runner)
+std::vector<std::string> command_lines(std::vector<procedure::Command> const& commands, runner::Runner const& runner)
 {
     std::vector<std::string> lines;
     for (auto const& command : commands) {

@@ -1,8 +1,7 @@
 #include "maintenance/rolling.hpp"
 
-#include "queues/members.hpp"
-
 #include "base/units.hpp"
+#include "queues/members.hpp"
 
 #include <fmt/format.h>
 
@@ -12,7 +11,7 @@ namespace rmqha::maintenance {
 namespace {
 
 using health::Node;
-using recover::Stuck;
+using procedure::Stuck;
 
 Node const* node_named(health::Snapshot const& snapshot, std::string const& name)
 {
@@ -72,7 +71,7 @@ std::optional<Hold> hold_for_returning(RollingFacts const& facts, RollingWanted 
     return std::nullopt;
 }
 
-recover::Step step(char const* code, std::string const& node, char const* reason)
+procedure::Step step(char const* code, std::string const& node, char const* reason)
 {
     return {.code = code, .node = node, .reason = reason, .loss = {}, .commands = {}};
 }
@@ -162,7 +161,7 @@ RollingDecision next_restart(RollingFacts const& facts, RollingWanted const& wan
             return decide_on(facts, wanted, name);
         }
     }
-    return recover::Done{};
+    return procedure::Done{};
 }
 
 } // namespace rmqha::maintenance

@@ -1,8 +1,7 @@
 #pragma once
 
-#include "recover/decision.hpp"
+#include "procedure/decision.hpp"
 #include "release/releases.hpp"
-
 #include "safety/stop_answer.hpp"
 
 #include <chrono>
@@ -18,10 +17,10 @@ using Wall = std::chrono::system_clock::time_point;
 
 /// Which nodes are to be restarted, and what makes one of them done.
 struct RollingWanted {
-    std::vector<std::string> nodes;  ///< Erlang names, in this order
-    Wall since{};                    ///< a node that has booted later was restarted
-    std::optional<release::Version> to;       ///< of an upgrade: a node that runs this is done, and no other
-    std::uint64_t lag_max = 100'000; ///< see safety::StopQuestion
+    std::vector<std::string> nodes;     ///< Erlang names, in this order
+    Wall since{};                       ///< a node that has booted later was restarted
+    std::optional<release::Version> to; ///< of an upgrade: a node that runs this is done, and no other
+    std::uint64_t lag_max = 100'000;    ///< see safety::StopQuestion
 };
 
 struct RollingFacts {
@@ -33,10 +32,10 @@ struct RollingFacts {
 
 /// Time may mend this; when it takes too long, it is why the restart ends.
 struct Hold {
-    recover::Stuck why;
+    procedure::Stuck why;
     bool returning = false; ///< it is about a node that comes back, which takes as long as it takes
 };
-using RollingDecision = std::variant<recover::Done, recover::Step, Hold, recover::Stuck>;
+using RollingDecision = std::variant<procedure::Done, procedure::Step, Hold, procedure::Stuck>;
 
 /// What to do next, by what the brokers say: "restart" a node, or "start" one that was stopped. Pure.
 RollingDecision next_restart(RollingFacts const& facts, RollingWanted const& wanted);

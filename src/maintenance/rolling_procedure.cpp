@@ -1,10 +1,10 @@
 #include "maintenance/rolling_procedure.hpp"
 
-#include "maintenance/drain.hpp"
-#include "recover/look.hpp"
-
 #include "base/error.hpp"
 #include "base/stop.hpp"
+#include "maintenance/drain.hpp"
+#include "recover/decision.hpp"
+#include "recover/look.hpp"
 
 #include <fmt/format.h>
 
@@ -15,7 +15,7 @@ namespace {
 
 using base::Error;
 using base::ExitCode;
-using recover::Stuck;
+using procedure::Stuck;
 using runner::Act;
 using runner::ProcessState;
 using namespace std::chrono_literals;
@@ -40,7 +40,7 @@ public:
     {
     }
 
-    recover::Decision next() override
+    procedure::Decision next() override
     {
         m_facts.brokers = m_rolling.brokers.ask();
         note_those_back();
@@ -48,14 +48,14 @@ public:
         if (auto const* const hold = std::get_if<Hold>(&decision)) {
             return wait_or_give_up(*hold);
         }
-        if (auto const* const step = std::get_if<recover::Step>(&decision)) {
+        if (auto const* const step = std::get_if<procedure::Step>(&decision)) {
             return *step;
         }
         auto const* const stuck = std::get_if<Stuck>(&decision);
-        return stuck == nullptr ? recover::Decision(recover::Done{}) : *stuck;
+        return stuck == nullptr ? procedure::Decision(procedure::Done{}) : *stuck;
     }
 
-    std::optional<Stuck> take(recover::Step const& step) override
+    std::optional<Stuck> take(procedure::Step const& step) override
     {
         return step.code == "restart" ? take_out_and_back(step.node) : change_and_start(step.node);
     }
@@ -90,7 +90,7 @@ private:
     }
 
     /// Until the same has been in the way for too long.
-    recover::Decision wait_or_give_up(Hold const& hold)
+    procedure::Decision wait_or_give_up(Hold const& hold)
     {
         auto const& why = hold.why;
         auto const now = m_world.clock.now();
@@ -104,7 +104,7 @@ private:
         if (now - m_held_since >= patience || is_gone(why.node)) {
             return m_facts.stopped.contains(why.node) ? why_not_back(why) : why;
         }
-        return recover::Wait{why.node, fmt::format("{}: {}", why.node, why.reason)};
+        return procedure::Wait{why.node, fmt::format("{}: {}", why.node, why.reason)};
     }
 
     /// A node that was started, and whose process has ended since.
@@ -129,7 +129,7 @@ private:
         if (auto const* const stuck = std::get_if<Stuck>(&decision)) {
             why.reason = fmt::format("it does not come back: {}", stuck->reason);
             why.remedy = stuck->remedy;
-        } else if (auto const* const step = std::get_if<recover::Step>(&decision)) {
+        } else if (auto const* const step = std::get_if<procedure::Step>(&decision)) {
             why.reason = fmt::format("it does not come back: {}", step->reason);
         }
         return why;

@@ -9,10 +9,10 @@
 namespace rmqha::membership {
 namespace {
 
+using procedure::Step;
+using procedure::Stuck;
 using recover::contains;
 using recover::Node;
-using recover::Step;
-using recover::Stuck;
 using Words = std::vector<std::string>;
 
 Step end_node(Node const& node, Node const* peer, std::string const& held)
@@ -41,7 +41,7 @@ Step end_node(Node const& node, Node const* peer, std::string const& held)
 
 } // namespace
 
-recover::Decision dissolve_step(recover::Facts const& facts, std::string const& held)
+procedure::Decision dissolve_step(recover::Facts const& facts, std::string const& held)
 {
     for (auto const& node : facts.nodes) {
         auto const missing = facts.missing(node.members);
@@ -68,7 +68,7 @@ recover::Decision dissolve_step(recover::Facts const& facts, std::string const& 
                          "Bring it back first, so that it can leave in order: rmqha failover recover --cluster"};
         }
         if (node.life.state == recover::Life::State::boots && !node.serves) {
-            return recover::Wait{node.name, node.name + " is starting"};
+            return procedure::Wait{node.name, node.name + " is starting"};
         }
         if (other != nullptr) {
             if (auto const stuck = without_majority(*other, node.name)) {
@@ -77,12 +77,12 @@ recover::Decision dissolve_step(recover::Facts const& facts, std::string const& 
         }
         return end_node(node, other, held);
     }
-    return recover::Done{};
+    return procedure::Done{};
 }
 
-std::vector<recover::Decision> foreseen_dissolve(recover::Facts facts, std::string const& held)
+std::vector<procedure::Decision> foreseen_dissolve(recover::Facts facts, std::string const& held)
 {
-    std::vector<recover::Decision> steps;
+    std::vector<procedure::Decision> steps;
     for (;;) {
         steps.push_back(dissolve_step(facts, held));
         auto const* const step = std::get_if<Step>(&steps.back());

@@ -12,10 +12,10 @@ namespace rmqha::membership {
 namespace {
 
 using health::Severity;
+using procedure::Step;
+using procedure::Stuck;
 using recover::contains;
 using recover::Node;
-using recover::Step;
-using recover::Stuck;
 using Words = std::vector<std::string>;
 
 constexpr std::size_t k_most_queues = 5;
@@ -111,7 +111,7 @@ constexpr auto* k_count_remains =
     "#{nodes := Nodes} <- [amqqueue:get_type_state(Q)], "
     "case is_map(Nodes) of true -> is_map_key(Node, Nodes); false -> lists:member(Node, Nodes) end]).";
 
-recover::Command evaluation(char const* expression, Node const& peer, std::string const& leaver)
+procedure::Command evaluation(char const* expression, Node const& peer, std::string const& leaver)
 {
     return {peer.name, Words{"rabbitmqctl", "eval", expression, "--", leaver}};
 }
@@ -155,14 +155,14 @@ Step leave(ForgetFacts const& facts, Node const& peer)
 }
 
 /// For a node that is no member any more.
-recover::Decision shrink_step(ForgetFacts const& facts, Node const& peer, recover::Tried const& tried)
+procedure::Decision shrink_step(ForgetFacts const& facts, Node const& peer, recover::Tried const& tried)
 {
     auto const& leaver = facts.leaver;
     if (facts.remains && *facts.remains == 0) {
-        return recover::Done{};
+        return procedure::Done{};
     }
     if (facts.remains && facts.just_changed) {
-        return recover::Wait{leaver, "queues still list it as a member"};
+        return procedure::Wait{leaver, "queues still list it as a member"};
     }
     if (tried.contains("shrink", leaver)) {
         return facts.remains
@@ -227,7 +227,7 @@ std::vector<safety::Objection> objections_to_leaving(safety::StopFacts facts, st
     return objections;
 }
 
-std::optional<recover::Command> count_of_remains(ForgetFacts const& facts)
+std::optional<procedure::Command> count_of_remains(ForgetFacts const& facts)
 {
     auto const* const peer = speaker_of(facts);
     if (peer == nullptr || contains(peer->members, facts.leaver)) {
@@ -236,7 +236,7 @@ std::optional<recover::Command> count_of_remains(ForgetFacts const& facts)
     return evaluation(k_count_remains, *peer, facts.leaver);
 }
 
-recover::Decision forget_step(ForgetFacts const& facts, ForgetWanted const& wanted, recover::Tried const& tried)
+procedure::Decision forget_step(ForgetFacts const& facts, ForgetWanted const& wanted, recover::Tried const& tried)
 {
     auto const& leaver = facts.nodes.node(facts.leaver);
     auto const* const peer = speaker_of(facts);
@@ -248,7 +248,7 @@ recover::Decision forget_step(ForgetFacts const& facts, ForgetWanted const& want
         return shrink_step(facts, *peer, tried);
     }
     if (tried.contains("leave", leaver.name)) {
-        return recover::Wait{leaver.name, fmt::format("{} still lists it as a member", peer->name)};
+        return procedure::Wait{leaver.name, fmt::format("{} still lists it as a member", peer->name)};
     }
     if (auto const stuck = without_majority(*peer, leaver.name)) {
         return *stuck;
@@ -261,7 +261,7 @@ recover::Decision forget_step(ForgetFacts const& facts, ForgetWanted const& want
         return Stuck{leaver.name, "its process is paused", "Resume it first:", {{leaver.name, runner::Act::resume}}};
     }
     if (leaver.process == runner::ProcessState::running && leaver.life.state == recover::Life::State::boots) {
-        return recover::Wait{leaver.name, leaver.name + " is starting"};
+        return procedure::Wait{leaver.name, leaver.name + " is starting"};
     }
     if (auto const stuck = objection_of(facts); stuck && !wanted.force) {
         return *stuck;

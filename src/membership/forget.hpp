@@ -1,8 +1,7 @@
 #pragma once
 
-#include "recover/decision.hpp"
-
 #include "base/told.hpp"
+#include "recover/decision.hpp"
 #include "safety/stop_answer.hpp"
 
 #include <cstdint>
@@ -33,11 +32,11 @@ std::vector<safety::Objection> objections_to_leaving(safety::StopFacts facts, st
 
 /// What prints ForgetFacts::remains; nothing while the leaver is a member. It reads the broker's database: the
 /// management API of RabbitMQ 3.10 lists former members of streams for minutes. Pure.
-std::optional<recover::Command> count_of_remains(ForgetFacts const& facts);
+std::optional<procedure::Command> count_of_remains(ForgetFacts const& facts);
 
 /// Why `peer` cannot remove that member: Khepri does it by a majority's vote; of two the one that is left decides
 /// alone. Pure.
-std::optional<recover::Stuck> without_majority(recover::Node const& peer, std::string const& leaver);
+std::optional<procedure::Stuck> without_majority(recover::Node const& peer, std::string const& leaver);
 
 struct ForgetWanted {
     bool force = false; ///< whatever queues lose
@@ -45,6 +44,6 @@ struct ForgetWanted {
 
 /// What to do next so that the leaver is no member, and no queue counts it in: "leave", then "shrink" where queues
 /// still do. Pure.
-recover::Decision forget_step(ForgetFacts const& facts, ForgetWanted const& wanted, recover::Tried const& tried);
+procedure::Decision forget_step(ForgetFacts const& facts, ForgetWanted const& wanted, recover::Tried const& tried);
 
 } // namespace rmqha::membership

@@ -9,11 +9,11 @@ namespace rmqha::membership {
 namespace {
 
 using procedure::Command;
+using procedure::Decision;
+using procedure::Step;
+using procedure::Stuck;
 using recover::contains;
-using recover::Decision;
 using recover::Node;
-using recover::Step;
-using recover::Stuck;
 using runner::Act;
 using runner::ProcessState;
 using Words = std::vector<std::string>;
@@ -228,7 +228,7 @@ Decision prepare_step(FormFacts const& facts, Blueprint const& cluster, std::str
         }
         if (!node.serves) {
             auto const decision = starting_step(facts, node, tried);
-            bool const waits = std::holds_alternative<recover::Wait>(decision);
+            bool const waits = std::holds_alternative<procedure::Wait>(decision);
             auto const start = waits ? start_of_dead_joiner(facts, cluster, cookie, tried) : std::nullopt;
             return start ? *start : decision;
         }
@@ -236,7 +236,7 @@ Decision prepare_step(FormFacts const& facts, Blueprint const& cluster, std::str
             return *step;
         }
     }
-    return recover::Done{};
+    return procedure::Done{};
 }
 
 std::string next_joiner(FormFacts const& facts, Blueprint const& cluster)
@@ -257,7 +257,7 @@ Decision final_step(FormFacts const& facts, Blueprint const& cluster)
                          fmt::format("Add it to the file, or remove it: rmqha cluster forget {}", member)};
         }
     }
-    return recover::Done{};
+    return procedure::Done{};
 }
 
 std::vector<Decision> foreseen_steps(FormFacts facts, Blueprint const& cluster, JoinWanted const& wanted)
@@ -268,7 +268,7 @@ std::vector<Decision> foreseen_steps(FormFacts facts, Blueprint const& cluster, 
     for (;;) {
         auto decision = prepare_step(facts, cluster, new_cookie, tried);
         auto const joiner = next_joiner(facts, cluster);
-        if (std::holds_alternative<recover::Done>(decision)) {
+        if (std::holds_alternative<procedure::Done>(decision)) {
             auto const& first = first_member(facts, cluster);
             decision =
                 joiner.empty()

@@ -26,21 +26,21 @@ recover::Node const& first_member(FormFacts const& facts, Blueprint const& clust
 
 /// What undoes a half-done join (half_join_step). The cluster takes no change until then, so this goes first, and needs
 /// only `facts.nodes`. Pure.
-std::optional<recover::Step> urgent_step(FormFacts const& facts, Blueprint const& cluster);
+std::optional<procedure::Step> urgent_step(FormFacts const& facts, Blueprint const& cluster);
 
 /// What to do next before nodes can join: "configure" a node that is by itself, which restarts it; write the "settings"
 /// of a member, and enable "plugins", which restarts none; start what does not run. They share one Erlang cookie then:
 /// that of a cluster that exists, or of all of them, else `new_cookie`. Pure.
-recover::Decision prepare_step(FormFacts const& facts, Blueprint const& cluster, std::string const& new_cookie,
-                               recover::Tried const& tried);
+procedure::Decision prepare_step(FormFacts const& facts, Blueprint const& cluster, std::string const& new_cookie,
+                                 recover::Tried const& tried);
 
 /// The next node that has to join; empty: none has. Pure.
 std::string next_joiner(FormFacts const& facts, Blueprint const& cluster);
 
 /// Done once all are members, and nobody else is. Pure.
-recover::Decision final_step(FormFacts const& facts, Blueprint const& cluster);
+procedure::Decision final_step(FormFacts const& facts, Blueprint const& cluster);
 
 /// All steps, as far as they can be foreseen: the last of them may be a Stuck. Pure.
-std::vector<recover::Decision> foreseen_steps(FormFacts facts, Blueprint const& cluster, JoinWanted const& wanted);
+std::vector<procedure::Decision> foreseen_steps(FormFacts facts, Blueprint const& cluster, JoinWanted const& wanted);
 
 } // namespace rmqha::membership

@@ -1,9 +1,8 @@
 #include "membership/forming.hpp"
 
-#include "runner/tool.hpp"
-
 #include "base/error.hpp"
 #include "base/random.hpp"
+#include "runner/tool.hpp"
 
 #include <future>
 #include <iterator>
@@ -13,8 +12,8 @@ namespace rmqha::membership {
 namespace {
 
 using namespace std::chrono_literals;
+using procedure::Step;
 using procedure::World;
-using recover::Step;
 
 constexpr auto k_ask_time = 1min; // for what a cluster holds
 
@@ -130,21 +129,21 @@ public:
     {
     }
 
-    recover::Decision next() override
+    procedure::Decision next() override
     {
         if (m_joining) {
             auto decision = m_joining->next();
-            if (!std::holds_alternative<recover::Done>(decision)) {
+            if (!std::holds_alternative<procedure::Done>(decision)) {
                 return decision;
             }
             m_joining.reset();
         }
         auto decision = prepare();
-        if (!m_busy.empty() && std::holds_alternative<recover::Done>(decision)) {
+        if (!m_busy.empty() && std::holds_alternative<procedure::Done>(decision)) {
             m_busy.clear(); // before a join, and at the end, all are looked at
             decision = prepare();
         }
-        if (!std::holds_alternative<recover::Done>(decision)) {
+        if (!std::holds_alternative<procedure::Done>(decision)) {
             return decision;
         }
         auto const joiner = next_joiner(m_facts, m_cluster);
@@ -155,7 +154,7 @@ public:
         return next();
     }
 
-    std::optional<recover::Stuck> take(Step const& step) override
+    std::optional<procedure::Stuck> take(Step const& step) override
     {
         m_facts.plugins.erase(step.node);
         return m_joining ? m_joining->take(step) : MemberWork::take(step);
@@ -175,7 +174,7 @@ public:
     }
 
 private:
-    recover::Decision prepare()
+    procedure::Decision prepare()
     {
         if (m_busy.empty()) {
             m_facts.nodes = m_lookout.look(m_cluster.nodes);
@@ -188,7 +187,7 @@ private:
         auto decision = prepare_step(m_facts, m_cluster, m_new_cookie, m_lookout.tried());
         if (auto const* const step = std::get_if<Step>(&decision)) {
             m_busy = step->node;
-        } else if (auto const* const wait = std::get_if<recover::Wait>(&decision)) {
+        } else if (auto const* const wait = std::get_if<procedure::Wait>(&decision)) {
             m_busy = wait->node;
         }
         return decision;
@@ -206,7 +205,7 @@ class Dissolving final : public MemberWork {
 public:
     Dissolving(std::vector<std::string> const& nodes, World const& world) : MemberWork(world), m_nodes(nodes) {}
 
-    recover::Decision next() override
+    procedure::Decision next() override
     {
         auto const facts = m_lookout.look(m_nodes);
         if (!m_held) {
@@ -243,7 +242,7 @@ procedure::Outcome form(Blueprint const& cluster, JoinWanted const& wanted, Worl
     return procedure::run(forming, world);
 }
 
-std::vector<recover::Decision> plan_form(Blueprint const& cluster, JoinWanted const& wanted, World const& world)
+std::vector<procedure::Decision> plan_form(Blueprint const& cluster, JoinWanted const& wanted, World const& world)
 {
     recover::Lookout lookout(world);
     return foreseen_steps(look_for_form(cluster, lookout, world), cluster, wanted);
@@ -257,7 +256,7 @@ procedure::Outcome dissolve(std::vector<std::string> const& nodes, World world)
     return procedure::run(dissolving, world);
 }
 
-std::vector<recover::Decision> plan_dissolve(std::vector<std::string> const& nodes, World const& world)
+std::vector<procedure::Decision> plan_dissolve(std::vector<std::string> const& nodes, World const& world)
 {
     auto const facts = recover::Lookout(world).look(nodes);
     return foreseen_dissolve(facts, Dissolving::held_by(facts, world));

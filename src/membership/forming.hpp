@@ -17,11 +17,11 @@ FormFacts look_for_form(Blueprint const& cluster, recover::Lookout& lookout, pro
 procedure::Outcome form(Blueprint const& cluster, JoinWanted const& wanted, procedure::World const& world);
 
 /// The steps of form(), as far as they can be foreseen.
-std::vector<recover::Decision> plan_form(Blueprint const& cluster, JoinWanted const& wanted,
-                                         procedure::World const& world);
+std::vector<procedure::Decision> plan_form(Blueprint const& cluster, JoinWanted const& wanted,
+                                           procedure::World const& world);
 
 /// Ends the cluster of these nodes, and deletes all that it has.
 procedure::Outcome dissolve(std::vector<std::string> const& nodes, procedure::World world);
-std::vector<recover::Decision> plan_dissolve(std::vector<std::string> const& nodes, procedure::World const& world);
+std::vector<procedure::Decision> plan_dissolve(std::vector<std::string> const& nodes, procedure::World const& world);
 
 } // namespace rmqha::membership

@@ -10,10 +10,10 @@
 namespace rmqha::membership {
 namespace {
 
+using procedure::Step;
+using procedure::Stuck;
 using recover::contains;
 using recover::Node;
-using recover::Step;
-using recover::Stuck;
 using Words = std::vector<std::string>;
 
 constexpr auto k_write_time = std::chrono::seconds(30); // without a majority a change of metadata gets no answer
@@ -132,16 +132,17 @@ std::optional<Stuck> hindrance(JoinFacts const& facts)
     return std::nullopt;
 }
 
-recover::Decision step_for_member(Node const& joiner, Node const& peer)
+procedure::Decision step_for_member(Node const& joiner, Node const& peer)
 {
     return joiner.serves && contains(peer.running, joiner.name)
-               ? recover::Decision(recover::Done{})
-               : recover::Wait{joiner.name, fmt::format("{} and {} do not see each other yet", joiner.name, peer.name)};
+               ? procedure::Decision(procedure::Done{})
+               : procedure::Wait{joiner.name,
+                                 fmt::format("{} and {} do not see each other yet", joiner.name, peer.name)};
 }
 
 } // namespace
 
-recover::Decision join_step(JoinFacts const& facts, JoinWanted const& wanted, recover::Tried const& tried)
+procedure::Decision join_step(JoinFacts const& facts, JoinWanted const& wanted, recover::Tried const& tried)
 {
     auto const& [joiner, peer, holdings, no_holdings, reached, stamp] = facts;
     if (!peer.serves) {

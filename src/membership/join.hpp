@@ -1,9 +1,8 @@
 #pragma once
 
+#include "base/told.hpp"
 #include "membership/holdings.hpp"
 #include "recover/decision.hpp"
-
-#include "base/told.hpp"
 
 #include <string>
 
@@ -25,17 +24,17 @@ struct JoinWanted {
 
 /// What to do next so that the joiner is a member: "start" when RabbitMQ does not run there, then "join". `tried`: the
 /// steps taken so far. Pure.
-recover::Decision join_step(JoinFacts const& facts, JoinWanted const& wanted, recover::Tried const& tried);
+procedure::Decision join_step(JoinFacts const& facts, JoinWanted const& wanted, recover::Tried const& tried);
 
 /// After a join that failed half-way: the joiner leaves again, so that the cluster does not count it in, and starts
 /// empty. Pure.
-recover::Step undo_step(std::string const& joiner, std::string const& peer);
+procedure::Step undo_step(std::string const& joiner, std::string const& peer);
 
 /// For the second node of a Khepri cluster that died while it joined. The first has no majority without it, and does
 /// not always get one when it starts again: the two may wait for each other, and forget_cluster_node then times out.
 /// So the first goes on alone, which loses nothing: it took part in every decision. Nothing in any other case. Pure.
-std::optional<recover::Step> half_join_step(recover::Node const& joiner, recover::Node const& peer,
-                                            std::string const& stamp);
+std::optional<procedure::Step> half_join_step(recover::Node const& joiner, recover::Node const& peer,
+                                              std::string const& stamp);
 
 /// The Erlang expression that says pong when a node reaches that one.
 std::string ping_of(std::string const& peer);

@@ -1,9 +1,8 @@
 #include "membership/procedure.hpp"
 
+#include "base/units.hpp"
 #include "membership/work.hpp"
 #include "runner/tool.hpp"
-
-#include "base/units.hpp"
 
 namespace rmqha::membership {
 namespace {
@@ -18,7 +17,7 @@ public:
     {
     }
 
-    recover::Decision next() override
+    procedure::Decision next() override
     {
         bool const just_changed = m_world.clock.now() < m_shown;
         auto facts = m_look();
@@ -27,7 +26,7 @@ public:
         return forget_step(facts, m_wanted, m_lookout.tried());
     }
 
-    void ended(recover::Step const& step) override
+    void ended(procedure::Step const& step) override
     {
         m_shown = m_world.clock.now() + k_settling_time;
         MemberWork::ended(step);

@@ -1,8 +1,7 @@
 #include "membership/work.hpp"
 
-#include "recover/look.hpp"
-
 #include "base/error.hpp"
+#include "recover/look.hpp"
 
 #include <fmt/format.h>
 
@@ -11,7 +10,7 @@
 namespace rmqha::membership {
 
 using namespace std::chrono_literals;
-using recover::Step;
+using procedure::Step;
 
 namespace {
 
@@ -20,13 +19,13 @@ constexpr int k_attempts = 3;      // a node that has just died still runs by it
 
 } // namespace
 
-std::optional<recover::Stuck> MemberWork::take(Step const& step)
+std::optional<procedure::Stuck> MemberWork::take(Step const& step)
 {
     procedure::run_commands(step.commands, m_world, m_never);
     return std::nullopt;
 }
 
-recover::Decision Joining::next()
+procedure::Decision Joining::next()
 {
     auto facts = look();
     auto decision = join_step(facts, m_wanted, m_lookout.tried());
@@ -38,7 +37,7 @@ recover::Decision Joining::next()
     return join_step(facts, m_wanted, m_lookout.tried());
 }
 
-std::optional<recover::Stuck> Joining::take(Step const& step)
+std::optional<procedure::Stuck> Joining::take(Step const& step)
 {
     try {
         return MemberWork::take(step);
@@ -103,7 +102,7 @@ std::string Joining::undo() const
 }
 
 /// Returns why the last attempt failed; empty: one did not.
-std::string Joining::try_repeatedly(recover::Command const& command) const
+std::string Joining::try_repeatedly(procedure::Command const& command) const
 {
     std::string problem;
     for (int attempt = 0; attempt < k_attempts; ++attempt) {

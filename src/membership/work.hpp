@@ -1,10 +1,9 @@
 #pragma once
 
+#include "base/stop.hpp"
 #include "membership/join.hpp"
 #include "procedure/procedure.hpp"
 #include "recover/lookout.hpp"
-
-#include "base/stop.hpp"
 
 #include <string>
 
@@ -15,8 +14,8 @@ class MemberWork : public procedure::Work {
 public:
     explicit MemberWork(procedure::World const& world) : m_world(world), m_lookout(world) {}
 
-    std::optional<recover::Stuck> take(recover::Step const& step) override;
-    void ended(recover::Step const& step) override { m_lookout.ended(step); }
+    std::optional<procedure::Stuck> take(procedure::Step const& step) override;
+    void ended(procedure::Step const& step) override { m_lookout.ended(step); }
 
 protected:
     procedure::World const& m_world;
@@ -33,14 +32,14 @@ public:
     }
 
     std::string const& joiner() const noexcept { return m_joiner; }
-    recover::Decision next() override;
-    std::optional<recover::Stuck> take(recover::Step const& step) override;
+    procedure::Decision next() override;
+    std::optional<procedure::Stuck> take(procedure::Step const& step) override;
 
 private:
     JoinFacts look();
     bool reaches_peer() const;
     std::string undo() const;
-    std::string try_repeatedly(recover::Command const& command) const;
+    std::string try_repeatedly(procedure::Command const& command) const;
 
     std::string m_joiner;
     std::string m_peer;

@@ -27,9 +27,9 @@ cmd::RecoveryReport foreseen_recovery(recover::Facts const& facts)
     test::FakeRunner const runner;
     cmd::RecoveryReport report{.what = test::k_b, .dry_run = true, .entries = {}, .stuck = {}, .facts = facts};
     for (auto const& decision : recover::foreseen_steps(facts, {.node = test::k_b})) {
-        if (auto const* const step = std::get_if<recover::Step>(&decision)) {
+        if (auto const* const step = std::get_if<procedure::Step>(&decision)) {
             report.entries.push_back({*step, cmd::command_lines(step->commands, runner), {}});
-        } else if (auto const* const wait = std::get_if<recover::Wait>(&decision)) {
+        } else if (auto const* const wait = std::get_if<procedure::Wait>(&decision)) {
             report.waits.push_back(wait->reason);
         }
     }

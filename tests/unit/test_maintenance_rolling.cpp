@@ -1,7 +1,6 @@
 #include "maintenance/drain.hpp"
 #include "maintenance/rolling.hpp"
 #include "maintenance/rolling_procedure.hpp"
-
 #include "support/catch.hpp"
 #include "support/stop_samples.hpp"
 #include "support/temporary_folder.hpp"
@@ -32,13 +31,13 @@ struct Scene {
     std::string told() const
     {
         auto const decision = next();
-        if (auto const* const step = std::get_if<recover::Step>(&decision)) {
+        if (auto const* const step = std::get_if<procedure::Step>(&decision)) {
             return step->code + " " + step->node;
         }
         if (auto const* const hold = std::get_if<Hold>(&decision)) {
             return "hold " + hold->why.node + ": " + hold->why.reason;
         }
-        if (auto const* const stuck = std::get_if<recover::Stuck>(&decision)) {
+        if (auto const* const stuck = std::get_if<procedure::Stuck>(&decision)) {
             return "stuck " + stuck->node + ": " + stuck->reason;
         }
         return "done";

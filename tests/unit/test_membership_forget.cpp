@@ -1,5 +1,4 @@
 #include "membership/forget.hpp"
-
 #include "support/catch.hpp"
 #include "support/recover_samples.hpp"
 #include "support/stop_samples.hpp"
@@ -8,8 +7,8 @@ using namespace rmqha;
 using namespace rmqha::test;
 using Catch::Contains;
 using membership::ForgetFacts;
-using recover::Step;
-using recover::Stuck;
+using procedure::Step;
+using procedure::Stuck;
 using Lines = std::vector<std::string>;
 
 namespace {
@@ -62,7 +61,7 @@ TEST_CASE("a node leaves in the order that leaves nothing of it behind", "[membe
           Lines{"rabbit@a: shrink", "rabbit@c: stop_app", "rabbit@a: forget_cluster_node", "rabbit@c: reset"});
     facts.finds_back = true;
     auto const last = forget_decision<Step>(facts).commands;
-    CHECK(last.at(4).what == decltype(recover::Command::what)(runner::Act::stop));
+    CHECK(last.at(4).what == decltype(procedure::Command::what)(runner::Act::stop));
     CHECK(std::get<Lines>(last.at(5).what).front() == "rm");
     facts.finds_back = false;
     auto& leaver = facts.nodes.node(k_c);
@@ -82,12 +81,12 @@ TEST_CASE("queues that still count a removed node in are shrunk, once", "[member
     CHECK_FALSE(membership::count_of_remains(facts));
     leave_cluster(facts, tried);
     CHECK(membership::count_of_remains(facts).value().node == k_a);
-    forget_decision<recover::Done>(facts, {}, tried);
+    forget_decision<procedure::Done>(facts, {}, tried);
     facts.remains = 2;
     CHECK(verbs_of(forget_decision<Step>(facts, {}, tried)) == Lines{"rabbit@a: eval"});
     tried.add("shrink", k_c, {});
     facts.just_changed = true;
-    forget_decision<recover::Wait>(facts, {}, tried);
+    forget_decision<procedure::Wait>(facts, {}, tried);
     facts.just_changed = false;
     CHECK_THAT(forget_decision<Stuck>(facts, {}, tried).reason, Contains("member of 2 queues"));
     facts.remains = {};

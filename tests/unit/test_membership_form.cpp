@@ -1,6 +1,5 @@
 #include "membership/dissolve.hpp"
 #include "membership/form.hpp"
-
 #include "support/catch.hpp"
 #include "support/recover_samples.hpp"
 
@@ -8,8 +7,8 @@ using namespace rmqha;
 using namespace rmqha::test;
 using Catch::Contains;
 using membership::FormFacts;
-using recover::Step;
-using recover::Stuck;
+using procedure::Step;
+using procedure::Stuck;
 using Lines = std::vector<std::string>;
 
 namespace {
@@ -109,7 +108,7 @@ TEST_CASE("a joiner that died is started while the first node boots, which may w
     {
         joiner.members = {k_b, k_c, "rabbit@d"};
     }
-    CHECK(std::holds_alternative<recover::Wait>(membership::prepare_step(facts, k_blueprint, "NEW", tried)));
+    CHECK(std::holds_alternative<procedure::Wait>(membership::prepare_step(facts, k_blueprint, "NEW", tried)));
 }
 
 TEST_CASE("a cluster gets one cookie, made new unless there is one already", "[members]")

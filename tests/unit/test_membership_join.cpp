@@ -1,7 +1,6 @@
-#include "membership/procedure.hpp"
-
 #include "base/error.hpp"
 #include "base/stop.hpp"
+#include "membership/procedure.hpp"
 #include "support/catch.hpp"
 #include "support/fake_runner.hpp"
 #include "support/manual_clock.hpp"
@@ -12,8 +11,8 @@ using namespace rmqha::test;
 using namespace std::chrono_literals;
 using Catch::Contains;
 using membership::JoinFacts;
-using recover::Step;
-using recover::Stuck;
+using procedure::Step;
+using procedure::Stuck;
 
 namespace {
 
@@ -65,9 +64,9 @@ TEST_CASE("a member is never joined again", "[members]")
 {
     auto facts = joinable();
     facts.peer.members = facts.peer.running = facts.joiner.members = {k_a, k_b, k_c};
-    join_decision<recover::Done>(facts);
+    join_decision<procedure::Done>(facts);
     facts.peer.running = {k_a, k_b};
-    join_decision<recover::Wait>(facts);
+    join_decision<procedure::Wait>(facts);
 }
 
 TEST_CASE("a join that was interrupted is finished, or undone and begun anew", "[members]")
@@ -99,7 +98,7 @@ TEST_CASE("a join that was interrupted is finished, or undone and begun anew", "
     {
         recover::Tried tried;
         tried.add("join", k_c, {});
-        join_decision<recover::Wait>(facts, {}, tried);
+        join_decision<procedure::Wait>(facts, {}, tried);
     }
 }
 
@@ -197,8 +196,9 @@ TEST_CASE("holdings are what a new node does not have", "[members]")
             "queues":[{"name":"a","vhost":"/"},{"name":"b","vhost":"prod"}],"policies":[{"name":"p"}],
             "parameters":[{"name":"s"}],"exchanges":[{"name":"events"}]})",
         k_defaults);
-    CHECK(membership::to_text(used) == "2 queues (a, b) with their messages, 1 user (ann), 1 vhost (prod), 1 exchange, 2 "
-                                    "policies and parameters");
+    CHECK(membership::to_text(used) ==
+          "2 queues (a, b) with their messages, 1 user (ann), 1 vhost (prod), 1 exchange, 2 "
+          "policies and parameters");
     CHECK_THROWS_AS(membership::holdings_of("no JSON", k_defaults), base::Error);
 }
 
@@ -239,13 +239,13 @@ struct JoinScene {
     procedure::Outcome join()
     {
         return membership::join(k_c, k_a, {},
-                             {.runner = runner,
-                              .clock = clock,
-                              .stop = stop,
-                              .deadline = clock.now() + 10min,
-                              .agrees = [](auto const& /*step*/) { return false; },
-                              .begins = [](auto const& /*step*/) {},
-                              .waits = [](auto const& /*reason*/) {}});
+                                {.runner = runner,
+                                 .clock = clock,
+                                 .stop = stop,
+                                 .deadline = clock.now() + 10min,
+                                 .agrees = [](auto const& /*step*/) { return false; },
+                                 .begins = [](auto const& /*step*/) {},
+                                 .waits = [](auto const& /*reason*/) {}});
     }
     /// What was done to nodes, looks left out.
     std::vector<std::string> changes() const
@@ -340,7 +340,7 @@ TEST_CASE("a second node that died as it joined with Khepri is dropped, so that 
     {
         facts.joiner.process = runner::ProcessState::running;
         facts.joiner.life.state = recover::Life::State::boots;
-        join_decision<recover::Wait>(facts);
+        join_decision<procedure::Wait>(facts);
         facts.joiner.life.join = Join::failed;
         CHECK(join_decision<Step>(facts).code == "undo");
     }
