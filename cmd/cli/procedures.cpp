@@ -2,6 +2,8 @@
 
 #include "procedure/lock.hpp"
 
+#include <fmt/format.h>
+
 #include <utility>
 
 namespace rmqha::cmd {
@@ -14,6 +16,27 @@ procedure::Journal journal_of(Context& context, std::string event)
 std::vector<base::FileLock> lock_nodes(Context& context)
 {
     return procedure::lock_out_others(base::state_home() / "failover", config::labels(context.settings().nodes));
+}
+
+void run_procedure(Context& context, ProcedureOptions const& options,
+                   std::function<void(procedure::World&)> const& work)
+{
+    auto const locks = options.dry_run ? std::vector<base::FileLock>{} : lock_nodes(context);
+    auto& console = context.console;
+    procedure::World world{
+        .runner = options.runner,
+        .clock = context.clock,
+        .stop = context.stop,
+        .deadline = context.deadline(options.timeout),
+        .agrees = options.agrees,
+        .begins = [&](auto const& step) { console.note(fmt::format("{} {}: {}", step.code, step.node, step.reason)); },
+        .waits = [&](auto const& reason) { console.progress(reason); },
+        .failed = [&](auto const& /*step*/, auto const& problem) { console.warn(problem); },
+        .journal = &options.journal,
+        .subject = options.subject,
+        .dry_run = options.dry_run};
+    work(world);
+    console.clear_progress();
 }
 
 Option add_resume(Command command, bool& resume)

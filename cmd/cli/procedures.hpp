@@ -1,10 +1,11 @@
 #pragma once
 
 #include "cmd/cli/options.hpp"
-#include "procedure/journal.hpp"
 
 #include "base/file.hpp"
+#include "procedure/procedure.hpp"
 
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -16,6 +17,20 @@ procedure::Journal journal_of(Context& context, std::string event);
 
 /// Keeps other procedures away from the context's nodes. Throws as procedure::lock_out_others() does.
 std::vector<base::FileLock> lock_nodes(Context& context);
+
+struct ProcedureOptions {
+    runner::Runner& runner;
+    procedure::Journal const& journal;
+    base::milliseconds timeout; ///< when no --deadline is given
+    /// Asks before a step with a loss. Empty: everything was confirmed beforehand.
+    std::function<bool(procedure::Step const&)> agrees{};
+    std::string subject{}; ///< node that it is about; empty: the cluster
+    bool dry_run = false;  ///< takes no step, and no lock
+};
+
+/// Calls `work` under lock_nodes(), with a World that reports steps, waits and failures on the console.
+void run_procedure(Context& context, ProcedureOptions const& options,
+                   std::function<void(procedure::World&)> const& work);
 
 /// --resume: whether only an interrupted run may be continued.
 Option add_resume(Command command, bool& resume);

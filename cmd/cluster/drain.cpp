@@ -1,4 +1,5 @@
 #include "cmd/cli/options.hpp"
+#include "cmd/cli/procedures.hpp"
 #include "cmd/cli/runner.hpp"
 #include "cmd/cluster/commands.hpp"
 
@@ -112,6 +113,8 @@ ExitCode drain_node(Context& context, DrainOptions const& options)
     auto const names = known_names(context);
     BrokerAccess access(context, names, make_runner(context, names));
     auto const node = known_node(context, names, options.node);
+    // Before the check, so that no other procedure can invalidate its answer.
+    auto const locks = context.dry_run() ? std::vector<base::FileLock>{} : lock_nodes(context);
     if (!options.force) {
         require_stoppable(context, access, node);
     }
@@ -153,6 +156,7 @@ ExitCode revive_node(Context& context, DrainOptions const& options)
                           .effect = "would leave maintenance mode, and accept clients again",
                           .argv = maintenance::revive_command()});
     }
+    auto const locks = lock_nodes(context);
     maintenance::revive(node, access.drain_world(deadline));
     if (!context.wants_table()) {
         answer_json(context, {{"schema_version", 1}, {"node", node}, {"revived", true}, {"dry_run", false}});

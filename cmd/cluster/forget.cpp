@@ -76,16 +76,11 @@ ExitCode forget_node(Context& context, ForgetOptions const& options)
         nodes.push_back(leaver);
     }
     bool const plans = context.dry_run() || !options.emit.empty();
-    std::vector<base::FileLock> locks;
-    if (!plans) {
-        locks = lock_nodes(context);
-    }
     auto const runner = make_runner(context, known.names);
     auto const journal = journal_of(context, "forget");
     if (options.resume && !journal.is_unfinished(leaver)) {
         throw nothing_to_resume();
     }
-    auto& console = context.console;
     std::optional<base::TimePoint> settled;
     auto const look = [&] {
         membership::ForgetFacts facts{
@@ -103,23 +98,19 @@ ExitCode forget_node(Context& context, ForgetOptions const& options)
         add_settled_queues(context, facts, *settled);
         return facts;
     };
-    auto const outcome = membership::forget(
-        look, {.force = options.force},
+    auto const agrees = [&](procedure::Step const& step) {
+        return context.confirmed(fmt::format("remove {} from its cluster, and lose {}", leaver, step.loss));
+    };
+    procedure::Outcome outcome;
+    run_procedure(
+        context,
         {.runner = *runner,
-         .clock = context.clock,
-         .stop = context.stop,
-         .deadline = context.deadline(k_forget_time),
-         .agrees =
-             [&](auto const& step) {
-                 return context.confirmed(fmt::format("remove {} from its cluster, and lose {}", leaver, step.loss));
-             },
-         .begins = [&](auto const& step) { console.note(fmt::format("{} {}: {}", step.code, step.node, step.reason)); },
-         .waits = [&](auto const& reason) { console.progress(reason); },
-         .failed = [&](auto const& /*step*/, auto const& problem) { console.warn(problem); },
-         .journal = &journal,
+         .journal = journal,
+         .timeout = k_forget_time,
+         .agrees = agrees,
          .subject = leaver,
-         .dry_run = plans});
-    console.clear_progress();
+         .dry_run = plans},
+        [&](procedure::World const& world) { outcome = membership::forget(look, {.force = options.force}, world); });
     if (!options.emit.empty() && outcome.done()) {
         auto script = script_of(outcome, *runner, fmt::format("{} leaves its cluster", leaver));
         script.end = "Then run rmqha cluster forget again: it checks that no queue counts the node in.";

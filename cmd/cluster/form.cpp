@@ -13,6 +13,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -43,24 +44,36 @@ public:
         m_report.dry_run = context.dry_run();
     }
 
-    procedure::World world(std::function<bool(procedure::Step const&)> agrees)
-    {
-        auto& console = m_context.console;
-        return {.runner = *m_runner,
-                .clock = m_context.clock,
-                .stop = m_context.stop,
-                .deadline = m_context.deadline(k_form_time),
-                .agrees = std::move(agrees),
-                .begins =
-                    [&console](auto const& step) {
-                        console.note(fmt::format("{} {}: {}", step.code, step.node, step.reason));
-                    },
-                .waits = [&console](auto const& reason) { console.progress(reason); },
-                .failed = [&console](auto const& /*step*/, auto const& problem) { console.warn(problem); },
-                .journal = &m_journal};
-    }
+    /// Shows the steps of `plan` in a dry run or with --emit, else the outcome of `apply`.
+    struct Actions {
+        std::function<bool(procedure::Step const&)> agrees;
+        std::function<std::vector<procedure::Decision>(procedure::World const&)> plan;
+        std::function<procedure::Outcome(procedure::World const&)> apply;
+    };
 
     /// `end`: what is so after the steps.
+    ExitCode run(Actions const& actions, std::string const& end, std::string const& emit)
+    {
+        bool const plans = m_context.dry_run() || !emit.empty();
+        std::vector<procedure::Decision> plan;
+        procedure::Outcome outcome;
+        run_procedure(m_context,
+                      {.runner = *m_runner,
+                       .journal = m_journal,
+                       .timeout = k_form_time,
+                       .agrees = actions.agrees,
+                       .dry_run = plans},
+                      [&](procedure::World const& world) {
+                          if (plans) {
+                              plan = actions.plan(world);
+                          } else {
+                              outcome = actions.apply(world);
+                          }
+                      });
+        return plans ? show_plan(plan, end, emit) : show(outcome, end);
+    }
+
+private:
     ExitCode show_plan(std::vector<procedure::Decision> const& plan, std::string const& end, std::string const& emit)
     {
         procedure::Outcome planned;
@@ -84,13 +97,11 @@ public:
 
     ExitCode show(procedure::Outcome const& outcome, std::string const& end)
     {
-        m_context.console.clear_progress();
         fill(outcome);
         m_report.end = outcome.taken.empty() ? k_nothing : "is " + end;
         return finish();
     }
 
-private:
     static std::vector<std::string> runner_names(Context& context) { return runner::node_names(context.settings()); }
 
     static constexpr auto* k_nothing = "is already as it should be: nothing to do";
@@ -132,23 +143,22 @@ ExitCode form_cluster(Context& outer, FormOptions const& options)
     require_hosts(context);
     auto const& cluster = file.blueprint();
     ClusterWork work(context, cluster.name, journal_for(context, "form", options));
-    auto const world = work.world([&](auto const& step) {
-        return context.confirmed(fmt::format("{} {}, and lose {}", step.code, step.node, step.loss));
-    });
     membership::JoinWanted const wanted{.discard_data = options.discard_data};
-    auto const end = "formed of " + base::counted(cluster.nodes.size(), "node");
-    if (context.dry_run() || !options.emit.empty()) {
-        return work.show_plan(membership::plan_form(cluster, wanted, world), end, options.emit);
-    }
-    auto const locks = lock_nodes(context);
-    auto const outcome = membership::form(cluster, wanted, world);
-    for (auto const& taken : outcome.taken) {
-        if (taken.step.code == "settings") {
+    auto const agrees = [&](procedure::Step const& step) {
+        return context.confirmed(step.code == "configure"
+                                     ? fmt::format("restart {} to configure it, and lose {}", step.node, step.loss)
+                                     : fmt::format("{} {}, and lose {}", step.code, step.node, step.loss));
+    };
+    auto const plan = [&](procedure::World const& world) { return membership::plan_form(cluster, wanted, world); };
+    auto const apply = [&](procedure::World const& world) {
+        auto outcome = membership::form(cluster, wanted, world);
+        if (std::ranges::any_of(outcome.taken, [](auto const& taken) { return taken.step.code == "settings"; })) {
             context.console.note("settings of members take effect at their next start: rmqha cluster rolling-restart");
-            break;
         }
-    }
-    return work.show(outcome, end);
+        return outcome;
+    };
+    return work.run({.agrees = agrees, .plan = plan, .apply = apply},
+                    "formed of " + base::counted(cluster.nodes.size(), "node"), options.emit);
 }
 
 ExitCode dissolve_cluster(Context& outer, FormOptions const& options)
@@ -163,16 +173,14 @@ ExitCode dissolve_cluster(Context& outer, FormOptions const& options)
     auto const name = file ? file->blueprint().name : cluster_label(context.settings());
     ClusterWork work(context, name, journal_for(context, "dissolve", options));
     bool agreed = false; // to all of it: each step loses the same
-    auto const world = work.world([&](auto const& step) {
+    auto const agrees = [&](procedure::Step const& step) {
         agreed = agreed || context.confirmed(fmt::format("dissolve cluster {}, and delete {}", name, step.loss));
         return agreed;
-    });
-    constexpr auto* k_end = "dissolved: its nodes are stopped and empty";
-    if (context.dry_run() || !options.emit.empty()) {
-        return work.show_plan(membership::plan_dissolve(nodes, world), k_end, options.emit);
-    }
-    auto const locks = lock_nodes(context);
-    return work.show(membership::dissolve(nodes, world), k_end);
+    };
+    return work.run({.agrees = agrees,
+                     .plan = [&](auto const& world) { return membership::plan_dissolve(nodes, world); },
+                     .apply = [&](auto const& world) { return membership::dissolve(nodes, world); }},
+                    "dissolved: its nodes are stopped and empty", options.emit);
 }
 
 } // namespace

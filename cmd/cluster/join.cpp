@@ -72,17 +72,12 @@ ExitCode join_cluster(Context& context, JoinOptions const& options)
                     "Name a member of the cluster it is to join: --to NODE");
     }
     bool const plans = context.dry_run() || !options.emit.empty();
-    std::vector<base::FileLock> locks;
-    if (!plans) {
-        locks = lock_nodes(context);
-    }
     auto const runner = make_runner(context, known.names);
     auto const journal = journal_of(context, "join");
     bool const unfinished = journal.is_unfinished(joiner);
     if (options.resume && !unfinished) {
         throw nothing_to_resume();
     }
-    auto& console = context.console;
     std::optional<MembersReport::Replicas> replicas;
     auto const count_replicas = [&] { // before anything is changed
         if (!options.no_replicas && !replicas) {
@@ -90,36 +85,39 @@ ExitCode join_cluster(Context& context, JoinOptions const& options)
                 MembersReport::Replicas{.wanted = queues::plan_replicas_on(queues_of(context, peer), joiner).size()});
         }
     };
-    auto const outcome = membership::join(
-        joiner, peer, {.discard_data = options.discard_data},
-        {.runner = *runner,
-         .clock = context.clock,
-         .stop = context.stop,
-         .deadline = context.deadline(k_join_time),
-         .agrees =
-             [&](auto const& step) { return context.confirmed(fmt::format("delete {} on {}", step.loss, joiner)); },
-         .begins =
-             [&](auto const& step) {
-                 count_replicas();
-                 console.note(fmt::format("{} {}: {}", step.code, step.node, step.reason));
-             },
-         .waits = [&](auto const& reason) { console.progress(reason); },
-         .failed = [&](auto const& /*step*/, auto const& problem) { console.warn(problem); },
-         .journal = &journal,
-         .subject = joiner,
-         .dry_run = plans});
-    console.clear_progress();
+    auto const agrees = [&](procedure::Step const& step) {
+        return context.confirmed(fmt::format("delete {} on {}", step.loss, joiner));
+    };
+    procedure::Outcome outcome;
+    auto const join = [&](procedure::World& world) {
+        world.begins = [&, report = world.begins](auto const& step) {
+            count_replicas();
+            report(step);
+        };
+        outcome = membership::join(joiner, peer, {.discard_data = options.discard_data}, world);
+        if (!options.emit.empty() && outcome.done()) {
+            return;
+        }
+        if ((context.dry_run() && !outcome.taken.empty()) || (unfinished && outcome.done())) {
+            count_replicas();
+        }
+        if (replicas && replicas->wanted > 0 && outcome.done() && !plans) {
+            replicas->failed = add_replicas(context, *runner, {.node = joiner, .to = peer}, journal);
+        }
+    };
+    run_procedure(context,
+                  {.runner = *runner,
+                   .journal = journal,
+                   .timeout = k_join_time,
+                   .agrees = agrees,
+                   .subject = joiner,
+                   .dry_run = plans},
+                  join);
     if (!options.emit.empty() && outcome.done()) {
         auto script = script_of(outcome, *runner, fmt::format("{} joins the cluster of {}", joiner, peer));
         script.end = "Then run rmqha cluster join again: it checks the result.";
         answer(context, script);
         return ExitCode::ok;
-    }
-    if ((context.dry_run() && !outcome.taken.empty()) || (unfinished && outcome.done())) {
-        count_replicas();
-    }
-    if (replicas && replicas->wanted > 0 && outcome.done() && !context.dry_run()) {
-        replicas->failed = add_replicas(context, *runner, {.node = joiner, .to = peer}, journal);
     }
     auto report = members_report(outcome, *runner);
     report.node = joiner;

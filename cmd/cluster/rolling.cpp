@@ -251,44 +251,37 @@ ExitCode roll(Context& context, RollingOptions const& options)
         console.note("no node was stopped");
         return ExitCode::no;
     }
-    auto const locks = lock_nodes(context);
-    if (!unfinished) {
-        wanted.since = context.clock.wall(); // an answer may have taken long
-        maintenance::begin_restart(journal, wanted.since);
-    }
     std::function<void(std::string const&)> hook;
     if (!options.hook.empty()) {
         hook = [&](std::string const& node) { run_hook(context, options, node); };
     }
     auto const note = [&](auto const& text) { console.note(text); };
-    auto const outcome = maintenance::restart_in_turn(
-        wanted, before,
-        {.world = {.runner = access.runner(),
-                   .clock = context.clock,
-                   .stop = context.stop,
-                   .deadline = context.deadline(k_rolling_time),
-                   .agrees = {}, // all of it was agreed to
-                   .begins = [&](auto const& step) { note(fmt::format("{}: {}", step.node, step.reason)); },
-                   .waits = [&](auto const& text) { console.progress(text); },
-                   .journal = &journal},
-         .brokers = access.brokers(),
-         .patience = options.wait,
-         .hook = hook,
-         .note = note});
-    console.clear_progress();
+    maintenance::RollingOutcome outcome;
+    std::string rebalance_problem;
+    auto const restart = [&](procedure::World& world) {
+        if (!unfinished) {
+            wanted.since = context.clock.wall(); // an answer may have taken long
+            maintenance::begin_restart(journal, wanted.since);
+        }
+        world.begins = [&](auto const& step) { note(fmt::format("{}: {}", step.node, step.reason)); };
+        outcome = maintenance::restart_in_turn(
+            wanted, before,
+            {.world = world, .brokers = access.brokers(), .patience = options.wait, .hook = hook, .note = note});
+        console.clear_progress();
+        if (!outcome.stuck && !options.no_rebalance) {
+            rebalance_problem = rebalance_leaders(context, access);
+        }
+    };
+    run_procedure(context, {.runner = access.runner(), .journal = journal, .timeout = k_rolling_time}, restart);
     RollingReport report{.dry_run = false,
                          .plan = {},
                          .restarted = outcome.restarted,
                          .nodes = wanted.nodes.size(),
                          .stuck = outcome.stuck};
-    if (!outcome.stuck) {
-        if (options.upgrades()) {
-            report.next_step =
-                "enable the new feature flags, after which there is no way back: rabbitmqctl enable_feature_flag all";
-        }
-        if (!options.no_rebalance) {
-            report.rebalance_problem = rebalance_leaders(context, access);
-        }
+    report.rebalance_problem = rebalance_problem;
+    if (!outcome.stuck && options.upgrades()) {
+        report.next_step =
+            "enable the new feature flags, after which there is no way back: rabbitmqctl enable_feature_flag all";
     }
     return answer_rolling(context, report);
 }

@@ -93,21 +93,10 @@ ExitCode recover_nodes(Context& context, RecoverOptions const& options)
     if (context.dry_run()) {
         return foresee(context, *runner, nodes, wanted, recover::unfinished(journal, context.clock.wall()), what);
     }
-    auto const locks = lock_nodes(context);
-    auto& console = context.console;
-    auto const deadline = context.deadline(k_recover_time);
-    auto const outcome = recover::recover(
-        nodes, wanted,
-        {.runner = *runner,
-         .clock = context.clock,
-         .stop = context.stop,
-         .deadline = deadline,
-         .agrees = [&](auto const& step) { return context.confirmed(question_of(step)); },
-         .begins = [&](auto const& step) { console.note(fmt::format("{} {}: {}", step.code, step.node, step.reason)); },
-         .waits = [&](auto const& reason) { console.progress(reason); },
-         .failed = [&](auto const& /*step*/, auto const& problem) { console.warn(problem); },
-         .journal = &journal});
-    console.clear_progress();
+    auto const agrees = [&](procedure::Step const& step) { return context.confirmed(question_of(step)); };
+    recover::Outcome outcome;
+    run_procedure(context, {.runner = *runner, .journal = journal, .timeout = k_recover_time, .agrees = agrees},
+                  [&](procedure::World const& world) { outcome = recover::recover(nodes, wanted, world); });
     RecoveryReport report{
         .what = what, .dry_run = false, .entries = {}, .stuck = outcome.stuck, .facts = outcome.facts};
     for (auto const& [step, problem] : outcome.taken) {
