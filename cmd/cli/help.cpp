@@ -162,13 +162,18 @@ private:
     static std::string commands(CLI::App const& app)
     {
         std::string text;
+        std::string heading; // commands with the same heading are added one after the other
         for (auto const* const sub : app.get_subcommands({})) {
             if (!sub->get_name().empty() && !sub->get_group().empty()) {
+                if (sub->get_group() != heading) {
+                    heading = sub->get_group();
+                    text += "\n" + heading + ":\n";
+                }
                 auto const description = sub->get_description();
                 text += entry(sub->get_name(), description.substr(0, description.find('\n')), k_command_column);
             }
         }
-        return text.empty() ? text : "\nCommands:\n" + text;
+        return text;
     }
 
     static std::string arguments(CLI::App const& app)

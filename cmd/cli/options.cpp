@@ -77,7 +77,9 @@ Option Option::delimiter(char letter) const
 Command Command::add_command(std::string const& name, std::string const& help) const
 {
     m_app->require_subcommand(1);
-    return {*m_app->add_subcommand(name, help), *m_behaviours};
+    auto* const sub = m_app->add_subcommand(name, help);
+    sub->group(m_heading != nullptr ? m_heading : "Commands"); // else it inherits the heading of this command
+    return {*sub, *m_behaviours};
 }
 
 Command Command::under(char const* heading) const

@@ -77,6 +77,7 @@ public:
     /// A command below this one. One that has such does nothing by itself.
     Command add_command(std::string const& name, std::string const& help) const;
     /// This command; what is added through it stands under that heading in --help. Takes a literal.
+    /// Headings of subcommands begin with "Commands": man/expand and the tests find them by that word.
     Command under(char const* heading) const;
 
     /// What the command does. The effect decides about --dry-run, and tests/dry_run holds it to that.

@@ -8,7 +8,8 @@ namespace rmqha::cmd {
 
 void add_cluster_init(Command cluster); ///< files for Docker Compose, Kubernetes, hosts of one's own
 void add_cluster_secure(Command cluster);
-void add_cluster_form(Command cluster); ///< and dissolve
+void add_cluster_form(Command cluster);
+void add_cluster_dissolve(Command cluster);
 void add_cluster_tls(Command cluster);
 void add_cluster_join(Command cluster);
 void add_cluster_forget(Command cluster);

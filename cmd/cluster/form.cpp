@@ -199,7 +199,10 @@ void add_cluster_form(Command cluster)
          {"rmqha cluster form prod.toml", "run them; the second time, there is nothing to do"},
          {"rmqha cluster form prod.toml --emit sh > form.sh", "the same steps, to read and run yourself"}});
     form.set_action(Effect::plans, form_cluster, options);
+}
 
+void add_cluster_dissolve(Command cluster)
+{
     auto const ends = std::make_shared<FormOptions>();
     auto const dissolve = cluster.add_command("dissolve", "Dissolve a cluster and delete all its data; asks first");
     dissolve.add_text("file", ends->file, "[FILE]", "The same file as for form (default: the cluster of the context)");

@@ -138,7 +138,7 @@ ExitCode list(Context& context, LocalOptions const& /*none*/)
 
 void add_up(LocalGroup const& group)
 {
-    auto const sub = group.add("up", "Start a real cluster on this machine", up, Effect::changes);
+    auto const sub = group.add("up", "Start a local cluster of real RabbitMQ nodes", up, Effect::changes);
     auto& wanted = group.options->up;
     group.add_name(sub);
     sub.add_number("--nodes", wanted.nodes, {.low = 1, .high = 9}, "Number of nodes, 1 to 9 (default 3)");
@@ -166,17 +166,6 @@ void add_down(LocalGroup const& group)
     auto const sub = group.add("down", "Stop a local cluster and delete all its data", down, Effect::changes);
     auto const name = group.add_name(sub);
     sub.add_flag("--all", group.options->all, "All local clusters of this user").excludes(name);
-}
-
-void add_status(LocalGroup const& group)
-{
-    auto const sub = group.add("status", "Show the members of a cluster, their versions, and where they disagree",
-                               status, Effect::reads);
-    auto const name = group.add_name(sub);
-    sub.add_text("file", group.options->file, "[FILE]", "Compare the hosts with this file of rmqha cluster form")
-        .excludes(name);
-    sub.set_examples({{"rmqha cluster status", "members, versions, memory and disk"},
-                      {"rmqha cluster status prod.toml", "what the file declares, beside what the hosts have"}});
 }
 
 } // namespace
@@ -208,8 +197,18 @@ void add_local_clusters(LocalGroup const& group)
 {
     add_up(group);
     add_down(group);
-    add_status(group);
     group.add("list", "List the local clusters of this user", list, Effect::reads);
+}
+
+void add_cluster_status(LocalGroup const& group)
+{
+    auto const sub = group.add("status", "Show the members of a cluster, their versions, and where they disagree",
+                               status, Effect::reads);
+    auto const name = group.add_name(sub);
+    sub.add_text("file", group.options->file, "[FILE]", "Compare the hosts with this file of rmqha cluster form")
+        .excludes(name);
+    sub.set_examples({{"rmqha cluster status", "members, versions, memory and disk"},
+                      {"rmqha cluster status prod.toml", "what the file declares, beside what the hosts have"}});
 }
 
 } // namespace rmqha::cmd

@@ -55,7 +55,8 @@ struct LocalGroup {
     Option add_wait(Command sub) const;
 };
 
-void add_local_clusters(LocalGroup const& group); ///< up, down, status, list
+void add_local_clusters(LocalGroup const& group); ///< up, down, list
 void add_local_nodes(LocalGroup const& group);    ///< kill, pause, resume, stop, restart, ctl
+void add_cluster_status(LocalGroup const& group); ///< of any cluster
 
 } // namespace rmqha::cmd

@@ -116,7 +116,7 @@ void add_on_nodes(LocalGroup const& group, std::string const& name, std::string 
 
 void add_ctl(LocalGroup const& group)
 {
-    auto const sub = group.add("ctl", "Run rabbitmqctl or another RabbitMQ tool on a node", ctl, Effect::changes);
+    auto const sub = group.add("ctl", "Run rabbitmqctl or another RabbitMQ tool on a local node", ctl, Effect::changes);
     group.add_name(sub);
     // Two arguments, because CLI11 leaves the subcommand at "--" once its only argument has a value.
     sub.add_text("node", group.options->node, "[NODE]", "Node: 2, rabbit2 or rabbit2@localhost (default: the first)")
@@ -130,11 +130,11 @@ void add_ctl(LocalGroup const& group)
 
 void add_local_nodes(LocalGroup const& group)
 {
-    add_on_nodes(group, "kill", "Kill nodes (SIGKILL)", kill);
-    add_on_nodes(group, "pause", "Freeze nodes (SIGSTOP): their ports stay open, but do not answer", pause);
-    add_on_nodes(group, "resume", "Resume frozen nodes (SIGCONT)", resume);
-    add_on_nodes(group, "stop", "Shut down nodes, one after the other", stop);
-    add_on_nodes(group, "restart", "Restart nodes, or start stopped ones", restart);
+    add_on_nodes(group, "kill", "Kill local nodes (SIGKILL)", kill);
+    add_on_nodes(group, "pause", "Freeze local nodes (SIGSTOP): their ports stay open, but do not answer", pause);
+    add_on_nodes(group, "resume", "Resume frozen local nodes (SIGCONT)", resume);
+    add_on_nodes(group, "stop", "Shut down local nodes, one after the other", stop);
+    add_on_nodes(group, "restart", "Restart local nodes, or start stopped ones", restart);
     add_ctl(group);
 }
 
