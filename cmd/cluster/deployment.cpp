@@ -44,7 +44,7 @@ FileState state_of(fs::path const& path, File const& file, bool force)
     }
     if (*present != file.text && !force) {
         throw Error(ExitCode::no, fmt::format("{}: exists, and would be changed", path.string()),
-                    "To replace it: --force. To keep it, choose another folder: --output DIR. No file was written.");
+                    "To replace it: --force. To keep it, choose another directory: --output DIR. No file was written.");
     }
     return *present == file.text ? FileState::unchanged : FileState::written;
 }
@@ -110,7 +110,7 @@ ExitCode write_deployment(Context& context, DeploymentOptions const& options, De
 {
     if (options.folder == "-") {
         if (deployment.files.size() != 1) {
-            throw Error(ExitCode::usage, "--output -: these are several files", "Give a folder: --output DIR");
+            throw Error(ExitCode::usage, "--output -: these are several files", "Give a directory: --output DIR");
         }
         context.console.answer(deployment.files.front().text);
         return ExitCode::ok;

@@ -113,7 +113,7 @@ ExitCode forget_node(Context& context, ForgetOptions const& options)
         [&](procedure::World const& world) { outcome = membership::forget(look, {.force = options.force}, world); });
     if (!options.emit.empty() && outcome.done()) {
         auto script = script_of(outcome, *runner, fmt::format("{} leaves its cluster", leaver));
-        script.end = "Then run rmqha cluster forget again: it checks that no queue counts the node in.";
+        script.end = "Then run rmqha cluster forget again: it checks that no queue still lists the node as a member.";
         answer(context, script);
         return ExitCode::ok;
     }
@@ -122,7 +122,7 @@ ExitCode forget_node(Context& context, ForgetOptions const& options)
     report.member = !outcome.done();
     report.dry_run = context.dry_run();
     report.end = report.entries.empty() ? "is not a member of the cluster"
-                 : report.dry_run       ? "would then be no member of the cluster"
+                 : report.dry_run       ? "would then no longer be a member of the cluster"
                                         : "is no longer a member of the cluster";
     answer(context, report);
     return outcome.done() ? ExitCode::ok : ExitCode::no;
@@ -135,7 +135,7 @@ void add_cluster_forget(Command cluster)
     auto const options = std::make_shared<ForgetOptions>();
     auto const sub = cluster.add_command("forget", "Remove a node from its cluster, and delete its data; asks first");
     sub.add_text("node", options->node, "NODE", "Node to remove: rabbit@rabbit4, or its host").required();
-    sub.add_flag("--force", options->force, "Remove it even if queues lose their majority or only copy");
+    sub.add_flag("--force", options->force, "Remove it even if queues lose their majority or their only replica");
     add_emit(sub, options->emit);
     add_resume(sub, options->resume);
     sub.set_examples({{"rmqha cluster forget rabbit4 --dry-run", "what queues would lose, and the commands"},

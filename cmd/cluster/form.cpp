@@ -83,7 +83,7 @@ private:
             } else if (auto const* const stuck = std::get_if<procedure::Stuck>(&decision)) {
                 planned.stuck = *stuck;
             } else if (auto const* const wait = std::get_if<procedure::Wait>(&decision)) {
-                planned.stuck = {wait->node, "it does not run yet", "Plan again once it does."};
+                planned.stuck = {wait->node, "it is not running yet", "Plan again when the node is running."};
             }
         }
         if (!emit.empty() && !planned.stuck) {

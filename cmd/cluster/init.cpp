@@ -1,12 +1,12 @@
 #include "cmd/cli/embedded.hpp"
 #include "cmd/cluster/commands.hpp"
 #include "cmd/cluster/deployment.hpp"
-#include "deploy/deploy.hpp"
-#include "deploy/names.hpp"
 
 #include "base/error.hpp"
 #include "base/random.hpp"
 #include "base/spelling.hpp"
+#include "deploy/deploy.hpp"
+#include "deploy/names.hpp"
 
 #include <fmt/format.h>
 
@@ -228,7 +228,7 @@ struct Target {
     {
         command.set_action(Effect::plans, run, options);
         command.add_text("-o,--output", options->deployment.folder, "DIR",
-                         "Folder for the files (default: the name of the cluster); - prints a single file");
+                         "Directory for the files (default: the name of the cluster); - prints a single file");
         command.add_flag("--force", options->deployment.force,
                          "Replace files that were changed; secrets are always kept");
     }

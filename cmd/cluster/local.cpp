@@ -152,9 +152,9 @@ void add_up(LocalGroup const& group)
                  "Add TLS listeners with certificates of a private CA; the cluster's context uses them");
     sub.add_text("--conf", group.options->conf, "FILE", "Append this file to rabbitmq.conf of every node");
     sub.add_text("--server", wanted.server.path, "PATH",
-                 "Folder of the RabbitMQ server, or one above it (default: the installed one)");
+                 "Directory of the RabbitMQ server, or one above it (default: the installed one)");
     sub.add_text("--chroot", wanted.server.chroot, "DIR",
-                 "Run the server of another Debian system, in this folder; needs root");
+                 "Run the server of another Debian system, in this directory; needs root");
     group.add_wait(sub);
     sub.set_examples({{"rmqha cluster up", "three nodes, ready for rmqha connect"},
                       {"rmqha cluster up --name five --nodes 5 --plugins rabbitmq_stream", "five nodes with streams"},

@@ -95,7 +95,7 @@ void require_upgradable(Context& context, release::Version const& to, std::set<s
     if (report.upgrade.steps.size() > 1) {
         auto const& next = *report.upgrade.steps.front().release;
         throw Error(ExitCode::no,
-                    fmt::format("RabbitMQ {} cannot take over from {}", to_string(to), report.upgrade.from),
+                    fmt::format("cannot upgrade directly from {} to {}", report.upgrade.from, to_string(to)),
                     fmt::format("Upgrade to {} first.", to_string(next.series)));
     }
 }
@@ -195,7 +195,7 @@ Script script_for(BrokerAccess& access, RollingReport const& plan, safety::StopF
         script.steps.push_back(std::move(step));
     }
     if (!options.no_rebalance) {
-        script.steps.push_back({.title = "spread the leaders of queues",
+        script.steps.push_back({.title = "rebalance queue leaders",
                                 .lines = {tool(access.names().front(), {"rabbitmq-queues", "rebalance", "quorum"})}});
     }
     return script;
@@ -243,7 +243,7 @@ ExitCode roll(Context& context, RollingOptions const& options)
         return answer_rolling(context, planned(access, facts, wanted, options));
     }
     if (unfinished) {
-        console.note(fmt::format("continuing what was begun at {}{}", base::format_time(unfinished->since),
+        console.note(fmt::format("continuing the run that began at {}{}", base::format_time(unfinished->since),
                                  options.upgrades() ? "" : "; --anew starts from the beginning"));
     }
     if (!context.confirmed(fmt::format("{} {} of {}, one after the other", options.verb(),

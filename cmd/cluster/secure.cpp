@@ -163,8 +163,8 @@ void add_cluster_secure(Command cluster)
                  "user for rmqha monitor, which changes nothing (default monitor)");
     sub.add_text(
         "--dir", options->folder, "DIR",
-        "folder with their passwords, NAME.password; missing ones are generated (default: in the configuration "
-        "folder)");
+        "directory with their passwords, NAME.password; missing ones are generated (default: in the configuration "
+        "directory)");
     sub.add_flag("--check", options->check, "only report unsafe users, as monitor audit does");
     sub.set_examples({{"rmqha cluster secure --user guest", "on a fresh cluster; deletes guest last"},
                       {"rmqha cluster secure --check", "exits 0 if there is nothing to report"}});

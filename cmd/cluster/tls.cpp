@@ -2,17 +2,17 @@
 #include "cmd/cli/runner.hpp"
 #include "cmd/cluster/commands.hpp"
 #include "cmd/cluster/deployment.hpp"
-#include "deploy/certificates_conf.hpp"
-#include "deploy/names.hpp"
-#include "deploy/served_certificate.hpp"
-#include "session/management.hpp"
 
 #include "base/error.hpp"
 #include "base/file.hpp"
 #include "base/units.hpp"
+#include "deploy/certificates_conf.hpp"
+#include "deploy/names.hpp"
+#include "deploy/served_certificate.hpp"
 #include "local/certificates.hpp"
 #include "management/users.hpp"
 #include "output/table.hpp"
+#include "session/management.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -63,11 +63,11 @@ public:
             names.insert(names.end(), m_options.names.begin(), m_options.names.end());
             make_one(files, m_options.renew,
                      local::certificate_command({.name = host,
-                                                     .hosts = names,
-                                                     .authority = authority,
-                                                     .files = files,
-                                                     .folder = m_options.folder,
-                                                     .days = m_options.days}));
+                                                 .hosts = names,
+                                                 .authority = authority,
+                                                 .files = files,
+                                                 .folder = m_options.folder,
+                                                 .days = m_options.days}));
         }
         return std::move(m_files);
     }
@@ -82,7 +82,7 @@ private:
             throw Error(
                 ExitCode::config,
                 fmt::format("{}: missing, the key of {}", path_of(authority.key).string(), authority.certificate),
-                "Put it there, or choose a new folder for a new authority.");
+                "Put it there, or choose a new directory for a new authority.");
         }
     }
 
@@ -277,7 +277,8 @@ void add_cluster_tls(Command cluster)
     auto const making = std::make_shared<TlsInitOptions>();
     auto const init = tls.add_command("init", "Create a CA, and a certificate for each node");
     init.add_text("host", making->hosts, "HOST", "Host name or address of a node; repeat for more").required();
-    init.add_text("-o,--output", making->folder, "DIR", "Folder for the files (default tls); existing files are kept");
+    init.add_text("-o,--output", making->folder, "DIR",
+                  "Directory for the files (default tls); existing files are kept");
     init.add_text("--also", making->names, "NAME",
                   "Additional name in all certificates, such as the load balancer's; repeat for more");
     init.add_number("--days", making->days, {1, 3650},

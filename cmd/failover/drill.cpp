@@ -190,7 +190,7 @@ base::ExitCode drill(Context& context, DrillOptions const& options)
                                                   .command = options.target.exec,
                                                   .rounds = rounds,
                                                   .hold = options.round.hold}))) {
-        context.console.note("nothing was broken");
+        context.console.note("no fault was injected");
         return ExitCode::no;
     }
     session::Management api(context,

@@ -141,7 +141,7 @@ Claim claim(UpOptions const& options, Server const& server, base::Clock const& c
         }
     }
     if (::mkdir(cluster.folder.c_str(), 0700) != 0) {
-        base::fail(ExitCode::unavailable, "cannot create folder {}: {}", cluster.folder.string(),
+        base::fail(ExitCode::unavailable, "cannot create directory {}: {}", cluster.folder.string(),
                    std::generic_category().message(errno));
     }
     try {

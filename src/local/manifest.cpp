@@ -45,7 +45,7 @@ nlohmann::ordered_json json_of(LocalNode const& node)
 
 std::string hint_of(fs::path const& folder)
 {
-    return fmt::format("Stop what may still run from {} and delete that folder.", folder.string());
+    return fmt::format("Stop what may still run from {} and delete that directory.", folder.string());
 }
 
 } // namespace
@@ -95,7 +95,7 @@ LocalCluster parse_manifest(std::string const& text, fs::path const& folder)
     try {
         auto const json = base::parsed_json<nlohmann::json>(text);
         if (auto const version = json.at("schema_version").get<int>(); version != k_schema_version) {
-            throw Error(ExitCode::config, fmt::format("{}: made by another release (schema {})", file, version),
+            throw Error(ExitCode::config, fmt::format("{}: written by another release of rmqha (schema {})", file, version),
                         "Use that release of rmqha to take the cluster down.");
         }
         auto const& server = json.at("server");

@@ -105,8 +105,8 @@ void check_chroot(std::string const& chroot)
                     "Run it as root, or use a server of this system (--server).");
     }
     if (!fs::is_directory(fs::path(chroot) / "usr")) {
-        throw Error(ExitCode::usage, fmt::format("--chroot \"{}\": no system is in that folder", chroot),
-                    "Name the folder that debootstrap made; scripts/brokers makes one.");
+        throw Error(ExitCode::usage, fmt::format("--chroot \"{}\": that directory contains no system", chroot),
+                    "Name a directory created by debootstrap; scripts/brokers creates one.");
     }
 }
 
@@ -128,12 +128,12 @@ Server find_server(ServerChoice const& choice)
         }
     }
     if (found.empty() && !choice.path.empty()) {
-        throw Error(ExitCode::usage, fmt::format("--server \"{}\": no RabbitMQ server is in that folder", choice.path),
-                    "Name the folder that holds sbin/rabbitmq-server and plugins/, or one above it.");
+        throw Error(ExitCode::usage, fmt::format("--server \"{}\": that directory contains no RabbitMQ server", choice.path),
+                    "Name the directory that contains sbin/rabbitmq-server and plugins/, or one above it.");
     }
     if (found.empty() && !root.empty()) {
         throw Error(ExitCode::unavailable, fmt::format("RabbitMQ is not installed in {}", root),
-                    "Install its package there, or name its folder with --server.");
+                    "Install its package there, or name its directory with --server.");
     }
     if (found.empty()) {
         throw Error(ExitCode::unavailable, "RabbitMQ is not installed", system_hint());
@@ -179,7 +179,7 @@ void check_plugins(Server const& server, std::vector<std::string> const& plugins
     for (auto const& plugin : plugins) {
         if (std::ranges::find(known, plugin) == known.end()) {
             throw Error(ExitCode::usage, fmt::format("RabbitMQ {} has no plugin \"{}\"", server.version, plugin),
-                        "The plugins are the folders in " + server.chroot + server.home + "/plugins." +
+                        "The plugins are the directories in " + server.chroot + server.home + "/plugins." +
                             base::did_you_mean(plugin, known));
         }
     }

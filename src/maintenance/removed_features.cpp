@@ -1,6 +1,5 @@
 #include "audit/judging.hpp"
 #include "maintenance/upgrade.hpp"
-
 #include "policy/rules.hpp"
 
 #include <fmt/format.h>
@@ -37,7 +36,7 @@ void add_mirrors(std::vector<management::Policy> const& policies, std::vector<Fi
     }
     if (!mirrored.empty()) {
         out.push_back(mirrored.finding("UPGRADE-MIRRORS", Severity::critical,
-                                       "classic queues are no longer mirrored: one copy of each would be left",
+                                       "classic queues are no longer mirrored: each would be left with one replica",
                                        "move these queues to quorum queues, then delete the ha- keys or the policy: "
                                        "rmqha policy delete"));
     }
@@ -143,7 +142,8 @@ bool is_removed(Setting const& setting, release::RemovedSetting const& removed)
     return same && (removed.value.empty() || setting.value == removed.value);
 }
 
-void add_settings(UpgradeFacts const& facts, release::Release const& before, release::Release const& release, std::vector<Finding>& out)
+void add_settings(UpgradeFacts const& facts, release::Release const& before, release::Release const& release,
+                  std::vector<Finding>& out)
 {
     auto const* const settings = value_of(facts.settings);
     for (auto const& one : release::releases()) {

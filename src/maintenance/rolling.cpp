@@ -60,9 +60,8 @@ std::optional<Hold> hold_for_returning(RollingFacts const& facts, RollingWanted 
         if (!behind.empty()) {
             return Hold{
                 .why = {name,
-                        fmt::format("{} of its replicas {} not up to date, the first of {}",
-                                    base::format_count(behind.size()), behind.size() == 1 ? "is" : "are",
-                                    behind.front()),
+                        fmt::format("{} {} behind, for example in {}", base::format_count(behind.size()),
+                                    behind.size() == 1 ? "replica is" : "replicas are", behind.front()),
                         "Check them with: rmqha queue list. Mirrors may have to be synchronised by hand: rmqha queue "
                         "sync --all"},
                 .returning = true};
@@ -92,7 +91,7 @@ RollingDecision decide_on(RollingFacts const& facts, RollingWanted const& wanted
     if (!wanted.to && (facts.restarted.contains(name) || facts.started.contains(name))) {
         // At first its peers tell how long it runs, and know of the time before.
         return Hold{.why = {name, "it was restarted, but reports that it has been running all the time",
-                            "See what starts and stops it on its host."},
+                            "Check how the node is started and stopped on its host."},
                     .returning = true};
     }
     safety::StopQuestion const question{.nodes = {name}, .strict = false, .lag_max = wanted.lag_max};
@@ -154,8 +153,8 @@ RollingDecision next_restart(RollingFacts const& facts, RollingWanted const& wan
         auto const* const node = node_named(snapshot, name);
         auto const done = node == nullptr ? std::nullopt : is_restarted(*node, snapshot.taken, wanted);
         if (!done && serves(node)) {
-            return Hold{{name, wanted.to ? "which version it runs is not known" : "it is not known when it was started",
-                         "The user needs the tag monitoring, and the node its management plugin."}};
+            return Hold{{name, wanted.to ? "its version is not known" : "it is not known when it was started",
+                         "The user needs the tag monitoring, and the node needs the management plugin."}};
         }
         if (done != true) {
             return decide_on(facts, wanted, name);

@@ -197,7 +197,7 @@ private:
     {
         if (!load.gone()) {
             return Stuck{node, fmt::format("in maintenance mode it still has {}", text_of(load)),
-                         "Its log says why they stay."};
+                         "Check the log of the node for the reason."};
         }
         auto const answer = safety::answer_of(m_facts.brokers, {.nodes = {node}, .lag_max = m_wanted.lag_max});
         if (answer.verdict == safety::Verdict::yes) {

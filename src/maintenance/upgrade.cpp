@@ -1,7 +1,6 @@
 #include "maintenance/upgrade.hpp"
 
 #include "audit/judging.hpp"
-
 #include "base/units.hpp"
 
 #include <fmt/format.h>
@@ -42,7 +41,8 @@ std::optional<Range> versions_of(UpgradeFacts const& facts, std::vector<Finding>
         }
     }
     if (!down.empty()) {
-        out.push_back(down.finding("UPGRADE-VERSION", Severity::unknown, "it does not run, so its version is not known",
+        out.push_back(down.finding("UPGRADE-VERSION", Severity::unknown,
+                                   "it is not running, so its version is not known",
                                    "bring it back first: rmqha failover recover NODE"));
     }
     if (!silent.empty()) {
@@ -67,7 +67,7 @@ void add_obstacles(Range const& range, release::Version const& to, std::vector<F
 {
     if (to.series < range.newest.series || (to.patch && to.series == range.newest.series && to < range.newest)) {
         out.push_back(about_cluster("UPGRADE-BACK", Severity::critical,
-                                    fmt::format("a node runs {} already, and RabbitMQ has no way back to {}",
+                                    fmt::format("a node runs {} already, and RabbitMQ cannot be downgraded to {}",
                                                 to_string(range.newest), to_string(to)),
                                     "set up a new cluster of the older version and move queues and clients there"));
     }
@@ -85,7 +85,7 @@ void add_patch(release::Version const& oldest, release::Release const& release, 
     for (auto const& from : release.from) {
         if (from.series == oldest.series && from.patch && oldest.patch.value_or(0) < *from.patch) {
             out.push_back(about_cluster("UPGRADE-PATCH", Severity::critical,
-                                        fmt::format("{} takes over from {} or later, not from {}",
+                                        fmt::format("an upgrade to {} requires {} or later, not {}",
                                                     to_string(release.series), to_string(from), to_string(oldest)),
                                         fmt::format("upgrade to the latest {} first", to_string(from.series))));
         }
@@ -141,11 +141,10 @@ void add_flags(UpgradeFacts const& facts, release::Release const& release, std::
     };
     // "all" leaves out Khepri before RabbitMQ 4.3.
     bool const khepri = std::ranges::find(off, "khepri_db") != off.end();
-    add(off, fmt::format("disabled, and nodes of {} do not start without it", to_string(release.series)),
+    add(off, fmt::format("disabled, but required by {}", to_string(release.series)),
         khepri ? "rabbitmqctl enable_feature_flag all && rabbitmqctl enable_feature_flag khepri_db"
                : "rabbitmqctl enable_feature_flag all");
-    add(unheard,
-        fmt::format("nodes of {} do not start without, and this version does not have it", to_string(release.series)),
+    add(unheard, fmt::format("required by {}, but not available in the running version", to_string(release.series)),
         "upgrade to the latest patch release of the running series first");
 }
 
@@ -234,9 +233,10 @@ Upgrade upgrade_of(UpgradeFacts const& facts, release::Version const& to)
     upgrade.done = to.includes(range->oldest) && to.includes(range->newest);
     add_obstacles(*range, to, upgrade.findings);
     if (release::find_release(range->oldest.series) == nullptr) {
-        upgrade.findings.push_back(about_cluster("UPGRADE-VERSION", Severity::unknown,
-                                                 fmt::format("this rmqha knows no upgrade from {}", upgrade.from),
-                                                 "see the upgrade guide on rabbitmq.com"));
+        upgrade.findings.push_back(
+            about_cluster("UPGRADE-VERSION", Severity::unknown,
+                          fmt::format("this release of rmqha knows no upgrade path from {}", upgrade.from),
+                          "see the upgrade guide on rabbitmq.com"));
     } else if (upgrade.findings.empty()) {
         upgrade.steps = steps_of(facts, range->oldest, to.series);
     }

@@ -64,8 +64,8 @@ procedure::Decision dissolve_step(recover::Facts const& facts, std::string const
             continue;
         }
         if (!runs) {
-            return Stuck{node.name, "it does not run, and has data",
-                         "Bring it back first, so that it can leave in order: rmqha failover recover --cluster"};
+            return Stuck{node.name, "it is not running, and has data",
+                         "Bring it back first, so that it can leave cleanly: rmqha failover recover --cluster"};
         }
         if (node.life.state == recover::Life::State::boots && !node.serves) {
             return procedure::Wait{node.name, node.name + " is starting"};

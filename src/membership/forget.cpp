@@ -71,7 +71,7 @@ std::string text_of(std::vector<safety::Objection> const& objections)
     Words texts;
     for (auto& [code, queues] : by_code) {
         bool const lost = code == "STOP-QUEUE-OFFLINE"; // until the node is back, says can-stop
-        auto const what = lost ? fmt::format("{} with no other copy would be deleted",
+        auto const what = lost ? fmt::format("{} with no other replica would be deleted",
                                              queues.size() == 1 ? "1 queue" : fmt::format("{} queues", queues.size()))
                                : safety::summary_of(code, queues.size());
         bool const more = queues.size() > k_most_queues;
@@ -84,7 +84,7 @@ std::string text_of(std::vector<safety::Objection> const& objections)
 std::optional<Stuck> objection_of(ForgetFacts const& facts)
 {
     if (!facts.objections) {
-        return Stuck{facts.leaver, "it is not known what queues would lose with it: " + facts.no_objections,
+        return Stuck{facts.leaver, "cannot tell which queues would be affected: " + facts.no_objections,
                      "Make sure that this user can query the management API. To remove it anyway: --force"};
     }
     if (facts.objections->empty()) {
@@ -190,10 +190,10 @@ std::optional<Stuck> without_majority(Node const& peer, std::string const& leave
     if (khepri == peer.feature_flags.end() || !khepri->second || members <= 2 || left >= members / 2 + 1) {
         return std::nullopt;
     }
-    Stuck stuck{peer.name,
-                fmt::format("only {} of {} members could decide on it, but the metadata store needs {}", left, members,
-                            members / 2 + 1),
-                "Bring back another member first: rmqha failover recover NODE"};
+    Stuck stuck{
+        peer.name,
+        fmt::format("only {} of {} members can vote, but the metadata store needs {}", left, members, members / 2 + 1),
+        "Bring back another member first: rmqha failover recover NODE"};
     if (left == 1) {
         stuck.remedy += fmt::format("\nIf all others are permanently lost, continue with {} alone; they must never "
                                     "start again with their old data:",

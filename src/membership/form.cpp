@@ -56,7 +56,7 @@ std::string loss_by_restart(FormFacts const& facts, Node const& node)
 {
     auto const holdings = facts.holdings.find(node.name);
     auto const held = holdings == facts.holdings.end() ? "" : to_text(holdings->second);
-    return held.empty() ? "" : fmt::format("the connections of {}, which restarts (it holds {})", node.name, held);
+    return held.empty() ? "" : fmt::format("its client connections (the node holds {})", held);
 }
 
 std::optional<Step> settings_step(FormFacts const& facts, Blueprint const& cluster, Node const& node,

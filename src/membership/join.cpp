@@ -53,7 +53,7 @@ std::optional<Stuck> unlike_versions(Node const& joiner, Node const& peer)
                      fmt::format("it runs RabbitMQ {}, and the cluster {}: a node of another series can damage the "
                                  "cluster's metadata even when it fails to join",
                                  joiner.version, peer.version),
-                     fmt::format("Install RabbitMQ {} on it, with an empty data folder, and try again.", series)};
+                     fmt::format("Install RabbitMQ {} on it, with an empty data directory, and try again.", series)};
     }
     auto const release = erlang_release(peer.erlang);
     if (erlang_release(joiner.erlang) != release) {
@@ -97,7 +97,7 @@ std::optional<Stuck> unlike_cookies(Node const& joiner, Node const& peer)
     if (joiner.cookie.empty() || peer.cookie.empty() || joiner.cookie == peer.cookie) {
         return std::nullopt; // when one is not known, `reached` tells
     }
-    return Stuck{joiner.name, fmt::format("it has another Erlang cookie than {}", peer.name),
+    return Stuck{joiner.name, fmt::format("its Erlang cookie differs from that of {}", peer.name),
                  fmt::format("Copy {} of {} to {} of {}, restart {}, and try again.", peer.places.cookie, peer.name,
                              joiner.places.cookie, joiner.name, joiner.name)};
 }
@@ -120,13 +120,13 @@ std::optional<Stuck> hindrance(JoinFacts const& facts)
     auto const members = peer.members.size() - (contains(peer.members, joiner.name) ? 1U : 0U);
     auto const running = peer.running.size() - (contains(peer.running, joiner.name) ? 1U : 0U);
     if (running < members / 2 + 1) {
-        return Stuck{peer.name, fmt::format("only {} of {} members of its cluster run", running, members),
+        return Stuck{peer.name, fmt::format("only {} of {} members of its cluster are running", running, members),
                      "Bring them back first: rmqha failover recover --cluster"};
     }
     if (reached == false) {
-        return Stuck{joiner.name, fmt::format("its Erlang node does not reach {}", peer.name),
-                     fmt::format("The name of each host must resolve on the other, its ports 4369 and 25672 be open, "
-                                 "and the Erlang cookies be the same ({}).",
+        return Stuck{joiner.name, fmt::format("its Erlang node cannot reach {}", peer.name),
+                     fmt::format("The name of each host must resolve on the other, ports 4369 and 25672 must be open, "
+                                 "and the Erlang cookies must be the same ({}).",
                                  joiner.places.cookie)};
     }
     return std::nullopt;
@@ -148,7 +148,7 @@ procedure::Decision join_step(JoinFacts const& facts, JoinWanted const& wanted, 
     if (!peer.serves) {
         auto const& why = !peer.unreached.empty() ? peer.unreached : peer.no_answer;
         return Stuck{peer.name, why.empty() ? "RabbitMQ does not run there" : why,
-                     "Name a member of the cluster that runs: --to NODE"};
+                     "Name a running member of the cluster: --to NODE"};
     }
     if (auto const undo = half_join_step(joiner, peer, stamp); undo && !tried.contains(undo->code, joiner.name)) {
         return *undo;

@@ -94,8 +94,8 @@ std::string Joining::undo() const
         }
     }
     if (!problem.empty()) {
-        return fmt::format("not all of it could be undone ({}): remove it with rmqha cluster forget {}", problem,
-                           m_joiner);
+        return fmt::format("the join could not be undone completely ({}): remove it with rmqha cluster forget {}",
+                           problem, m_joiner);
     }
     return member ? m_joiner + " was removed again; it is empty, and RabbitMQ is stopped there"
                   : m_joiner + " runs again as before";

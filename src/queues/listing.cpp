@@ -57,7 +57,7 @@ health::Finding unheard_members(health::Queue const& queue)
     return {.code = "QUEUE-DOWN",
             .severity = health::Severity::unknown,
             .object = health::queue_label(queue),
-            .evidence = "which of its members take part was not reported, only which nodes run",
+            .evidence = "the broker reported which nodes are running, but not which members are online",
             .remedy = fmt::format("rabbitmq-queues quorum_status --vhost {} {}", health::shell_word(queue.vhost),
                                   health::shell_word(queue.name)),
             .cause = "QUEUE-DOWN"};
@@ -80,7 +80,7 @@ void add_unknown_dead_letters(Listed& one)
         one.findings.push_back({.code = health::k_dead_letters,
                                 .severity = health::Severity::unknown,
                                 .object = health::queue_label(queue),
-                                .evidence = "not known whether dead letters fill it: " + problem->reason,
+                                .evidence = "cannot check whether dead letters are filling it: " + problem->reason,
                                 .remedy = "rmqha monitor check backlog",
                                 .cause = health::k_dead_letters});
     }
@@ -225,7 +225,7 @@ void correct_by_raft(Listed& one, std::vector<management::RaftMember> const& raf
                                          ? fmt::format("{} of {} members online, majority is {}", online.size(),
                                                        queue.members.size(), majority)
                                          : "its members have no leader",
-                         .remedy = "look into the logs of its members' nodes",
+                         .remedy = "check the logs of its members' nodes",
                          .cause = "QUEUE-DOWN"});
 }
 

@@ -13,8 +13,8 @@ Repair repair_of(health::Queue const& queue, RepairWorld const& world)
     Repair repair;
     if (queue.type != "quorum") {
         repair.refusal = queue.type == "stream"      ? "a stream's members are changed by rabbitmq-streams alone"
-                         : queue.mirrors.has_value() ? "a mirrored queue's copies follow its policy"
-                                                     : "a classic queue has one copy";
+                         : queue.mirrors.has_value() ? "a mirrored queue's replicas follow its policy"
+                                                     : "a classic queue has one replica";
         repair.remedy = queue.type == "stream"      ? "rabbitmq-streams add_replica, delete_replica"
                         : queue.mirrors.has_value() ? "rmqha policy set-ha"
                                                     : "declare a quorum queue and move its messages there";

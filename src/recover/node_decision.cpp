@@ -107,7 +107,7 @@ Decision replace(Facts const& facts, Node const& node, Tried const& tried, std::
     }
     auto const aside = fmt::format("{}.{}", node.places.data, facts.stamp);
     auto const lost = alone ? fmt::format("all data of {}: queues, messages, users, policies", node.name)
-                            : fmt::format("queues whose only copy is on {}, and their messages", node.name);
+                            : fmt::format("queues whose only replica is on {}, and their messages", node.name);
     Step step{.code = "replace",
               .node = node.name,
               .reason = why,

@@ -75,7 +75,7 @@ void require_read(base::Finished const& finished, std::string const& node, std::
     }
     if (reason == "No such file or directory") {
         throw Error(ExitCode::data, what,
-                    "Give the name of the node (--node HOST,name=rabbit@NAME) or the folder of its logs "
+                    "Give the name of the node (--node HOST,name=rabbit@NAME) or its log directory "
                     "(--runner-log-folder), or name the files.");
     }
     throw Error(ExitCode::unavailable, what, "The file may exist: check its disk.");

@@ -33,8 +33,8 @@ constexpr std::array<Kind, 15> k_kinds{{
     {"STOP-NODE-DRAINING", "1 other node is in maintenance", "other nodes are in maintenance"},
     {"STOP-NODE-UNREACHABLE", "1 other node cannot be reached from here", "other nodes cannot be reached from here"},
     {"STOP-QUEUE-MAJORITY", "1 queue would have no majority", "queues would have no majority"},
-    {"STOP-LAST-MIRROR", "1 queue would lose its last synchronised copy",
-     "queues would lose their last synchronised copy"},
+    {"STOP-LAST-MIRROR", "1 queue would lose its last synchronised replica",
+     "queues would lose their last synchronised replica"},
     {"STOP-QUEUE-CATCHING-UP", "1 queue's other members are catching up", "queues' other members are catching up"},
     {"STOP-QUEUE-OFFLINE", "1 unreplicated queue goes offline", "unreplicated queues go offline"},
     {"STOP-QUEUE-DELETED", "1 transient queue would be deleted", "transient queues would be deleted"},
@@ -165,7 +165,7 @@ StopAnswer answer_of(StopFacts const& facts, StopQuestion const& question)
                     {.code = "STOP-NOT-KNOWN",
                      .severity = Severity::unknown,
                      .object = node.label(),
-                     .reason = "its Erlang name is not known, nor what would be lost with it",
+                     .reason = "its Erlang name is not known, so the effect of stopping it cannot be checked",
                      .remedy = fmt::format("give its name: --node {},name=rabbit@HOST", node.address)});
             } else if (!runs) {
                 answer.objections.push_back(

@@ -60,7 +60,7 @@ void add_alarms(Node const& node, bool stops, std::vector<Objection>& out)
          .severity = stops ? Severity::warning : Severity::critical,
          .object = node.label(),
          .reason = fmt::format("{} alarm: publishers in the whole cluster are blocked{}", fmt::join(alarms, " and "),
-                               stops ? ", until this node stops" : "; it can take over nothing"),
+                               stops ? ", until this node stops" : "; this node cannot take over any load"),
          .remedy = "to see memory and disk space there: rmqha monitor status"});
 }
 
@@ -107,7 +107,7 @@ void add_cluster_objections(StopFacts const& facts, StopQuestion const& question
         out.push_back({.code = "STOP-NO-NODE-LEFT",
                        .severity = Severity::critical,
                        .object = k_cluster,
-                       .reason = "no node would be left that runs",
+                       .reason = "no running node would be left",
                        .remedy = "stop fewer nodes at once, or bring others back first",
                        .left = 0,
                        .needed = 1});
@@ -147,13 +147,13 @@ void add_cluster_objections(StopFacts const& facts, StopQuestion const& question
                 problem_of(facts.khepri)->reason);
     } else if (*khepri) {
         add("STOP-METADATA-MAJORITY", Severity::critical,
-            ": without it Khepri changes nothing, and no queue, user or policy can be made");
+            ": without a majority, Khepri accepts no changes: no queue, user or policy can be created");
     } else {
         add_minority(facts, how_many, out);
     }
     if (has_streams(snapshot)) {
         add("STOP-STREAM-COORDINATOR", Severity::critical,
-            ": without it streams have no coordinator, and elect no leaders");
+            ": without a majority, streams have no coordinator and cannot elect leaders");
     }
 }
 
@@ -185,7 +185,7 @@ void add_present_objections(StopFacts const& facts, StopQuestion const& question
             warn("STOP-NODE-DOWN", "it is gone already: " + node.why);
             break;
         case NodeState::draining:
-            warn("STOP-NODE-DRAINING", "it is in maintenance mode, may stop at any moment, and counts as gone");
+            warn("STOP-NODE-DRAINING", "it is in maintenance mode, may stop at any time, and counts as gone");
             break;
         case NodeState::unreachable:
             warn("STOP-NODE-UNREACHABLE",
@@ -244,7 +244,7 @@ void add_unknown_objections(StopFacts const& facts, std::vector<Objection>& out)
         add(k_cluster, "the number of its nodes is not known: " + problem->reason, {});
     }
     if (auto const* const problem = problem_of(facts.hidden_vhosts)) {
-        add("vhosts", "whether this user sees all of them is not known: " + problem->reason, {});
+        add("vhosts", "cannot tell whether this user sees all vhosts: " + problem->reason, {});
     } else if (auto const& hidden = *value_of(facts.hidden_vhosts); !hidden.empty()) {
         add("vhosts", fmt::format("this user may not see the queues of {}", fmt::join(hidden, ", ")),
             health::permission_remedy(facts.user));

@@ -50,12 +50,12 @@ public:
     void judge(std::vector<Objection>& out) const
     {
         if (has_members(m_queue) && m_queue.members.empty()) {
-            out.push_back(make("STOP-NOT-KNOWN", Severity::unknown, "where its members are is not known",
+            out.push_back(make("STOP-NOT-KNOWN", Severity::unknown, "the nodes of its members are not known",
                                fmt::format("ask again, with more time (--deadline), or the broker: rabbitmq-streams "
                                            "stream_status --vhost {} {}",
                                            health::shell_word(m_queue.vhost), health::shell_word(m_queue.name))));
         } else if (!has_members(m_queue) && m_queue.leader.empty()) {
-            out.push_back(make("STOP-NOT-KNOWN", Severity::unknown, "where it lives is not known", {}));
+            out.push_back(make("STOP-NOT-KNOWN", Severity::unknown, "its node is not known", {}));
         } else if (m_stopping == 0 && !(m_stops_offline && m_good < needed())) {
             return; // it loses nothing
         } else if (has_members(m_queue)) {
@@ -88,7 +88,7 @@ private:
     std::string counted_out() const
     {
         return m_draining.empty() ? std::string()
-                                  : fmt::format("; in maintenance, and counted out: {}", fmt::join(m_draining, ", "));
+                                  : fmt::format("; not counted, because in maintenance: {}", fmt::join(m_draining, ", "));
     }
 
     /// Members that are a majority.
@@ -117,7 +117,7 @@ private:
         }
         if (m_queue.type == "quorum" && !m_queue.online) {
             out.push_back(make("STOP-NOT-KNOWN", Severity::unknown,
-                               "which of its members take part was not reported, only which nodes run",
+                               "the broker reported which nodes are running, but not which members are online",
                                "on each node to be stopped: rabbitmq-diagnostics check_if_node_is_quorum_critical"));
             return;
         }
@@ -167,8 +167,8 @@ private:
             return;
         }
         auto objection = make("STOP-LAST-MIRROR", Severity::critical,
-                              m_useless.empty() ? fmt::format("no copy would be left{}", counted_out())
-                                                : fmt::format("no synchronised copy would be left, only {}{}",
+                              m_useless.empty() ? fmt::format("no replica would be left{}", counted_out())
+                                                : fmt::format("no synchronised replica would be left, only {}{}",
                                                               fmt::join(m_useless, ", "), counted_out()),
                               !m_useless.empty() ? command("sync")
                               : m_stopping > 1   ? k_one_by_one

@@ -560,7 +560,7 @@ TEST_CASE("a quorum queue gets the members it lacks, one after the other", "[liv
     CHECK(more.status == 1);
     CHECK_THAT(more.errors, Contains("no running node is left"));
     queues.declare(1, "classic", k_classic);
-    CHECK_THAT(queues.rmqha({"queue", "repair", "classic"}).errors, Contains("has one copy"));
+    CHECK_THAT(queues.rmqha({"queue", "repair", "classic"}).errors, Contains("has one replica"));
 }
 
 TEST_CASE("a queue that cannot be synchronised does not keep the others from it", "[live]")

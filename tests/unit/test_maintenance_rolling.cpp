@@ -73,12 +73,12 @@ TEST_CASE("no node is stopped before the last one is back with its replicas", "[
     SECTION("its member is offline")
     {
         scene.queue().online = std::vector<std::string>{k_r2, "r3@h3"};
-        CHECK_THAT(scene.told(), Contains("hold r1@h1: 1 of its replicas is not up to date"));
+        CHECK_THAT(scene.told(), Contains("hold r1@h1: 1 replica is behind"));
     }
     SECTION("its member lags")
     {
         scene.queue().lags[k_r1] = 100'001;
-        CHECK_THAT(scene.told(), Contains("hold r1@h1: 1 of its replicas"));
+        CHECK_THAT(scene.told(), Contains("hold r1@h1: 1 replica is behind"));
         scene.queue().lags[k_r1] = 100'000;
         CHECK(scene.told() == "restart r2@h2");
     }

@@ -148,7 +148,7 @@ TEST_CASE("nodes that do not fit the cluster are refused whatever they may lose"
     SECTION("cookie")
     {
         facts.joiner.cookie = "another";
-        CHECK_THAT(refusal_of(facts), Contains("another Erlang cookie"));
+        CHECK_THAT(refusal_of(facts), Contains("Erlang cookie differs"));
         facts.joiner.cookie = ""; // may not be read: then it shows when they meet
         CHECK(join_decision<Step>(facts).code == "join");
         facts.reached = false;

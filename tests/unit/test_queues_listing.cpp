@@ -157,7 +157,7 @@ TEST_CASE("a queue is not whole while dead letters fill it, or nobody knows whet
                                   {.node = "r3@h3", .state = "follower"}});
     REQUIRE(one.findings.size() == 1);
     CHECK(one.findings.front().severity == health::Severity::unknown);
-    CHECK(one.findings.front().evidence == "not known whether dead letters fill it: no answer");
+    CHECK(one.findings.front().evidence == "cannot check whether dead letters are filling it: no answer");
     CHECK(one.at_risk());
     CHECK_FALSE(queues::is_whole(one, snapshot.running));
 }

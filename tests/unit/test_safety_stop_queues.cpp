@@ -126,7 +126,7 @@ TEST_CASE("nodes in maintenance count as gone, but only where the stop takes som
     auto facts = test::stop_facts();
     facts.snapshot.nodes[2].state = health::NodeState::draining;
     auto const one = the("STOP-QUEUE-MAJORITY", facts, k_r2);
-    CHECK(one.reason == "1 of 3 members would be left online, majority is 2; in maintenance, and counted out: r3@h3");
+    CHECK(one.reason == "1 of 3 members would be left online, majority is 2; not counted, because in maintenance: r3@h3");
     CHECK(one.remedy == "wait until the maintenance of r3@h3 is over");
     queue_of(facts).online = queue_of(facts).members = {"r1@h1", "r3@h3"};
     CHECK(objections(facts, k_r2).empty());
@@ -178,15 +178,15 @@ TEST_CASE("a mirrored queue that would lose its last synchronised copy is named"
 {
     auto one = the("STOP-LAST-MIRROR", mirrored({}), k_first);
     CHECK(one.severity == Severity::critical);
-    CHECK(one.reason == "no synchronised copy would be left, only r2@h2, r3@h3");
+    CHECK(one.reason == "no synchronised replica would be left, only r2@h2, r3@h3");
     CHECK(one.remedy == "rmqha queue sync --vhost / orders");
     one = the("STOP-LAST-MIRROR", mirrored({"r2@h2"}), k_r1_r2);
-    CHECK(one.reason == "no synchronised copy would be left, only r3@h3");
+    CHECK(one.reason == "no synchronised replica would be left, only r3@h3");
 
     auto facts = mirrored({});
     queue_of(facts).mirrors = Names{}; // as its policy has it, but there is no node for them
     one = the("STOP-LAST-MIRROR", facts, k_first);
-    CHECK(one.reason == "no copy would be left");
+    CHECK(one.reason == "no replica would be left");
     CHECK(one.remedy == "add or bring back nodes for its mirrors");
     queue_of(facts).mirrors = Names{"r2@h2"};
     queue_of(facts).synchronised_mirrors = {"r2@h2"};
