@@ -178,13 +178,14 @@ base::ExitCode drill(Context& context, DrillOptions const& options)
     for (int i = 0; i < rounds; ++i) {
         names.emplace_back(to_string(faults[static_cast<std::size_t>(i) % faults.size()]));
     }
+    auto const node = target.meant(); // throws for an unknown node, in a dry run too
     if (context.dry_run()) {
         context.console.answer_line(fmt::format("would break nodes of cluster {} ({}): {}", report.cluster,
                                                 options.target.on, fmt::join(names, ", ")));
         return ExitCode::ok;
     }
     auto const shown = static_cast<int>(faults.size());
-    if (!may_break(context, text_of(DrillQuestion{.node = target.meant(),
+    if (!may_break(context, text_of(DrillQuestion{.node = node,
                                                   .cluster = report.cluster,
                                                   .faults = {faults.begin(), faults.begin() + std::min(shown, rounds)},
                                                   .command = options.target.exec,
