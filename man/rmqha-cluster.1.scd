@@ -473,8 +473,11 @@ what remains. Leaders of streams and mirrored queues move only when the node sto
 and the unreplicated queues on the node. The command refuses to drain a node that *rmqha failover can-stop* says must
 not be stopped now. Maintenance mode ends with *revive*, or when the node restarts.
 
+*drain* and *revive* exit with 69 while the same user on this host is running another command that changes the nodes,
+such as *rolling-restart*, *join* or *rmqha failover recover*. This does not apply to *--dry-run*.
+
 _NODE_
-	Node: rabbit2, rabbit@rabbit2, or its address.
+	Node: rabbit2, rabbit@rabbit2, or its address. In a local cluster, its number is enough.
 
 *--wait* _DURATION_
 	@help.
@@ -488,7 +491,7 @@ Ends a node's maintenance mode, and waits until it accepts clients. Leaders do n
 *rmqha queue rebalance* spreads them.
 
 _NODE_
-	Node: rabbit2, rabbit@rabbit2, or its address.
+	Node: rabbit2, rabbit@rabbit2, or its address. In a local cluster, its number is enough.
 
 *--wait* _DURATION_
 	@help.

@@ -38,7 +38,8 @@ The user needs the tag _monitoring_. *can-stop* must also see the queues of all 
 each vhost; an empty permission is enough.
 
 Give a _NODE_ by its Erlang name, or by its address as configured (host:port). The part before or after the _@_, or
-the host without the port, is enough if only one node matches.
+the host without the port, is enough if only one node matches. For *recover* in a local cluster, the node's number
+works too.
 
 # COMMANDS
 
@@ -721,9 +722,9 @@ leader.
 	Wrong usage, or confirmation is needed but there is no terminal and no *--yes*.
 
 *65*
-	*can-stop*, *recover*: no such node, or several nodes of that name. *can-stop*: no such *--environment* file.
-	*drill*: this broker does not support queues of that type. *diagnose*: all logs are missing, empty, directories,
-	or not from RabbitMQ.
+	*can-stop*, *recover*, *drill --on*: no such node, or several nodes of that name. *can-stop*: no such
+	*--environment* file. *drill*: this broker does not support queues of that type. *diagnose*: all logs are missing,
+	empty, directories, or not from RabbitMQ.
 
 *69*
 	*detect*, *can-stop*: no node could be reached; *detect* still shows what it found. *drill*: the cluster was not

@@ -597,7 +597,7 @@ The exit code depends on what is missing, and on the command:
 :  queue list --on-node
 :  1
 |  Node
-:  cluster drain, revive, rolling-restart; failover can-stop, recover
+:  cluster drain, revive, rolling-restart; failover can-stop, recover, drill
 :  65
 |  Local cluster, or its node
 :  cluster kill, stop, forget and the like
