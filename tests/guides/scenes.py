@@ -115,7 +115,7 @@ class ClusterLifecycle(Scene):
 
     def install(self, *hosts):
         """As Debian's package leaves a host: a node runs, alone and without plugins."""
-        servers = [self.network.add_server(host, "3.13", upgrades=["4.1"]) for host in hosts]
+        servers = [self.network.add_server(host, "3.12", upgrades=["3.13"]) for host in hosts]
         for server in servers:
             server.start_broker()
         for server in servers:
