@@ -57,7 +57,11 @@ the newest local cluster. *up*, *down*, *kill* and the other commands for local 
 
 If one of these commands is interrupted, run it again: it finds out from the nodes where it stopped, and continues.
 Add *--resume* if the command must only continue and never start a new run, as in a script that retries. *--resume*
-looks for the interrupted run in this user's *rmqha failover history*.
+looks for the interrupted run in this user's *rmqha failover history*, which also shows what was done. If a node does
+not come back, use *rmqha failover recover*.
+
+The guide _/usr/share/doc/rmqha/cluster-lifecycle.md_ takes a cluster from new hosts through maintenance and upgrade
+to its removal, step by step.
 
 # COMMANDS
 
@@ -287,8 +291,9 @@ restarted: new settings take effect at their next start, for example by *rolling
 minutes to start, because it looks for peers that do not have the cookie yet.
 
 You can run the command again at any time. Based on what the nodes report, it continues an interrupted run, or finds
-nothing to do. A member that is missing from the file is reported, but not removed. Nodes in containers are refused,
-because they get their files from an image or a manifest.
+nothing to do. To add a node or change settings, edit the file and run the command again. A member that is missing
+from the file is reported, but not removed. Nodes in containers are refused, because they get their files from an
+image or a manifest.
 
 _FILE_
 	Description of the cluster: nodes, plugins and settings (TOML).
@@ -551,96 +556,6 @@ may run a second time for the same node.
 
 *--hook-timeout* _DURATION_
 	@help.
-
-# THE LIFE OF A CLUSTER
-
-From three hosts with a new installation of RabbitMQ to the end, step by step. _prod.toml_ is the file shown
-under *form*.
-
-*1. Form it.* Show the steps, run them, and run them again to be sure:
-
-```
-$ rmqha cluster form prod.toml --dry-run
-$ rmqha cluster form prod.toml
-rmqha: configure rabbit@rabbit1: its settings and its Erlang cookie differ
-rmqha: plugins rabbit@rabbit1: to enable rabbitmq_management, rabbitmq_prometheus
-...
-rmqha: join rabbit@rabbit3: to join the cluster of rabbit@rabbit1
-
-cluster prod is formed of 3 nodes
-$ rmqha cluster form prod.toml
-cluster prod is already as it should be: nothing to do
-$ rmqha cluster status prod.toml
-cluster "prod": matches prod.toml
-...
-```
-
-*2. Name it*, with a user who has the tag administrator (*rabbitmqctl add\_user*, *set\_user\_tags*,
-*set\_permissions*), show its members, and declare a first queue:
-
-```
-$ rmqha context set prod node=rabbit1 node=rabbit2 node=rabbit3 user=ops runner.user=admin runner.sudo=true
-$ rmqha context use prod
-$ rmqha cluster status
-$ rmqha queue declare jobs
-```
-
-*3. Add and remove a node.* Queues keep their majority all the time. Add _rabbit4_ to the list in _prod.toml_, and
-form the cluster again:
-
-```
-$ rmqha cluster form prod.toml
-rmqha: configure rabbit@rabbit4: its settings and its Erlang cookie differ
-...
-cluster prod is formed of 4 nodes
-```
-
-Remove _rabbit3_, change both lists, and give the quorum queues their third member back:
-
-```
-$ rmqha cluster forget rabbit3
-$ rmqha context set prod node=rabbit1 node=rabbit2 node=rabbit4
-$ rmqha queue repair --all
-```
-
-*4. Work on a host.* Clients and leaders leave the node first, if the cluster can spare it:
-
-```
-$ rmqha cluster drain rabbit2
-rabbit@rabbit2 is in maintenance mode: no client and no leader of a quorum queue is left
-$ rmqha cluster revive rabbit2
-```
-
-*5. Change settings.* Edit _prod.toml_, write the settings to all nodes, and restart them one at a time:
-
-```
-$ rmqha cluster form prod.toml
-$ rmqha cluster rolling-restart
-rmqha: rabbit@rabbit1: clients and leaders move to the other nodes
-rmqha: rabbit@rabbit1: stopping
-rmqha: rabbit@rabbit1: starting
-rmqha: rabbit@rabbit1 is back
-...
-all 3 nodes are restarted and up to date
-```
-
-*6. Upgrade it.* Check what to do first, then upgrade node by node:
-
-```
-$ rmqha cluster upgrade-check --to 4.2
-$ rmqha cluster rolling-upgrade --to 4.2 --hook 'ssh $RMQHA_NODE_HOST sudo apt-get install -y rabbitmq-server'
-```
-
-*7. After a failure*, run the same command again: it continues, whatever interrupted it. If a node does not
-come back, use
-*rmqha failover recover*. *rmqha failover history* shows what was done.
-
-*8. Dissolve it:*
-
-```
-$ rmqha cluster dissolve prod.toml
-dissolve cluster prod, and delete 12 queues (orders, mail, ...) with 340 messages, 2 users (ops, shop)? [y/N]
-```
 
 # FILES
 

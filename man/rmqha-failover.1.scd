@@ -31,8 +31,10 @@ rmqha-failover - detect failed nodes, route traffic around them, recover them, a
 |  What does a failure cost my clients?
 :  *drill*
 
-These commands query all nodes at once, each over AMQP, its management API and its metrics, and also use what
-the nodes report about each other. A node that is down, frozen or cut off only affects its own row.
+If a node is down now, follow the guide _/usr/share/doc/rmqha/incidents.md_.
+
+These commands query all nodes at once, each over AMQP, its management API and its metrics, and also use what the
+nodes report about each other. A node that is down, frozen or cut off only affects its own row.
 
 The user needs the tag _monitoring_. *can-stop* must also see the queues of all vhosts, which requires a permission in
 each vhost; an empty permission is enough.

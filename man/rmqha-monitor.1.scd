@@ -18,7 +18,8 @@ rmqha-monitor - check the health of a cluster
 # DESCRIPTION
 
 To find out how a cluster is doing, start with *status*. *HOW IS MY CLUSTER?* in *rmqha*(1) says when to use *check*,
-*audit*, *rmqha cluster status* or *rmqha failover detect* instead.
+*audit*, *rmqha cluster status* or *rmqha failover detect* instead. The guide _/usr/share/doc/rmqha/monitoring.md_
+shows how to set up monitoring.
 
 These commands query all nodes at once, each over AMQP, its management API and its metrics. A node that is down,
 frozen or cut off only affects its own row: the answer comes within the deadline (*--deadline*; by default 10s plus

@@ -389,7 +389,12 @@ limit.
 ## migrate
 
 Replaces classic queues, mirrored or not, by quorum queues. RabbitMQ 4.0 removed mirrored queues, so from that version
-on, a classic queue lives on a single node. See *FROM MIRRORED TO QUORUM QUEUES* for the full procedure.
+on, a classic queue lives on a single node. For the full procedure, see the guide
+_/usr/share/doc/rmqha/migrate-to-quorum-queues.md_.
+
+The safest way to RabbitMQ 4 is a new cluster next to the old one (*--to-context*). Without a second cluster,
+*--to-vhost* does the same with another vhost. *--in-place* needs no change to the clients, provided that their
+declarations are accepted.
 
 *migrate* first compares what happens to a message now with what would happen afterwards: limits, TTLs, overflow,
 dead-lettering and routes, from arguments, policies, operator policies and the broker's defaults. It starts only if
@@ -497,48 +502,8 @@ overlap arrive twice, and some arrive out of order.
   migrated too. Objects that already exist in the target are not changed.
 - Users, permissions, shovels and federation upstreams are not copied; the plan lists the shovels and upstreams.
 - Each run moves the messages that a queue holds when rmqha gets to it, but no more than the target has room for. The
-  exit code is 3 while messages remain, unacknowledged ones included.
-
-# FROM MIRRORED TO QUORUM QUEUES
-
-A new cluster beside the old one is the safest way to RabbitMQ 4. Name both with *rmqha context set*, as old and new,
-and create the vhost and its users in the new one: see *rmqha-setup*(1). Then, for each vhost:
-
-*1. Plan*, and change the clients and settings that the plan names:
-
-```
-$ rmqha --context old queue migrate --all --to-context new --delivery-limit unlimited --plan
-```
-
-*2. Declare* the quorum queues in the new cluster, with their policies, exchanges and bindings:
-
-```
-$ rmqha --context old queue migrate --all --to-context new --delivery-limit unlimited --prepare
-```
-
-*3. Switch* the consumers to the new cluster, then the publishers.
-
-*4. Move the messages.* Repeat this until no publisher is left in the old cluster, and it exits with 0:
-
-```
-$ rmqha --context old queue migrate --all --to-context new --delivery-limit unlimited
-```
-
-*5. Check* the new cluster:
-
-```
-$ rmqha --context new queue list
-$ rmqha --context new monitor audit
-```
-
-*To go back*, switch the clients back, and move the messages:
-
-```
-$ rmqha --context old queue migrate --all --to-context new --rollback
-```
-
-Without a second cluster, *--to-vhost* does the same with another vhost, and *--in-place* needs no change of the clients
-if their declares are accepted.
+  exit code is 3 while messages remain, unacknowledged ones included. Repeat the command until no publisher uses the
+  old queues and it exits with 0.
 
 # EXIT STATUS
 

@@ -26,6 +26,25 @@ rmqha publish -r jobs "hello"                   # publish a message to the queue
 rmqha consume jobs                              # print the messages of that queue
 ```
 
+# GUIDES
+
+This manual is the reference. Step-by-step guides are in _/usr/share/doc/rmqha_:
+
+_getting-started.md_
+	Connect to a cluster, publish and consume.
+
+_monitoring.md_
+	Watch a cluster, and get alerts.
+
+_incidents.md_
+	A node is down: what now?
+
+_cluster-lifecycle.md_
+	Form, maintain, upgrade and dissolve a cluster.
+
+_migrate-to-quorum-queues.md_
+	Replace mirrored queues by quorum queues.
+
 # HOW IS MY CLUSTER?
 
 Start with *rmqha monitor status*. It shows the health score, the nodes, alarms and queues at risk. Four other commands
