@@ -2,6 +2,7 @@
 #include "base/stop.hpp"
 #include "support/brokers.hpp"
 #include "support/catch.hpp"
+#include "support/skip.hpp"
 #include "support/temporary_folder.hpp"
 
 #include <fmt/format.h>
@@ -153,7 +154,8 @@ TEST_CASE("an audit sees policies that do not do what they say", "[live]")
 {
     test::LiveCluster cluster;
     if (cluster.version().starts_with("3.8.")) {
-        return; // it has no key for one kind of queue alone that another takes no notice of
+        test::skip("RabbitMQ 3.8 has no key that one queue type accepts and another ignores");
+        return;
     }
     Auditor auditor(cluster);
     test::TemporaryQueue const queue(cluster, "audit");

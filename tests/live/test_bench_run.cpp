@@ -3,6 +3,7 @@
 #include "support/brokers.hpp"
 #include "support/catch.hpp"
 #include "support/running_rmqha.hpp"
+#include "support/skip.hpp"
 #include "support/temporary_folder.hpp"
 
 #include <fcntl.h>
@@ -326,7 +327,8 @@ TEST_CASE("agents go on with their load, and with each other, through the death 
 {
     test::LiveCluster cluster;
     if (cluster.version().starts_with("3.8.")) {
-        return; // what agents say to each other is in a classic queue there
+        test::skip("on RabbitMQ 3.8 agents use a classic queue");
+        return;
     }
     Agents agents(cluster, 2);
     Run run(cluster, agents.shared({"-x", "2", "-y", "2", "--queues", "2", "--rate", "200", "-d", "15s"}));

@@ -7,6 +7,7 @@
 #include "local/processes.hpp"
 #include "support/brokers.hpp"
 #include "support/catch.hpp"
+#include "support/skip.hpp"
 #include "support/terminal.hpp"
 
 #include <nlohmann/json.hpp>
@@ -155,7 +156,8 @@ TEST_CASE("a node starts with the settings of cluster init, and calls none of th
     auto const server = test::server_under_test();
     auto const series = release::parse_version(server.version)->series;
     if (series < release::Series{3, 10}) {
-        return; // older than what cluster init writes for
+        test::skip("cluster init requires RabbitMQ 3.10");
+        return;
     }
     OwnCluster const own(server);
     // It is called rabbit1@localhost, and would search for the others in vain.

@@ -2,6 +2,7 @@
 #include "support/brokers.hpp"
 #include "support/catch.hpp"
 #include "support/running_rmqha.hpp"
+#include "support/skip.hpp"
 #include "support/temporary_folder.hpp"
 
 #include <csignal>
@@ -66,6 +67,7 @@ TEST_CASE("a stream is read from wherever --offset says, and keeps what is read"
 {
     Stream const stream(5);
     if (!stream.exists) {
+        test::skip("RabbitMQ 3.8 has no streams");
         return;
     }
     auto const read = [&](std::string const& offset, int count) {
@@ -92,6 +94,7 @@ TEST_CASE("without --offset a stream gives what comes from then on, also by --of
 {
     Stream const stream(3);
     if (!stream.exists) {
+        test::skip("RabbitMQ 3.8 has no streams");
         return;
     }
     bool const explicitly = GENERATE(false, true);
@@ -115,6 +118,7 @@ TEST_CASE("what a stream cannot do is refused in words", "[live]")
 {
     Stream const stream(1);
     if (!stream.exists) {
+        test::skip("RabbitMQ 3.8 has no streams");
         return;
     }
     auto const peeked = stream.consume({"--peek"});
@@ -212,6 +216,7 @@ TEST_CASE("readers of a stream go on over another node where they were", "[clust
     constexpr int k_messages = 20'000;
     Stream stream(k_messages);
     if (!stream.exists) {
+        test::skip("RabbitMQ 3.8 has no streams");
         return;
     }
     Reader from_first(stream, {"--offset", "0"});

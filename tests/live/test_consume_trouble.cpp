@@ -6,6 +6,7 @@
 #include "support/live_connector.hpp"
 #include "support/live_queue.hpp"
 #include "support/running_rmqha.hpp"
+#include "support/skip.hpp"
 #include "support/temporary_folder.hpp"
 
 #include <fcntl.h>
@@ -161,7 +162,8 @@ TEST_CASE("a consumer receives what comes into the next queue of the name", "[li
     constexpr std::size_t k_queues = 6;
     Scene scene;
     if (scene.cluster.version().starts_with("3.")) {
-        return; // messages may go to the old subscription, in vain: see ConsumeOptions::look_after
+        test::skip("RabbitMQ 3 may deliver to the old subscription: see ConsumeOptions::look_after");
+        return;
     }
     scene.declare(1, "quorum");
     scene.publish("0");
@@ -243,7 +245,8 @@ TEST_CASE("a message that the broker takes away for slowness comes again, and th
     std::string const type = GENERATE("classic", "quorum");
     bool const cancels = scene.cluster.version().starts_with("4.3");
     if ((cancels && type == "classic") || scene.cluster.version().starts_with("3.8.")) {
-        return; // there it may take all the time in the world
+        test::skip("this version has no consumer timeout for this queue type");
+        return;
     }
     scene.declare(1, type);
     auto const set = [&](std::string const& timeout, std::string const& tick) {

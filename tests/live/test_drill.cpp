@@ -1,3 +1,4 @@
+#include "release/features.hpp"
 #include "support/brokers.hpp"
 #include "support/catch.hpp"
 #include "support/running_rmqha.hpp"
@@ -96,8 +97,10 @@ TEST_CASE("a drill reports what a transient queue lost with its node", "[cluster
     auto const drilled = drill(
         cluster, {"--queue-type", "classic", "--transient", "--late-consumers", "--hold", "1s", "--patience", "5s"});
     INFO(drilled.report.dump() << drilled.errors);
-    if (drilled.status == 69 && cluster.version() >= "4.3") {
-        return; // no longer allows such queues
+    if (release::has(cluster.version(), release::Feature::denies_deprecated_features)) {
+        CHECK(drilled.status == 69);
+        CHECK_THAT(drilled.errors, Catch::Contains("transient_nonexcl_queues") && Catch::Contains("omit --transient"));
+        return;
     }
     CHECK(drilled.status == 1);
     CHECK(drilled.report.at("lost") > 0);

@@ -2,6 +2,7 @@
 #include "base/file.hpp"
 #include "support/brokers.hpp"
 #include "support/catch.hpp"
+#include "support/skip.hpp"
 #include "support/temporary_folder.hpp"
 
 #include <nlohmann/json.hpp>
@@ -118,12 +119,16 @@ TEST_CASE("failover can-stop: one node of three may go, two may not while a quor
 
 TEST_CASE("failover can-stop: the nodes left must be enough for the metadata store", "[live]")
 {
-    Stopping const stopping;
+    Stopping stopping;
     Words const two{"rabbit1", "rabbit2", "--deadline",
                     "2m"}; // a busy machine takes long to start the node's own tools
     auto const report = stopping.until(two, [](json const& now) { return now.at("verdict") != "unknown"; });
-    if (stopping.objects(report, "STOP-METADATA-MAJORITY", "CRITICAL")) {
-        return; // Khepri: there is nothing to choose
+    auto const flags = json::parse(stopping.cluster.manage(1, "GET", "/api/feature-flags").body);
+    bool const khepri = std::ranges::any_of(
+        flags, [](json const& flag) { return flag.at("name") == "khepri_db" && flag.at("state") == "enabled"; });
+    REQUIRE(stopping.objects(report, "STOP-METADATA-MAJORITY", "CRITICAL") == khepri);
+    if (khepri) {
+        return; // there is no handling of partitions to choose
     }
     // Asked of the node's own tools: partitions are ignored, and one node goes on.
     INFO(report.dump(2));
@@ -174,7 +179,8 @@ TEST_CASE("failover can-stop: streams need the nodes that are left to their coor
 {
     Stopping stopping;
     if (stopping.cluster.version().starts_with("3.")) {
-        return; // there the broker does not tell
+        test::skip("RabbitMQ 3 does not report the stream coordinator");
+        return;
     }
     stopping.declare(1, "log", k_stream);
     stopping.until(0, {"rabbit2"});
@@ -232,6 +238,7 @@ TEST_CASE("failover can-stop: a stream is judged by its members, where the list 
 {
     Stopping stopping;
     if (!stopping.streams) {
+        test::skip("RabbitMQ 3.8 has no streams");
         return;
     }
     stopping.declare(1, "events", k_stream);
@@ -247,7 +254,8 @@ TEST_CASE("failover can-stop: the last synchronised mirror must stay, until anot
 {
     Stopping stopping;
     if (!stopping.mirrors) {
-        return; // no mirrors there
+        test::skip("RabbitMQ 4 has no mirrors");
+        return;
     }
     auto const& vhost = stopping.vhost.name();
     auto const& context = stopping.cluster.name();

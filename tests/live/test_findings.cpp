@@ -5,6 +5,7 @@
 #include "support/catch.hpp"
 #include "support/own_cluster.hpp"
 #include "support/running_rmqha.hpp"
+#include "support/skip.hpp"
 #include "support/temporary_folder.hpp"
 #include "support/variable.hpp"
 
@@ -131,7 +132,8 @@ TEST_CASE("mirrors that are not synchronised are found, and critical after a tim
 {
     Monitored monitored;
     if (!monitored.cluster.version().starts_with("3.")) {
-        return; // no mirrors there
+        test::skip("RabbitMQ 4 has no mirrors");
+        return;
     }
     test::TemporaryVhost const vhost(monitored.cluster);
     put(monitored, "/api/queues/" + vhost.name() + "/q", R"({"durable": true})");
@@ -194,7 +196,8 @@ TEST_CASE("a stream without a majority is down, though its leader runs", "[clust
     Monitored monitored;
     auto& cluster = monitored.cluster;
     if (cluster.version().starts_with("3.8.")) {
-        return; // no streams there
+        test::skip("RabbitMQ 3.8 has no streams");
+        return;
     }
     test::TemporaryVhost const vhost(cluster);
     put(monitored, "/api/queues/" + vhost.name() + "/log",
@@ -263,7 +266,8 @@ TEST_CASE("a side that pauses or restarts itself after a partition is not called
 {
     auto const server = test::server_under_test();
     if (!server.version.starts_with("3.10.")) {
-        return; // one version tells; later ones advise against both, and RabbitMQ 4.3 knows neither
+        test::skip("runs on RabbitMQ 3.10 only: later ones advise against both modes, and 4.3 has neither");
+        return;
     }
     test::OwnCluster const own(server, {"--nodes", "3"});
     Monitored monitored(own.name());

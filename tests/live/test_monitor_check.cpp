@@ -6,6 +6,7 @@
 #include "support/own_cluster.hpp"
 #include "support/prometheus_text.hpp"
 #include "support/scripted_server.hpp"
+#include "support/skip.hpp"
 #include "support/temporary_folder.hpp"
 #include "support/variable.hpp"
 
@@ -285,7 +286,8 @@ TEST_CASE("monitor check tells that stable feature flags are off, until they are
 {
     auto const server = test::server_under_test();
     if (server.version.starts_with("3.")) {
-        return; // these always start with all of them
+        test::skip("RabbitMQ 3 always starts with all stable feature flags");
+        return;
     }
     test::OwnCluster const node(server);
     auto const flags = [&] {

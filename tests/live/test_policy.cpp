@@ -1,6 +1,7 @@
 #include "base/file.hpp"
 #include "support/brokers.hpp"
 #include "support/catch.hpp"
+#include "support/skip.hpp"
 #include "support/temporary_folder.hpp"
 
 #include <fmt/format.h>
@@ -230,7 +231,8 @@ TEST_CASE("explain tells the winner, the losers and why, and lint what is not me
 {
     Policies policies;
     if (policies.cluster.version().starts_with("3.8.")) {
-        return; // it knows neither queue-version nor max-age
+        test::skip("RabbitMQ 3.8 has neither queue-version nor max-age");
+        return;
     }
     policies.declare("orders", "quorum");
     for (auto const& arguments : std::vector<std::vector<std::string>>{

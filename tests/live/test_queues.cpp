@@ -3,6 +3,7 @@
 #include "support/live_connector.hpp"
 #include "support/running_rmqha.hpp"
 #include "support/scripted_server.hpp"
+#include "support/skip.hpp"
 #include "support/temporary_folder.hpp"
 #include "support/terminal.hpp"
 
@@ -239,6 +240,7 @@ TEST_CASE("a stream whose only replica runs is down with the majority of the clu
 {
     Queues queues;
     if (!queues.streams) {
+        test::skip("RabbitMQ 3.8 has no streams");
         return;
     }
     queues.declare(1, "events", {{"x-queue-type", "stream"}, {"x-initial-cluster-size", 1}});
@@ -261,7 +263,8 @@ TEST_CASE("a member that has died on a node that runs counts neither for the que
     Queues queues;
     auto const& version = queues.cluster.version();
     if (version.starts_with("3.8.")) {
-        return; // members are stopped otherwise there
+        test::skip("RabbitMQ 3.8 stops members in another way");
+        return;
     }
     queues.declare(1, "orders", k_quorum);
     auto const member = [&](std::string const& what) {
@@ -308,7 +311,7 @@ TEST_CASE("a queue that is full of dead letters is critical until their target e
 {
     Queues queues;
     if (!queues.streams) {
-        SUCCEED("RabbitMQ 3.8 keeps no dead letters");
+        test::skip("RabbitMQ 3.8 keeps no dead letters");
         return;
     }
     queues.declare(1, "stuck",
@@ -567,6 +570,7 @@ TEST_CASE("a queue that cannot be synchronised does not keep the others from it"
 {
     Queues queues;
     if (!queues.mirrors) {
+        test::skip("RabbitMQ 4 has no mirrors");
         return;
     }
     for (auto const* const name : {".", "orders"}) { // no path can hold the first
