@@ -173,6 +173,7 @@ endif()
 install(FILES completions/_rmqha DESTINATION ${CMAKE_INSTALL_DATADIR}/zsh/${ZSH_FOLDER})
 install(FILES completions/rmqha.fish DESTINATION ${CMAKE_INSTALL_DATADIR}/fish/vendor_completions.d)
 
+install(DIRECTORY docs/ DESTINATION ${CMAKE_INSTALL_DOCDIR})
 install(FILES share/debian/copyright DESTINATION ${CMAKE_INSTALL_DOCDIR})
 include(share/debian/package.cmake)
 
