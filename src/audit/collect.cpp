@@ -100,7 +100,7 @@ std::optional<Problem> clients_hidden(Facts const& facts, health::Asker const& a
     }
     // Then the list of connections is empty, or without what the rules judge by.
     auto const* const problem = problem_of(facts.consumers);
-    if (problem != nullptr && problem->reason.find("Stats in management UI are disabled") != std::string::npos) {
+    if (problem != nullptr && problem->cause == Problem::Cause::statistics_disabled) {
         return Problem{Problem::Kind::failed, k_statistics_off};
     }
     return std::nullopt;

@@ -23,7 +23,7 @@ std::string remedy_for(Problem const& problem)
     }
     switch (problem.kind) {
     case Problem::Kind::permission:
-        return problem.reason.find("administrator") != std::string::npos
+        return problem.cause == Problem::Cause::not_administrator
                    ? "use an account that has the administrator tag"
                    : "use an account that has the monitoring tag and a permission in each vhost";
     case Problem::Kind::credentials:

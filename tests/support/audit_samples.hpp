@@ -12,7 +12,8 @@ namespace rmqha::test {
 
 inline management::Problem not_permitted()
 {
-    return {management::Problem::Kind::permission, "user lacks the administrator tag"};
+    return {management::Problem::Kind::permission, "user lacks the administrator tag",
+            management::Problem::Cause::not_administrator};
 }
 
 inline management::PolicyQueue audited_queue(std::string const& name, std::string const& type)
