@@ -171,11 +171,7 @@ ExitCode compare(Context& context, CompareOptions const& options)
         std::erase_if(candidates, [](auto const& candidate) { return candidate.rounds.empty(); });
     }
     if (!candidates.empty()) {
-        if (context.wants_table()) {
-            console.answer(bench_compare_page(candidates, console.layout()));
-        } else {
-            answer_json(context, bench::comparison_json(candidates));
-        }
+        answer(context, bench_compare_page(candidates, console.layout()), bench::comparison_json(candidates));
         if (!options.report.empty()) {
             base::write_file(options.report, bench_html(candidates), 0644);
         }

@@ -2,6 +2,7 @@
 
 #include "base/units.hpp"
 #include "bench/result_json.hpp"
+#include "output/json.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -52,24 +53,24 @@ ordered_json connections_json(ConnectionsReport const& report)
                          {"lost", node.lost},
                          {"failed", node.failed}});
     }
-    return {{"schema_version", 1},
-            {"wanted", result.wanted},
-            {"opened", result.opened},
-            {"opening_ms", in_ms(result.opening)},
-            {"opened_per_s", result.opening_rate()},
-            {"time_to_open", bench::histogram_json(result.first_times)},
-            {"held_ms", in_ms(result.held)},
-            {"open", result.open},
-            {"closed", result.closed},
-            {"lost", bench::sum_of(result.losses)},
-            {"missing", result.missing},
-            {"longest_missing_ms", in_ms(result.longest_missing)},
-            {"time_to_open_again", bench::histogram_json(result.later_times)},
-            {"nodes", nodes},
-            {"failures", json_of(result.failures)},
-            {"losses", json_of(result.losses)},
-            {"memory", memory_json(report)},
-            {"client", {{"cpu_ms", in_ms(report.client.cpu)}, {"memory_bytes", report.client.most_memory}}}};
+    return output::document(
+        {{"wanted", result.wanted},
+         {"opened", result.opened},
+         {"opening_ms", in_ms(result.opening)},
+         {"opened_per_s", result.opening_rate()},
+         {"time_to_open", bench::histogram_json(result.first_times)},
+         {"held_ms", in_ms(result.held)},
+         {"open", result.open},
+         {"closed", result.closed},
+         {"lost", bench::sum_of(result.losses)},
+         {"missing", result.missing},
+         {"longest_missing_ms", in_ms(result.longest_missing)},
+         {"time_to_open_again", bench::histogram_json(result.later_times)},
+         {"nodes", nodes},
+         {"failures", json_of(result.failures)},
+         {"losses", json_of(result.losses)},
+         {"memory", memory_json(report)},
+         {"client", {{"cpu_ms", in_ms(report.client.cpu)}, {"memory_bytes", report.client.most_memory}}}});
 }
 
 } // namespace rmqha::cmd

@@ -92,11 +92,7 @@ ExitCode replicate(Context& context, ReplicationOptions const& options)
         }
         failure = std::current_exception();
     }
-    if (context.wants_table()) {
-        console.answer(bench_replication_page(replication, console.layout()));
-    } else {
-        answer_json(context, bench::replication_json(replication));
-    }
+    answer(context, bench_replication_page(replication, console.layout()), bench::replication_json(replication));
     if (failure) {
         std::rethrow_exception(failure);
     }

@@ -114,11 +114,7 @@ ExitCode run(Context& context, RunOptions const& options)
     auto const target = workload::target_of(context);
     auto const result =
         run_load(target, options.load, {.interval = [&](bench::Interval const& interval) { lines.add(interval); }});
-    if (context.wants_table()) {
-        console.answer(bench_page(result, console.layout()));
-    } else {
-        answer_json(context, bench::result_json(result));
-    }
+    answer(context, bench_page(result, console.layout()), bench::result_json(result));
     if (options.report) {
         auto const name = options.load.queue.names.value_or(std::string(to_string(options.load.queue.type)));
         base::write_file(*options.report, bench_html({{name, {result}}}), 0644);

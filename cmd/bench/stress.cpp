@@ -125,11 +125,7 @@ ExitCode stress(Context& context, StressOptions const& options)
     auto const& usage = watch.end();
     report.usages = usage.usages();
     report.faults = faults.faults();
-    if (context.wants_table()) {
-        console.answer(stress_page(report, console.layout()));
-    } else {
-        answer_json(context, stress_json(report));
-    }
+    answer(context, stress_page(report, console.layout()), stress_json(report));
     auto failures = bench::broken_assertions(report.result, assertions);
     if (options.growth_max) {
         auto const more = grown(usage, *options.growth_max);

@@ -34,6 +34,9 @@ protected:
 /// Answers with one document: over several lines, or in one when that was asked for.
 void answer_json(Context& context, nlohmann::ordered_json const& answer);
 
+/// Answers with the page or with the document, as --format says. Where one of them is long, ask wants_table() instead.
+void answer(Context& context, std::string const& page, nlohmann::ordered_json const& json);
+
 /// What the process ends with: one of the table of exit codes or, for commands that answer to Nagios, one of its four.
 struct ExitStatus {
     ExitStatus(base::ExitCode of_table) : code(static_cast<int>(of_table)) {} // implicit: most actions return one

@@ -2,6 +2,7 @@
 
 #include "base/error.hpp"
 #include "base/file.hpp"
+#include "output/json.hpp"
 #include "output/text.hpp"
 
 #include <fmt/format.h>
@@ -66,10 +67,8 @@ void require_all_or_none(fs::path const& folder, std::vector<File> const& files,
 nlohmann::ordered_json deployment_json(fs::path const& folder, Deployment const& deployment,
                                        std::vector<FileState> const& states, bool dry_run)
 {
-    nlohmann::ordered_json json{{"schema_version", 1},
-                                {"dry_run", dry_run},
-                                {"folder", folder.string()},
-                                {"files", nlohmann::ordered_json::array()}};
+    auto json = output::document(
+        {{"dry_run", dry_run}, {"folder", folder.string()}, {"files", nlohmann::ordered_json::array()}});
     for (std::size_t i = 0; i < states.size(); ++i) {
         json["files"].push_back({{"path", deployment.files[i].path},
                                  {"state", word_of(states[i], dry_run)},
@@ -129,11 +128,8 @@ ExitCode write_deployment(Context& context, DeploymentOptions const& options, De
             }
         }
     }
-    if (context.wants_table()) {
-        context.console.answer(output::escaped_lines(deployment_page(folder, deployment, states, context.dry_run())));
-    } else {
-        answer_json(context, deployment_json(folder, deployment, states, context.dry_run()));
-    }
+    answer(context, output::escaped_lines(deployment_page(folder, deployment, states, context.dry_run())),
+           deployment_json(folder, deployment, states, context.dry_run()));
     return ExitCode::ok;
 }
 

@@ -8,6 +8,7 @@
 #include "config/configuration.hpp"
 #include "health/unreached.hpp"
 #include "maintenance/broker_access.hpp"
+#include "output/json.hpp"
 #include "output/or_null.hpp"
 #include "output/text.hpp"
 #include "safety/stop_answer.hpp"
@@ -95,15 +96,11 @@ struct MaintenanceStep {
 ExitCode show_step(Context& context, BrokerAccess& access, MaintenanceStep const& step)
 {
     auto const command = access.runner().describe(step.node, step.argv);
-    if (context.wants_table()) {
-        context.console.answer(output::escaped_lines(fmt::format("{} {}:\n  {}\n", step.node, step.effect, command)));
-    } else {
-        answer_json(context, {{"schema_version", 1},
-                              {"node", step.node},
-                              {step.result, false},
-                              {"dry_run", true},
-                              {"commands", nlohmann::ordered_json::array({command})}});
-    }
+    answer(context, output::escaped_lines(fmt::format("{} {}:\n  {}\n", step.node, step.effect, command)),
+           output::document({{"node", step.node},
+                             {step.result, false},
+                             {"dry_run", true},
+                             {"commands", nlohmann::ordered_json::array({command})}}));
     return ExitCode::ok;
 }
 
@@ -128,18 +125,14 @@ ExitCode drain_node(Context& context, DrainOptions const& options)
     auto& console = context.console;
     auto const load = maintenance::drain(node, access.drain_world(deadline));
     console.clear_progress();
-    if (context.wants_table()) {
-        console.answer(drained_text(node, load));
-    } else {
-        answer_json(context, {{"schema_version", 1},
-                              {"node", node},
-                              {"drained", load.gone()},
-                              {"dry_run", false},
-                              {"connections", output::or_null<nlohmann::ordered_json>(load.connections)},
-                              {"quorum_leaders", output::or_null<nlohmann::ordered_json>(load.leaders)},
-                              {"other_leaders", load.late_leaders},
-                              {"unreplicated_queues", load.single}});
-    }
+    answer(context, drained_text(node, load),
+           output::document({{"node", node},
+                             {"drained", load.gone()},
+                             {"dry_run", false},
+                             {"connections", output::or_null<nlohmann::ordered_json>(load.connections)},
+                             {"quorum_leaders", output::or_null<nlohmann::ordered_json>(load.leaders)},
+                             {"other_leaders", load.late_leaders},
+                             {"unreplicated_queues", load.single}}));
     return load.gone() ? ExitCode::ok : ExitCode::partial;
 }
 
@@ -159,7 +152,7 @@ ExitCode revive_node(Context& context, DrainOptions const& options)
     auto const locks = lock_nodes(context);
     maintenance::revive(node, access.drain_world(deadline));
     if (!context.wants_table()) {
-        answer_json(context, {{"schema_version", 1}, {"node", node}, {"revived", true}, {"dry_run", false}});
+        answer_json(context, output::document({{"node", node}, {"revived", true}, {"dry_run", false}}));
     }
     context.console.note(
         fmt::format("{} accepts clients again; to give it leaders again: rmqha queue rebalance", node));

@@ -2,10 +2,11 @@
 
 #include "cmd/cli/runner.hpp"
 #include "cmd/cluster/cluster_file.hpp"
-#include "membership/comparison.hpp"
-#include "membership/forming.hpp"
 
 #include "base/units.hpp"
+#include "membership/comparison.hpp"
+#include "membership/forming.hpp"
+#include "output/json.hpp"
 #include "output/or_null.hpp"
 #include "output/table.hpp"
 
@@ -63,7 +64,7 @@ nlohmann::ordered_json file_json(FileView const& view)
                         {"nodes", row.nodes}});
     }
     auto const* const state = view.differences() > 0 ? "differs" : view.matches() ? "matches" : "unknown";
-    return {{"schema_version", 1}, {"name", view.cluster.name}, {"state", state}, {"comparison", rows}};
+    return output::document({{"name", view.cluster.name}, {"state", state}, {"comparison", rows}});
 }
 
 } // namespace
@@ -85,11 +86,7 @@ base::ExitCode show_beside_file(Context& outer, std::string const& path)
         }
     }
     FileView const view{cluster, path, membership::compare(cluster, facts)};
-    if (context.wants_table()) {
-        context.console.answer(file_page(view, context.console.layout()));
-    } else {
-        answer_json(context, file_json(view));
-    }
+    answer(context, file_page(view, context.console.layout()), file_json(view));
     return view.differences() > 0 ? base::ExitCode::no : view.matches() ? base::ExitCode::ok : base::ExitCode::partial;
 }
 

@@ -73,11 +73,10 @@ std::string members_page(MembersReport const& report)
 
 ordered_json members_json(MembersReport const& report)
 {
-    ordered_json json{{"schema_version", 1},
-                      {"node", report.node},
-                      {"member", report.member},
-                      {"dry_run", report.dry_run},
-                      {"steps", ordered_json::array()}};
+    auto json = output::document({{"node", report.node},
+                                  {"member", report.member},
+                                  {"dry_run", report.dry_run},
+                                  {"steps", ordered_json::array()}});
     for (auto const& [step, commands] : report.entries) {
         ordered_json entry{{"step", step.code}, {"node", step.node}, {"reason", step.reason}, {"commands", commands}};
         if (!step.loss.empty()) {
@@ -127,7 +126,7 @@ void answer_for_cluster(Context& context, MembersReport const& report)
         }
         return context.console.answer(output::escaped_lines(members_page(named)));
     }
-    ordered_json json{{"schema_version", 1}, {"cluster", report.node}, {"done", report.member && !report.dry_run}};
+    auto json = output::document({{"cluster", report.node}, {"done", report.member && !report.dry_run}});
     auto const members = members_json(report); // items() only refers to it
     for (auto const& [key, value] : members.items()) {
         if (key != "node" && key != "member") {

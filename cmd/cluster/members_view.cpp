@@ -3,15 +3,16 @@
 #include "cmd/cli/command.hpp"
 #include "cmd/page/parts.hpp"
 #include "cmd/page/parts_json.hpp"
-#include "session/connection.hpp"
 
 #include "base/units.hpp"
 #include "health/finding_json.hpp"
 #include "health/findings.hpp"
 #include "health/snapshots.hpp"
 #include "health/unreached.hpp"
+#include "output/json.hpp"
 #include "output/or_null.hpp"
 #include "output/table.hpp"
+#include "session/connection.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -123,9 +124,9 @@ base::ExitCode show_members(Context& context)
         console.answer(members_page_of(view, console.layout()));
     } else {
         auto const& snapshot = view.status.snapshot;
-        ordered_json json{{"schema_version", 1},
-                          {"name", snapshot.cluster_name.empty() ? view.status.context : snapshot.cluster_name},
-                          {"state", is_whole(view) ? "running" : "degraded"}};
+        auto json =
+            output::document({{"name", snapshot.cluster_name.empty() ? view.status.context : snapshot.cluster_name},
+                              {"state", is_whole(view) ? "running" : "degraded"}});
         json.update(members_json(view));
         answer_json(context, json);
     }

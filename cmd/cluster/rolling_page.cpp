@@ -44,10 +44,8 @@ std::string rolling_page(RollingReport const& report)
 
 std::string rolling_json(RollingReport const& report, bool indented)
 {
-    ordered_json json{{"schema_version", 1},
-                      {"dry_run", report.dry_run},
-                      {"done", !report.dry_run && !report.stuck},
-                      {"restarted", report.restarted}};
+    auto json = output::document(
+        {{"dry_run", report.dry_run}, {"done", !report.dry_run && !report.stuck}, {"restarted", report.restarted}});
     if (report.dry_run) {
         json["plan"] = ordered_json::array();
         for (auto const& planned : report.plan) {

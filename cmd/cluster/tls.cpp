@@ -11,6 +11,7 @@
 #include "deploy/served_certificate.hpp"
 #include "local/certificates.hpp"
 #include "management/users.hpp"
+#include "output/json.hpp"
 #include "output/table.hpp"
 #include "session/management.hpp"
 
@@ -121,11 +122,10 @@ ExitCode init_tls(Context& context, TlsInitOptions const& options)
         fmt::format("copy {0}/tls.conf to /etc/rabbitmq/conf.d/30-tls.conf on each", options.folder),
         "rmqha cluster rolling-restart", fmt::format("rmqha cluster tls check --authority {0}/ca.pem", options.folder)};
     if (!context.wants_table()) {
-        nlohmann::ordered_json json{{"schema_version", 1},
-                                    {"dry_run", context.dry_run()},
-                                    {"folder", options.folder},
-                                    {"files", nlohmann::ordered_json::array()},
-                                    {"next", next}};
+        auto json = output::document({{"dry_run", context.dry_run()},
+                                      {"folder", options.folder},
+                                      {"files", nlohmann::ordered_json::array()},
+                                      {"next", next}});
         for (auto const& file : files) {
             json["files"].push_back({{"path", file.path}, {"state", file.made ? "written" : "kept"}});
         }
@@ -220,7 +220,7 @@ std::string expiry_text(deploy::ServedCertificate const& served)
 void show_checked(Context& context, std::vector<CheckedListener> const& all)
 {
     if (!context.wants_table()) {
-        nlohmann::ordered_json json{{"schema_version", 1}, {"listeners", nlohmann::ordered_json::array()}};
+        auto json = output::document({{"listeners", nlohmann::ordered_json::array()}});
         for (auto const& one : all) {
             json["listeners"].push_back(
                 {{"node", one.listener.node},

@@ -151,15 +151,14 @@ std::string upgrade_json(UpgradeReport const& report, bool indented)
                          {"required_flags", step.release->flags},
                          {"findings", upgrade_findings_json(step.findings)}});
     }
-    return output::to_text({{"schema_version", 1},
-                            {"time", base::format_time(report.taken)},
-                            {"cluster", report.cluster},
-                            {"from", upgrade.from.empty() ? Json(nullptr) : Json(upgrade.from)},
-                            {"to", to_string(upgrade.to)},
-                            {"verdict", to_string(upgrade.verdict)},
-                            {"done", upgrade.done},
-                            {"steps", steps},
-                            {"findings", upgrade_findings_json(upgrade.findings)}},
+    return output::to_text(output::document({{"time", base::format_time(report.taken)},
+                                             {"cluster", report.cluster},
+                                             {"from", upgrade.from.empty() ? Json(nullptr) : Json(upgrade.from)},
+                                             {"to", to_string(upgrade.to)},
+                                             {"verdict", to_string(upgrade.verdict)},
+                                             {"done", upgrade.done},
+                                             {"steps", steps},
+                                             {"findings", upgrade_findings_json(upgrade.findings)}}),
                            indented);
 }
 

@@ -17,8 +17,6 @@ using local::NodeState;
 
 namespace {
 
-constexpr int k_schema_version = 1;
-
 ordered_json json_of(local::LocalNode const& node)
 {
     ordered_json json{{"name", node.name},
@@ -86,7 +84,7 @@ ordered_json json_of(local::ClusterStatus const& status)
 
 std::string text_of(ordered_json json, output::Format format)
 {
-    ordered_json versioned{{"schema_version", k_schema_version}};
+    auto versioned = output::document();
     versioned.update(json);
     return output::to_text(versioned, format == output::Format::json);
 }

@@ -1,12 +1,13 @@
 #include "cmd/cli/command.hpp"
 #include "cmd/cli/options.hpp"
 #include "cmd/connect/pool.hpp"
-#include "session/connection.hpp"
 
 #include "base/encoding.hpp"
 #include "base/units.hpp"
 #include "management/request.hpp"
+#include "output/json.hpp"
 #include "output/table.hpp"
+#include "session/connection.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -198,7 +199,7 @@ base::ExitCode probe_all(Context& context)
             }
         }
     } else {
-        answer_json(context, {{"schema_version", 1}, {"nodes", nodes}, {"reachable", up}});
+        answer_json(context, output::document({{"nodes", nodes}, {"reachable", up}}));
     }
     if (up == attempts.size()) {
         return base::ExitCode::ok;
@@ -249,15 +250,11 @@ base::ExitCode spread(Context& context, std::uint64_t count)
             {{"node", config::label(node)}, {"weight", node.weight}, {"connections", got}, {"share_percent", share}});
     }
     auto& console = context.console;
-    if (context.wants_table()) {
-        console.answer(table.render(console.layout()));
-    } else {
-        answer_json(context, {{"schema_version", 1},
-                              {"strategy", config::to_string(settings.strategy)},
-                              {"count", connected},
-                              {"failed", count - connected},
-                              {"nodes", nodes}});
-    }
+    answer(context, table.render(console.layout()),
+           output::document({{"strategy", config::to_string(settings.strategy)},
+                             {"count", connected},
+                             {"failed", count - connected},
+                             {"nodes", nodes}}));
     if (failure) {
         console.error(fmt::format("{} of {} connections failed; last failure: {}",
                                   base::format_count(count - connected), base::format_count(count), failure->what()),

@@ -129,7 +129,7 @@ public:
             m_console.answer(text_of(summary, m_console));
             return;
         }
-        ordered_json json{{"schema_version", 1}};
+        auto json = output::document();
         if (m_format == output::Format::ndjson) {
             json["event"] = "summary";
         } else {

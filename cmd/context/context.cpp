@@ -123,7 +123,7 @@ ExitCode list_contexts(Context& context)
             "no contexts yet; create one with `rmqha context set NAME node=HOST` or `rmqha cluster up`");
         return ExitCode::ok;
     }
-    answer(context, table, {{"schema_version", 1}, {"contexts", entries}});
+    answer(context, table, output::document({{"contexts", entries}}));
     return ExitCode::ok;
 }
 
@@ -167,9 +167,12 @@ ExitCode show(Context& context, std::string const& name)
             add(fmt::format("{}.{}", command, option), shown(values));
         }
     }
-    ordered_json json{
-        {"schema_version", 1}, {"name", entry.name},      {"current", is_current},          {"kind", kind_of(entry)},
-        {"file", entry.path},  {"nodes", to_json(nodes)}, {"settings", std::move(settings)}};
+    auto json = output::document({{"name", entry.name},
+                                  {"current", is_current},
+                                  {"kind", kind_of(entry)},
+                                  {"file", entry.path},
+                                  {"nodes", to_json(nodes)},
+                                  {"settings", std::move(settings)}});
     if (!problem.empty()) {
         table.add({"problem", {problem, output::Style::bad}});
         json["problem"] = problem;

@@ -70,16 +70,16 @@ std::string can_stop_json(CanStopReport const& report, bool indented)
     for (auto const& answer : report.answers) {
         answers.push_back(answer_json(answer));
     }
-    return output::to_text({{"schema_version", 1},
-                            {"time", base::format_time(report.taken)},
-                            {"took_ms", std::chrono::duration<double, std::milli>(report.took).count()},
-                            {"cluster", report.cluster},
-                            {"context", report.context},
-                            {"strict", report.strict},
-                            {"verdict", to_string(verdict_of(report))},
-                            {"answers", answers},
-                            {"survives_any_one", survival_json(report.survival)}},
-                           indented);
+    return output::to_text(
+        output::document({{"time", base::format_time(report.taken)},
+                          {"took_ms", std::chrono::duration<double, std::milli>(report.took).count()},
+                          {"cluster", report.cluster},
+                          {"context", report.context},
+                          {"strict", report.strict},
+                          {"verdict", to_string(verdict_of(report))},
+                          {"answers", answers},
+                          {"survives_any_one", survival_json(report.survival)}}),
+        indented);
 }
 
 } // namespace rmqha::cmd

@@ -65,17 +65,17 @@ std::string detect_json(DetectReport const& report, bool indented)
     }
     auto const& cut_off = report.detection.cut_off;
     return output::to_text(
-        {{"schema_version", 1},
-         {"time", base::format_time(report.taken)},
-         {"took_ms", std::chrono::duration<double, std::milli>(report.took).count()},
-         {"cluster", report.cluster},
-         {"context", report.context},
-         {"all_run", all_run(report)},
-         {"any_failed", any_failed(report)},
-         {"cut_off", {{"chance", to_string(cut_off.chance)}, {"reason", cut_off.reason}}},
-         {"metadata_problem", report.detection.minority.empty() ? Json(nullptr) : Json(report.detection.minority)},
-         {"nodes", nodes},
-         {"unknown", unknown}},
+        output::document(
+            {{"time", base::format_time(report.taken)},
+             {"took_ms", std::chrono::duration<double, std::milli>(report.took).count()},
+             {"cluster", report.cluster},
+             {"context", report.context},
+             {"all_run", all_run(report)},
+             {"any_failed", any_failed(report)},
+             {"cut_off", {{"chance", to_string(cut_off.chance)}, {"reason", cut_off.reason}}},
+             {"metadata_problem", report.detection.minority.empty() ? Json(nullptr) : Json(report.detection.minority)},
+             {"nodes", nodes},
+             {"unknown", unknown}}),
         indented);
 }
 

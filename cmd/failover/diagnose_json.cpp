@@ -73,13 +73,12 @@ std::string diagnose_json(logs::Diagnosis const& diagnosis, std::size_t rows)
     for (auto const& episode : shown) {
         timeline.push_back(episode_json(diagnosis, episode));
     }
-    return output::to_text({{"schema_version", 1},
-                            {"incident", diagnosis.incident()},
-                            {"logs", logs},
-                            {"causes", causes},
-                            {"like_events_within_s", diagnosis.gap.count()},
-                            {"earlier_rows", diagnosis.timeline.size() - shown.size()},
-                            {"timeline", timeline}});
+    return output::to_text(output::document({{"incident", diagnosis.incident()},
+                                             {"logs", logs},
+                                             {"causes", causes},
+                                             {"like_events_within_s", diagnosis.gap.count()},
+                                             {"earlier_rows", diagnosis.timeline.size() - shown.size()},
+                                             {"timeline", timeline}}));
 }
 
 std::string diagnose_ndjson(logs::Diagnosis const& diagnosis, std::size_t rows)

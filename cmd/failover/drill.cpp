@@ -131,11 +131,7 @@ drill::RoundResult run_round(Context& context, session::Management& api, DrillOp
 void answer(Context& context, DrillReport const& report)
 {
     auto& console = context.console;
-    if (context.wants_table()) {
-        console.answer(drill_page(report, console.layout()));
-    } else {
-        answer_json(context, drill_json(report));
-    }
+    answer(context, drill_page(report, console.layout()), drill_json(report));
 }
 
 /// The verdict on the rounds there are, written out; one of fewer rounds than there were to be has not passed.

@@ -1,6 +1,7 @@
 #include "cmd/failover/drill_page.hpp"
 
 #include "base/units.hpp"
+#include "output/json.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -102,21 +103,20 @@ ordered_json drill_json(DrillReport const& report)
         rounds.push_back(round_json(report, round));
     }
     auto const totals = drill::totals_of(report.rounds);
-    return {{"schema_version", 1},
-            {"cluster", report.cluster},
-            {"queue_type", report.queue_type},
-            {"confirms", report.confirms},
-            {"passed", report.broken_limits.empty()},
-            {"broken_limits", report.broken_limits},
-            {"confirmed", totals.confirmed},
-            {"lost", totals.lost},
-            {"duplicates", totals.duplicates},
-            {"reordered", totals.reordered},
-            {"failed", totals.failed},
-            {"longest_downtime_ms", maybe_ms(report.by_confirms(totals.downtime))},
-            {"longest_leader_moved_ms", maybe_ms(totals.leader_moved)},
-            {"rounds_not_gone_on", totals.stuck},
-            {"rounds", std::move(rounds)}};
+    return output::document({{"cluster", report.cluster},
+                             {"queue_type", report.queue_type},
+                             {"confirms", report.confirms},
+                             {"passed", report.broken_limits.empty()},
+                             {"broken_limits", report.broken_limits},
+                             {"confirmed", totals.confirmed},
+                             {"lost", totals.lost},
+                             {"duplicates", totals.duplicates},
+                             {"reordered", totals.reordered},
+                             {"failed", totals.failed},
+                             {"longest_downtime_ms", maybe_ms(report.by_confirms(totals.downtime))},
+                             {"longest_leader_moved_ms", maybe_ms(totals.leader_moved)},
+                             {"rounds_not_gone_on", totals.stuck},
+                             {"rounds", std::move(rounds)}});
 }
 
 } // namespace rmqha::cmd

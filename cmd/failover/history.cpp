@@ -4,9 +4,9 @@
 #include "base/error.hpp"
 #include "base/event_log.hpp"
 #include "base/json.hpp"
+#include "base/node_name.hpp"
 #include "base/units.hpp"
 #include "health/detection.hpp"
-#include "base/node_name.hpp"
 #include "output/json.hpp"
 #include "output/table.hpp"
 
@@ -101,7 +101,7 @@ base::ExitCode history(Context& context, HistoryOptions const& options)
             console.answer(output::to_text(event, false));
         }
     } else if (context.format() == output::Format::json) {
-        console.answer(output::to_text({{"schema_version", 1}, {"events", events}}));
+        console.answer(output::to_text(output::document({{"events", events}})));
     } else if (events.empty()) {
         auto const of = options.about.empty() ? "" : " about " + options.about;
         console.note(fmt::format(

@@ -41,11 +41,7 @@ std::string question_of(procedure::Step const& step)
 
 ExitCode answer(Context& context, RecoveryReport const& report)
 {
-    if (context.wants_table()) {
-        context.console.answer(output::escaped_lines(recovery_page(report)));
-    } else {
-        answer_json(context, recovery_json(report));
-    }
+    answer(context, output::escaped_lines(recovery_page(report)), recovery_json(report));
     if (report.stuck) {
         return ExitCode::no;
     }

@@ -1,5 +1,7 @@
 #include "cmd/failover/recover_page.hpp"
 
+#include "output/json.hpp"
+
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
@@ -46,11 +48,10 @@ std::string recovery_page(RecoveryReport const& report)
 
 ordered_json recovery_json(RecoveryReport const& report)
 {
-    ordered_json json{{"schema_version", 1},
-                      {"recovered", !report.dry_run && !report.stuck},
-                      {"dry_run", report.dry_run},
-                      {"steps", ordered_json::array()},
-                      {"nodes", ordered_json::array()}};
+    auto json = output::document({{"recovered", !report.dry_run && !report.stuck},
+                                  {"dry_run", report.dry_run},
+                                  {"steps", ordered_json::array()},
+                                  {"nodes", ordered_json::array()}});
     for (auto const& [step, commands, problem] : report.entries) {
         ordered_json entry{{"step", step.code}, {"node", step.node}, {"reason", step.reason}, {"commands", commands}};
         if (!step.loss.empty()) {

@@ -58,24 +58,23 @@ std::string check_json(health::Report const& report)
         gone.push_back(gone_json(problem));
     }
     return output::to_text(
-        {{"schema_version", 1},
-         {"time", base::format_time(report.time)},
-         {"took_ms", std::chrono::duration<double, std::milli>(report.took).count()},
-         {"cluster", report.label()},
-         {"context", report.context},
-         {"state", to_string(report.state())},
-         {"exit_code", health::nagios_code(report.state())},
-         {"reached", report.snapshot.has_value()},
-         {"score",
-          report.score ? score_json(*report.score, report.rules.thresholds.cluster_health_min) : Json(nullptr)},
-         {"score_value", report.score ? Json(report.score->value) : Json(nullptr)},
-         {"checks", checks_json(report)},
-         {"findings", findings},
-         {"pending", pending},
-         {"runs_wanted", report.runs_wanted},
-         {"gone", gone},
-         {"notes", report.notes},
-         {"figures", figures_json(report)}});
+        output::document({{"time", base::format_time(report.time)},
+                          {"took_ms", std::chrono::duration<double, std::milli>(report.took).count()},
+                          {"cluster", report.label()},
+                          {"context", report.context},
+                          {"state", to_string(report.state())},
+                          {"exit_code", health::nagios_code(report.state())},
+                          {"reached", report.snapshot.has_value()},
+                          {"score", report.score ? score_json(*report.score, report.rules.thresholds.cluster_health_min)
+                                                 : Json(nullptr)},
+                          {"score_value", report.score ? Json(report.score->value) : Json(nullptr)},
+                          {"checks", checks_json(report)},
+                          {"findings", findings},
+                          {"pending", pending},
+                          {"runs_wanted", report.runs_wanted},
+                          {"gone", gone},
+                          {"notes", report.notes},
+                          {"figures", figures_json(report)}}));
 }
 
 } // namespace rmqha::cmd

@@ -100,11 +100,10 @@ std::string diff_json(Comparison const& comparison)
     for (auto const& change : comparison.difference.changes) {
         changes.push_back(change_json(change));
     }
-    return output::to_text({{"schema_version", 1},
-                            {"before", moment_json(comparison.before, comparison.before_from)},
-                            {"after", moment_json(comparison.after, comparison.after_from)},
-                            {"not_compared", comparison.difference.not_compared},
-                            {"changes", changes}});
+    return output::to_text(output::document({{"before", moment_json(comparison.before, comparison.before_from)},
+                                             {"after", moment_json(comparison.after, comparison.after_from)},
+                                             {"not_compared", comparison.difference.not_compared},
+                                             {"changes", changes}}));
 }
 
 std::string diff_ndjson(Comparison const& comparison)

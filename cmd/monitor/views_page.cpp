@@ -174,14 +174,15 @@ std::string views_json(Status const& status, bool indented)
                             {"evidence", finding.evidence},
                             {"remedy", finding.remedy}});
     }
-    return output::to_text({{"schema_version", 1},
-                            {"time", base::format_time(status.snapshot.taken)},
-                            {"cluster", status.snapshot.cluster_name},
-                            {"agree", disagree || comparable(status.snapshot) ? nlohmann::ordered_json(!disagree) : nlohmann::ordered_json(nullptr)},
-                            {"complete", views_complete(status)},
-                            {"nodes", nodes},
-                            {"findings", findings}},
-                           indented);
+    return output::to_text(
+        output::document({{"time", base::format_time(status.snapshot.taken)},
+                          {"cluster", status.snapshot.cluster_name},
+                          {"agree", disagree || comparable(status.snapshot) ? nlohmann::ordered_json(!disagree)
+                                                                            : nlohmann::ordered_json(nullptr)},
+                          {"complete", views_complete(status)},
+                          {"nodes", nodes},
+                          {"findings", findings}}),
+        indented);
 }
 
 } // namespace rmqha::cmd

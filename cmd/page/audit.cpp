@@ -108,14 +108,13 @@ std::string audit_json(Audit const& audit)
     for (auto const& finding : audit.findings) {
         findings.push_back(finding_json(finding));
     }
-    return output::to_text({{"schema_version", 1},
-                            {"time", base::format_time(audit.time)},
-                            {"took_ms", std::chrono::duration<double, std::milli>(audit.took).count()},
-                            {"cluster", audit.cluster},
-                            {"context", audit.context},
-                            {"rules", rules},
-                            {"left_out", audit.left_out},
-                            {"findings", findings}});
+    return output::to_text(output::document({{"time", base::format_time(audit.time)},
+                                             {"took_ms", std::chrono::duration<double, std::milli>(audit.took).count()},
+                                             {"cluster", audit.cluster},
+                                             {"context", audit.context},
+                                             {"rules", rules},
+                                             {"left_out", audit.left_out},
+                                             {"findings", findings}}));
 }
 
 std::string audit_ndjson(Audit const& audit)

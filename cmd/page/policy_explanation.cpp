@@ -1,6 +1,7 @@
 #include "cmd/page/policy.hpp"
 
 #include "base/json.hpp"
+#include "output/json.hpp"
 #include "output/table.hpp"
 
 #include <fmt/format.h>
@@ -117,15 +118,14 @@ nlohmann::ordered_json explanation_json(policy::Explanation const& explanation)
     auto const value = [](std::optional<std::string> const& text) {
         return text ? base::required_json<ordered_json>(*text) : ordered_json();
     };
-    ordered_json json{{"schema_version", 1},
-                      {"vhost", queue.vhost},
-                      {"name", queue.name},
-                      {"type", queue.type},
-                      {"effective", effective_json(explanation.effective)},
-                      {"broker_agrees", explanation.broker_agrees},
-                      {"keys", ordered_json::array()},
-                      {"policies", ordered_json::array()},
-                      {"warnings", ordered_json::array()}};
+    auto json = output::document({{"vhost", queue.vhost},
+                                  {"name", queue.name},
+                                  {"type", queue.type},
+                                  {"effective", effective_json(explanation.effective)},
+                                  {"broker_agrees", explanation.broker_agrees},
+                                  {"keys", ordered_json::array()},
+                                  {"policies", ordered_json::array()},
+                                  {"warnings", ordered_json::array()}});
     for (auto const& pitfall : explanation.pitfalls) {
         json["warnings"].push_back({{"code", pitfall.code}, {"text", pitfall.text}, {"remedy", pitfall.remedy}});
     }

@@ -3,6 +3,8 @@
 #include "cmd/cli/command.hpp"
 #include "cmd/page/setup.hpp"
 
+#include "output/json.hpp"
+
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
@@ -13,7 +15,7 @@ namespace {
 void answer_json(Context& context, nlohmann::ordered_json const& more, setup::SetupComparison const& compared,
                  std::vector<topology::Difference> const& objections = {})
 {
-    nlohmann::ordered_json json{{"schema_version", 1}};
+    auto json = output::document();
     json.update(more);
     json.update(setup_json(compared, objections));
     answer_json(context, json);

@@ -108,19 +108,18 @@ std::string status_json(Status const& status, output::Format format)
             }
         }
     }
-    return output::to_text({{"schema_version", 1},
-                            {"time", base::format_time(snapshot.taken)},
-                            {"took_ms", in_ms(snapshot.took)},
-                            {"cluster", snapshot.cluster_name},
-                            {"context", status.context},
-                            {"state", to_string(status.score.state)},
-                            {"score", score_json(status.score, status.score_min)},
-                            {"score_value", status.score.value},
-                            {"nodes", nodes},
-                            {"queues", queues},
-                            {"clients", clients_json(snapshot)},
-                            {"disabled_feature_flags", output::or_null<Json>(snapshot.disabled_flags)},
-                            {"findings", findings}},
+    return output::to_text(output::document({{"time", base::format_time(snapshot.taken)},
+                                             {"took_ms", in_ms(snapshot.took)},
+                                             {"cluster", snapshot.cluster_name},
+                                             {"context", status.context},
+                                             {"state", to_string(status.score.state)},
+                                             {"score", score_json(status.score, status.score_min)},
+                                             {"score_value", status.score.value},
+                                             {"nodes", nodes},
+                                             {"queues", queues},
+                                             {"clients", clients_json(snapshot)},
+                                             {"disabled_feature_flags", output::or_null<Json>(snapshot.disabled_flags)},
+                                             {"findings", findings}}),
                            format == output::Format::json);
 }
 

@@ -8,6 +8,7 @@
 #include "base/shell.hpp"
 #include "base/units.hpp"
 #include "config/configuration.hpp"
+#include "output/json.hpp"
 #include "policy/changing.hpp"
 #include "policy/desired.hpp"
 #include "policy/export.hpp"
@@ -112,7 +113,7 @@ void tell(Context& context, PolicyComparison const& compared, std::string const&
 {
     auto& console = context.console;
     if (!context.wants_table()) {
-        nlohmann::ordered_json json{{"schema_version", 1}, {"rollback", rollback}};
+        auto json = output::document({{"rollback", rollback}});
         json.update(preview_json(compared.plan, compared.consequences));
         answer_json(context, json);
         return;

@@ -5,6 +5,7 @@
 
 #include "base/file.hpp"
 #include "config/configuration.hpp"
+#include "output/json.hpp"
 #include "policy/changing.hpp"
 #include "policy/export.hpp"
 
@@ -150,7 +151,7 @@ void show_comparison(Context& context, PolicyComparison const& compared)
 {
     auto& console = context.console;
     if (!context.wants_table()) {
-        nlohmann::ordered_json json{{"schema_version", 1}};
+        auto json = output::document();
         json.update(preview_json(compared.plan, compared.consequences));
         json["not_in_file"] = nlohmann::ordered_json::array();
         for (auto const& one : compared.not_in_file) {

@@ -40,11 +40,7 @@ ExitCode explain(Context& context, ExplainOptions const& options)
     policy::Evaluator const evaluator(policy::get_policies(api, vhost), policy::get_rules(api));
     auto const explanation = policy::explanation_of(evaluator, queue);
     auto& console = context.console;
-    if (context.wants_table()) {
-        console.answer(explanation_page(explanation, console.layout()));
-    } else {
-        answer_json(context, explanation_json(explanation));
-    }
+    answer(context, explanation_page(explanation, console.layout()), explanation_json(explanation));
     return ExitCode::ok;
 }
 
@@ -80,7 +76,7 @@ ExitCode lint(Context& context, ExplainOptions const& options)
         console.answer(lint_page(findings));
         break;
     case output::Format::json:
-        console.answer(output::to_text({{"schema_version", 1}, {"findings", lint_json(findings)}}));
+        console.answer(output::to_text(output::document({{"findings", lint_json(findings)}})));
         break;
     case output::Format::ndjson:
         for (auto const& finding : lint_json(findings)) {

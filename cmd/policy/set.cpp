@@ -6,6 +6,7 @@
 #include "base/json.hpp"
 #include "base/shell.hpp"
 #include "config/configuration.hpp"
+#include "output/json.hpp"
 #include "policy/pattern.hpp"
 #include "policy/pitfalls.hpp"
 
@@ -91,7 +92,7 @@ void tell(Context& context, policy::Change const& change, char const* outcome,
         context.console.answer_line(fmt::format("{}: {}", policy::title_of(one), outcome));
         return;
     }
-    nlohmann::ordered_json json{{"schema_version", 1}, {"outcome", outcome}};
+    auto json = output::document({{"outcome", outcome}});
     json.update(policy_json(one));
     json["differences"] = differences_json(consequences.differences, consequences.obstacles);
     answer_json(context, json);
@@ -105,7 +106,7 @@ ExitCode show_preview(Context& context, session::Management& api, policy::Change
     if (context.wants_table()) {
         context.console.answer(preview_page(plan, consequences, context.console.layout()));
     } else {
-        nlohmann::ordered_json json{{"schema_version", 1}};
+        auto json = output::document();
         json.update(preview_json(plan, consequences));
         answer_json(context, json);
     }

@@ -53,7 +53,7 @@ void answer_json(Context& context, std::vector<Policy> const& policies)
         }
         return;
     }
-    nlohmann::ordered_json json{{"schema_version", 1}, {"policies", nlohmann::ordered_json::array()}};
+    auto json = output::document({{"policies", nlohmann::ordered_json::array()}});
     for (auto const& one : policies) {
         json["policies"].push_back(policy_json(one));
     }

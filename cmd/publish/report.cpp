@@ -36,22 +36,21 @@ std::string summary(messaging::Ledger const& ledger)
 std::string ledger_json(messaging::Ledger const& ledger, bool indented)
 {
     auto const ms = [](base::Duration duration) { return std::chrono::duration<double, std::milli>(duration).count(); };
-    nlohmann::ordered_json result = {{"schema_version", 1},
-                                     {"done_before", ledger.before},
-                                     {"read", ledger.read},
-                                     {"confirmed", ledger.confirmed},
-                                     {"nacked", ledger.nacked},
-                                     {"returned", ledger.returned},
-                                     {"refused", ledger.refused},
-                                     {"unknown", ledger.unknown},
-                                     {"not_sent", ledger.not_sent},
-                                     {"unconfirmed", ledger.unconfirmed},
-                                     {"resent", ledger.resent},
-                                     {"maybe_duplicate", ledger.maybe_duplicate},
-                                     {"reconnects", ledger.reconnects},
-                                     {"elapsed_ms", ms(ledger.elapsed)},
-                                     {"blocked_ms", ms(ledger.blocked)},
-                                     {"longest_silence_ms", ms(ledger.longest_silence)}};
+    auto result = output::document({{"done_before", ledger.before},
+                                    {"read", ledger.read},
+                                    {"confirmed", ledger.confirmed},
+                                    {"nacked", ledger.nacked},
+                                    {"returned", ledger.returned},
+                                    {"refused", ledger.refused},
+                                    {"unknown", ledger.unknown},
+                                    {"not_sent", ledger.not_sent},
+                                    {"unconfirmed", ledger.unconfirmed},
+                                    {"resent", ledger.resent},
+                                    {"maybe_duplicate", ledger.maybe_duplicate},
+                                    {"reconnects", ledger.reconnects},
+                                    {"elapsed_ms", ms(ledger.elapsed)},
+                                    {"blocked_ms", ms(ledger.blocked)},
+                                    {"longest_silence_ms", ms(ledger.longest_silence)}});
     result["first_failure"] =
         ledger.first_failure.empty() ? nlohmann::ordered_json(nullptr) : nlohmann::ordered_json(ledger.first_failure);
     return output::to_text(result, indented);

@@ -4,6 +4,7 @@
 
 #include "base/json.hpp"
 #include "base/units.hpp"
+#include "output/json.hpp"
 #include "output/table.hpp"
 #include "policy/key.hpp"
 #include "policy/pitfalls.hpp"
@@ -142,12 +143,11 @@ void answer(Context& context, DeclareOptions const& options, amqp::QueueState co
                                         state.name, base::format_count(state.messages),
                                         base::format_count(state.consumers)));
     } else {
-        answer_json(context, {{"schema_version", 1},
-                              {"vhost", context.settings().vhost},
-                              {"name", state.name},
-                              {"type", options.arguments.type},
-                              {"messages", state.messages},
-                              {"consumers", state.consumers}});
+        answer_json(context, output::document({{"vhost", context.settings().vhost},
+                                               {"name", state.name},
+                                               {"type", options.arguments.type},
+                                               {"messages", state.messages},
+                                               {"consumers", state.consumers}}));
     }
 }
 
@@ -185,11 +185,10 @@ void foresee(Context& context, DeclareOptions const& options, amqp::QueueSpec co
                 found);
     }
     if (!context.wants_table()) {
-        answer_json(context, {{"schema_version", 1},
-                              {"vhost", context.settings().vhost},
-                              {"name", spec.name},
-                              {"type", options.arguments.type},
-                              {"outcome", there ? "is there already" : "would be declared"}});
+        answer_json(context, output::document({{"vhost", context.settings().vhost},
+                                               {"name", spec.name},
+                                               {"type", options.arguments.type},
+                                               {"outcome", there ? "is there already" : "would be declared"}}));
         return;
     }
     auto const what = fmt::format("\"{}\" in vhost \"{}\"", spec.name, context.settings().vhost);

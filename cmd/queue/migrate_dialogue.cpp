@@ -30,8 +30,7 @@ void answer_outcome(Context& context, std::string const& queue, char const* outc
         context.console.answer_line(fmt::format("{}: {}", queue, outcome));
     } else {
         context.console.answer(output::to_text(
-            {{"schema_version", 1}, {"vhost", context.settings().vhost}, {"name", queue}, {"outcome", outcome}},
-            false));
+            output::document({{"vhost", context.settings().vhost}, {"name", queue}, {"outcome", outcome}}), false));
     }
 }
 
@@ -61,7 +60,7 @@ void answer_steps(Context& context, std::string const& queue, std::vector<std::s
 {
     if (!context.wants_table()) {
         context.console.answer(output::to_text(
-            {{"schema_version", 1}, {"vhost", context.settings().vhost}, {"name", queue}, {"steps", steps}}, false));
+            output::document({{"vhost", context.settings().vhost}, {"name", queue}, {"steps", steps}}), false));
         return;
     }
     context.console.answer_line(queue + ":");

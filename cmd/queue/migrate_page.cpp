@@ -207,16 +207,15 @@ std::string migration_json(MigrationReport const& report, bool indented)
                             {"definition", definition},
                             {"queues", split.queues}});
     }
-    return output::to_text({{"schema_version", 1},
-                            {"version", report.version},
-                            {"ready", plan.ready},
-                            {"queues", queues},
-                            {"differences", differences_json(plan.differences, plan.obstacles)},
-                            {"policies", policies},
-                            {"settings", settings_of(plan)},
-                            {"messages", plan.messages},
-                            {"messages_known", plan.messages_known},
-                            {"time_to_move_s", plan.time_to_move.count()}},
+    return output::to_text(output::document({{"version", report.version},
+                                             {"ready", plan.ready},
+                                             {"queues", queues},
+                                             {"differences", differences_json(plan.differences, plan.obstacles)},
+                                             {"policies", policies},
+                                             {"settings", settings_of(plan)},
+                                             {"messages", plan.messages},
+                                             {"messages_known", plan.messages_known},
+                                             {"time_to_move_s", plan.time_to_move.count()}}),
                            indented);
 }
 

@@ -36,9 +36,8 @@ nlohmann::ordered_json json_of(QueuePlace const& place)
 /// `to` is null when each message went back to where it came from.
 nlohmann::ordered_json head_of(MoveReport const& report)
 {
-    return {{"schema_version", 1},
-            {"from", json_of(report.from)},
-            {"to", report.to ? json_of(*report.to) : nlohmann::ordered_json(nullptr)}};
+    return output::document(
+        {{"from", json_of(report.from)}, {"to", report.to ? json_of(*report.to) : nlohmann::ordered_json(nullptr)}});
 }
 
 std::string route_of(MoveReport const& report)

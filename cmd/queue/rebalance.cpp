@@ -1,10 +1,12 @@
+#include "queues/rebalance.hpp"
+
 #include "cmd/cli/options.hpp"
 #include "cmd/queue/commands.hpp"
-#include "queues/rebalance.hpp"
-#include "session/connection.hpp"
 
 #include "base/units.hpp"
+#include "output/json.hpp"
 #include "output/table.hpp"
+#include "session/connection.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -32,8 +34,7 @@ std::string table_of(Context& context, Leaders const& before, std::map<std::stri
 nlohmann::ordered_json json_of(Leaders const& before, std::map<std::string, std::size_t> const& after,
                                std::string const& outcome)
 {
-    nlohmann::ordered_json json{
-        {"schema_version", 1}, {"outcome", outcome}, {"nodes", nlohmann::ordered_json::array()}};
+    auto json = output::document({{"outcome", outcome}, {"nodes", nlohmann::ordered_json::array()}});
     for (auto const& [node, count] : before.of_node) {
         auto const then = after.find(node);
         json["nodes"].push_back(
@@ -45,11 +46,7 @@ nlohmann::ordered_json json_of(Leaders const& before, std::map<std::string, std:
 void answer(Context& context, Leaders const& before, std::map<std::string, std::size_t> const& after,
             std::string const& outcome, char const* heading)
 {
-    if (context.wants_table()) {
-        context.console.answer(table_of(context, before, after, heading) + outcome + "\n");
-    } else {
-        answer_json(context, json_of(before, after, outcome));
-    }
+    answer(context, table_of(context, before, after, heading) + outcome + "\n", json_of(before, after, outcome));
 }
 
 base::ExitCode rebalance(Context& context)

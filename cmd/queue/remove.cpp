@@ -149,10 +149,8 @@ base::ExitCode tell(Context& context, std::vector<RemovalOutcome> const& outcome
         }
     }
     if (context.format() == output::Format::json) {
-        console.answer(
-            output::to_text({{"schema_version", 1},
-                             {"queues", list},
-                             {"differences", differences_json(consequences.differences, consequences.obstacles)}}));
+        console.answer(output::to_text(output::document(
+            {{"queues", list}, {"differences", differences_json(consequences.differences, consequences.obstacles)}})));
     } else if (context.format() == output::Format::ndjson && context.dry_run()) {
         note_differences(context, consequences.differences, consequences.obstacles);
     }

@@ -33,11 +33,10 @@ void tell(Context& context, management::Queue const& queue, std::string const& o
                                                 outcome == k_complete ? "no members are missing" : outcome));
         return;
     }
-    nlohmann::ordered_json json{{"schema_version", 1},
-                                {"vhost", queue.vhost},
-                                {"name", queue.name},
-                                {"outcome", outcome},
-                                {"steps", nlohmann::ordered_json::array()}};
+    auto json = output::document({{"vhost", queue.vhost},
+                                  {"name", queue.name},
+                                  {"outcome", outcome},
+                                  {"steps", nlohmann::ordered_json::array()}});
     for (auto const& step : steps) {
         json["steps"].push_back({{"kind", step.kind == RepairStep::Kind::add ? "add" : "remove"}, {"node", step.node}});
     }

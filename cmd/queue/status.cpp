@@ -128,7 +128,7 @@ void answer(Context& context, std::vector<Shown> const& all)
         }
         return;
     }
-    nlohmann::ordered_json json{{"schema_version", 1}, {"queues", nlohmann::ordered_json::array()}};
+    auto json = output::document({{"queues", nlohmann::ordered_json::array()}});
     for (auto const& one : all) {
         json["queues"].push_back(json_of(one));
     }

@@ -57,7 +57,7 @@ void tell(Context& context, management::Queue const& queue, char const* outcome)
         context.console.answer_line(fmt::format("{}: {}", health::queue_label(queue), outcome));
     } else {
         context.console.answer(output::to_text(
-            {{"schema_version", 1}, {"vhost", queue.vhost}, {"name", queue.name}, {"outcome", outcome}}, false));
+            output::document({{"vhost", queue.vhost}, {"name", queue.name}, {"outcome", outcome}}), false));
     }
 }
 

@@ -4,6 +4,7 @@
 
 #include "base/file.hpp"
 #include "base/units.hpp"
+#include "output/json.hpp"
 #include "setup/backups.hpp"
 #include "setup/export.hpp"
 #include "setup/translate.hpp"
@@ -70,9 +71,8 @@ ExitCode backup(Context& context, BackupOptions const& options)
     }
     auto const deleted = options.keep > 0 ? rotate(context, path, state.id, options.keep) : std::vector<std::string>{};
     if (!context.wants_table()) {
-        answer_json(
-            context,
-            {{"schema_version", 1}, {"file", path.string()}, {"deleted", deleted}, {"dry_run", context.dry_run()}});
+        answer_json(context,
+                    output::document({{"file", path.string()}, {"deleted", deleted}, {"dry_run", context.dry_run()}}));
     } else if (context.dry_run()) {
         context.console.answer_line("would write " + path.string());
         for (auto const& name : deleted) {

@@ -14,6 +14,20 @@ std::string to_text(nlohmann::ordered_json const& value, bool pretty)
     return base::json_text(value, pretty ? 2 : -1) + "\n";
 }
 
+nlohmann::ordered_json document(nlohmann::ordered_json fields)
+{
+    auto whole = document();
+    for (auto field = fields.begin(); field != fields.end(); ++field) {
+        whole[field.key()] = std::move(*field);
+    }
+    return whole;
+}
+
+nlohmann::ordered_json document()
+{
+    return {{"schema_version", 1}};
+}
+
 ListText::ListText(std::string const& name) : m_before("{\n  \"schema_version\": 1,\n  \"" + name + "\": [") {}
 
 std::string ListText::next(nlohmann::ordered_json const& item)
