@@ -1,9 +1,9 @@
 #pragma once
 
 #include "cmd/cli/options.hpp"
-#include "topology/difference.hpp"
 
 #include "output/layout.hpp"
+#include "topology/difference.hpp"
 
 #include <nlohmann/json_fwd.hpp>
 

@@ -1,11 +1,10 @@
 #include "cmd/cluster/cluster_file.hpp"
 
-#include "runner/make.hpp"
-
 #include "base/error.hpp"
 #include "base/file.hpp"
 #include "base/spelling.hpp"
 #include "config/configuration.hpp"
+#include "runner/make.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

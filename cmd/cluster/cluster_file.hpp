@@ -1,6 +1,7 @@
 #pragma once
 
 #include "cmd/cli/command.hpp"
+
 #include "membership/blueprint.hpp"
 
 #include <memory>

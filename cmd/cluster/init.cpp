@@ -19,7 +19,6 @@ namespace {
 using base::Error;
 using base::ExitCode;
 
-
 struct InitOptions {
     std::string name = "rabbitmq";
     int nodes = 3;
@@ -40,9 +39,11 @@ struct InitOptions {
 /// The first series whose rabbitmq.conf takes all that is written here.
 release::Series oldest_series()
 {
-    return std::ranges::find_if(release::releases(), [](release::Release const& one) {
-               return has(release::Version{one.series}, release::Feature::leader_locator_setting);
-           })->series;
+    return std::ranges::find_if(release::releases(),
+                                [](release::Release const& one) {
+                                    return has(release::Version{one.series}, release::Feature::leader_locator_setting);
+                                })
+        ->series;
 }
 
 release::Series series_wanted(std::string const& text)
@@ -55,8 +56,8 @@ release::Series series_wanted(std::string const& text)
     if (!version || version->patch || release::find_release(version->series) == nullptr ||
         version->series < oldest_series()) {
         throw Error(ExitCode::usage,
-                    fmt::format("--release \"{}\": not a release series from {} to {}", text, to_string(oldest_series()),
-                                to_string(all.back().series)),
+                    fmt::format("--release \"{}\": not a release series from {} to {}", text,
+                                to_string(oldest_series()), to_string(all.back().series)),
                     "Give it without a patch number, such as 4.2: the newest patch is installed.");
     }
     return version->series;
@@ -236,7 +237,9 @@ struct Target {
     void add_broker() const
     {
         command.add_text("--name", options->name, "NAME", "Name of the cluster (default rabbitmq)");
-        command.add_text("--release", options->release, "SERIES", fmt::format("RabbitMQ release series, {0} to {1} (default {1})", to_string(oldest_series()), to_string(release::releases().back().series)));
+        command.add_text("--release", options->release, "SERIES",
+                         fmt::format("RabbitMQ release series, {0} to {1} (default {1})", to_string(oldest_series()),
+                                     to_string(release::releases().back().series)));
         command
             .add_text("--plugins", options->plugins, "A,B",
                       "Plugins besides rabbitmq_management and rabbitmq_prometheus")

@@ -178,8 +178,9 @@ Script script_for(BrokerAccess& access, RollingReport const& plan, safety::StopF
     auto const tool = [&](std::string const& node, std::vector<std::string> const& argv) {
         return runner.describe(node, argv);
     };
-    bool const mirrors =
-        std::ranges::any_of(facts.snapshot.nodes, [](auto const& node) { return release::is_known_to_have(node.version, release::Feature::mirroring); });
+    bool const mirrors = std::ranges::any_of(facts.snapshot.nodes, [](auto const& node) {
+        return release::is_known_to_have(node.version, release::Feature::mirroring);
+    });
     Script script{.what = fmt::format("{} the nodes, one at a time", options.verb()), .steps = {}};
     for (auto const& planned : plan.plan) {
         if (planned.done) {

@@ -1,8 +1,8 @@
 #pragma once
 
 #include "cmd/page/status.hpp"
-#include "maintenance/upgrade.hpp"
 
+#include "maintenance/upgrade.hpp"
 #include "output/layout.hpp"
 
 #include <chrono>

@@ -1,9 +1,9 @@
 #pragma once
 
 #include "cmd/page/policy.hpp"
-#include "setup/changer.hpp"
 
 #include "output/layout.hpp"
+#include "setup/changer.hpp"
 
 #include <nlohmann/json_fwd.hpp>
 

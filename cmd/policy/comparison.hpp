@@ -2,10 +2,10 @@
 
 #include "cmd/cli/command.hpp"
 #include "cmd/policy/losses.hpp"
-#include "session/management.hpp"
 
 #include "policy/desired.hpp"
 #include "policy/plan.hpp"
+#include "session/management.hpp"
 
 #include <string>
 #include <vector>

@@ -3,12 +3,12 @@
 #include "cmd/cli/command.hpp"
 #include "cmd/cli/differences.hpp"
 #include "cmd/page/policy.hpp"
-#include "topology/collect.hpp"
-#include "topology/policy_change.hpp"
 
 #include "policy/key.hpp"
 #include "policy/loss_figures.hpp"
 #include "policy/requests.hpp"
+#include "topology/collect.hpp"
+#include "topology/policy_change.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>

@@ -3,12 +3,12 @@
 #include "cmd/cli/procedures.hpp"
 #include "cmd/queue/commands.hpp"
 #include "cmd/queue/migrate_dialogue.hpp"
-#include "migration/collect.hpp"
-#include "migration/in_place.hpp"
-#include "session/identity.hpp"
 
 #include "base/spelling.hpp"
 #include "base/units.hpp"
+#include "migration/collect.hpp"
+#include "migration/in_place.hpp"
+#include "session/identity.hpp"
 
 #include <fmt/format.h>
 

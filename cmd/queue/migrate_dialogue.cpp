@@ -4,13 +4,13 @@
 #include "cmd/page/policy.hpp"
 #include "cmd/queue/migrate_page.hpp"
 #include "cmd/queue/move_page.hpp"
-#include "migration/beside.hpp"
-#include "migration/in_place.hpp"
-#include "migration/run.hpp"
 
 #include "base/shell.hpp"
 #include "base/units.hpp"
 #include "config/configuration.hpp"
+#include "migration/beside.hpp"
+#include "migration/in_place.hpp"
+#include "migration/run.hpp"
 #include "output/json.hpp"
 
 #include <fmt/format.h>

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "cmd/cli/command.hpp"
+
 #include "migration/plan.hpp"
 #include "session/other_session.hpp"
 

@@ -1,7 +1,6 @@
 #pragma once
 
 #include "migration/plan.hpp"
-
 #include "output/layout.hpp"
 
 #include <string>

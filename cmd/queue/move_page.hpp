@@ -1,9 +1,8 @@
 #pragma once
 
-#include "transfer/move.hpp"
-
 #include "base/error.hpp"
 #include "output/console.hpp"
+#include "transfer/move.hpp"
 
 #include <cstdint>
 #include <string>

@@ -2,11 +2,11 @@
 
 #include "cmd/cli/options.hpp"
 #include "cmd/cli/secret_files.hpp"
-#include "setup/secrets.hpp"
 
 #include "base/file.hpp"
 #include "base/json.hpp"
 #include "config/configuration.hpp"
+#include "setup/secrets.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "cmd/cli/command.hpp"
+
 #include "setup/setup.hpp"
 
 #include <string>

@@ -1,8 +1,7 @@
 #include "alerts/sending.hpp"
 
-#include "alerts/hooks.hpp"
-
 #include "alerts/alerts.hpp"
+#include "alerts/hooks.hpp"
 #include "config/option_file.hpp"
 #include "http/transport.hpp"
 

@@ -18,7 +18,7 @@ constexpr std::uint64_t k_mebibyte = 1024ULL * 1024;
 /// What all ways of deploying have in common.
 struct Cluster {
     std::string name;                 ///< of the cluster, and of all that is made for it: letters, digits and hyphens
-    release::Series series;       ///< of RabbitMQ, 3.10 or newer
+    release::Series series;           ///< of RabbitMQ, 3.10 or newer
     std::vector<std::string> hosts;   ///< of the nodes, which are called rabbit@HOST
     std::vector<std::string> plugins; ///< besides rabbitmq_management and rabbitmq_prometheus
     std::optional<std::uint64_t> memory; ///< bytes that a node may take; none: those of its host

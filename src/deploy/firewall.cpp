@@ -1,8 +1,7 @@
-#include "deploy/deploy.hpp"
-#include "deploy/template.hpp"
-
 #include "base/address.hpp"
 #include "base/error.hpp"
+#include "deploy/deploy.hpp"
+#include "deploy/template.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

@@ -244,7 +244,9 @@ std::vector<File> files_of(Kubernetes const& wanted, Secrets const& secrets)
                                  {"placement", without_last_line_end(affinity(selector, wanted.zones) +
                                                                      spread_constraint(selector, wanted.zones))},
                                  {"memory", mebibytes(cluster.memory.value_or(0))},
-                                 {"mirrors", release::has(release::Version{cluster.series}, release::Feature::mirroring) ? std::string(k_await_mirrors) : ""},
+                                 {"mirrors", release::has(release::Version{cluster.series}, release::Feature::mirroring)
+                                                 ? std::string(k_await_mirrors)
+                                                 : ""},
                                  {"storage_class", storage_class(wanted)},
                                  {"disk", mebibytes(wanted.disk)},
                                  {"image", wanted.monitor_image},

@@ -15,7 +15,7 @@ namespace rmqha::drill {
 
 struct QueueOptions {
     workload::QueueType type = workload::QueueType::quorum; ///< no stream
-    bool transient = false;                           ///< classic and mirrored: not durable
+    bool transient = false;                                 ///< classic and mirrored: not durable
 };
 
 /// The queue a drill publishes to, with the policy that mirrors it where asked for: made, and removed at the end. Its

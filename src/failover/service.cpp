@@ -1,8 +1,7 @@
 #include "failover/service.hpp"
 
-#include "alerts/notices.hpp"
-
 #include "alerts/alerts.hpp"
+#include "alerts/notices.hpp"
 #include "base/file.hpp"
 #include "base/process.hpp"
 #include "base/random.hpp"
@@ -45,8 +44,8 @@ std::unique_ptr<client::Connector> make_leader_connector(session::Session& sessi
     auto const settings = settings_to_join(session.settings());
     return std::make_unique<client::Connector>(
         settings, client::Connector::World{.dial = client::make_dial(settings, session.credentials(), "failover run"),
-                                            .clock = session.clock,
-                                            .stop = session.stop});
+                                           .clock = session.clock,
+                                           .stop = session.stop});
 }
 
 /// Alerts of nodes, told by whoever leads; while nobody can, by everyone, until what each told is over: Alertmanager

@@ -1,10 +1,9 @@
 #pragma once
 
 #include "alerts/sending.hpp"
-#include "session/session.hpp"
-
 #include "failover/actor.hpp"
 #include "failover/controller.hpp"
+#include "session/session.hpp"
 
 namespace rmqha::failover {
 

@@ -1,13 +1,12 @@
 #include "health/snapshots.hpp"
 
-#include "session/connection.hpp"
-
 #include "amqp/connection.hpp"
 #include "base/stop.hpp"
 #include "base/units.hpp"
 #include "config/configuration.hpp"
 #include "health/members.hpp"
 #include "output/console.hpp"
+#include "session/connection.hpp"
 
 #include <fmt/format.h>
 

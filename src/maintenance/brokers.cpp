@@ -1,7 +1,6 @@
 #include "maintenance/brokers.hpp"
 
 #include "audit/environment.hpp"
-
 #include "base/error.hpp"
 
 namespace rmqha::maintenance {

@@ -1,8 +1,7 @@
 #pragma once
 
-#include "runner/runner.hpp"
-
 #include "base/clock.hpp"
+#include "runner/runner.hpp"
 #include "safety/stop_facts.hpp"
 
 #include <optional>

@@ -1,11 +1,10 @@
 #include "maintenance/drain.hpp"
 
-#include "runner/tool.hpp"
-
 #include "base/error.hpp"
 #include "base/json.hpp"
 #include "base/units.hpp"
 #include "management/fields.hpp"
+#include "runner/tool.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>

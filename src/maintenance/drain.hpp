@@ -1,10 +1,9 @@
 #pragma once
 
-#include "runner/runner.hpp"
-
 #include "base/clock.hpp"
 #include "base/told.hpp"
 #include "health/snapshot.hpp"
+#include "runner/runner.hpp"
 
 #include <cstdint>
 #include <functional>

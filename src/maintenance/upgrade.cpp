@@ -168,7 +168,8 @@ void add_flags_to_come(UpgradeFacts const& facts, release::Release const& releas
 void add_khepri(UpgradeFacts const& facts, release::Release const& before, std::vector<Finding>& out)
 {
     auto const* const flags = value_of(facts.flags);
-    if (!release::has(release::Version{before.series}, release::Feature::supported_khepri) && flags != nullptr && state_of(*flags, "khepri_db") == "enabled") {
+    if (!release::has(release::Version{before.series}, release::Feature::supported_khepri) && flags != nullptr &&
+        state_of(*flags, "khepri_db") == "enabled") {
         out.push_back(about_cluster("UPGRADE-KHEPRI", Severity::critical,
                                     "it runs on the Khepri of 3.13, which no later release can read",
                                     "set up a new cluster and move queues and clients there (blue-green deployment)"));

@@ -1,10 +1,9 @@
 #pragma once
 
 #include "audit/rules.hpp"
-#include "release/releases.hpp"
-
 #include "management/answer.hpp"
 #include "management/users.hpp"
+#include "release/releases.hpp"
 #include "safety/stop_answer.hpp"
 
 #include <set>
@@ -14,8 +13,8 @@
 /// Nodes taken out of service for a while and back: upgrades, maintenance mode, one restart after the other.
 namespace rmqha::maintenance {
 
-using safety::Verdict;
 using management::Answer;
+using safety::Verdict;
 
 /// A line of a node's rabbitmq.conf that some release no longer takes.
 struct Setting {

@@ -1,12 +1,11 @@
 #include "maintenance/upgrade_facts.hpp"
 
-#include "runner/tool.hpp"
-
 #include "base/error.hpp"
 #include "base/json.hpp"
 #include "health/asker.hpp"
 #include "health/hidden_vhosts.hpp"
 #include "management/fields.hpp"
+#include "runner/tool.hpp"
 
 #include <nlohmann/json.hpp>
 

@@ -1,9 +1,8 @@
 #pragma once
 
+#include "health/collect.hpp"
 #include "maintenance/upgrade.hpp"
 #include "runner/runner.hpp"
-
-#include "health/collect.hpp"
 
 #include <string_view>
 

@@ -1,8 +1,7 @@
 #include "membership/comparison.hpp"
 
-#include "maintenance/upgrade_facts.hpp"
-
 #include "config/uri.hpp"
+#include "maintenance/upgrade_facts.hpp"
 
 #include <algorithm>
 #include <map>

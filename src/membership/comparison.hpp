@@ -1,8 +1,7 @@
 #pragma once
 
-#include "membership/form.hpp"
-
 #include "base/told.hpp"
+#include "membership/form.hpp"
 
 #include <string>
 #include <vector>

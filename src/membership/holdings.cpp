@@ -1,10 +1,9 @@
 #include "membership/holdings.hpp"
 
-#include "runner/tool.hpp"
-
 #include "base/error.hpp"
 #include "base/json.hpp"
 #include "base/units.hpp"
+#include "runner/tool.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

@@ -1,8 +1,7 @@
 #pragma once
 
-#include "runner/runner.hpp"
-
 #include "base/told.hpp"
+#include "runner/runner.hpp"
 
 #include <cstdint>
 #include <string>

@@ -1,12 +1,11 @@
 #include "migration/collect.hpp"
 
+#include "base/encoding.hpp"
+#include "management/request.hpp"
 #include "session/management.hpp"
 #include "topology/collect.hpp"
 #include "transfer/queue_facts.hpp"
 #include "transfer/router.hpp"
-
-#include "base/encoding.hpp"
-#include "management/request.hpp"
 
 #include <fmt/format.h>
 
@@ -53,9 +52,9 @@ Facts get_facts(session::Session& source, Mode mode)
     Facts facts{.mode = mode, .source = lasting_topology(api, vhost)};
     facts.target = facts.source;
     facts.amqp10_clients = transfer::amqp10_connections(source);
-    facts.messages = api.get(
-        fmt::format("/api/queues/{}?disable_stats=true&enable_queue_totals=true", base::percent_encoded(vhost)),
-        read_messages, "queues");
+    facts.messages =
+        api.get(fmt::format("/api/queues/{}?disable_stats=true&enable_queue_totals=true", base::percent_encoded(vhost)),
+                read_messages, "queues");
     auto const connections = api.get(management::path::k_connections);
     auto const settings = api.get(k_node_settings);
     facts.subscribers = read_subscribers(api.get(k_subscribers), api.get(management::path::k_channels), connections);

@@ -33,7 +33,9 @@ std::optional<Reason> declare_objection(Successor const& queue, Facts const& fac
                       .text = "programs that declare it must do so with x-queue-type quorum, or passively"};
     }
     auto const type =
-        facts.default_queue_type.empty() && release::has(version, release::Feature::node_default_queue_type) ? "classic" : facts.default_queue_type;
+        facts.default_queue_type.empty() && release::has(version, release::Feature::node_default_queue_type)
+            ? "classic"
+            : facts.default_queue_type;
     // The relaxed check is only used when the declare says, or is made to say, "classic".
     bool const untyped_passes = type == "classic" ? facts.relaxed : type == "quorum" && has_same_arguments(queue);
     if (facts.relaxed && untyped_passes) {

@@ -1,8 +1,7 @@
 #pragma once
 
-#include "topology/topology.hpp"
-
 #include "management/answer.hpp"
+#include "topology/topology.hpp"
 
 #include <map>
 #include <optional>

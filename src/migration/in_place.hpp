@@ -1,9 +1,8 @@
 #pragma once
 
+#include "base/error.hpp"
 #include "migration/spare.hpp"
 #include "migration/vhost_client.hpp"
-
-#include "base/error.hpp"
 
 #include <functional>
 #include <string>

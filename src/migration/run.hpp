@@ -1,10 +1,9 @@
 #pragma once
 
+#include "base/file.hpp"
 #include "migration/mover.hpp"
 #include "migration/plan.hpp"
 #include "procedure/journal.hpp"
-
-#include "base/file.hpp"
 
 #include <functional>
 #include <string>

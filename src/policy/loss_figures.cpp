@@ -60,10 +60,9 @@ void add_counted(session::Session& session, Contents& contents)
         auto settings = session.settings();
         settings.vhost = vhost;
         try {
-            client::Connector connector(settings,
-                                         {.dial = client::make_dial(settings, session.credentials(), "policy"),
-                                          .clock = session.clock,
-                                          .stop = session.stop});
+            client::Connector connector(settings, {.dial = client::make_dial(settings, session.credentials(), "policy"),
+                                                   .clock = session.clock,
+                                                   .stop = session.stop});
             auto const attempt = connector.connect(deadline);
             add_counted(*attempt.channel, vhost, contents, deadline);
             attempt.channel->close(deadline);

@@ -1,9 +1,8 @@
 #pragma once
 
+#include "policy/plan.hpp"
 #include "session/management.hpp"
 #include "session/session.hpp"
-
-#include "policy/plan.hpp"
 
 namespace rmqha::policy {
 

@@ -1,9 +1,8 @@
 #include "procedure/procedure.hpp"
 
-#include "runner/tool.hpp"
-
 #include "base/error.hpp"
 #include "base/stop.hpp"
+#include "runner/tool.hpp"
 
 #include <fmt/format.h>
 

@@ -1,9 +1,8 @@
 #pragma once
 
+#include "base/clock.hpp"
 #include "procedure/decision.hpp"
 #include "procedure/journal.hpp"
-
-#include "base/clock.hpp"
 
 #include <functional>
 #include <optional>

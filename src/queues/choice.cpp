@@ -1,9 +1,8 @@
 #include "queues/choice.hpp"
 
-#include "session/session.hpp"
-
 #include "base/error.hpp"
 #include "base/spelling.hpp"
+#include "session/session.hpp"
 
 #include <fmt/format.h>
 

@@ -1,12 +1,11 @@
 #include "queues/view.hpp"
 
-#include "session/session.hpp"
-
 #include "base/connection_options.hpp"
 #include "base/error.hpp"
 #include "base/shell.hpp"
 #include "health/snapshots.hpp"
 #include "health/unreached.hpp"
+#include "session/session.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>

@@ -1,8 +1,7 @@
 #pragma once
 
-#include "queues/listing.hpp"
-
 #include "base/clock.hpp"
+#include "queues/listing.hpp"
 
 #include <functional>
 #include <optional>

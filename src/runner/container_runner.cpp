@@ -1,11 +1,10 @@
+#include "base/error.hpp"
+#include "base/shell.hpp"
 #include "runner/command_stream.hpp"
 #include "runner/container_tool.hpp"
 #include "runner/make.hpp"
 #include "runner/tool.hpp"
 #include "runner/words.hpp"
-
-#include "base/error.hpp"
-#include "base/shell.hpp"
 
 #include <fmt/format.h>
 

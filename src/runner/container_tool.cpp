@@ -1,9 +1,8 @@
 #include "runner/container_tool.hpp"
 
+#include "base/error.hpp"
 #include "runner/tool.hpp"
 #include "runner/words.hpp"
-
-#include "base/error.hpp"
 
 #include <fmt/format.h>
 

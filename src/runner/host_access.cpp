@@ -1,10 +1,9 @@
 #include "runner/host_access.hpp"
 
+#include "base/shell.hpp"
 #include "runner/command_stream.hpp"
 #include "runner/ssh.hpp"
 #include "runner/tool.hpp"
-
-#include "base/shell.hpp"
 
 #include <fmt/format.h>
 #include <unistd.h>

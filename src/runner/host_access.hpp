@@ -1,9 +1,8 @@
 #pragma once
 
-#include "runner/runner.hpp"
-
 #include "base/error.hpp"
 #include "config/settings.hpp"
+#include "runner/runner.hpp"
 
 #include <memory>
 #include <optional>

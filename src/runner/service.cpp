@@ -1,9 +1,8 @@
 #include "runner/service.hpp"
 
+#include "base/stop.hpp"
 #include "runner/tool.hpp"
 #include "runner/words.hpp"
-
-#include "base/stop.hpp"
 
 #include <fmt/format.h>
 

@@ -1,8 +1,7 @@
 #include "runner/words.hpp"
 
-#include "runner/tool.hpp"
-
 #include "base/error.hpp"
+#include "runner/tool.hpp"
 
 #include <fmt/format.h>
 

@@ -1,9 +1,8 @@
 #include "session/other_cluster.hpp"
 
-#include "session/session.hpp"
-
 #include "config/credentials.hpp"
 #include "output/console.hpp"
+#include "session/session.hpp"
 
 #include <fmt/format.h>
 

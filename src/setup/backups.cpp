@@ -1,8 +1,7 @@
 #include "setup/backups.hpp"
 
-#include "topology/topology.hpp"
-
 #include "base/units.hpp"
+#include "topology/topology.hpp"
 
 #include <algorithm>
 #include <cctype>

@@ -1,11 +1,10 @@
 #include "setup/changer.hpp"
 
+#include "output/console.hpp"
+#include "policy/requests.hpp"
 #include "setup/ownership.hpp"
 #include "setup/pending.hpp"
 #include "setup/trial.hpp"
-
-#include "output/console.hpp"
-#include "policy/requests.hpp"
 
 #include <fmt/format.h>
 

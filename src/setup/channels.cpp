@@ -27,8 +27,8 @@ void Channels::open(std::string const& vhost)
     settings.vhost = vhost;
     try {
         client::Connector connector(settings, {.dial = client::make_dial(settings, m_session.credentials(), "setup"),
-                                                .clock = m_session.clock,
-                                                .stop = m_session.stop});
+                                               .clock = m_session.clock,
+                                               .stop = m_session.stop});
         m_channel = connector.connect(amqp_deadline(m_session)).channel;
     } catch (base::Error const& error) {
         m_problem = error.what();

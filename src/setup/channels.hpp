@@ -1,8 +1,7 @@
 #pragma once
 
-#include "session/session.hpp"
-
 #include "amqp/channel.hpp"
+#include "session/session.hpp"
 
 #include <functional>
 #include <memory>

@@ -1,11 +1,10 @@
 #pragma once
 
+#include "policy/plan.hpp"
 #include "setup/consequences.hpp"
 #include "setup/ownership.hpp"
 #include "setup/plan.hpp"
 #include "setup/state.hpp"
-
-#include "policy/plan.hpp"
 
 namespace rmqha::setup {
 

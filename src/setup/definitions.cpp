@@ -1,9 +1,8 @@
 #include "setup/definitions.hpp"
 
+#include "base/json.hpp"
 #include "release/features.hpp"
 #include "setup/form.hpp"
-
-#include "base/json.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>

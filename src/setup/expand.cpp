@@ -1,8 +1,7 @@
+#include "base/error.hpp"
 #include "setup/form.hpp"
 #include "setup/secrets.hpp"
 #include "setup/setup.hpp"
-
-#include "base/error.hpp"
 
 #include <fmt/format.h>
 

@@ -1,8 +1,7 @@
 #include "setup/object.hpp"
 
-#include "topology/topology.hpp"
-
 #include "base/json.hpp"
+#include "topology/topology.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>

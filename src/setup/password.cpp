@@ -1,9 +1,8 @@
 #include "setup/password.hpp"
 
-#include "management/password.hpp"
-
 #include "base/encoding.hpp"
 #include "base/random.hpp"
+#include "management/password.hpp"
 
 #include <nlohmann/json.hpp>
 

@@ -1,12 +1,11 @@
 #include "setup/pending.hpp"
 
+#include "base/encoding.hpp"
+#include "base/file.hpp"
 #include "setup/export.hpp"
 #include "setup/ownership.hpp"
 #include "setup/pruning.hpp"
 #include "setup/state.hpp"
-
-#include "base/encoding.hpp"
-#include "base/file.hpp"
 
 #include <algorithm>
 #include <set>

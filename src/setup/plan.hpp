@@ -1,8 +1,7 @@
 #pragma once
 
-#include "setup/setup.hpp"
-
 #include "policy/plan.hpp"
+#include "setup/setup.hpp"
 
 #include <cstdint>
 #include <map>

@@ -1,9 +1,8 @@
 #include "setup/schema.hpp"
 
-#include "setup/form.hpp"
-
 #include "base/json.hpp"
 #include "policy/key.hpp"
+#include "setup/form.hpp"
 
 #include <nlohmann/json.hpp>
 

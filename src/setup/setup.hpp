@@ -1,9 +1,8 @@
 #pragma once
 
+#include "policy/desired.hpp"
 #include "setup/object.hpp"
 #include "setup/variables.hpp"
-
-#include "policy/desired.hpp"
 
 #include <optional>
 #include <set>

@@ -1,14 +1,13 @@
 #include "setup/step_runner.hpp"
 
+#include "base/units.hpp"
+#include "output/console.hpp"
+#include "policy/requests.hpp"
 #include "setup/counts.hpp"
 #include "setup/refusal.hpp"
 #include "setup/secrets.hpp"
 #include "setup/topologies.hpp"
 #include "topology/binding_arguments.hpp"
-
-#include "base/units.hpp"
-#include "output/console.hpp"
-#include "policy/requests.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>

@@ -1,12 +1,11 @@
 #include "setup/steps.hpp"
 
+#include "base/encoding.hpp"
+#include "base/json.hpp"
 #include "setup/binding_types.hpp"
 #include "setup/definitions.hpp"
 #include "setup/ownership.hpp"
 #include "setup/pruning.hpp"
-
-#include "base/encoding.hpp"
-#include "base/json.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -18,8 +17,8 @@
 namespace rmqha::setup {
 namespace {
 
-using management::path_of;
 using base::percent_encoded;
+using management::path_of;
 using management::Write;
 using nlohmann::json;
 using nlohmann::ordered_json;

@@ -1,8 +1,7 @@
 #pragma once
 
-#include "setup/plan.hpp"
-
 #include "management/request.hpp"
+#include "setup/plan.hpp"
 
 #include <string>
 #include <vector>

@@ -1,10 +1,9 @@
 #include "setup/translate.hpp"
 
-#include "release/features.hpp"
-
 #include "base/json.hpp"
 #include "policy/effective.hpp"
 #include "policy/rules.hpp"
+#include "release/features.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>

@@ -1,13 +1,12 @@
 #include "setup/trial.hpp"
 
+#include "base/random.hpp"
+#include "management/problem.hpp"
+#include "output/console.hpp"
 #include "setup/refusal.hpp"
 #include "setup/secrets.hpp"
 #include "setup/state.hpp"
 #include "setup/steps.hpp"
-
-#include "base/random.hpp"
-#include "management/problem.hpp"
-#include "output/console.hpp"
 
 #include <fmt/format.h>
 

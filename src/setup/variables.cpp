@@ -1,12 +1,11 @@
 #include "setup/variables.hpp"
 
-#include "setup/secrets.hpp"
-
 #include "base/encoding.hpp"
 #include "base/error.hpp"
 #include "base/json.hpp"
 #include "base/spelling.hpp"
 #include "management/request.hpp"
+#include "setup/secrets.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>

@@ -1,9 +1,8 @@
 #include "topology/behavior.hpp"
 
-#include "release/features.hpp"
-
 #include "base/units.hpp"
 #include "policy/in_force.hpp"
+#include "release/features.hpp"
 
 #include <fmt/format.h>
 
@@ -43,7 +42,9 @@ bool is_one_of(auto const& list, std::string_view word)
 
 int quorum_priorities(std::string const& version)
 {
-    return release::has(version, release::Feature::strict_quorum_priorities) ? 32 : release::has(version, release::Feature::two_quorum_priorities) ? 2 : 1;
+    return release::has(version, release::Feature::strict_quorum_priorities) ? 32
+           : release::has(version, release::Feature::two_quorum_priorities)  ? 2
+                                                                             : 1;
 }
 
 std::vector<Policy> exchange_policies(std::vector<Policy> policies)

@@ -1,8 +1,7 @@
 #pragma once
 
-#include "topology/topology.hpp"
-
 #include "policy/effective.hpp"
+#include "topology/topology.hpp"
 
 #include <cstdint>
 #include <optional>

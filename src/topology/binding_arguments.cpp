@@ -1,10 +1,9 @@
 #include "topology/binding_arguments.hpp"
 
-#include "topology/argument_hash.hpp"
-
 #include "base/encoding.hpp"
 #include "base/json.hpp"
 #include "base/units.hpp"
+#include "topology/argument_hash.hpp"
 
 #include <nlohmann/json.hpp>
 

@@ -1,8 +1,7 @@
 #pragma once
 
-#include "topology/topology.hpp"
-
 #include "amqp/message.hpp"
+#include "topology/topology.hpp"
 
 #include <optional>
 

@@ -1,8 +1,7 @@
 #pragma once
 
-#include "topology/difference.hpp"
-
 #include "policy/plan.hpp"
+#include "topology/difference.hpp"
 
 #include <vector>
 

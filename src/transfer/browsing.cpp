@@ -28,7 +28,8 @@ void Browsing::configure(messaging::ConsumeOptions& options) const
 
 bool Browsing::counts_returns() const
 {
-    if (m_facts.queue.type == "classic" || m_facts.is_stream() || release::has(m_facts.version, release::Feature::uncounted_nacks)) {
+    if (m_facts.queue.type == "classic" || m_facts.is_stream() ||
+        release::has(m_facts.version, release::Feature::uncounted_nacks)) {
         return false;
     }
     return !m_facts.behavior || m_facts.behavior->delivery_limit;

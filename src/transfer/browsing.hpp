@@ -1,9 +1,8 @@
 #pragma once
 
+#include "messaging/consumer.hpp"
 #include "topology/difference.hpp"
 #include "transfer/queue_facts.hpp"
-
-#include "messaging/consumer.hpp"
 
 #include <cstdint>
 #include <filesystem>

@@ -1,11 +1,10 @@
 #pragma once
 
+#include "messaging/source.hpp"
 #include "transfer/address.hpp"
 #include "transfer/origin_room.hpp"
 #include "transfer/router.hpp"
 #include "transfer/target_rules.hpp"
-
-#include "messaging/source.hpp"
 
 #include <cstdint>
 #include <functional>

@@ -1,12 +1,11 @@
 #include "transfer/move.hpp"
 
-#include "session/connection.hpp"
-#include "session/identity.hpp"
-#include "transfer/move_run.hpp"
-
 #include "base/units.hpp"
 #include "output/console.hpp"
 #include "release/features.hpp"
+#include "session/connection.hpp"
+#include "session/identity.hpp"
+#include "transfer/move_run.hpp"
 
 #include <fmt/format.h>
 
@@ -113,7 +112,9 @@ void Move::Run::find_source_differences()
              .text = "a copy may count as a failed delivery, and its delivery limit is not known",
              .vhost = m_source.vhost});
     }
-    auto const clients = m_source.behavior && release::has(m_source.version, release::Feature::native_amqp10) ? amqp10_connections(m_here) : 0;
+    auto const clients = m_source.behavior && release::has(m_source.version, release::Feature::native_amqp10)
+                             ? amqp10_connections(m_here)
+                             : 0;
     if (clients > 0) {
         m_report.differences.push_back(
             {.object = m_source.object(),

@@ -2,12 +2,11 @@
 
 // Internal to src/transfer.
 
+#include "base/stop.hpp"
 #include "transfer/browsing.hpp"
 #include "transfer/move.hpp"
 #include "transfer/pump.hpp"
 #include "transfer/room.hpp"
-
-#include "base/stop.hpp"
 
 namespace rmqha::transfer {
 

@@ -1,10 +1,9 @@
 #pragma once
 
-#include "transfer/address.hpp"
-
 #include "base/fd.hpp"
 #include "messaging/handler.hpp"
 #include "messaging/publisher.hpp"
+#include "transfer/address.hpp"
 
 #include <deque>
 #include <functional>

@@ -1,8 +1,7 @@
 #pragma once
 
-#include "transfer/passage.hpp"
-
 #include "messaging/consumer.hpp"
+#include "transfer/passage.hpp"
 
 #include <functional>
 #include <string>

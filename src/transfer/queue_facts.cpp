@@ -1,15 +1,14 @@
 #include "transfer/queue_facts.hpp"
 
-#include "release/features.hpp"
-#include "session/management.hpp"
-#include "topology/collect.hpp"
-#include "transfer/control.hpp"
-
 #include "base/encoding.hpp"
 #include "base/json.hpp"
 #include "management/fields.hpp"
 #include "output/console.hpp"
 #include "policy/requests.hpp"
+#include "release/features.hpp"
+#include "session/management.hpp"
+#include "topology/collect.hpp"
+#include "transfer/control.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -147,9 +146,8 @@ std::unique_ptr<topology::Model const> vhost_model(session::Session& session)
 
 std::size_t amqp10_connections(session::Session& session)
 {
-    auto const connections =
-        optional_answer(session, fmt::format("/api/vhosts/{}/connections?columns=protocol",
-                                             base::percent_encoded(session.settings().vhost)));
+    auto const connections = optional_answer(session, fmt::format("/api/vhosts/{}/connections?columns=protocol",
+                                                                  base::percent_encoded(session.settings().vhost)));
     if (!connections.is_array()) {
         return 0;
     }

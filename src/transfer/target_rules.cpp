@@ -1,10 +1,9 @@
 #include "transfer/target_rules.hpp"
 
-#include "transfer/address.hpp"
-
 #include "amqp/property_list.hpp"
 #include "base/units.hpp"
 #include "release/features.hpp"
+#include "transfer/address.hpp"
 
 #include <fmt/format.h>
 
@@ -218,8 +217,9 @@ std::optional<Hazard> expiry_hazard(Comparison const& queues, std::string const&
                       fmt::format(R"(it would expire in the target, and exchange "{}" routes its key "{}" to no queue)",
                                   *target.dead_letter_exchange, target.dead_letter_routing_key.value_or(routing_key))};
     }
-    if (auto const queue =
-            release::has(queues.target.version, release::Feature::ignores_published_x_death) ? std::nullopt : cycle_queue(queues, routing_key, encoded_properties)) {
+    if (auto const queue = release::has(queues.target.version, release::Feature::ignores_published_x_death)
+                               ? std::nullopt
+                               : cycle_queue(queues, routing_key, encoded_properties)) {
         return Hazard{"dead-letter-cycle", fmt::format("it would expire in the target, and be dropped on its way to "
                                                        "queue \"{}\", which its x-death header already names",
                                                        *queue)};

@@ -1,8 +1,7 @@
 // Nodes leave their cluster and join it again.
-#include "procedure/journal.hpp"
-
 #include "local/manifest.hpp"
 #include "local/plan.hpp"
+#include "procedure/journal.hpp"
 #include "support/brokers.hpp"
 #include "support/catch.hpp"
 #include "support/own_cluster.hpp"
@@ -32,8 +31,8 @@ TEST_CASE("a node leaves its cluster, and joins it again without what it had sin
     auto const node = fmt::format("127.0.0.1:{},management={},prometheus={}", own.ports().amqp, own.ports().management,
                                   own.ports().prometheus);
     auto const seen = test::run_rmqha({"--node", node, "--user", local::k_user, "--password-file",
-                                       (own.cluster().folder / local::k_password_file).string(), "cluster",
-                                       "status", "--format", "json"});
+                                       (own.cluster().folder / local::k_password_file).string(), "cluster", "status",
+                                       "--format", "json"});
     CAPTURE(seen.output, seen.errors);
     auto const first = json::parse(seen.output).at("members").at(0);
     CHECK(first.at("version") == own.cluster().server.version);

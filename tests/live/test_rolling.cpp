@@ -1,8 +1,8 @@
-#include "drill/load.hpp"
 #include "live/remote_hosts.hpp"
 
 #include "base/event_log.hpp"
 #include "base/file.hpp"
+#include "drill/load.hpp"
 #include "support/brokers.hpp"
 #include "support/catch.hpp"
 #include "support/live_connector.hpp"

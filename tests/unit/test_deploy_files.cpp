@@ -1,10 +1,9 @@
+#include "base/error.hpp"
+#include "base/units.hpp"
 #include "deploy/broker_conf.hpp"
 #include "deploy/deploy.hpp"
 #include "deploy/served_certificate.hpp"
 #include "deploy/template.hpp"
-
-#include "base/error.hpp"
-#include "base/units.hpp"
 #include "support/catch.hpp"
 
 #include <algorithm>
@@ -63,9 +62,7 @@ TEST_CASE("what a cluster survives: a majority is needed, and zones hold parts o
 
 TEST_CASE("rabbitmq.conf has what its release takes")
 {
-    auto const conf = [](release::Series series) {
-        return deploy::broker_conf(cluster_of({"a", "b", "c"}, series));
-    };
+    auto const conf = [](release::Series series) { return deploy::broker_conf(cluster_of({"a", "b", "c"}, series)); };
     CHECK_THAT(conf({3, 10}),
                Contains("cluster_partition_handling = pause_minority") && !Contains("default_queue_type"));
     CHECK_THAT(conf({4, 0}), Contains("cluster_partition_handling") && Contains("default_queue_type = quorum"));

@@ -1,5 +1,4 @@
 #include "logs/decoder.hpp"
-
 #include "support/catch.hpp"
 
 #include <zlib.h>

@@ -1,5 +1,4 @@
 #include "logs/members.hpp"
-
 #include "support/catch.hpp"
 
 #include <vector>

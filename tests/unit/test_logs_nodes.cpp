@@ -1,6 +1,5 @@
 #include "logs/nodes.hpp"
 #include "logs/reader.hpp"
-
 #include "support/catch.hpp"
 #include "support/log_samples.hpp"
 

@@ -1,5 +1,4 @@
 #include "logs/wrapping.hpp"
-
 #include "support/catch.hpp"
 #include "support/log_samples.hpp"
 

@@ -1,6 +1,5 @@
 #include "maintenance/upgrade.hpp"
 #include "maintenance/upgrade_facts.hpp"
-
 #include "support/audit_samples.hpp"
 #include "support/catch.hpp"
 

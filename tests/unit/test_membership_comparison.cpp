@@ -1,5 +1,4 @@
 #include "membership/comparison.hpp"
-
 #include "support/catch.hpp"
 #include "support/recover_samples.hpp"
 

@@ -1,5 +1,4 @@
 #include "migration/facts.hpp"
-
 #include "support/catch.hpp"
 
 #include <fmt/format.h>

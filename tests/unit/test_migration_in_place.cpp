@@ -1,8 +1,7 @@
-#include "migration/arguments.hpp"
-#include "migration/in_place.hpp"
-
 #include "base/error.hpp"
 #include "base/stop.hpp"
+#include "migration/arguments.hpp"
+#include "migration/in_place.hpp"
 #include "support/catch.hpp"
 
 #include <algorithm>

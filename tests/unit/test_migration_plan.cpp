@@ -1,6 +1,5 @@
 #include "migration/beside.hpp"
 #include "migration/run.hpp"
-
 #include "support/catch.hpp"
 
 #include <algorithm>

@@ -1,7 +1,6 @@
-#include "procedure/procedure.hpp"
-
 #include "base/error.hpp"
 #include "base/stop.hpp"
+#include "procedure/procedure.hpp"
 #include "support/catch.hpp"
 #include "support/fake_runner.hpp"
 #include "support/manual_clock.hpp"

@@ -1,8 +1,7 @@
-#include "runner/make.hpp"
-#include "runner/tool.hpp"
-
 #include "base/file.hpp"
 #include "base/stop.hpp"
+#include "runner/make.hpp"
+#include "runner/tool.hpp"
 #include "support/catch.hpp"
 #include "support/error_of.hpp"
 #include "support/temporary_folder.hpp"

@@ -1,7 +1,6 @@
-#include "runner/make.hpp"
-
 #include "base/file.hpp"
 #include "base/stop.hpp"
+#include "runner/make.hpp"
 #include "support/catch.hpp"
 #include "support/error_of.hpp"
 #include "support/temporary_folder.hpp"

@@ -1,6 +1,5 @@
-#include "runner/words.hpp"
-
 #include "base/error.hpp"
+#include "runner/words.hpp"
 #include "support/catch.hpp"
 #include "support/error_of.hpp"
 

@@ -2,7 +2,6 @@
 #include "setup/pending.hpp"
 #include "setup/steps.hpp"
 #include "setup/translate.hpp"
-
 #include "support/catch.hpp"
 #include "support/setup_samples.hpp"
 

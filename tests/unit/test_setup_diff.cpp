@@ -1,5 +1,4 @@
 #include "setup/diff.hpp"
-
 #include "support/catch.hpp"
 #include "support/setup_samples.hpp"
 

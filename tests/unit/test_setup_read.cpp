@@ -1,8 +1,7 @@
+#include "base/error.hpp"
 #include "setup/form.hpp"
 #include "setup/schema.hpp"
 #include "setup/setup.hpp"
-
-#include "base/error.hpp"
 #include "support/catch.hpp"
 #include "support/error_of.hpp"
 

@@ -1,6 +1,5 @@
 #include "setup/export.hpp"
 #include "setup/secrets.hpp"
-
 #include "support/catch.hpp"
 #include "support/error_of.hpp"
 #include "support/setup_samples.hpp"

@@ -1,8 +1,7 @@
+#include "base/file.hpp"
 #include "setup/backups.hpp"
 #include "setup/export.hpp"
 #include "setup/translate.hpp"
-
-#include "base/file.hpp"
 #include "support/catch.hpp"
 #include "support/temporary_folder.hpp"
 

@@ -1,6 +1,5 @@
-#include "topology/binding_arguments.hpp"
-
 #include "support/catch.hpp"
+#include "topology/binding_arguments.hpp"
 
 using namespace rmqha;
 

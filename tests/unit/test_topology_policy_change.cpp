@@ -1,7 +1,6 @@
-#include "topology/policy_change.hpp"
-
 #include "policy/losses.hpp"
 #include "support/catch.hpp"
+#include "topology/policy_change.hpp"
 
 using namespace rmqha;
 

@@ -1,7 +1,6 @@
-#include "transfer/address.hpp"
-
 #include "amqp/property_list.hpp"
 #include "support/catch.hpp"
+#include "transfer/address.hpp"
 
 using namespace rmqha;
 

@@ -1,7 +1,6 @@
-#include "transfer/passage.hpp"
-
 #include "amqp/property_list.hpp"
 #include "support/catch.hpp"
+#include "transfer/passage.hpp"
 
 using namespace rmqha;
 using messaging::Fate;

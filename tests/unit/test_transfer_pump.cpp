@@ -1,8 +1,7 @@
-#include "transfer/check.hpp"
-
 #include "amqp/property_list.hpp"
 #include "support/catch.hpp"
 #include "support/fake_cluster.hpp"
+#include "transfer/check.hpp"
 
 #include <algorithm>
 

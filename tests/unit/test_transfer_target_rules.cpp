@@ -1,8 +1,7 @@
-#include "transfer/room.hpp"
-#include "transfer/target_rules.hpp"
-
 #include "amqp/property_list.hpp"
 #include "support/catch.hpp"
+#include "transfer/room.hpp"
+#include "transfer/target_rules.hpp"
 
 using namespace rmqha;
 
