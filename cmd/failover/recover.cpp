@@ -115,7 +115,8 @@ void add_failover_recover(Command failover)
     auto const sub =
         failover.add_command("recover", "Bring back a failed node or a whole cluster; asks before anything is lost");
     auto const node =
-        sub.add_text("node", options->node, "NODE", "node to recover: rabbit2, rabbit@rabbit2, its address, or its number in a local cluster");
+        sub.add_text("node", options->node, "NODE",
+                     "node to recover: rabbit2, rabbit@rabbit2, its address, or its number in a local cluster");
     sub.add_flag("--cluster", options->cluster, "recover all nodes, starting with those that stopped last")
         .excludes(node);
     sub.add_flag("--force-boot", options->force_boot,

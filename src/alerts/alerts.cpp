@@ -161,8 +161,8 @@ void compare(CountedFindings& counted, health::Report& report, bool reached)
             continue;
         }
         auto const& [code, object, severity] = key;
-        bool const seen =
-            now.contains({code, object, health::Severity::warning}) || now.contains({code, object, health::Severity::critical});
+        bool const seen = now.contains({code, object, health::Severity::warning}) ||
+                          now.contains({code, object, health::Severity::critical});
         bool const open = out_of_sight.contains(old.finding.code, old.finding.object) ||
                           std::ranges::any_of(unasked, [&](auto const* finding) {
                               return leaves_open(*finding, old.finding.code, old.finding.object);

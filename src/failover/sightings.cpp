@@ -190,7 +190,8 @@ std::filesystem::path SightingsFile::path_for(std::vector<config::Node> const& n
     return base::state_home() / "failover" / ("seen-" + config::file_name(nodes));
 }
 
-Sightings SightingsFile::add(std::vector<health::Detected> const& nodes, Time taken, base::TimePoint deadline, SeenUp const& up)
+Sightings SightingsFile::add(std::vector<health::Detected> const& nodes, Time taken, base::TimePoint deadline,
+                             SeenUp const& up)
 {
     Sightings sightings;
     try {

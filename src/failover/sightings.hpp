@@ -47,8 +47,8 @@ SeenUp seen_up(base::History const& history);
 /// Adds a look taken at `taken`. A failed node that was `up` since the last one has failed anew. One that is older than
 /// the last, of a slower process, changes nothing; but when the clock was set back by more than an hour all begins
 /// anew. Nodes not seen for 30 days are forgotten. Pure.
-void add_look(Sightings& sightings, std::vector<health::Detected> const& nodes, std::chrono::system_clock::time_point taken,
-              SeenUp const& up = {});
+void add_look(Sightings& sightings, std::vector<health::Detected> const& nodes,
+              std::chrono::system_clock::time_point taken, SeenUp const& up = {});
 
 /// Since when the node has been as it is, for people: a node that runs tells itself since when, unless it has been seen
 /// otherwise later than that (its Erlang has run on). Nothing without a look of that kind. Pure.

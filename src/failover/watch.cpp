@@ -91,8 +91,9 @@ Look Watch::look(health::Snapshot const& snapshot)
         watched.address = node.address;
         watched.name = node.label();
         watched.state = node.state;
-        watched.why =
-            health::refuses_login(node, snapshot) ? "refuses a login that other nodes accept: " + node.amqp.reason : node.why;
+        watched.why = health::refuses_login(node, snapshot)
+                          ? "refuses a login that other nodes accept: " + node.amqp.reason
+                          : node.why;
         watched.score = scores[i].score;
         if (!look.held.empty()) {
             look.nodes.push_back(watched);

@@ -95,7 +95,8 @@ LocalCluster parse_manifest(std::string const& text, fs::path const& folder)
     try {
         auto const json = base::parsed_json<nlohmann::json>(text);
         if (auto const version = json.at("schema_version").get<int>(); version != k_schema_version) {
-            throw Error(ExitCode::config, fmt::format("{}: written by another release of rmqha (schema {})", file, version),
+            throw Error(ExitCode::config,
+                        fmt::format("{}: written by another release of rmqha (schema {})", file, version),
                         "Use that release of rmqha to take the cluster down.");
         }
         auto const& server = json.at("server");

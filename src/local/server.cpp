@@ -128,7 +128,8 @@ Server find_server(ServerChoice const& choice)
         }
     }
     if (found.empty() && !choice.path.empty()) {
-        throw Error(ExitCode::usage, fmt::format("--server \"{}\": that directory contains no RabbitMQ server", choice.path),
+        throw Error(ExitCode::usage,
+                    fmt::format("--server \"{}\": that directory contains no RabbitMQ server", choice.path),
                     "Name the directory that contains sbin/rabbitmq-server and plugins/, or one above it.");
     }
     if (found.empty() && !root.empty()) {

@@ -66,7 +66,8 @@ void add_outcome(Case const& the_case, Cause& cause, std::string const& node)
 std::string upgrade_path_text()
 {
     std::string text;
-    for (auto const series : release::path_of_upgrade(release::releases().front().series, release::releases().back().series)) {
+    for (auto const series :
+         release::path_of_upgrade(release::releases().front().series, release::releases().back().series)) {
         text += (text.empty() ? "" : ", ") + to_string(series);
     }
     return text;
@@ -253,7 +254,8 @@ Causes cluster_disagrees(Case const& the_case)
                            "{} belongs to a cluster that no longer knows it: it was removed, or {} was reset", node,
                            listed(peers));
                        // From 4.0 on join_cluster resets, and a reset before it may do harm.
-                       bool const resets = !release::is_known_to_have(the_case.version_of(node), release::Feature::reset_on_join);
+                       bool const resets =
+                           !release::is_known_to_have(the_case.version_of(node), release::Feature::reset_on_join);
                        cause.remedy = fmt::format(
                            "if {1} was reset, keep {0}, which may have the only data left, and let {1} join it. If {0} "
                            "was removed, run on {0}: rabbitmqctl stop_app; {2}rabbitmqctl join_cluster {1}; "

@@ -87,8 +87,9 @@ private:
 
     std::string counted_out() const
     {
-        return m_draining.empty() ? std::string()
-                                  : fmt::format("; not counted, because in maintenance: {}", fmt::join(m_draining, ", "));
+        return m_draining.empty()
+                   ? std::string()
+                   : fmt::format("; not counted, because in maintenance: {}", fmt::join(m_draining, ", "));
     }
 
     /// Members that are a majority.

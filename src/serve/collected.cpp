@@ -78,7 +78,8 @@ Collected after(Collected const& before, Collection collection)
 Node const* find_node(Snapshot const& snapshot, std::string const& name)
 {
     // No short forms: a balancer's URL must not come to mean another node when the cluster changes.
-    auto const found = base::resolve_node(health::identities_of(snapshot), name, {.allow_unknown = true, .exact = true});
+    auto const found =
+        base::resolve_node(health::identities_of(snapshot), name, {.allow_unknown = true, .exact = true});
     return found ? &snapshot.nodes[*found] : nullptr;
 }
 

@@ -126,7 +126,8 @@ TEST_CASE("nodes in maintenance count as gone, but only where the stop takes som
     auto facts = test::stop_facts();
     facts.snapshot.nodes[2].state = health::NodeState::draining;
     auto const one = the("STOP-QUEUE-MAJORITY", facts, k_r2);
-    CHECK(one.reason == "1 of 3 members would be left online, majority is 2; not counted, because in maintenance: r3@h3");
+    CHECK(one.reason ==
+          "1 of 3 members would be left online, majority is 2; not counted, because in maintenance: r3@h3");
     CHECK(one.remedy == "wait until the maintenance of r3@h3 is over");
     queue_of(facts).online = queue_of(facts).members = {"r1@h1", "r3@h3"};
     CHECK(objections(facts, k_r2).empty());
