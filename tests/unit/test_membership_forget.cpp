@@ -136,7 +136,7 @@ TEST_CASE("a node is not removed where that cannot be undone", "[members]")
         facts.objections = {};
         facts.no_objections = "no answer";
         CHECK_THAT(forget_decision<Stuck>(facts).reason,
-                   Contains("not known what queues would lose with it: no answer"));
+                   Contains("cannot tell which queues would be affected: no answer"));
         CHECK(forget_decision<Step>(facts, {.force = true}).code == "leave");
     }
     SECTION("Khepri has no majority: the broker would say that it is done")

@@ -158,7 +158,7 @@ TEST_CASE("what nodes hold is not lost without a word", "[members]")
     auto facts = fresh_hosts();
     facts.holdings[k_a].queues = facts.holdings[k_b].queues = {"orders"};
     auto const first = std::get<Step>(membership::prepare_step(facts, k_blueprint, "NEW", {}));
-    CHECK_THAT(first.loss, Contains("connections of rabbit@a")); // its data stays, as it is the first
+    CHECK_THAT(first.loss, Contains("its client connections")); // its data stays, as it is the first
     CHECK_THAT(planned(facts).back(), Contains("stuck rabbit@b: it would lose its data: 1 queue (orders)"));
     CHECK(planned(facts, {.discard_data = true}).back() == "join rabbit@c");
 }
@@ -237,5 +237,5 @@ TEST_CASE("a cluster is dissolved from its last node to its first", "[members]")
     CHECK(std::get<Stuck>(membership::dissolve_step(facts, "")).node == "rabbit@d");
     facts.node(k_c).members = {k_c};
     kill(facts, k_c);
-    CHECK_THAT(std::get<Stuck>(membership::dissolve_step(facts, "")).reason, Contains("does not run"));
+    CHECK_THAT(std::get<Stuck>(membership::dissolve_step(facts, "")).reason, Contains("is not running"));
 }

@@ -152,7 +152,7 @@ TEST_CASE("nodes that do not fit the cluster are refused whatever they may lose"
         facts.joiner.cookie = ""; // may not be read: then it shows when they meet
         CHECK(join_decision<Step>(facts).code == "join");
         facts.reached = false;
-        CHECK_THAT(refusal_of(facts), Contains("does not reach rabbit@a"));
+        CHECK_THAT(refusal_of(facts), Contains("cannot reach rabbit@a"));
     }
     SECTION("another cluster")
     {
