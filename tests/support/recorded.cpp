@@ -25,9 +25,4 @@ std::filesystem::path shared_file(std::string const& name)
     return std::filesystem::path(RMQHA_TEST_DATA) / "../../share" / name;
 }
 
-std::filesystem::path manual_page(std::string const& name)
-{
-    return std::filesystem::path(RMQHA_TEST_DATA) / "../../man" / (name + ".1.scd");
-}
-
 } // namespace rmqha::test

@@ -18,9 +18,6 @@ std::filesystem::path recorded_log(std::string const& name);
 /// A file that is installed with the program: "prometheus-rules.yml" of share/.
 std::filesystem::path shared_file(std::string const& name);
 
-/// The source of a page of the manual: "rmqha-cluster".
-std::filesystem::path manual_page(std::string const& name);
-
 inline http::Result answered(std::string body, int status = 200)
 {
     return http::Response{status, std::move(body), base::milliseconds(2)};
