@@ -2,6 +2,7 @@
 #include "support/brokers.hpp"
 #include "support/catch.hpp"
 #include "support/running_rmqha.hpp"
+#include "support/skip.hpp"
 #include "support/temporary_folder.hpp"
 
 #include <nlohmann/json.hpp>
@@ -97,9 +98,10 @@ TEST_CASE("a drill reports what a transient queue lost with its node", "[cluster
     auto const drilled = drill(
         cluster, {"--queue-type", "classic", "--transient", "--late-consumers", "--hold", "1s", "--patience", "5s"});
     INFO(drilled.report.dump() << drilled.errors);
-    if (release::has(cluster.version(), release::Feature::denies_deprecated_features)) {
-        CHECK(drilled.status == 69);
+    if (drilled.status == 69) {
+        REQUIRE(release::has(cluster.version(), release::Feature::denies_deprecated_features));
         CHECK_THAT(drilled.errors, Catch::Contains("transient_nonexcl_queues") && Catch::Contains("omit --transient"));
+        test::skip("this broker refuses transient queues");
         return;
     }
     CHECK(drilled.status == 1);
