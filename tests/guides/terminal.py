@@ -9,7 +9,7 @@ import subprocess
 import termios
 import time
 
-PROMPT = re.compile(r"\x1e(\d+)\x1e$")  # with the last exit code
+PROMPT = re.compile(r"\x1e(\d+)\x1e")  # with the last exit code; a background job may write after it
 QUESTION = "[y/N] "
 FULL_SCREEN = "\x1b[?1049h"
 COLUMNS, ROWS = 120, 40
