@@ -88,13 +88,6 @@ ordered_json to_json(std::vector<config::Node> const& nodes)
     return array;
 }
 
-void answer(Context& context, output::Table const& table, ordered_json const& json)
-{
-    auto& console = context.console;
-    console.answer(context.wants_table() ? table.render(console.layout())
-                                         : output::to_text(json, context.format() == output::Format::json));
-}
-
 ExitCode list_contexts(Context& context)
 {
     auto& configuration = context.configuration();
@@ -123,7 +116,7 @@ ExitCode list_contexts(Context& context)
             "no contexts yet; create one with `rmqha context set NAME node=HOST` or `rmqha cluster up`");
         return ExitCode::ok;
     }
-    answer(context, table, output::document({{"contexts", entries}}));
+    answer(context, table.render(context.console.layout()), output::document({{"contexts", entries}}));
     return ExitCode::ok;
 }
 
@@ -177,7 +170,7 @@ ExitCode show(Context& context, std::string const& name)
         table.add({"problem", {problem, output::Style::bad}});
         json["problem"] = problem;
     }
-    answer(context, table, json);
+    answer(context, table.render(context.console.layout()), json);
     return ExitCode::ok;
 }
 

@@ -17,8 +17,6 @@ namespace {
 using management::Policy;
 using management::PolicyKind;
 
-constexpr std::int64_t k_default_delivery_limit = 20; // of quorum queues, from RabbitMQ 4.0 on
-
 /// Queue arguments besides those that are also policy keys. Some client libraries still set x-ha-policy, which
 /// brokers ignore, as they do the notes on the spare queue of a migration.
 constexpr std::array<std::string_view, 10> k_other_arguments{"x-rmqha-arguments",
@@ -218,7 +216,7 @@ QueueBehavior Policies::behavior(management::PolicyQueue const& queue, Arguments
     auto const limit = value("delivery-limit");
     result.delivery_limit = limit_in(limit);
     if (!limit && rules().unlimited_deliveries) {
-        result.delivery_limit = k_default_delivery_limit;
+        result.delivery_limit = release::k_default_delivery_limit;
     } else if (limit && !result.delivery_limit && !rules().unlimited_deliveries) {
         result.delivery_limit = 0;
     }
