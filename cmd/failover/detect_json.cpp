@@ -61,7 +61,8 @@ std::string detect_json(DetectReport const& report, bool indented)
     }
     Json unknown = Json::array();
     for (health::Gap const& gap : report.detection.unknown) {
-        unknown.push_back({{"code", gap.code}, {"object", gap.object}, {"reason", gap.reason}, {"remedy", gap.remedy}});
+        unknown.push_back(
+            {{"code", gap.code}, {"object", gap.object.text()}, {"reason", gap.reason}, {"remedy", gap.remedy}});
     }
     auto const& cut_off = report.detection.cut_off;
     return output::to_text(

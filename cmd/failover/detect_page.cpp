@@ -210,8 +210,8 @@ std::string detect_page(DetectReport const& report, PageOptions const& options)
         page += entry("NO MAJORITY", Style::bad, report.detection.minority, "start more nodes", options);
     }
     for (health::Gap const& gap : report.detection.unknown) {
-        page += entry("UNKNOWN", Style::warning, fmt::format("{} {}: {}", gap.code, gap.object, gap.reason), gap.remedy,
-                      options);
+        page += entry("UNKNOWN", Style::warning, fmt::format("{} {}: {}", gap.code, gap.object.text(), gap.reason),
+                      gap.remedy, options);
     }
     if (options.explain) {
         for (Detected const& one : report.detection.nodes) {

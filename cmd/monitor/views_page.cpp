@@ -170,7 +170,7 @@ std::string views_json(Status const& status, bool indented)
     for (health::Finding const& finding : status.findings) {
         findings.push_back({{"code", finding.code},
                             {"severity", to_string(finding.severity)},
-                            {"object", finding.object},
+                            {"object", finding.object.text()},
                             {"evidence", finding.evidence},
                             {"remedy", finding.remedy}});
     }

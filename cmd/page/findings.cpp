@@ -26,7 +26,7 @@ std::map<std::string, std::vector<Finding const*>> by_object(std::vector<Finding
 {
     std::map<std::string, std::vector<Finding const*>> objects;
     for (Finding const& finding : findings) {
-        objects[finding.object].push_back(&finding);
+        objects[finding.object.text()].push_back(&finding);
     }
     return objects;
 }
@@ -165,7 +165,7 @@ std::string finding_text(LikeFindings const& like)
 {
     std::string const more =
         like.count > 1 ? fmt::format(" (and {} more like it)", base::format_count(like.count - 1)) : "";
-    return fmt::format("{} {}{}: {}", like.finding->code, like.finding->object, more, like.finding->evidence);
+    return fmt::format("{} {}{}: {}", like.finding->code, like.finding->object.text(), more, like.finding->evidence);
 }
 
 std::string findings_list(Status const& status, PageOptions const& options)

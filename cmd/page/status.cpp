@@ -75,7 +75,7 @@ std::string headline(Status const& status, PageOptions const& options)
             constexpr std::size_t k_most = 3;
             if (finding.severity == score.state && parts.size() < k_most &&
                 seen.insert(finding.code + finding.cause).second) {
-                parts.push_back(fmt::format("{} {}", finding.code, finding.object));
+                parts.push_back(fmt::format("{} {}", finding.code, finding.object.text()));
             }
         }
         why = fmt::format("{}", fmt::join(parts, "; "));

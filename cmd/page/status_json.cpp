@@ -96,7 +96,7 @@ std::string status_json(Status const& status, output::Format format)
     std::set<std::string> objects;
     for (auto const& finding : status.findings) {
         findings.push_back(finding_json(finding));
-        objects.insert(finding.object);
+        objects.insert(finding.object.text());
     }
     Json queues{{"source", snapshot.queues_source}, {"depths_source", snapshot.depths_source}, {"count", nullptr}};
     if (snapshot.queues) {

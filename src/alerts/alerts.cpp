@@ -3,7 +3,6 @@
 #include "base/json.hpp"
 #include "base/units.hpp"
 #include "base/utf8.hpp"
-#include "health/place.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -41,15 +40,16 @@ constexpr std::size_t k_most_named = 3;
 Json annotations_of(std::vector<health::Finding const*> const& findings)
 {
     health::Finding const& first = *findings.front();
-    Json annotations{{"summary", fmt::format("{} {}", first.code, first.object)}, {"description", first.evidence}};
+    Json annotations{{"summary", fmt::format("{} {}", first.code, first.object.text())},
+                     {"description", first.evidence}};
     if (findings.size() > 1) {
         std::vector<std::string> named;
         for (std::size_t i = 0; i < std::min(findings.size(), k_most_named); ++i) {
-            named.push_back(fmt::format("{}: {}", findings[i]->object, findings[i]->evidence));
+            named.push_back(fmt::format("{}: {}", findings[i]->object.text(), findings[i]->evidence));
         }
         auto const more = findings.size() - named.size();
         annotations["summary"] =
-            fmt::format("{} {} and {} more", first.code, first.object, base::format_count(findings.size() - 1));
+            fmt::format("{} {} and {} more", first.code, first.object.text(), base::format_count(findings.size() - 1));
         annotations["description"] = fmt::format(
             "{}{}", fmt::join(named, "; "), more > 0 ? fmt::format("; and {} more", base::format_count(more)) : "");
         annotations["count"] = std::to_string(findings.size());
@@ -77,11 +77,11 @@ bool counts(health::Finding const& finding)
     return finding.severity >= health::Severity::unknown;
 }
 
-std::string alert_object(std::string const& object, std::string const& cause)
+std::string alert_object(health::Object const& object, std::string const& cause)
 {
     constexpr std::string_view k_node = "node ";
-    if (cause.empty() || health::place_of(object).queue.empty()) {
-        return object;
+    if (cause.empty() || object.kind() != health::Object::Kind::queue) {
+        return object.text();
     }
     return cause.starts_with(k_node) ? cause.substr(k_node.size()) : "queues";
 }
@@ -132,7 +132,7 @@ health::UnsyncedSince unsynced_since(CountedFindings const& counted)
     health::UnsyncedSince since;
     for (auto const& [key, one] : counted) {
         if (one.finding.code == health::k_mirror_unsynced) {
-            since[base::valid_utf8(one.finding.object)] = one.since;
+            since[base::valid_utf8(one.finding.object.text())] = one.since;
         }
     }
     return since;

@@ -16,14 +16,14 @@ std::string alerts_json(health::Report const& report, base::milliseconds lifetim
 
 /// What the alert of a finding is about: the finding's own object, but of queues what they have in common, the node
 /// that took them down or just "queues". One dead node would make thousands of alerts otherwise. Pure.
-std::string alert_object(std::string const& object, std::string const& cause);
+std::string alert_object(health::Object const& object, std::string const& cause);
 
 struct CountedFinding {
     health::Finding finding;
     std::chrono::system_clock::time_point since{}; ///< whatever severity it had then
 };
 /// By code, object and severity: another severity is another alert.
-using CountedFindings = std::map<std::tuple<std::string, std::string, health::Severity>, CountedFinding>;
+using CountedFindings = std::map<std::tuple<std::string, health::Object, health::Severity>, CountedFinding>;
 
 /// Says in the report what has begun and what has gone since `counted`, what counted up to now, and brings that up to
 /// date, since when problems have been there, too. What nobody could look for this time is held: it has not gone,

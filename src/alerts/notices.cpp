@@ -17,22 +17,22 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 
-/// `cause` as health::Finding has it.
-health::Notice notice(health::Report const& report, char const* status, Json const& finding, std::string const& cause)
+/// `object` and `cause` as health::Finding has them.
+health::Notice notice(health::Report const& report, char const* status, Json const& finding,
+                      health::Object const& object, std::string const& cause)
 {
     Json const json{{"schema_version", 1},       {"time", base::format_time(report.time)},
                     {"cluster", report.label()}, {"context", report.context},
                     {"status", status},          {"finding", finding}};
     auto const code = finding.at("code").get<std::string>();
-    auto const object = finding.at("object").get<std::string>();
     auto const shared = alert_object(object, cause);
     return {.command = {},
             .code = code,
-            .object = object,
+            .object = object.text(),
             .text = base::json_text(json) + '\n',
-            .together = shared == object ? std::string()
-                                         : fmt::format("{} {} {} {}", status, code,
-                                                       finding.at("severity").get<std::string>(), shared)};
+            .together = shared == object.text() ? std::string()
+                                                : fmt::format("{} {} {} {}", status, code,
+                                                              finding.at("severity").get<std::string>(), shared)};
 }
 
 } // namespace
@@ -41,13 +41,13 @@ std::vector<health::Notice> notices_of(health::Report const& report)
 {
     std::vector<health::Notice> notices;
     // What is there with another severity has not gone; what could not be looked for is as it was.
-    std::set<std::pair<std::string, std::string>> there;
+    std::set<std::pair<std::string, health::Object>> there;
     for (auto const& finding : report.held) {
         there.emplace(finding.code, finding.object);
     }
     for (auto const& finding : report.begun) {
         if (counts(finding) && !there.contains({finding.code, finding.object})) {
-            notices.push_back(notice(report, "firing", finding_json(finding), finding.cause));
+            notices.push_back(notice(report, "firing", finding_json(finding), finding.object, finding.cause));
             notices.back().severity = finding.severity;
         }
     }
@@ -58,7 +58,7 @@ std::vector<health::Notice> notices_of(health::Report const& report)
     }
     for (auto const& gone : report.gone | std::views::reverse) { // of one object the worst comes last
         if (there.emplace(gone.code, gone.object).second) {
-            notices.push_back(notice(report, "resolved", gone_json(gone), gone.cause));
+            notices.push_back(notice(report, "resolved", gone_json(gone), gone.object, gone.cause));
             notices.back().severity = gone.severity;
         }
     }

@@ -40,7 +40,7 @@ std::optional<Finding> dead_letters(Queue const& queue)
     }
     return Finding{.code = k_dead_letters,
                    .severity = full ? Severity::critical : Severity::warning,
-                   .object = queue_label(queue),
+                   .object = queue_object(queue),
                    .evidence = fmt::format("{} not accepted by the target: the queue is {} ({})",
                                            base::counted(letters.messages, "dead letter"),
                                            full ? "full and rejects publishers" : "more than half full", limit),
@@ -75,7 +75,7 @@ std::optional<Finding> backlog(Queue const& queue, Rules const& rules)
     }
     return Finding{.code = "QUEUE-BACKLOG",
                    .severity = broken->severity,
-                   .object = queue_label(queue),
+                   .object = queue_object(queue),
                    .evidence = fmt::format("{} messages{} (queue_backlog_max {})", base::format_count(all), parts,
                                            base::format_count(static_cast<std::uint64_t>(broken->limit))),
                    .remedy = remedy,
@@ -103,7 +103,7 @@ void add_backlog_findings(Queue const& queue, Rules const& rules, std::vector<Fi
     if (waiting > 0 && queue.consumers && *queue.consumers == 0 && !is_ours) {
         out.push_back({.code = "QUEUE-NO-CONSUMER",
                        .severity = Severity::warning,
-                       .object = queue_label(queue),
+                       .object = queue_object(queue),
                        .evidence = fmt::format("{} messages waiting, no consumers", base::format_count(waiting)),
                        .remedy = "start its consumers, or delete the queue if it is no longer needed",
                        .cause = "QUEUE-NO-CONSUMER"});

@@ -14,7 +14,7 @@ namespace rmqha::health {
 namespace {
 
 using Time = std::chrono::system_clock::time_point;
-using Key = std::pair<std::string, std::string>;
+using Key = std::pair<std::string, Object>;
 
 constexpr int k_most_runs = std::numeric_limits<int>::max() - 1;
 constexpr auto k_figures_age = std::chrono::seconds(10); ///< what a node tells of itself may be that old
@@ -50,7 +50,7 @@ public:
                 continue;
             }
             // What the file cannot hold as it is would be another object in the next run.
-            now[{base::valid_utf8(finding.code), base::valid_utf8(finding.object)}].push_back(&finding);
+            now[{base::valid_utf8(finding.code), finding.object.as_stored()}].push_back(&finding);
             if (could_not_ask(finding)) {
                 unasked.push_back(&finding);
             }
@@ -169,7 +169,7 @@ std::vector<Finding> restarts_of(CheckState& state, Snapshot const& snapshot)
         auto const before = std::exchange(known->second, *node.uptime);
         auto const latest = *node.uptime + k_figures_age;
         if (!is_new && (latest < before || latest < since)) {
-            findings.push_back({k_node_restarted, Severity::warning, node.label(),
+            findings.push_back({k_node_restarted, Severity::warning, node.object(),
                                 latest < before
                                     ? fmt::format("up for {}; an earlier run saw it up for {}",
                                                   base::format_duration(*node.uptime), base::format_duration(before))
@@ -186,7 +186,7 @@ UnsyncedSince unsynced_since(CheckState const& state)
     UnsyncedSince since;
     for (auto const& [key, seen] : state.problems) {
         if (key.first == k_mirror_unsynced) {
-            since[key.second] = seen.since;
+            since[key.second.text()] = seen.since;
         }
     }
     return since;

@@ -39,11 +39,11 @@ struct Notice {
 };
 
 struct CheckState {
-    std::map<std::pair<std::string, std::string>, SeenProblem> problems; ///< by code and object
-    std::map<std::string, base::milliseconds> uptimes;                   ///< by node, as last told
-    std::map<std::string, std::string> names;                            ///< of nodes by "host:port", as last told
-    std::vector<Notice> untold;                                          ///< commands have not taken them yet
-    std::chrono::system_clock::time_point updated{};                     ///< the last run; the epoch: there was none
+    std::map<std::pair<std::string, Object>, SeenProblem> problems; ///< by code and object
+    std::map<std::string, base::milliseconds> uptimes;              ///< by node, as last told
+    std::map<std::string, std::string> names;                       ///< of nodes by "host:port", as last told
+    std::vector<Notice> untold;                                     ///< commands have not taken them yet
+    std::chrono::system_clock::time_point updated{};                ///< the last run; the epoch: there was none
 };
 
 /// By cluster: one file serves several.
@@ -66,14 +66,14 @@ struct PendingProblem {
 /// A problem that counted in the run before and is gone.
 struct GoneProblem {
     std::string code;
-    std::string object;
+    Object object;
     std::chrono::system_clock::time_point since{};
     Severity severity = Severity::ok; ///< as it counted
     std::string cause{};              ///< as Finding has it; empty: not known
 };
 
 /// Since when problems have been there, by code and object.
-using Since = std::map<std::pair<std::string, std::string>, std::chrono::system_clock::time_point>;
+using Since = std::map<std::pair<std::string, Object>, std::chrono::system_clock::time_point>;
 
 struct Judgement {
     std::vector<Finding> counting; ///< the worst first; what was skipped stays among them

@@ -1,12 +1,12 @@
 #include "base/json.hpp"
 #include "health/check_state.hpp"
+#include "health/finding_json.hpp"
 
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
 #include <cstdint>
 #include <limits>
-#include <string_view>
 
 namespace rmqha::health {
 namespace {
@@ -56,6 +56,18 @@ Severity severity_of(std::string const& text)
     return Severity::ok;
 }
 
+Object stored_object(Json const& problem)
+{
+    auto const part = [&](char const* key) { return problem.at(key).get<std::string>(); };
+    if (problem.contains("queue")) {
+        return Object::of_queue(part("vhost"), part("queue"));
+    }
+    if (problem.contains("vhost")) {
+        return Object::of_vhost(part("vhost"), part("node"));
+    }
+    return problem.contains("node") ? Object::of_node(part("node")) : Object::from_stored_text(part("object"));
+}
+
 CheckState state_of(Json const& json)
 {
     CheckState state;
@@ -74,7 +86,7 @@ CheckState state_of(Json const& json)
         seen.remedy = one.at("remedy").get<std::string>();
         seen.cause = one.value("cause", "");
         seen.seen = one.contains("seen_ms") ? time_of(one, "seen_ms") : Time{};
-        state.problems[{one.at("code").get<std::string>(), one.at("object").get<std::string>()}] = seen;
+        state.problems[{one.at("code").get<std::string>(), stored_object(one)}] = seen;
     }
     for (Json const& one : json.value("untold", Json::array())) { // older files have none
         state.untold.push_back({one.at("command").get<std::string>(), one.at("code").get<std::string>(),
@@ -90,7 +102,7 @@ Json json_of(CheckState const& state)
     Json problems = Json::array();
     for (auto const& [key, seen] : state.problems) {
         problems.push_back({{"code", key.first},
-                            {"object", key.second},
+                            {"object", key.second.text()},
                             {"runs", seen.runs},
                             {"critical_runs", seen.critical_runs},
                             {"since_ms", to_ms(seen.since)},
@@ -99,6 +111,7 @@ Json json_of(CheckState const& state)
                             {"remedy", seen.remedy},
                             {"cause", seen.cause},
                             {"seen_ms", to_ms(seen.seen)}});
+        add_object_parts(problems.back(), key.second);
     }
     Json uptimes = Json::object();
     for (auto const& [node, uptime] : state.uptimes) {

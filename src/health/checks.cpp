@@ -49,7 +49,7 @@ void add_unasked_nodes(Snapshot const& snapshot, std::set<std::string> const& co
         if (node.state == NodeState::silent || (node.state == NodeState::down && !peers_tell)) {
             out.push_back({unasked.front(),
                            Severity::unknown,
-                           node.label(),
+                           node.object(),
                            "could not be checked: " + node.why,
                            {},
                            "node " + node.label()});
@@ -200,10 +200,10 @@ bool concerns(Finding const& finding, std::set<std::string> const& codes)
                                                        [&](auto const& code) { return codes.contains(code); });
 }
 
-bool leaves_open(Finding const& finding, std::string const& code, std::string const& object)
+bool leaves_open(Finding const& finding, std::string const& code, Object const& object)
 {
     // The object is a node, or something on one: `vhost "v" on rabbit@a`. Queues have members on several.
-    auto const has_it = [&](std::string const& node) { return object == node || object.ends_with(" on " + node); };
+    auto const has_it = [&](std::string const& node) { return object.node() == node; };
     auto const& nodes = finding.nodes;
     bool const elsewhere = !nodes.empty() && !about_queues(code) && std::none_of(nodes.begin(), nodes.end(), has_it);
     return !finding.partial && !elsewhere && concerns(finding, {code});

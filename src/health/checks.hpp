@@ -35,7 +35,7 @@ bool concerns(Finding const& finding, std::set<std::string> const& codes);
 
 /// Whether `finding` says that nobody could look if `object` still has the problem `code`: one about some nodes leaves
 /// the others' problems alone.
-bool leaves_open(Finding const& finding, std::string const& code, std::string const& object);
+bool leaves_open(Finding const& finding, std::string const& code, Object const& object);
 
 /// The code under which a score below cluster_health_min is found.
 inline constexpr char const* k_score_low = "SCORE-LOW";

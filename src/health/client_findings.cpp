@@ -59,13 +59,14 @@ private:
                             base::format_count(m_limits.connections)),
                 "check whether the client closes connections that it no longer needs: rabbitmqctl list_connections "
                 "user peer_host connected_at",
-                client_label(client));
+                Object::described_as(client_label(client)));
         }
         if (client.channels > m_limits.channels) {
             add(k_client_channels, static_cast<double>(client.channels), m_limits.channels,
                 fmt::format("{} channels on one connection (connection_channels_max {})",
                             base::format_count(client.channels), base::format_count(m_limits.channels)),
-                "check whether the client closes channels that it no longer needs", client_label(client));
+                "check whether the client closes channels that it no longer needs",
+                Object::described_as(client_label(client)));
         }
     }
 
@@ -80,7 +81,7 @@ private:
 
     template <typename Limit>
     void add(char const* code, double value, Limit limit, std::string evidence, std::string remedy,
-             std::string object = "clients")
+             Object object = "clients")
     {
         m_out.push_back({.code = code,
                          .severity = Severity::warning,

@@ -136,7 +136,7 @@ bool tells_of_maintenance(Snapshot const& snapshot)
     return std::ranges::find(snapshot.gaps, "NODE-MAINTENANCE", &Gap::code) == snapshot.gaps.end();
 }
 
-std::string remedy_among(std::vector<Finding> const& findings, std::string const& object,
+std::string remedy_among(std::vector<Finding> const& findings, Object const& object,
                          std::vector<std::string> const& codes)
 {
     for (std::string const& code : codes) {
@@ -192,7 +192,7 @@ public:
                 fmt::format("rmqha failover recover {} (ends maintenance mode, or waits for the start)", node.label());
             return found;
         }
-        found.remedy = remedy_among(m_findings, node.label(),
+        found.remedy = remedy_among(m_findings, node.object(),
                                     {"NODE-DOWN", "NODE-SILENT", "NODE-UNREACHABLE", "NODE-MAINTENANCE"});
         return found;
     }
@@ -290,10 +290,10 @@ std::vector<Gap> unknown_of(Snapshot const& snapshot)
     bool const some_told = unknown.empty();
     for (Node const& node : snapshot.nodes) {
         if (node.state == NodeState::unreachable) {
-            unknown.push_back({"NODE-UNREACHABLE", node.label(), "only its peers report it as running", {}});
+            unknown.push_back({"NODE-UNREACHABLE", node.object(), "only its peers report it as running", {}});
         } else if (node.state == NodeState::running && !node.view && some_told) {
             unknown.push_back(
-                {"VIEWS-DISAGREE", node.label(), "does not report which peers it sees: " + node.management.reason, {}});
+                {"VIEWS-DISAGREE", node.object(), "does not report which peers it sees: " + node.management.reason, {}});
         }
     }
     return unknown;

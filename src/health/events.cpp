@@ -8,17 +8,17 @@
 namespace rmqha::health {
 namespace {
 
-using Key = std::pair<std::string, std::string>; // code and object
+using Subject = std::pair<std::string, std::string>; // code and object
 
 /// The worst of each code and object.
-std::map<Key, Finding const*> by_key(std::vector<Finding> const& findings)
+std::map<Subject, Finding const*> by_key(std::vector<Finding> const& findings)
 {
-    std::map<Key, Finding const*> keyed;
+    std::map<Subject, Finding const*> keyed;
     for (Finding const& finding : findings) {
         if (finding.severity == Severity::skipped || finding.severity == Severity::ok) {
             continue;
         }
-        auto& known = keyed[{finding.code, finding.object}];
+        auto& known = keyed[{finding.code, finding.object.text()}];
         if (known == nullptr || finding.severity > known->severity) {
             known = &finding;
         }
@@ -43,7 +43,7 @@ public:
                             .kind = kind,
                             .severity = finding.severity,
                             .code = finding.code,
-                            .object = finding.object,
+                            .object = finding.object.text(),
                             .evidence = kind == Event::Kind::gone ? std::string() : finding.evidence});
     }
 

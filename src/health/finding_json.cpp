@@ -1,38 +1,36 @@
 #include "health/finding_json.hpp"
 
 #include "base/units.hpp"
-#include "health/place.hpp"
 #include "health/score.hpp"
 
 #include <nlohmann/json.hpp>
-
-#include <utility>
 
 namespace rmqha::health {
 namespace {
 
 using Json = nlohmann::ordered_json;
 
-void add_place(Json& json, std::string const& object)
-{
-    auto const place = place_of(object);
-    for (auto const& [key, text] :
-         {std::pair("vhost", &place.vhost), std::pair("queue", &place.queue), std::pair("node", &place.node)}) {
-        if (!text->empty()) {
-            json[key] = *text;
-        }
-    }
-}
-
 } // namespace
+
+void add_object_parts(Json& json, Object const& object)
+{
+    auto const add = [&](char const* key, std::string const& part) {
+        if (!part.empty()) {
+            json[key] = part;
+        }
+    };
+    add("vhost", object.vhost());
+    add("queue", object.queue());
+    add("node", object.node());
+}
 
 Json gone_json(GoneProblem const& gone)
 {
     Json json{{"code", gone.code},
               {"severity", to_string(gone.severity)},
-              {"object", gone.object},
+              {"object", gone.object.text()},
               {"since", base::format_time(gone.since)}};
-    add_place(json, gone.object);
+    add_object_parts(json, gone.object);
     return json;
 }
 
@@ -40,7 +38,7 @@ Json finding_json(Finding const& finding)
 {
     Json json{{"code", finding.code},
               {"severity", to_string(finding.severity)},
-              {"object", finding.object},
+              {"object", finding.object.text()},
               {"evidence", finding.evidence},
               {"remedy", finding.remedy},
               {"cause", finding.cause},
@@ -58,7 +56,7 @@ Json finding_json(Finding const& finding)
         json["limit"] = finding.limit ? Json(*finding.limit) : Json(nullptr);
         json["unit"] = finding.unit;
     }
-    add_place(json, finding.object);
+    add_object_parts(json, finding.object);
     return json;
 }
 

@@ -54,7 +54,7 @@ private:
     Finding& add(char const* code, Severity severity, std::string evidence, std::string remedy, std::string cause)
     {
         return m_out.emplace_back(
-            Finding{code, severity, m_node.label(), std::move(evidence), std::move(remedy), std::move(cause)});
+            Finding{code, severity, m_node.object(), std::move(evidence), std::move(remedy), std::move(cause)});
     }
 
     std::string own_cause() const { return "node " + m_node.label(); }
@@ -167,7 +167,7 @@ private:
                                    fmt::format("rabbitmqctl -n {} restart_vhost -p {}; the node's log has the reason",
                                                m_node.label(), shell_word(vhost)),
                                    fmt::format("vhost {}", vhost));
-            finding.object = fmt::format("vhost \"{}\" on {}", vhost, m_node.label());
+            finding.object = Object::of_vhost(vhost, m_node.label());
         }
     }
 

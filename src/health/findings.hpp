@@ -24,7 +24,7 @@ std::string_view to_string(Severity severity); ///< "OK", "SKIPPED", "UNKNOWN", 
 struct Finding {
     std::string code; ///< stable: NODE-DOWN, QUEUE-CRITICAL, ...
     Severity severity = Severity::ok;
-    std::string object;              ///< node, "queue \"q\" in vhost \"v\"", or "cluster"
+    Object object;
     std::string evidence;            ///< what was seen, with figure and threshold
     std::string remedy;              ///< a command where there is one
     std::string cause;               ///< findings of one cause cost their points once; see score.hpp
@@ -82,6 +82,8 @@ void add_leader_findings(Snapshot const& snapshot, Rules const& rules, std::vect
 
 /// Clients that wear the cluster down, or lose messages. Appends.
 void add_client_findings(Snapshot const& snapshot, Rules const& rules, std::vector<Finding>& out);
+
+Object queue_object(management::Queue const& queue);
 
 /// `queue "q" in vhost "v"`: how findings name a queue.
 std::string queue_label(management::Queue const& queue);

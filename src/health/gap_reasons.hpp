@@ -40,7 +40,9 @@ public:
     {
         for (auto const& [key, nodes] : m_nodes) {
             auto const& [code, reason, remedy] = key;
-            gaps.push_back({code, fmt::format("{}", fmt::join(nodes, ", ")), reason, remedy});
+            auto object = nodes.size() == 1 ? Object::of_node(nodes.front())
+                                            : Object::described_as(fmt::format("{}", fmt::join(nodes, ", ")));
+            gaps.push_back({code, std::move(object), reason, remedy});
             gaps.back().nodes = nodes;
         }
     }

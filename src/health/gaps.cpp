@@ -103,7 +103,7 @@ void add_alarm_gaps(Snapshot const& snapshot, Answers const& answers, std::vecto
         auto const& told = answers.nodes[i].alarms;
         if (auto const* problem = problem_of(told); problem != nullptr && problem->kind == Problem::Kind::unreadable) {
             gaps.push_back({"ALARM-MEMORY",
-                            snapshot.nodes[i].label(),
+                            snapshot.nodes[i].object(),
                             "its list of alarms cannot be read: " + problem->reason,
                             {}});
         }
@@ -113,7 +113,7 @@ void add_alarm_gaps(Snapshot const& snapshot, Answers const& answers, std::vecto
             if (!known || (alarm.resource != "memory" && alarm.resource != "disk space")) {
                 gaps.push_back(
                     {"ALARM-MEMORY",
-                     snapshot.nodes[i].label(),
+                     snapshot.nodes[i].object(),
                      fmt::format("it reports an unknown alarm: \"{}\" on \"{}\"", alarm.resource, alarm.node),
                      {}});
             }

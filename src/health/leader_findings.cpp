@@ -24,7 +24,7 @@ void add_leader_findings(Snapshot const& snapshot, Rules const& rules, std::vect
         double const more = static_cast<double>(count) - share;
         if (more >= rules.leaders_skew_queues && more * 100 > share * rules.leaders_skew_max) {
             out.push_back(
-                {"LEADERS-SKEWED", Severity::warning, node,
+                {"LEADERS-SKEWED", Severity::warning, Object::of_node(node),
                  fmt::format("leads {} of {} replicated queues; an equal share is {:.1f} (allowed: up to {} % more)",
                              count, total, share, rules.leaders_skew_max),
                  "rmqha queue rebalance", "LEADERS-SKEWED", static_cast<double>(count),

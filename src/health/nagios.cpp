@@ -4,7 +4,6 @@
 #include "base/utf8.hpp"
 #include "health/out_of_sight.hpp"
 #include "health/perfdata.hpp"
-#include "health/place.hpp"
 
 #include <fmt/format.h>
 
@@ -73,13 +72,12 @@ Finding const& foremost(std::vector<Finding const*> const& worst)
 }
 
 /// As short as it is still known by: the line is for pagers.
-std::string short_name(std::string const& object)
+std::string short_name(Object const& object)
 {
-    auto const place = place_of(object);
-    if (place.queue.empty()) {
-        return object;
+    if (object.kind() != Object::Kind::queue) {
+        return object.text();
     }
-    return place.vhost == "/" ? place.queue : place.vhost + "/" + place.queue;
+    return object.vhost() == "/" ? object.queue() : object.vhost() + "/" + object.queue();
 }
 
 /// The worst finding by code and object, how many more there are, and why: the reason comes last, as it may be cut. A
@@ -149,8 +147,8 @@ std::string long_output(Report const& report)
             continue;
         }
         ++told;
-        text += plugin_text(fmt::format("{} {} {}: {}", to_string(finding.severity), finding.code, finding.object,
-                                        finding.evidence)) +
+        text += plugin_text(fmt::format("{} {} {}: {}", to_string(finding.severity), finding.code,
+                                        finding.object.text(), finding.evidence)) +
                 "\n";
         if (!finding.remedy.empty()) {
             text += "  next: " + plugin_text(finding.remedy) + "\n";
@@ -164,16 +162,17 @@ std::string long_output(Report const& report)
         if (++more <= k_most_findings) {
             text += plugin_text(fmt::format("pending, seen in {} of {} runs: {} {} {}: {}", pending.runs,
                                             report.runs_wanted, to_string(pending.finding.severity),
-                                            pending.finding.code, pending.finding.object, pending.finding.evidence)) +
+                                            pending.finding.code, pending.finding.object.text(),
+                                            pending.finding.evidence)) +
                     "\n";
         }
     }
     more = 0;
     for (GoneProblem const& gone : report.gone) {
         if (++more <= k_most_findings) {
-            text +=
-                plugin_text(fmt::format("resolved: {} {}, first seen {}", gone.code, gone.object, since(gone.since))) +
-                "\n";
+            text += plugin_text(fmt::format("resolved: {} {}, first seen {}", gone.code, gone.object.text(),
+                                            since(gone.since))) +
+                    "\n";
         }
     }
     for (std::string const& note : report.notes) {

@@ -41,9 +41,11 @@ OutOfSight::OutOfSight(Snapshot const& snapshot)
     }
 }
 
-bool OutOfSight::contains(std::string const& code, std::string const& object) const
+bool OutOfSight::contains(std::string const& code, Object const& object) const
 {
-    auto const in = [&](std::set<std::string> const& objects) { return objects.contains(base::valid_utf8(object)); };
+    auto const in = [&](std::set<std::string> const& objects) {
+        return objects.contains(base::valid_utf8(object.text()));
+    };
     if (code == k_backlog || code == "QUEUE-NO-CONSUMER" || code == k_dead_letters) {
         return in(m_uncounted);
     }

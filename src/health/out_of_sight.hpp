@@ -16,7 +16,7 @@ public:
     explicit OutOfSight(Snapshot const& snapshot);
 
     /// Whether `object` may still have the problem `code`. Pure.
-    bool contains(std::string const& code, std::string const& object) const;
+    bool contains(std::string const& code, Object const& object) const;
 
 private:
     std::set<std::string> m_nodes;     ///< that are down

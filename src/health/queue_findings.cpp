@@ -122,7 +122,7 @@ private:
     Finding& add(char const* code, Severity severity, std::string evidence, std::string remedy)
     {
         return m_out.emplace_back(
-            Finding{code, severity, queue_label(m_queue), std::move(evidence), std::move(remedy), cause(code)});
+            Finding{code, severity, queue_object(m_queue), std::move(evidence), std::move(remedy), cause(code)});
     }
 
     static void measure(Finding& finding, std::size_t value, std::size_t limit, char const* unit)
@@ -245,7 +245,7 @@ private:
         Finding& finding =
             add(k_mirror_unsynced, Severity::warning, fmt::format("not synchronised: {}", fmt::join(behind, ", ")),
                 command("rmqha queue", "sync"));
-        auto const since = m_snapshot.unsynced_since.find(base::valid_utf8(finding.object));
+        auto const since = m_snapshot.unsynced_since.find(base::valid_utf8(finding.object.text()));
         auto const most = m_rules.thresholds.mirror_sync_delay_max;
         if (since != m_snapshot.unsynced_since.end() && m_snapshot.taken - since->second >= most) {
             finding.severity = Severity::critical;
@@ -282,9 +282,14 @@ private:
 
 } // namespace
 
+Object queue_object(management::Queue const& queue)
+{
+    return Object::of_queue(queue.vhost, queue.name);
+}
+
 std::string queue_label(management::Queue const& queue)
 {
-    return fmt::format("queue \"{}\" in vhost \"{}\"", queue.name, queue.vhost);
+    return queue_object(queue).text();
 }
 
 std::vector<std::string> unsynchronised_mirrors(management::Queue const& queue)

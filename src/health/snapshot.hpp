@@ -4,6 +4,7 @@
 #include "base/error.hpp"
 #include "base/remedy.hpp"
 #include "base/told.hpp"
+#include "health/object.hpp"
 #include "management/answer.hpp"
 
 #include <cstdint>
@@ -114,6 +115,7 @@ struct Node {
     }
     /// How to call it: its Erlang name, else its address.
     std::string const& label() const noexcept { return name.empty() ? address : name; }
+    Object object() const { return Object::of_node(label()); }
 };
 
 struct Queue : management::Queue {
@@ -147,7 +149,7 @@ using UnsyncedSince = std::map<std::string, std::chrono::system_clock::time_poin
 /// Something that could not be learnt, or that this broker does not tell.
 struct Gap {
     std::string code; ///< of the finding that could not be looked for
-    std::string object;
+    Object object;
     std::string reason;
     std::string remedy;
     bool skipped = false;            ///< the broker does not have it, as opposed to: could not be asked

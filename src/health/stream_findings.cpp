@@ -41,7 +41,7 @@ std::optional<Finding> unreadable(Queue const& stream, Snapshot const& snapshot)
     return Finding{
         .code = "QUEUE-DOWN",
         .severity = Severity::critical,
-        .object = queue_label(stream),
+        .object = queue_object(stream),
         .evidence = fmt::format("cannot be consumed from: all its replicas are on nodes {} ({})",
                                 all_drained ? "in maintenance mode" : "that accept no client connections",
                                 fmt::join(replicas, ", ")),
@@ -75,7 +75,7 @@ std::optional<Finding> uncoordinated(Queue const& stream, Snapshot const& snapsh
     }
     return Finding{.code = "QUEUE-DOWN",
                    .severity = Severity::critical,
-                   .object = queue_label(stream),
+                   .object = queue_object(stream),
                    .evidence = fmt::format("the stream coordinator has no majority: it does not run on {}",
                                            fmt::join(lacking, ", ")),
                    .remedy = bring_back_coordinator(lacking, snapshot),
@@ -104,7 +104,7 @@ void add_stream_findings(Queue const& stream, Snapshot const& snapshot, std::vec
     }
     out.push_back({.code = k_stream_one_replica,
                    .severity = Severity::warning,
-                   .object = queue_label(stream),
+                   .object = queue_object(stream),
                    .evidence = fmt::format("its only replica is on {}, in a cluster of {} nodes", node, nodes),
                    .remedy = fmt::format("rabbitmq-streams add_replica --vhost {} {} {}", shell_word(stream.vhost),
                                          shell_word(stream.name), other == snapshot.running.end() ? "NODE" : *other),

@@ -39,7 +39,7 @@ health::Finding unknown_members(health::Queue const& queue)
 {
     return {.code = "QUEUE-CRITICAL",
             .severity = health::Severity::unknown,
-            .object = health::queue_label(queue),
+            .object = health::queue_object(queue),
             .evidence = "whether enough of its members are online was not reported",
             .remedy = fmt::format("rabbitmq-streams stream_status --vhost {} {}", health::shell_word(queue.vhost),
                                   health::shell_word(queue.name)),
@@ -56,7 +56,7 @@ health::Finding unheard_members(health::Queue const& queue)
 {
     return {.code = "QUEUE-DOWN",
             .severity = health::Severity::unknown,
-            .object = health::queue_label(queue),
+            .object = health::queue_object(queue),
             .evidence = "the broker reported which nodes are running, but not which members are online",
             .remedy = fmt::format("rabbitmq-queues quorum_status --vhost {} {}", health::shell_word(queue.vhost),
                                   health::shell_word(queue.name)),
@@ -67,7 +67,7 @@ health::Finding unknown_coordinator(health::Queue const& stream)
 {
     return {.code = "QUEUE-DOWN",
             .severity = health::Severity::unknown,
-            .object = health::queue_label(stream),
+            .object = health::queue_object(stream),
             .evidence = "whether the stream coordinator has a majority was not reported",
             .remedy = "bring back the nodes that are down",
             .cause = "QUEUE-DOWN"};
@@ -79,7 +79,7 @@ void add_unknown_dead_letters(Listed& one)
     if (auto const* const problem = queue.dead_letters ? problem_of(*queue.dead_letters) : nullptr) {
         one.findings.push_back({.code = health::k_dead_letters,
                                 .severity = health::Severity::unknown,
-                                .object = health::queue_label(queue),
+                                .object = health::queue_object(queue),
                                 .evidence = "cannot check whether dead letters are filling it: " + problem->reason,
                                 .remedy = "rmqha monitor check backlog",
                                 .cause = health::k_dead_letters});
@@ -149,7 +149,7 @@ std::vector<Listed> listed(std::vector<health::Queue> queues, std::vector<health
 {
     std::map<std::string, std::vector<health::Finding>> by_queue;
     for (auto& finding : findings) {
-        by_queue[finding.object].push_back(std::move(finding));
+        by_queue[finding.object.text()].push_back(std::move(finding));
     }
     std::vector<Listed> list;
     list.reserve(queues.size());
@@ -220,7 +220,7 @@ void correct_by_raft(Listed& one, std::vector<management::RaftMember> const& raf
     one.findings.insert(one.findings.begin(),
                         {.code = "QUEUE-DOWN",
                          .severity = health::Severity::critical,
-                         .object = health::queue_label(queue),
+                         .object = health::queue_object(queue),
                          .evidence = online.size() < majority
                                          ? fmt::format("{} of {} members online, majority is {}", online.size(),
                                                        queue.members.size(), majority)

@@ -152,10 +152,11 @@ private:
     /// Whether nobody could tell at that moment if there was such a finding.
     bool left_open(Moment const& moment, Finding const& finding) const
     {
-        auto const object = name_of(finding.object);
+        auto const text = name_of(finding.object);
+        bool const is_node = std::ranges::any_of(moment.nodes, [&](Node const& n) { return name_of(n.name) == text; });
+        auto const object = is_node ? health::Object::of_node(text) : health::Object::from_stored_text(text);
         bool const silent = std::ranges::any_of(moment.nodes, [&](Node const& node) {
-            auto const name = name_of(node.name);
-            return node.state == "silent" && (object == name || object.ends_with(" on " + name));
+            return node.state == "silent" && object.node() == name_of(node.name);
         });
         return (silent && !finding.code.starts_with("NODE-")) ||
                std::ranges::any_of(moment.findings, [&](Finding const& other) {

@@ -49,7 +49,7 @@ Moment moment_of(health::Snapshot const& snapshot, std::vector<health::Finding> 
     moment.policies = snapshot.policies;
     for (auto const& finding : findings) {
         if (finding.severity >= health::Severity::unknown) {
-            moment.findings.push_back({finding.code, std::string(to_string(finding.severity)), finding.object,
+            moment.findings.push_back({finding.code, std::string(to_string(finding.severity)), finding.object.text(),
                                        finding.evidence, finding.also, finding.partial, finding.nodes});
         }
     }

@@ -212,7 +212,7 @@ void add_present_objections(StopFacts const& facts, StopQuestion const& question
         if (gap.code == "ALARM-MEMORY" && !gap.skipped) {
             out.push_back({.code = "STOP-NOT-KNOWN",
                            .severity = Severity::unknown,
-                           .object = gap.object,
+                           .object = gap.object.text(),
                            .reason = gap.reason,
                            .remedy = gap.remedy});
         }
@@ -232,12 +232,12 @@ void add_unknown_objections(StopFacts const& facts, std::vector<Objection>& out)
         if (gap.code == "REPLICA-LAGGING") { // brokers' own checks go without: a yes is not worth less
             out.push_back({.code = "STOP-QUEUE-CATCHING-UP",
                            .severity = Severity::skipped,
-                           .object = gap.object,
+                           .object = gap.object.text(),
                            .reason = gap.reason,
                            .remedy = gap.remedy});
         } else if (!gap.skipped && !gap.partial && // hidden vhosts: see below
                    (gap.code == "QUEUE-DOWN" || gap.code == "PARTITION" || gap.code == "VIEWS-DISAGREE")) {
-            add(gap.object, gap.reason, gap.remedy);
+            add(gap.object.text(), gap.reason, gap.remedy);
         }
     }
     if (auto const* const problem = problem_of(facts.members)) {

@@ -25,7 +25,8 @@ Report report_at(std::chrono::system_clock::time_point time)
 
 Finding down(Severity severity = Severity::critical)
 {
-    return {"NODE-DOWN", severity, "r2@h2", "peers report it is not running", "start it", "node r2@h2"};
+    return {"NODE-DOWN", severity, Object::of_node("r2@h2"),
+            "peers report it is not running", "start it", "node r2@h2"};
 }
 
 } // namespace
@@ -66,7 +67,7 @@ TEST_CASE("queues that one node took down are one alert, which ends with the las
         report.findings = {down()};
         for (int i = 0; i < queues; ++i) {
             report.findings.push_back({"QUEUE-DOWN", Severity::critical,
-                                       queue_label(test::healthy_queue("q" + std::to_string(i))), "no leader",
+                                       queue_object(test::healthy_queue("q" + std::to_string(i))), "no leader",
                                        "start it", "node r2@h2"});
         }
         compare(counted, report, true);
@@ -150,7 +151,7 @@ Changes after(CountedFindings& counted, std::vector<Finding> const& findings, bo
     compare(counted, report, reached);
     Changes changes;
     auto const text = [](auto const& one) {
-        return one.code + " " + std::string(to_string(one.severity)) + " " + one.object;
+        return one.code + " " + std::string(to_string(one.severity)) + " " + one.object.text();
     };
     std::transform(report.begun.begin(), report.begun.end(), std::back_inserter(changes.begun), text);
     std::transform(report.gone.begin(), report.gone.end(), std::back_inserter(changes.gone), text);
@@ -294,7 +295,8 @@ TEST_CASE("that one node could not be asked leaves the others' problems alone", 
     after(counted, {down()});
     CHECK(after(counted, {silent}).gone == Words{"NODE-DOWN CRITICAL r2@h2"});
     after(counted, {down()});
-    silent.nodes = {silent.object = "r2@h2"};
+    silent.object = Object::of_node("r2@h2");
+    silent.nodes = {"r2@h2"};
     silent.also = {"NODE-DOWN"};
     silent.code = "MEMORY-HIGH";
     CHECK(after(counted, {silent}).gone.empty());
@@ -304,7 +306,7 @@ TEST_CASE("very many findings are compared each with its like", "[alerts]")
 {
     std::vector<Finding> findings(200'000, down()); // each with each would take longer than a test may
     for (std::size_t i = 0; i < findings.size(); ++i) {
-        findings[i].object = std::to_string(i);
+        findings[i].object = Object::described_as(std::to_string(i));
     }
     CountedFindings counted;
     CHECK(after(counted, findings).begun.size() == findings.size());

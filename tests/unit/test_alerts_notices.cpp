@@ -12,7 +12,8 @@ TEST_CASE("a command reads what has begun and what has gone, each as a document 
     health::Report report;
     report.context = "prod";
     report.time = std::chrono::system_clock::from_time_t(1'700'000'000);
-    report.begun = {{"NODE-DOWN", health::Severity::critical, "r2@h2", "peers say so \xff", "start it", "node r2@h2"},
+    report.begun = {{"NODE-DOWN", health::Severity::critical, health::Object::of_node("r2@h2"),
+                     "peers say so \xff", "start it", "node r2@h2"},
                     {"PARTITION", health::Severity::skipped, "cluster", "not told", {}, {}}};
     report.gone = {{"QUEUE-BACKLOG", "queue \"a\nb\"", report.time, health::Severity::warning}};
     auto const notices = alerts::notices_of(report);

@@ -309,7 +309,7 @@ TEST_CASE("free disk space that the broker does not know leaves open whether it 
     auto const snapshot = assemble(answers);
     CHECK_FALSE(snapshot.nodes[1].disk_free);
     REQUIRE(gap(snapshot, "DISK-LOW") != nullptr);
-    CHECK(gap(snapshot, "DISK-LOW")->object == name(2));
+    CHECK(gap(snapshot, "DISK-LOW")->object.node() == name(2));
     for (auto const* check : {"disk", "DISK-LOW"}) {
         CHECK(make_report(snapshot, chosen_checks({check}), {}).state() == Severity::unknown);
     }
@@ -455,17 +455,17 @@ TEST_CASE("what some nodes do not tell leaves the others' problems alone")
         std::get<std::vector<management::Node>>(node.nodes)[1].memory_used.reset();
     }
     auto const findings = findings_of(assemble(answers), {});
-    auto const open = [&](std::string const& code, std::string const& object) {
+    auto const open = [&](std::string const& code, Object const& object) {
         return std::any_of(findings.begin(), findings.end(),
                            [&](Finding const& finding) { return leaves_open(finding, code, object); });
     };
     for (auto const* code : {"MEMORY-HIGH", "SOCKETS-HIGH"}) {
-        CHECK(open(code, name(2)));
-        CHECK_FALSE(open(code, name(1)));
+        CHECK(open(code, Object::of_node(name(2))));
+        CHECK_FALSE(open(code, Object::of_node(name(1))));
     }
-    CHECK(open("VHOST-DOWN", "vhost \"v\" on " + name(2)));
-    CHECK_FALSE(open("VHOST-DOWN", "vhost \"v\" on " + name(1)));
-    CHECK(open("REPLICA-LAGGING", "queue \"q\" in vhost \"/\"")); // a member of it may be there
+    CHECK(open("VHOST-DOWN", Object::of_vhost("v", name(2))));
+    CHECK_FALSE(open("VHOST-DOWN", Object::of_vhost("v", name(1))));
+    CHECK(open("REPLICA-LAGGING", Object::of_queue("/", "q"))); // a member of it may be there
 }
 
 TEST_CASE("an empty list of queues is not believed when nodes count some and the user may not see all")
@@ -530,7 +530,7 @@ TEST_CASE("how far members are behind comes from their own nodes, held against t
     auto const without = assemble(answers);
     CHECK(without.queues->front().lags.empty());
     REQUIRE(gap(without, "REPLICA-LAGGING") != nullptr);
-    CHECK(gap(without, "REPLICA-LAGGING")->object == name(2));
+    CHECK(gap(without, "REPLICA-LAGGING")->object.node() == name(2));
     CHECK_FALSE(gap(without, "REPLICA-LAGGING")->skipped);
 
     for (NodeAnswers& node : answers.nodes) {

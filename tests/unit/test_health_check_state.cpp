@@ -16,7 +16,7 @@ using namespace std::chrono_literals;
 
 namespace {
 
-Finding finding(std::string const& code, Severity severity, std::string const& object = "r1")
+Finding finding(std::string const& code, Severity severity, Object const& object = Object::of_node("r1"))
 {
     return {code, severity, object, "seen", "do something", code};
 }
@@ -125,9 +125,10 @@ TEST_CASE("a problem is critical once all wanted runs saw it critical, till then
 TEST_CASE("objects are counted apart")
 {
     Runs runs(2);
-    runs.next({finding("NODE-DOWN", Severity::critical, "r1")});
+    runs.next({finding("NODE-DOWN", Severity::critical, Object::of_node("r1"))});
     auto const judgement =
-        runs.next({finding("NODE-DOWN", Severity::critical, "r1"), finding("NODE-DOWN", Severity::critical, "r2")});
+        runs.next({finding("NODE-DOWN", Severity::critical, Object::of_node("r1")),
+                   finding("NODE-DOWN", Severity::critical, Object::of_node("r2"))});
     REQUIRE(judgement.counting.size() == 1);
     CHECK(judgement.counting.front().object == "r1");
     CHECK(judgement.pending.size() == 1);
@@ -150,7 +151,7 @@ TEST_CASE("a backlog stays as it was while its node is down, and says when that 
 {
     auto snapshot = test::healthy_snapshot();
     snapshot.queues->front().messages.reset();
-    auto const backlog = finding("QUEUE-BACKLOG", Severity::warning, queue_label(snapshot.queues->front()));
+    auto const backlog = finding("QUEUE-BACKLOG", Severity::warning, queue_object(snapshot.queues->front()));
     Runs runs(1);
     runs.next({backlog});
     runs.options().out_of_sight = OutOfSight(snapshot);
@@ -167,8 +168,8 @@ TEST_CASE("a backlog stays as it was while its node is down, and says when that 
 TEST_CASE("a problem is over although another node could not be asked")
 {
     Runs runs(1);
-    runs.next({finding("NODE-DOWN", Severity::critical, "r2")});
-    auto silent = finding("NODE-DOWN", Severity::unknown, "r3");
+    runs.next({finding("NODE-DOWN", Severity::critical, Object::of_node("r2"))});
+    auto silent = finding("NODE-DOWN", Severity::unknown, Object::of_node("r3"));
     silent.nodes = {"r3"};
     auto const judgement = runs.next({silent});
     REQUIRE(judgement.counting.size() == 1);

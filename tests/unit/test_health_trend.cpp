@@ -35,7 +35,8 @@ health::Snapshot with_depth(std::uint64_t messages)
 
 Finding trend_finding(std::string code, Severity severity, std::string object, std::string cause = "c")
 {
-    return {std::move(code), severity, std::move(object), "because", "", std::move(cause)};
+    return {std::move(code), severity, health::Object::described_as(std::move(object)),
+            "because", "", std::move(cause)};
 }
 
 std::string text_of(Event const& event)

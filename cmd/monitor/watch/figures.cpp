@@ -25,7 +25,7 @@ std::string because(Status const& status)
     std::set<std::string> seen;
     for (Finding const& finding : status.findings) {
         if (finding.severity == status.score.state && seen.insert(finding.code + finding.cause).second) {
-            parts.push_back(fmt::format("{} {}", finding.code, finding.object));
+            parts.push_back(fmt::format("{} {}", finding.code, finding.object.text()));
         }
     }
     return fmt::format("{}", fmt::join(parts, "; "));

@@ -37,7 +37,7 @@ std::string event_line(Event const& event, bool color)
 
 bool is_meant(Finding const& finding, std::string const& filter)
 {
-    return contains_part(finding.code, filter) || contains_part(finding.object, filter);
+    return contains_part(finding.code, filter) || contains_part(finding.object.text(), filter);
 }
 
 /// A list of lines that are there already.
