@@ -58,7 +58,7 @@ release::Series series_wanted(std::string const& text)
         throw Error(ExitCode::usage,
                     fmt::format("--release \"{}\": not a release series from {} to {}", text,
                                 to_string(oldest_series()), to_string(all.back().series)),
-                    "Give it without a patch number, such as 4.2: the newest patch is installed.");
+                    version && version->patch ? "Leave out the patch number: the newest patch is installed." : "");
     }
     return version->series;
 }
