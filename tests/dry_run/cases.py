@@ -98,8 +98,8 @@ CASES = [
     plans("queue purge jobs"),
     plans("queue move jobs spare"),
     plans("queue copy jobs spare"),
-    plans("queue migrate spare --in-place --accept declare --accept default-exchange"),
-    plans("queue migrate jobs --to-vhost {vhost}-new"),
+    plans("queue migrate spare --in-place --accept declare --accept default-exchange --accept x-delivery-limit"),
+    plans("queue migrate jobs --to-vhost {vhost}-new --accept x-delivery-limit"),
 
     reads("policy list"),
     reads("policy show limit"),
