@@ -222,7 +222,9 @@ you interrupt the command, the broker still finishes synchronising the current q
 
 Spreads the leaders of replicated queues in all vhosts evenly over the nodes; asks first. It shows how many
 queues each node leads and about how many would move, starts the broker's rebalance, and waits until the
-leaders are balanced or none has moved for 10 seconds. If they are still not balanced, the exit code is 3.
+leaders are balanced or none has moved for 10 seconds. The broker may stop when no node leads more than one queue
+above its share; the result is then "nearly balanced". If it stops earlier, the exit code is 3. Nodes that are down or in
+maintenance mode are left out.
 
 The user needs the tag administrator. For *--dry-run*, permission to see all queues is enough.
 

@@ -59,6 +59,10 @@ base::ExitCode rebalance(Context& context)
         console.warn(fmt::format("not running: {}; rebalance again when all nodes are back",
                                  fmt::join(rebalancer.down(), ", ")));
     }
+    if (!rebalancer.drained().empty()) {
+        console.warn(fmt::format("in maintenance mode, and left out: {}; rebalance again after rmqha cluster revive",
+                                 fmt::join(rebalancer.drained(), ", ")));
+    }
     if (before.moves() == 0) {
         answer(context, before, before.of_node, "already balanced", "AFTER");
         return base::ExitCode::ok;
@@ -70,7 +74,7 @@ base::ExitCode rebalance(Context& context)
         return base::ExitCode::ok;
     }
     rebalancer.check();
-    console.note(table_of(context, before, before.balanced(), "AFTER (ABOUT)"));
+    console.note(plan + ":\n" + table_of(context, before, before.balanced(), "AFTER (ABOUT)"));
     if (!context.confirmed(fmt::format("move about {} of {} leaders", base::format_count(before.moves()),
                                        base::format_count(before.total)))) {
         console.note("nothing moved");
@@ -78,8 +82,9 @@ base::ExitCode rebalance(Context& context)
     }
     auto const after = rebalancer.run(k_rebalance_time);
     if (after.even()) {
-        answer(context, before, after.of_node, after.moves() == 0 ? "balanced" : "balanced, within one queue per node",
-               "NOW");
+        auto const nearly = fmt::format("nearly balanced: the broker does not move the last {}",
+                                        after.moves() == 1 ? "leader" : base::counted(after.moves(), "leader"));
+        answer(context, before, after.of_node, after.moves() == 0 ? "balanced" : nearly, "NOW");
         return base::ExitCode::ok;
     }
     answer(

@@ -101,6 +101,8 @@ void Rebalancer::refresh(base::TimePoint deadline)
     std::ranges::set_difference(members, view.running, std::back_inserter(m_down));
     std::set<std::string> running; // without a node that was reset, and is a cluster of its own
     std::ranges::set_intersection(members, view.running, std::inserter(running, running.end()));
+    m_drained = view.drained;
+    std::erase_if(running, [&](auto const& node) { return m_drained.contains(node); });
     m_leaders = leaders_of(queues, running);
 }
 

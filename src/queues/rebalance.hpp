@@ -43,6 +43,8 @@ public:
     Leaders const& leaders() const noexcept { return m_leaders; }
     /// Cluster members that are not running.
     std::vector<std::string> const& down() const noexcept { return m_down; }
+    /// Nodes in maintenance mode, which get no leaders.
+    std::set<std::string> const& drained() const noexcept { return m_drained; }
 
     /// Throws Error(unavailable) unless may_rebalance(), and if leaders are moving already.
     void check();
@@ -61,6 +63,7 @@ private:
     health::Snapshots m_snapshots;
     Leaders m_leaders;
     std::vector<std::string> m_down;
+    std::set<std::string> m_drained;
     RebalanceVerdict m_verdict;
 };
 
