@@ -3,6 +3,7 @@
 #include "cmd/page/parts_json.hpp"
 #include "cmd/queue/commands.hpp"
 
+#include "base/node_name.hpp"
 #include "base/spelling.hpp"
 #include "base/units.hpp"
 #include "health/finding_json.hpp"
@@ -172,6 +173,20 @@ void warn_of_unknown(Context& context, queues::View const& view, queues::Filter 
     }
 }
 
+std::string member_called(std::set<std::string> const& members, std::string const& word)
+{
+    std::vector<base::NodeIdentity> nodes;
+    for (auto const& member : members) {
+        nodes.push_back({.name = member});
+    }
+    auto const found = base::resolve_node(nodes, word, {.allow_unknown = true, .code = base::ExitCode::no});
+    if (!found) {
+        throw base::Error(base::ExitCode::no, fmt::format("--on-node: no such node \"{}\" in this cluster", word),
+                          fmt::format("Nodes: {}.", fmt::join(members, ", ")));
+    }
+    return nodes[*found].name;
+}
+
 base::ExitCode list(Context& context, ListOptions const& options)
 {
     auto const columns = chosen_columns(context, options);
@@ -191,10 +206,8 @@ base::ExitCode list(Context& context, ListOptions const& options)
         context.console.warn(fmt::format("omitted, because this user has no permission there: the queues of {}",
                                          fmt::join(view.hidden_vhosts, ", ")));
     }
-    if (!filter.node.empty() && view.members && !view.members->contains(filter.node)) {
-        throw base::Error(base::ExitCode::no,
-                          fmt::format("--on-node: no such node \"{}\" in this cluster", filter.node),
-                          fmt::format("Nodes: {}.", fmt::join(*view.members, ", ")));
+    if (!filter.node.empty() && view.members) {
+        filter.node = member_called(*view.members, filter.node);
     }
     warn_of_unknown(context, view, filter);
     auto const all = view.queues.size();
