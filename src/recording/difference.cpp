@@ -158,9 +158,11 @@ private:
         bool const silent = std::ranges::any_of(moment.nodes, [&](Node const& node) {
             return node.state == "silent" && object.node() == name_of(node.name);
         });
+        bool const needs_counts = finding.code == "QUEUE-BACKLOG" || finding.code == "QUEUE-NO-CONSUMER";
         return (silent && !finding.code.starts_with("NODE-")) ||
                std::ranges::any_of(moment.findings, [&](Finding const& other) {
-                   return other.severity == "UNKNOWN" && health::leaves_open(gap_of(other), finding.code, object);
+                   return (needs_counts && other.code == "QUEUE-DOWN" && other.object == finding.object) ||
+                          (other.severity == "UNKNOWN" && health::leaves_open(gap_of(other), finding.code, object));
                });
     }
 

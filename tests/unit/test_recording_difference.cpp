@@ -186,6 +186,14 @@ TEST_CASE("a finding that nobody could look for has neither gone nor come")
         after.findings.front().partial = true;
         CHECK(open().empty());
     }
+    SECTION("as the queue is down")
+    {
+        std::string const queue = R"(queue "q" in vhost "/")";
+        before.findings = {{"QUEUE-NO-CONSUMER", "WARNING", queue, "5 messages"}};
+        after.findings = {{"QUEUE-DOWN", "CRITICAL", queue, "its node is down"}};
+        CHECK_THAT(only_change(before, after), Catch::StartsWith("finding QUEUE-DOWN"));
+        CHECK(open().size() == 2);
+    }
     SECTION("as the node is silent")
     {
         after.nodes[0].state = "silent";
