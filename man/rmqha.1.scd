@@ -31,7 +31,7 @@ rmqha consume jobs                              # print the messages of that que
 This manual is the reference. Step-by-step guides are in _/usr/share/doc/rmqha_:
 
 _getting-started.md_
-	Connect to a cluster, publish and consume.
+	Start a local cluster, publish, kill a node, and consume.
 
 _monitoring.md_
 	Watch a cluster, and get alerts.
