@@ -282,20 +282,23 @@ std::optional<Unfinished> unfinished(procedure::Journal const& journal, Wall now
 {
     constexpr auto k_still_meant = std::chrono::hours(24);
     std::optional<Unfinished> last;
+    bool has_step = false;
     journal.read([&](procedure::Journal::Line const& line, Wall time) {
         if (line.to == k_begun) {
             last = Unfinished{.since = time};
+            has_step = false;
         } else if (line.to == k_finished) {
             last.reset();
         } else if (last && line.to == k_serves) {
             last->stopped.erase(line.node);
         } else if (last && (line.state == "begun" || line.to == "stopped")) { // the latter in older files
             last->stopped.insert(line.node);
+            has_step = true;
         } else if (last && line.state == "done") { // "restart" or "start"
             last->started.insert(line.node);
         }
     });
-    return last && now - last->since < k_still_meant ? last : std::nullopt;
+    return last && has_step && now - last->since < k_still_meant ? last : std::nullopt;
 }
 
 } // namespace rmqha::maintenance

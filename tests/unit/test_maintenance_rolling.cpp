@@ -167,6 +167,7 @@ TEST_CASE("the journal knows an unfinished restart, and the nodes that it had st
     auto const start = Wall{} + 1000h;
     CHECK_FALSE(unfinished(journal, start));
     begin_restart(journal, start);
+    CHECK_FALSE(unfinished(journal, start)); // it has touched no node
     journal.write({.node = k_r1, .to = "restart", .state = "begun"}, start + 1min);
     journal.write({.node = k_r1, .to = "restart", .reason = "done", .state = "done"}, start + 1min);
     journal.write({.node = k_r1, .to = "serves"}, start + 2min);
