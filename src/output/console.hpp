@@ -74,6 +74,7 @@ public:
     /// or the terminal takes nothing now.
     void progress(std::string_view line);
     void clear_progress();
+    bool shows_progress() const noexcept { return m_progress_possible; }
 
     bool color() const noexcept { return m_color; } ///< whether the answer may carry colour
     Layout layout() const { return {.width = width(), .color = m_color}; }

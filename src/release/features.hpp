@@ -17,6 +17,7 @@ enum class Feature {
     leader_locator_setting,     ///< queue_leader_locator in rabbitmq.conf
     node_default_queue_type,    ///< default_queue_type in rabbitmq.conf; a vhost without one of its own follows it
     reset_on_join,              ///< join_cluster resets the node itself
+    adopts_flags_on_join,       ///< a node that joins gives up its own feature flags for those of the cluster
     denies_deprecated_features, ///< transient shared queues and global prefetch are refused by default
     // Queues
     mirroring,

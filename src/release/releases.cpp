@@ -92,6 +92,7 @@ std::vector<Release> table_of_releases()
                       {"amqp1_0.default_vhost", {}, "use default_vhost"}}},
         {.series = {4, 1},
          .support_ends = 2026y / January / 31,
+         .adds = {{Feature::adopts_flags_on_join}},
          .from = {{{3, 13}, {}}, {{4, 0}, {}}},
          .erlang = "26.2 to 27",
          .erlang_first = 26,

@@ -5,6 +5,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -38,6 +39,12 @@ struct Places {
     std::string settings = {}; ///< a file of settings that rmqha may write, read beside the node's own rabbitmq.conf
 };
 
+/// Whether a node starts when its host boots.
+struct Autostart {
+    bool enabled = false;
+    std::vector<std::string> enable; ///< the command that makes it so
+};
+
 /// A file on a node's host, as it comes: never more than a block of it is held.
 class Stream {
 public:
@@ -65,6 +72,18 @@ public:
     virtual base::Finished run(std::string const& node, Job const& job, base::Stop const& stop) = 0;
     virtual void act(std::string const& node, Act act, base::TimePoint deadline, base::Stop const& stop) = 0;
     virtual ProcessState state(std::string const& node, base::TimePoint deadline, base::Stop const& stop) = 0;
+    /// Nothing where no systemd unit starts the node.
+    virtual std::optional<Autostart> autostart(std::string const& /*node*/, base::TimePoint /*deadline*/,
+                                               base::Stop const& /*stop*/)
+    {
+        return std::nullopt;
+    }
+    /// The end of what a recent start printed outside the log, where Places::output names no file. Empty: not known.
+    virtual std::string startup_output(std::string const& /*node*/, base::TimePoint /*deadline*/,
+                                       base::Stop const& /*stop*/)
+    {
+        return {};
+    }
 
     virtual Places places(std::string const& node) const = 0;
     /// The last `most` bytes of a file; all of a shorter one.
