@@ -23,7 +23,9 @@ std::vector<std::string> command_lines(std::vector<procedure::Command> const& co
             auto const file = runner.places(command.cookie_of).cookie;
             input = runner.describe(command.cookie_of, std::vector<std::string>{"cat", file}) + " | ";
         }
-        lines.push_back(input + runner.describe(command.node, std::get<std::vector<std::string>>(command.what)));
+        auto const& argv = std::get<std::vector<std::string>>(command.what);
+        lines.push_back(input + (command.offline ? runner.describe_offline(command.node, argv)
+                                                 : runner.describe(command.node, argv)));
     }
     return lines;
 }

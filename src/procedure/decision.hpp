@@ -16,6 +16,7 @@ struct Command {
     std::string cookie_of = {}; ///< its standard input is the Erlang cookie of this node, or k_new_cookie
     std::string input = {};     ///< its standard input; a secret when it is a cookie
     base::Duration time = std::chrono::minutes(5); ///< on a busy machine join_cluster takes a while
+    bool offline = false;                          ///< on the files of a stopped node: see Runner::run_offline()
 };
 inline constexpr char const* k_new_cookie = "new"; ///< no node can be called so
 

@@ -177,12 +177,15 @@ void run_commands(std::vector<Command> const& commands, World const& world, base
         auto const deadline = world.clock.now() + command.time;
         if (auto const* const act = std::get_if<runner::Act>(&command.what)) {
             world.runner.act(command.node, *act, deadline, stop);
+            continue;
+        }
+        runner::Job const job{
+            .argv = std::get<std::vector<std::string>>(command.what), .input = command.input, .deadline = deadline};
+        if (command.offline) {
+            runner::require_success(world.runner.run_offline(command.node, job, stop), command.node, job.argv,
+                                    world.runner.describe_offline(command.node, job.argv));
         } else {
-            runner::run_well(world.runner, command.node,
-                             {.argv = std::get<std::vector<std::string>>(command.what),
-                              .input = command.input,
-                              .deadline = deadline},
-                             stop);
+            runner::run_well(world.runner, command.node, job, stop);
         }
     }
 }

@@ -30,6 +30,13 @@ enum class Act {
 
 enum class ProcessState { running, paused, stopped };
 
+/// What runs a node.
+enum class Platform {
+    host,       ///< systemd, the user's own commands, or `rmqha cluster up`
+    docker,     ///< may restart a container that exits by itself, but not one that was stopped
+    kubernetes, ///< replaces a stopped pod at once, from the same image: a node cannot be kept stopped, or paused
+};
+
 /// Where a node keeps what matters when it does not start.
 struct Places {
     std::string log;           ///< "/var/log/rabbitmq/rabbit@a.log"
@@ -37,6 +44,24 @@ struct Places {
     std::string data;          ///< the folder of its database: "/var/lib/rabbitmq/mnesia/rabbit@a"
     std::string cookie;        ///< the file of its Erlang cookie
     std::string settings = {}; ///< a file of settings that rmqha may write, read beside the node's own rabbitmq.conf
+    Platform platform = Platform::host;
+    /// `log` is a container's output, and the command line that prints it. It has no rotated files, and it is deleted
+    /// with the container or pod: even if it begins with a start of the node, the node may have run before.
+    bool log_is_output = false;
+    std::string status_command = {}; ///< shows how its container or pod is doing; empty on a host
+};
+
+/// What Docker or Kubernetes reports of a node's container.
+struct Container {
+    unsigned restarts = 0;      ///< automatic ones, after it had exited; rises in a crash loop
+    bool backing_off = false;   ///< it has exited, and waits for its next automatic restart
+    bool out_of_memory = false; ///< the kernel killed it for that reason, the last time it exited
+    /// A preStop hook drains the node. That hook never ends on a node that was drained before: do not drain it first.
+    bool drains_on_stop = false;
+    bool restarts_when_drained = false; ///< its liveness probe asks a port that maintenance mode closes
+    std::string lost_on_stop{};         ///< why it must not be stopped: "its data is in an emptyDir"; empty: it may
+    /// Command lines that delete its data for good and let it start empty; only on Kubernetes, and only if known.
+    std::vector<std::string> discard_data{};
 };
 
 /// Whether a node starts when its host boots.
@@ -70,10 +95,22 @@ public:
 
     /// Runs it to its end, or kills it at its deadline.
     virtual base::Finished run(std::string const& node, Job const& job, base::Stop const& stop) = 0;
+    /// The same for a command on the files in the home of a stopped node: mv, cp, `rabbitmqctl force_boot`. Docker runs
+    /// it in a temporary container with the node's volumes. Kubernetes cannot, and Error(usage) is thrown.
+    virtual base::Finished run_offline(std::string const& node, Job const& job, base::Stop const& stop)
+    {
+        return run(node, job, stop);
+    }
     virtual void act(std::string const& node, Act act, base::TimePoint deadline, base::Stop const& stop) = 0;
     virtual ProcessState state(std::string const& node, base::TimePoint deadline, base::Stop const& stop) = 0;
     /// Nothing where no systemd unit starts the node.
     virtual std::optional<Autostart> autostart(std::string const& /*node*/, base::TimePoint /*deadline*/,
+                                               base::Stop const& /*stop*/)
+    {
+        return std::nullopt;
+    }
+    /// Nothing for a node on a host, or while its pod does not exist.
+    virtual std::optional<Container> container(std::string const& /*node*/, base::TimePoint /*deadline*/,
                                                base::Stop const& /*stop*/)
     {
         return std::nullopt;
@@ -86,13 +123,18 @@ public:
     }
 
     virtual Places places(std::string const& node) const = 0;
-    /// The last `most` bytes of a file; all of a shorter one.
+    /// The last `most` bytes of a file; all of a shorter one. Docker reads the home of a stopped container, too. The
+    /// log of a pod begins with that of its previous container, if Kubernetes has restarted it.
     virtual std::unique_ptr<Stream> read(std::string const& node, std::string const& path,
                                          std::uint64_t most = UINT64_MAX) = 0;
 
     /// The command line that a person would type here for the same, quoted for a shell.
     virtual std::string describe(std::string const& node, std::vector<std::string> const& argv) const = 0;
     virtual std::string describe(std::string const& node, Act act) const = 0;
+    virtual std::string describe_offline(std::string const& node, std::vector<std::string> const& argv) const
+    {
+        return describe(node, argv);
+    }
 };
 
 } // namespace rmqha::runner

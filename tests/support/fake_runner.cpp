@@ -69,6 +69,11 @@ void FakeRunner::process(std::string const& node, runner::ProcessState state)
     m_processes[node] = state;
 }
 
+void FakeRunner::in_container(std::string const& node, runner::Platform platform, runner::Container container)
+{
+    m_containers[node] = {platform, std::move(container)};
+}
+
 void FakeRunner::require_reachable(std::string const& node) const
 {
     if (std::ranges::find(m_unreachable, node) != m_unreachable.end()) {
@@ -126,13 +131,26 @@ runner::ProcessState FakeRunner::state(std::string const& node, base::TimePoint 
     return found == m_processes.end() ? runner::ProcessState::running : found->second;
 }
 
+std::optional<runner::Container> FakeRunner::container(std::string const& node, base::TimePoint /*deadline*/,
+                                                       base::Stop const& /*stop*/)
+{
+    require_reachable(node);
+    auto const found = m_containers.find(node);
+    return found == m_containers.end() ? std::nullopt : std::optional(found->second.second);
+}
+
 runner::Places FakeRunner::places(std::string const& node) const
 {
+    auto const found = m_containers.find(node);
+    bool const contained = found != m_containers.end();
     return {.log = "/var/log/rabbitmq/" + node + ".log",
             .output = "",
             .data = "/var/lib/rabbitmq/mnesia/" + node,
             .cookie = "/var/lib/rabbitmq/.erlang.cookie",
-            .settings = "/etc/rabbitmq/conf.d/90-rmqha.conf"};
+            .settings = "/etc/rabbitmq/conf.d/90-rmqha.conf",
+            .platform = contained ? found->second.first : runner::Platform::host,
+            .log_is_output = contained,
+            .status_command = contained ? "inspect " + node : ""};
 }
 
 std::unique_ptr<runner::Stream> FakeRunner::read(std::string const& node, std::string const& path, std::uint64_t most)

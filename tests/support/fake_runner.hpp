@@ -22,11 +22,15 @@ public:
     void denied(std::string const& node, std::string const& path); ///< that file is there, and may not be read
     void unreachable(std::string const& node);                     ///< whatever is asked of it fails: unavailable
     void process(std::string const& node, runner::ProcessState state);
+    /// The node runs in such a container or pod from now on.
+    void in_container(std::string const& node, runner::Platform platform, runner::Container container = {});
 
     base::Finished run(std::string const& node, runner::Job const& job, base::Stop const& stop) override;
     /// Changes the process as the act says.
     void act(std::string const& node, runner::Act act, base::TimePoint deadline, base::Stop const& stop) override;
     runner::ProcessState state(std::string const& node, base::TimePoint deadline, base::Stop const& stop) override;
+    std::optional<runner::Container> container(std::string const& node, base::TimePoint deadline,
+                                               base::Stop const& stop) override;
     /// As Debian has them.
     runner::Places places(std::string const& node) const override;
     std::unique_ptr<runner::Stream> read(std::string const& node, std::string const& path, std::uint64_t most) override;
@@ -44,6 +48,7 @@ private:
     std::map<std::pair<std::string, std::string>, std::string> m_files;
     std::set<std::pair<std::string, std::string>> m_denied;
     std::map<std::string, runner::ProcessState> m_processes; ///< running where nothing is said
+    std::map<std::string, std::pair<runner::Platform, runner::Container>> m_containers;
     std::vector<std::string> m_unreachable;
     std::vector<std::string> m_done;
 };
