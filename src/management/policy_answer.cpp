@@ -67,6 +67,7 @@ PolicyQueue policy_queue_of(json const& item)
     queue.name = text(item, "name");
     queue.arguments = definition_of(member(item, "arguments"));
     queue.exclusive = truth(item, "exclusive") == true;
+    queue.durable = truth(item, "durable");
     queue.type = text(item, "type");
     if (json const* arguments = member(item, "arguments"); queue.type.empty() && arguments != nullptr) {
         queue.type = text(*arguments, "x-queue-type");

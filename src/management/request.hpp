@@ -100,8 +100,8 @@ inline constexpr char const* k_listeners = "/api/overview?columns=listeners";
 inline constexpr char const* k_web_contexts = "/api/nodes?columns=name,contexts";
 inline constexpr char const* k_users = "/api/users";
 inline constexpr char const* k_connections =
-    "/api/"
-    "connections?columns=name,node,user,protocol,timeout,client_properties.product,client_properties.connection_name";
+    "/api/connections?columns=name,node,user,protocol,timeout,frame_max,client_properties.product,"
+    "client_properties.connection_name";
 inline constexpr char const* k_channels = "/api/channels?columns=name,global_prefetch_count";
 inline constexpr char const* k_consumers =
     "/api/"

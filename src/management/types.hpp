@@ -103,6 +103,7 @@ struct PolicyQueue {
     base::Told<std::string> policy;
     base::Told<std::string> operator_policy;
     base::Told<PolicyDefinition> effective; ///< what is in force of both together
+    base::Told<bool> durable{};
 };
 
 struct Queue {

@@ -29,7 +29,8 @@ Answer<std::vector<ClientConnection>> read_connections(http::Result const& resul
                                 .node = text(item, "node"),
                                 .user = text(item, "user"),
                                 .protocol = text(item, "protocol"),
-                                .timeout = number(item, "timeout")};
+                                .timeout = number(item, "timeout"),
+                                .frame_max = number(item, "frame_max")};
     });
 }
 

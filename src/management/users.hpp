@@ -26,6 +26,7 @@ struct ClientConnection {
     std::string user;
     std::string protocol;              ///< "AMQP 0-9-1"
     base::Told<std::uint64_t> timeout; ///< heartbeat in seconds, 0: none; not told in a connection's first seconds
+    base::Told<std::uint64_t> frame_max{}; ///< bytes, 0: no limit
 };
 
 struct Consumer {

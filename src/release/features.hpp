@@ -32,6 +32,7 @@ enum class Feature {
     quorum_counts_properties,    ///< towards max-length-bytes
     uncounted_nacks,             ///< basic.nack does not count towards a delivery limit
     ignores_published_x_death,   ///< the x-death header of a published message does not count towards a cycle
+    strict_classic_arguments,    ///< classic queues refuse x-queue-version 1 and x-consumer-timeout
     // Consumers
     consumer_timeout_policy,      ///< consumer-timeout for single queues
     consumer_timeout_argument,    ///< x-consumer-timeout for single consumers
@@ -41,6 +42,8 @@ enum class Feature {
     // Messages
     message_containers, ///< messages of other protocols are stored in their own form
     native_amqp10,
+    small_default_message_size, ///< max_message_size is 16 MiB, not 128 MiB
+    large_minimum_frame,        ///< AMQP 0-9-1 clients need a frame_max of 8192, not 4096
     // Management
     vhost_metadata_updates, ///< the description and tags of a vhost can be changed
     vhost_default_queue_type,

@@ -164,7 +164,7 @@ std::vector<std::string> translate(Desired& state, TranslateOptions const& optio
             object.fields.emplace("default_queue_type", "\"classic\"");
         }
     }
-    if (release::has(options.to, release::Feature::denies_deprecated_features)) {
+    if (release::has(options.to, release::Feature::strict_classic_arguments)) {
         for (auto& object : state.objects) {
             if (is_classic(object)) {
                 translate_classic(object, notes);
