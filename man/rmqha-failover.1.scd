@@ -10,7 +10,7 @@ rmqha-failover - detect failed nodes, route traffic around them, recover them, a
 *rmqha failover can-stop* [_options_] [_NODE_...]++
 *rmqha failover run* [_options_]++
 *rmqha failover drill* [_options_]++
-*rmqha failover recover* [_options_] _NODE_|*--cluster*++
+*rmqha failover recover* [_options_] _NODE_|*--cluster*|*--lost* _NODE..._++
 *rmqha failover history* [_options_]++
 *rmqha failover diagnose* [_options_] [_LOG..._]
 
@@ -432,7 +432,13 @@ shown per publisher: in a table if there was only one round, otherwise in the re
 
 Brings a failed node back into its cluster, or a whole cluster back. It works on the nodes' hosts, with their
 processes, files, logs and RabbitMQ's own tools; see *NODE HOSTS* in *rmqha*(1). It checks the nodes, takes the next
-step, waits for its effect, and checks again, until all running nodes of the cluster see each other.
+step, waits for its effect, and checks again.
+
+A cluster has recovered when its nodes see each other, and it can spare a node as it could before: quorum queues,
+streams, the stream coordinator and the metadata store have their members, and these take part. *recover* waits for
+members that are catching up. It then checks the cluster as *rmqha monitor check* does, if it can log in. A member that
+stays missing, or a critical finding about nodes, partitions, alarms, listeners, vhosts or a queue that is down, is
+reported after a minute, and the exit code is 1.
 
 Name all nodes of the cluster, in the context or by *--node*. If another member is still down at the end, or a memory
 or disk alarm blocks publishers, the command reports the problem and exits with 1. With *--cluster*, it also does so
@@ -441,7 +447,8 @@ possible steps:
 
 *start*, *resume*, *restart*
 	The node is not running, is frozen, or only RabbitMQ is stopped. A restart also ends a partition;
-	changes made on that node alone are lost.
+	changes made on that node alone are lost. With *--cluster*, the smaller side restarts, together with any node that
+	was started during the partition.
 
 *revive*
 	The node that you named is in maintenance: it is revived, and accepts clients again.
@@ -463,10 +470,19 @@ possible steps:
 	is refused while another member is down.
 
 *force-boot*
-	Only with *--force-boot*.
+	Only with *--force-boot* or *--lost*.
+
+*restore*
+	The node runs without its member of a quorum queue or of the stream coordinator. The member is started, or
+	replaced if its data is gone.
 
 *grow*
-	Quorum queues that lost their member on this node get a new one.
+	Quorum queues and streams get a member on this node if they have fewer than they were declared with, or an even
+	number that was not declared. Those with a single member and no declared size grow only if the node has lost its
+	data.
+
+*readmit*
+	Nodes that were given up have joined again, and are taken off the record (see *--lost*).
 
 *rebalance*
 	Leaders of quorum queues are spread over all nodes. Leaders of mirrored queues and streams stay,
@@ -485,8 +501,9 @@ All steps are recorded in the history. If a recovery was interrupted, or its *--
 run the same command again within an hour to continue. If the same user runs several recoveries on the same host, only
 one of them works on a given node at a time.
 
-On RabbitMQ 4, streams have no replica on a replaced node until you add one (_rabbitmq-streams add\_replica_);
-*rmqha queue list* shows which lack one.
+A container that is restarted again and again counts as a node that failed to boot. With Docker, steps work on the
+files of a stopped container through a temporary one. Kubernetes cannot keep a pod stopped: instead of *replace*,
+*recover* says which volume claim to delete, and instead of *cookie*, to correct the Secret.
 
 *--cluster*
 	@help. If no node is running, those that stopped
@@ -505,15 +522,43 @@ On RabbitMQ 4, streams have no replica on a replaced node until you add one (_ra
 	If the recovery is interrupted during this step, the file _force\_load_ may remain in the node's data directory.
 	The node's next start is then a forced boot, without any question.
 
-	This option works for Mnesia only. If a majority of a Khepri cluster is permanently lost, start one of the
-	remaining nodes. While it waits for the others, run _rabbitmqctl force\_standalone\_khepri\_boot_ on it. The node
-	then continues alone, and data that only the other nodes had is lost.
+	This option works for Mnesia only, and forces only the metadata store. For Khepri, or if queues have lost their
+	majority, use *--lost* without *--cluster*.
 
-*--lost* _NODE_
-	With *--force-boot*: treat the member with this Erlang name as permanently lost. It need not be reachable, or
-	named in the context or by *--node*. Repeat for more. If it can be reached, it is checked all the same. Remove it
-	from the cluster afterwards with *rmqha cluster forget*. Until then, the recovery does everything else, reports
-	the missing member, and exits with 1.
+*--lost* _NODE..._
+	The cluster goes on without these nodes, even if they were its majority. They need not be reachable, or named in the
+	context. Every other member must be both. The command refuses if a lost node is running, as far as its host, its
+	peers or its ports show: if you are wrong about an unreachable node, you end up with two clusters.
+
+	rmqha starts the survivors, compares their replicas, says what becomes of each queue and stream, and asks:
+
+	- With a majority left, it loses nothing.
+	- With a minority left, it goes on from the most recent surviving replica. rmqha shows how many messages that
+	  replica has. Messages that had not reached it are lost, and only the lost nodes knew how many those are. Messages
+	  that were consumed without its knowledge are delivered again.
+	- With no replica left, it is deleted with its bindings. So is a mirrored queue whose leader is still on a lost node.
+	- If a surviving replica cannot be read, it stays unavailable, and the exit code is 1.
+
+	A survivor that was stopped may not boot without the lost nodes, and cannot list its queues until it does. Then there
+	is an earlier question, for the step *force-boot*: it gives up later changes to queues, bindings, users and policies.
+
+	Before it forces anything, rmqha copies each survivor's data directory to _DIRECTORY.TIME_; delete these copies when
+	you no longer need them. Running survivors are not stopped for this, so the copy of a classic queue in use may be
+	inconsistent. The steps *force-metadata*, *force-queues*, *force-coordinator*, *shrink-streams*, *delete-queues* and
+	*forget* follow, as far as needed. They call internal functions of RabbitMQ; if a release lacks the one that
+	forces a queue, the command refuses.
+
+	The lost nodes must never run with their old data again: together they are still a majority, and can overwrite what
+	the survivors have. If a lost node's host can be reached, its data directory is renamed. Otherwise it is up to you to
+	keep it from starting. The survivors record the names in the file _rmqha-given-up_ in their data directories. From
+	then on, *recover* _NODE_ and *recover --cluster* bring such a node back only empty, and give the queues their
+	members there; *--cluster* skips it while its host is unreachable. Add other nodes with *rmqha cluster join*.
+
+	With *--cluster*, the option only means that these members are not waited for, also by *--force-boot*. Nothing is
+	removed: the recovery does everything else, reports the missing members, and exits with 1.
+
+*--no-backup*
+	@help. Without it, *--lost* refuses if a copy would not fit on the disk.
 
 *--no-rebalance*
 	@help.
@@ -549,6 +594,9 @@ The clocks of the nodes should agree.
 Without a _LOG_, the logs of the context's nodes are read on their hosts (see *NODE HOSTS* in *rmqha*(1)): for
 rabbit@mq1, _rabbit@mq1.log_ in *--runner-log-folder*. A node without a name in the context is assumed to be called
 rabbit@ followed by its host name.
+
+For a container or pod, its output is read. On Kubernetes this includes the pod's previous container, but no earlier
+ones; rmqha warns when there were more, and when the output begins after *--since*.
 
 A _LOG_ is a file, a pipe, or - for standard input, in any of these forms:
 
@@ -595,6 +643,9 @@ The causes have these codes:
 *FEATURE-FLAG-MISSING*
 	A node does not start after an upgrade, because a required feature flag was not enabled before.
 
+*RELEASE-DOWNGRADED*
+	A node did not finish starting an older release series than the one that it last served with.
+
 *NODE-RENAMED*
 	A node came back with another host name and an empty database, such as a new container.
 
@@ -602,13 +653,14 @@ The causes have these codes:
 	A node that was removed, or whose peer was reset, tries to come back as a member.
 
 *PEERS-MISSING*
-	A node waits for others that stopped after it.
+	A node waits for others that stopped after it, or for a majority of the metadata store (Khepri). From RabbitMQ 4.2
+	on it logs nothing meanwhile, so a log that has ended early in the boot for a minute counts as such a wait.
 
 *BOOT-FAILED*
 	A node could not start for another reason.
 
 *NODE-HUNG*
-	A node froze and later resumed: the other nodes lost contact with it, and it noticed only much later.
+	A node froze and later resumed: the other nodes timed out waiting for it, and it noticed only afterwards.
 
 *NETWORK-PARTITION*, *PARTIAL-PARTITION*
 	Running nodes lost contact with each other. The output shows the sides, and how they reacted.
@@ -664,6 +716,10 @@ The causes have these codes:
 *CLIENTS-VANISH*, *HANDSHAKES-UNFINISHED*, *LOGINS-REFUSED*
 	At least ten times, clients dropped their connections without closing them, did not finish the handshake, or were
 	refused at login.
+
+*NEGOTIATION-REFUSED*
+	Clients could not connect because their _frame_max_ or _channel_max_ is outside the node's limits. From RabbitMQ
+	4.1 on, the smallest frame size is 8192.
 
 *TOOL-COOKIE*
 	A command-line tool used another Erlang cookie.
@@ -778,6 +834,12 @@ Bring a node back, and show the steps first:
 	*rmqha failover recover rabbit2 --dry-run*
 
 	*rmqha failover recover rabbit2*
+
+Go on with the one node that is left of three, and see first what that costs:
+
+	*rmqha failover recover --lost rabbit2 rabbit3 --dry-run*
+
+	*rmqha failover recover --lost rabbit2 rabbit3*
 
 Show what a controller would do, until it is stopped:
 

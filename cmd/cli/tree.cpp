@@ -231,8 +231,8 @@ void normalise(CLI::App& root)
             if (option->get_positional() || option->get_items_expected_max() == 0) {
                 continue;
             }
-            // One value for each time it is given: what follows is the next argument's.
-            option->allow_extra_args(false);
+            // One value for each time it is given: what follows is the next argument's. "NODE..." takes all.
+            option->allow_extra_args(option->get_type_name().find("...") != std::string::npos);
             if (option->get_items_expected_max() == 1) {
                 option->multi_option_policy(CLI::MultiOptionPolicy::TakeLast);
             }

@@ -4,11 +4,11 @@
 #include "cmd/failover/commands.hpp"
 #include "cmd/failover/recover_page.hpp"
 #include "cmd/page/steps.hpp"
-#include "recover/look.hpp"
 
 #include "base/error.hpp"
-#include "health/snapshots.hpp"
 #include "output/text.hpp"
+#include "recover/given_up.hpp"
+#include "recover/health_check.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -32,30 +32,33 @@ struct RecoverOptions {
     bool force_boot = false;
     std::vector<std::string> lost;
     bool no_rebalance = false;
+    bool no_backup = false;
 };
 
 std::string question_of(procedure::Step const& step)
 {
-    return fmt::format("{} {}, and lose {}", step.code, step.node, step.loss);
+    return step.code == "give-up" ? "go on without the lost nodes, and lose " + step.loss
+                                  : fmt::format("{} {}, and lose {}", step.code, step.node, step.loss);
 }
 
-ExitCode answer(Context& context, RecoveryReport const& report)
+ExitCode answer(Context& context, RecoveryReport report)
 {
+    report.given_up = recover::given_up_nodes(report.facts);
     answer(context, output::escaped_lines(recovery_page(report)), recovery_json(report));
     if (report.stuck) {
         return ExitCode::no;
     }
-    bool const whole = std::ranges::all_of(report.entries, [](auto const& entry) { return entry.problem.empty(); });
+    // Whether replicas were added was checked afterwards, and that step was repeated if need be.
+    bool const whole = std::ranges::all_of(report.entries, [](auto const& entry) {
+        return entry.problem.empty() || entry.step.code == "grow" || entry.step.code == "restore";
+    });
     return whole ? ExitCode::ok : ExitCode::partial;
 }
 
-ExitCode foresee(Context& context, runner::Runner& runner, std::vector<std::string> const& nodes,
-                 recover::Wanted const& wanted, recover::Tried const& tried, std::string const& what)
+void add_decisions(RecoveryReport& report, std::vector<procedure::Decision> const& decisions,
+                   runner::Runner const& runner)
 {
-    auto const deadline = std::min(context.deadline(1min), context.clock.now() + 1min);
-    auto const facts = recover::look_at_all(runner, nodes, deadline, context.clock, context.stop);
-    RecoveryReport report{.what = what, .dry_run = true, .entries = {}, .stuck = {}, .facts = facts};
-    for (auto const& decision : recover::foreseen_steps(facts, wanted, tried)) {
+    for (auto const& decision : decisions) {
         if (auto const* const step = std::get_if<procedure::Step>(&decision)) {
             report.entries.push_back({*step, command_lines(step->commands, runner), {}});
         } else if (auto const* const wait = std::get_if<procedure::Wait>(&decision)) {
@@ -65,46 +68,120 @@ ExitCode foresee(Context& context, runner::Runner& runner, std::vector<std::stri
             report.remedy = command_lines(stuck->commands, runner);
         }
     }
+}
+
+RecoveryReport report_of(recover::Outcome const& outcome, std::string const& what, runner::Runner const& runner)
+{
+    RecoveryReport report{
+        .what = what, .dry_run = false, .entries = {}, .stuck = outcome.stuck, .facts = outcome.facts};
+    for (auto const& [step, problem] : outcome.taken) {
+        report.entries.push_back({step, command_lines(step.commands, runner), problem});
+    }
+    if (outcome.stuck) {
+        report.remedy = command_lines(outcome.stuck->commands, runner);
+    }
+    if (auto const& step = outcome.not_agreed) {
+        report.stuck = {step->node, step->reason, fmt::format("You declined the step \"{}\".", step->code)};
+    }
+    return report;
+}
+
+/// What the command line asks for, with the nodes' names resolved.
+struct RecoverRequest {
+    std::vector<std::string> nodes;
+    recover::Wanted wanted;
+    std::string what; ///< see RecoveryReport
+    bool backup = true;
+};
+
+ExitCode bring_back(Context& context, RecoverRequest const& request, procedure::World const& world)
+{
+    auto const health = recover::make_health_check(context);
+    if (!world.dry_run) {
+        auto const outcome = recover::recover(request.nodes, request.wanted, world, health);
+        return answer(context, report_of(outcome, request.what, world.runner));
+    }
+    auto const facts = recover::look_ahead(request.nodes, world);
+    auto const tried = recover::unfinished(*world.journal, context.clock.wall());
+    RecoveryReport report{.what = request.what, .dry_run = true, .entries = {}, .stuck = {}, .facts = facts};
+    add_decisions(report, recover::foreseen_steps(facts, request.wanted, tried), world.runner);
+    if (report.entries.empty() && report.waits.empty() && !report.stuck) {
+        report.stuck = health(facts);
+    }
+    return answer(context, report);
+}
+
+ExitCode give_up(Context& context, RecoverRequest const& request, procedure::World const& world)
+{
+    recover::RescueOptions const options{
+        .lost = request.wanted.lost, .backup = request.backup, .seen = request.wanted.seen};
+    if (world.dry_run) {
+        auto const forecast = recover::forecast_rescue(request.nodes, options, world);
+        RecoveryReport report{.what = request.what,
+                              .dry_run = true,
+                              .entries = {},
+                              .stuck = {},
+                              .facts = forecast.facts,
+                              .plan = forecast.plan,
+                              .complete = forecast.complete};
+        add_decisions(report, forecast.decisions, world.runner);
+        return answer(context, report);
+    }
+    auto const announce = [&](recover::RescuePlan const& plan) {
+        auto const page = rescue_plan_page(plan);
+        context.console.clear_progress();
+        if (!page.empty() && context.wants_table()) {
+            context.console.answer(output::escaped_lines(page + "\n"));
+            context.console.flush();
+        } else if (!page.empty()) {
+            context.console.note("without the lost nodes:\n" + page);
+        }
+    };
+    auto const outcome = recover::rescue(request.nodes, options, world, announce, recover::make_health_check(context));
+    auto report = report_of(outcome, request.what, world.runner);
+    report.plan = outcome.plan;
     return answer(context, report);
 }
 
 ExitCode recover_nodes(Context& context, RecoverOptions const& options)
 {
-    if (options.node.empty() != options.cluster) {
+    bool const gives_up = !options.lost.empty() && !options.cluster;
+    if (options.node.empty() != options.cluster && !gives_up) {
         throw Error(ExitCode::usage, "recover: name a node, or give --cluster",
                     "Use: rmqha failover recover rabbit2, or: rmqha failover recover --cluster");
     }
-    auto const& settings = context.settings();
+    if (options.no_backup && !gives_up) {
+        throw Error(ExitCode::usage, "--no-backup: only for --lost without --cluster", "Leave it out.");
+    }
     auto const known = known_nodes(context);
-    auto const& nodes = known.names;
-    recover::Wanted const wanted{.node = options.cluster ? "" : known_node(context, nodes, options.node),
-                                 .force_boot = options.force_boot,
-                                 .lost = options.lost,
-                                 .rebalance = !options.no_rebalance,
-                                 .seen = known.serving};
-    auto const label = cluster_label(settings);
-    auto const what = options.cluster ? "cluster " + label : wanted.node;
-    auto const runner = make_runner(context, nodes);
+    RecoverRequest request{
+        .nodes = known.names,
+        .wanted = {.node = options.node.empty() ? "" : known_node(context, known.names, options.node),
+                   .force_boot = options.force_boot,
+                   .rebalance = !options.no_rebalance,
+                   .seen = known.serving},
+        .what = "cluster " + cluster_label(context.settings()),
+        .backup = !options.no_backup};
+    request.what = options.node.empty() ? request.what : request.wanted.node;
+    for (auto const& word : options.lost) {
+        auto const name = word.find('@') == std::string::npos ? known_or_new_node(context, known.names, word) : word;
+        if (!recover::contains(request.wanted.lost, name)) {
+            request.wanted.lost.push_back(name);
+        }
+    }
+    auto const runner = make_runner(context, known.names);
     auto const journal = journal_of(context, "recovery");
-    if (context.dry_run()) {
-        return foresee(context, *runner, nodes, wanted, recover::unfinished(journal, context.clock.wall()), what);
-    }
-    auto const agrees = [&](procedure::Step const& step) { return context.confirmed(question_of(step)); };
-    recover::Outcome outcome;
-    run_procedure(context, {.runner = *runner, .journal = journal, .timeout = k_recover_time, .agrees = agrees},
-                  [&](procedure::World const& world) { outcome = recover::recover(nodes, wanted, world); });
-    RecoveryReport report{
-        .what = what, .dry_run = false, .entries = {}, .stuck = outcome.stuck, .facts = outcome.facts};
-    for (auto const& [step, problem] : outcome.taken) {
-        report.entries.push_back({step, command_lines(step.commands, *runner), problem});
-    }
-    if (outcome.stuck) {
-        report.remedy = command_lines(outcome.stuck->commands, *runner);
-    }
-    if (auto const& step = outcome.not_agreed) {
-        report.stuck = {step->node, step->reason, fmt::format("You declined the step \"{}\".", step->code)};
-    }
-    return answer(context, report);
+    auto code = ExitCode::ok;
+    run_procedure(context,
+                  {.runner = *runner,
+                   .journal = journal,
+                   .timeout = k_recover_time,
+                   .agrees = [&](procedure::Step const& step) { return context.confirmed(question_of(step)); },
+                   .dry_run = context.dry_run()},
+                  [&](procedure::World const& world) {
+                      code = gives_up ? give_up(context, request, world) : bring_back(context, request, world);
+                  });
+    return code;
 }
 
 } // namespace
@@ -122,13 +199,16 @@ void add_failover_recover(Command failover)
     sub.add_flag("--force-boot", options->force_boot,
                  "if the nodes that stopped last do not come back, start without them and lose what only they had")
         .excludes(node);
-    sub.add_text("--lost", options->lost, "NODE",
-                 "give up a member that is permanently lost, such as rabbit@rabbit3; repeat for more")
+    sub.add_text("--lost", options->lost, "NODE...",
+                 "go on without these nodes, which are lost for good, even if they were the majority")
         .excludes(node);
+    sub.add_flag("--no-backup", options->no_backup, "with --lost: do not copy the survivors' data directories first");
     sub.add_flag("--no-rebalance", options->no_rebalance, "do not rebalance queue leaders");
-    sub.set_examples({{"rmqha failover recover rabbit2 --dry-run", "show the steps as commands that you can run"},
-                      {"rmqha failover recover rabbit2 --yes", "do not ask, even before data is lost"},
-                      {"rmqha failover recover --cluster", "after a power failure"}});
+    sub.set_examples(
+        {{"rmqha failover recover rabbit2 --dry-run", "show the steps as commands that you can run"},
+         {"rmqha failover recover rabbit2 --yes", "do not ask, even before data is lost"},
+         {"rmqha failover recover --cluster", "after a power failure"},
+         {"rmqha failover recover --lost rabbit2 rabbit3 --dry-run", "two hosts are gone: what would be lost"}});
     sub.set_action(Effect::plans, recover_nodes, options);
 }
 

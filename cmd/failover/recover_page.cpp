@@ -1,19 +1,82 @@
 #include "cmd/failover/recover_page.hpp"
 
+#include "base/units.hpp"
 #include "output/json.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <nlohmann/json.hpp>
+
+#include <array>
 
 namespace rmqha::cmd {
 
 using nlohmann::ordered_json;
 
-std::string recovery_page(RecoveryReport const& report)
+namespace {
+
+ordered_json group_plan_json(recover::GroupPlan const& plan)
+{
+    constexpr std::array k_types{"metadata_store", "stream_coordinator", "quorum", "stream", "classic"};
+    constexpr std::array k_outcomes{"kept", "forced", "deleted", "unavailable"};
+    ordered_json json{{"type", k_types.at(static_cast<std::size_t>(plan.group.kind))}};
+    if (plan.group.is_queue()) {
+        json.update({{"vhost", plan.group.vhost}, {"name", plan.group.name}});
+    }
+    json["outcome"] = k_outcomes.at(static_cast<std::size_t>(plan.outcome));
+    if (plan.outcome == recover::GroupPlan::Outcome::forced) {
+        auto const& best = plan.survivors.front();
+        json["node"] = best.node;
+        if (best.messages) {
+            json["messages"] = *best.messages;
+        }
+    }
+    return json;
+}
+
+/// Erlang expressions are shown in full only where they may be typed.
+std::string abridged(std::string const& line)
+{
+    constexpr std::size_t k_longest = 200;
+    auto const eval = line.find(" eval ");
+    return eval != std::string::npos && line.size() > k_longest ? line.substr(0, eval) + " eval ..." : line;
+}
+
+std::string given_up_note(std::vector<std::string> const& names)
+{
+    return names.empty() ? ""
+                         : fmt::format("Given up: {}\nNever start these with their old data: disable their services, "
+                                       "or wipe their disks.\nTo bring one back empty: rmqha failover recover NODE\nTo "
+                                       "add a new node: rmqha cluster join\n\n",
+                                       fmt::join(names, ", "));
+}
+
+} // namespace
+
+std::string rescue_plan_page(recover::RescuePlan const& plan)
 {
     std::string text;
+    std::size_t kept = 0;
+    for (auto const& one : plan) {
+        if (one.outcome != recover::GroupPlan::Outcome::kept) {
+            text += fmt::format("{}\n   {}\n", recover::label_of(one.group), recover::outcome_text(one));
+        } else if (one.group.is_queue()) {
+            ++kept;
+        }
+    }
+    if (kept > 0) {
+        text += fmt::format("{}\n   no message is lost: a majority is left\n",
+                            base::counted(kept, text.empty() ? "queue" : "other queue"));
+    }
+    return text;
+}
+
+std::string recovery_page(RecoveryReport const& report)
+{
+    std::string text = report.dry_run ? rescue_plan_page(report.plan) : ""; // else it was shown before the question
+    text += text.empty() ? "" : "\n";
     if (report.dry_run && !report.entries.empty()) {
-        text = "Planned steps, as far as known:\n\n";
+        text += "Planned steps, as far as known:\n\n";
     }
     std::size_t number = 0;
     for (auto const& [step, commands, problem] : report.entries) {
@@ -22,7 +85,7 @@ std::string recovery_page(RecoveryReport const& report)
             text += fmt::format("   lost: {}\n", step.loss);
         }
         for (auto const& line : commands) {
-            text += fmt::format("     {}\n", line);
+            text += fmt::format("     {}\n", report.dry_run ? line : abridged(line));
         }
         if (!problem.empty()) {
             text += fmt::format("   failed: {}\n", problem);
@@ -40,6 +103,10 @@ std::string recovery_page(RecoveryReport const& report)
         }
         return text;
     }
+    if (!report.complete) {
+        return text + "What each queue loses is known only when the survivors are running; rmqha then asks again.\n";
+    }
+    text += report.dry_run && !report.entries.empty() ? "" : given_up_note(report.given_up);
     auto const* const end = report.entries.empty() && report.waits.empty() ? "is healthy: nothing to do"
                             : report.dry_run                               ? "would be healthy after this"
                                                                            : "has recovered";
@@ -64,6 +131,12 @@ ordered_json recovery_json(RecoveryReport const& report)
     }
     if (!report.waits.empty()) {
         json["waits"] = report.waits;
+    }
+    for (auto const& one : report.plan) {
+        json["losses"].push_back(group_plan_json(one));
+    }
+    if (!report.given_up.empty()) {
+        json["given_up"] = report.given_up;
     }
     for (auto const& node : report.facts.nodes) {
         ordered_json entry{{"name", node.name}, {"serves", node.serves}};

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "recover/procedure.hpp"
+#include "recover/rescue.hpp"
 
 #include <nlohmann/json_fwd.hpp>
 
@@ -23,7 +23,13 @@ struct RecoveryReport {
     std::optional<procedure::Stuck> stuck;
     std::vector<std::string> remedy{}; ///< the command lines that its remedy ends with
     recover::Facts const& facts;
+    recover::RescuePlan plan{};          ///< with --lost: what becomes of each queue
+    std::vector<std::string> given_up{}; ///< nodes that the cluster is without
+    bool complete = true;                ///< of a dry run: false if more steps follow that are not known yet
 };
+
+/// A line for each queue that --lost costs something, and their number for those that lose nothing.
+std::string rescue_plan_page(recover::RescuePlan const& plan);
 
 std::string recovery_page(RecoveryReport const& report);
 nlohmann::ordered_json recovery_json(RecoveryReport const& report);

@@ -81,7 +81,18 @@ std::string text_of(std::vector<safety::Objection> const& objections)
     return fmt::format("{}", fmt::join(texts, "; "));
 }
 
-std::optional<Stuck> objection_of(ForgetFacts const& facts)
+/// The way out when the members that are down never come back; empty if all are running.
+std::string if_lost_for_good(Node const& peer)
+{
+    auto down = peer.members;
+    std::erase_if(down, [&](auto const& member) { return contains(peer.running, member); });
+    return down.empty() ? ""
+                        : fmt::format("\nIf the nodes that are down are lost for good, go on without them and their "
+                                      "data: rmqha failover recover --lost {}",
+                                      fmt::join(down, " "));
+}
+
+std::optional<Stuck> objection_of(ForgetFacts const& facts, Node const& peer)
 {
     if (!facts.objections) {
         return Stuck{facts.leaver, "cannot tell which queues would be affected: " + facts.no_objections,
@@ -93,7 +104,7 @@ std::optional<Stuck> objection_of(ForgetFacts const& facts)
     auto const first =
         facts.nodes.node(facts.leaver).serves
             ? fmt::format("For what to do about each, see: rmqha failover can-stop {} --strict", facts.leaver)
-            : "Bring back the nodes that are down first: rmqha failover recover NODE";
+            : "Bring back the nodes that are down first: rmqha failover recover NODE" + if_lost_for_good(peer);
     return Stuck{facts.leaver, text_of(*facts.objections), first + "\nTo remove it anyway: --force"};
 }
 
@@ -190,22 +201,10 @@ std::optional<Stuck> without_majority(Node const& peer, std::string const& leave
     if (khepri == peer.feature_flags.end() || !khepri->second || members <= 2 || left >= members / 2 + 1) {
         return std::nullopt;
     }
-    Stuck stuck{
+    return Stuck{
         peer.name,
         fmt::format("only {} of {} members can vote, but the metadata store needs {}", left, members, members / 2 + 1),
-        "Bring back another member first: rmqha failover recover NODE"};
-    if (left == 1) {
-        stuck.remedy += fmt::format("\nIf all others are permanently lost, continue with {} alone; they must never "
-                                    "start again with their old data:",
-                                    peer.name);
-        stuck.commands = {
-            {peer.name, runner::Act::stop},
-            {peer.name, runner::Act::start},
-            {peer.name, Words{"rabbitmqctl", "force_standalone_khepri_boot"}},
-            {peer.name,
-             Words{"rabbitmqctl", "eval", "rabbit_quorum_queue:force_all_queues_shrink_member_to_current_member()."}}};
-    }
-    return stuck;
+        "Bring back another member first: rmqha failover recover NODE" + if_lost_for_good(peer)};
 }
 
 std::vector<safety::Objection> objections_to_leaving(safety::StopFacts facts, std::string const& node, bool runs)
@@ -263,7 +262,7 @@ procedure::Decision forget_step(ForgetFacts const& facts, ForgetWanted const& wa
     if (leaver.process == runner::ProcessState::running && leaver.life.state == recover::Life::State::boots) {
         return procedure::Wait{leaver.name, leaver.name + " is starting"};
     }
-    if (auto const stuck = objection_of(facts); stuck && !wanted.force) {
+    if (auto const stuck = objection_of(facts, *peer); stuck && !wanted.force) {
         return *stuck;
     }
     return leave(facts, *peer);

@@ -20,26 +20,6 @@ bool may_have_outlived(Facts const& facts, Node const& node, std::string const& 
     return found == facts.nodes.end() || !found->outlived_by || !contains(*found->outlived_by, node.name);
 }
 
-/// Those that stopped after `node`, by what Mnesia goes by, and those that stopped after them: without the first it
-/// does not serve, and each may know more than it.
-Names outliving(Facts const& facts, Node const& node)
-{
-    Names names{node.name};
-    for (std::size_t i = 0; i < names.size(); ++i) {
-        auto const one = std::ranges::find(facts.nodes, names[i], &Node::name);
-        if (one == facts.nodes.end() || !one->outlived_by) {
-            continue;
-        }
-        for (auto const& other : *one->outlived_by) {
-            if (!contains(names, other) && may_have_outlived(facts, *one, other)) {
-                names.push_back(other);
-            }
-        }
-    }
-    names.erase(names.begin());
-    return names;
-}
-
 /// It was reset, or removed, and then begun anew: the cluster is where the others are.
 bool is_outside(Facts const& facts, Node const& node)
 {
@@ -145,9 +125,8 @@ Step force(Node const& node, std::string const& reason)
               .reason = reason,
               .loss =
                   fmt::format("changes made after {} stopped, and messages that only the other nodes have", node.name),
-              .commands = {{node.name, Act::stop}, // also one that does not run: systemd may be about to start it
-                           {node.name, Names{"rabbitmqctl", "force_boot"}},
-                           {node.name, Act::start}}};
+              .commands = {}};
+    add_force_boot(step.commands, node);
     if (node.members.empty()) {
         step.loss += "; its list of members cannot be read: make sure that no node runs that is not given here";
     }
@@ -183,24 +162,67 @@ Decision without_the_last(Facts const& facts, Wanted const& wanted, Tried const&
 }
 
 /// Forgetting the lost ones takes the majority that went with them.
-Stuck without_majority(Facts const& facts, Stuck stuck)
+Stuck without_majority(Facts const& facts, std::vector<Stuck> const& failed)
 {
-    auto const left = std::ranges::find_if(
-        facts.nodes, [&](auto const& node) { return node.unreached.empty() && node.name != stuck.node; });
-    if (left != facts.nodes.end()) { // of nodes that nobody can look at, nobody knows that they do not serve
-        stuck.remedy += fmt::format("\nWith Khepri the nodes wait for a majority. If the others are lost for good and "
-                                    "not running anywhere, {} can continue alone, without the data that only they had. "
-                                    "--force-boot is for Mnesia only. While it starts and waits for the others, run:",
-                                    left->name);
-        if (left->process == ProcessState::stopped) {
-            stuck.commands.push_back({left->name, Act::start});
-        }
-        stuck.commands.push_back({left->name, Names{"rabbitmqctl", "force_standalone_khepri_boot"}});
+    auto stuck = failed.front();
+    Names lost;
+    std::ranges::transform(failed, std::back_inserter(lost), &Stuck::node);
+    // Of nodes that nobody can look at, nobody knows that they do not serve.
+    if (std::ranges::any_of(facts.nodes, [&](auto const& node) { return !contains(lost, node.name); })) {
+        stuck.remedy += fmt::format("\nWith Khepri the nodes wait for a majority; --force-boot is for Mnesia only. If "
+                                    "these nodes are lost for good, the others can continue without them and their "
+                                    "data: rmqha failover recover --lost {}",
+                                    fmt::join(lost, " "));
     }
     return stuck;
 }
 
 } // namespace
+
+/// Those that stopped after `node`, by what Mnesia goes by, and those that stopped after them: without the first it
+/// does not serve, and each may know more than it.
+Names outliving(Facts const& facts, Node const& node)
+{
+    Names names{node.name};
+    for (std::size_t i = 0; i < names.size(); ++i) {
+        auto const one = std::ranges::find(facts.nodes, names[i], &Node::name);
+        if (one == facts.nodes.end() || !one->outlived_by) {
+            continue;
+        }
+        for (auto const& other : *one->outlived_by) {
+            if (!contains(names, other) && may_have_outlived(facts, *one, other)) {
+                names.push_back(other);
+            }
+        }
+    }
+    names.erase(names.begin());
+    return names;
+}
+
+Node const* last_to_stop(Facts const& facts)
+{
+    Node const* last = nullptr;
+    for (auto const& node : facts.nodes) {
+        if (node.outlived_by && !is_outside(facts, node) &&
+            (last == nullptr || outliving(facts, node).size() < outliving(facts, *last).size())) {
+            last = &node;
+        }
+    }
+    return last;
+}
+
+void add_force_boot(std::vector<Command>& commands, Node const& node)
+{
+    Command mark{node.name, Names{"rabbitmqctl", "force_boot"}};
+    Command const stop{node.name, Act::stop}; // also one that does not run: systemd may be about to start it
+    if (node.places.platform == runner::Platform::kubernetes) { // a pod is back at once; it is waiting for its peers
+        commands.insert(commands.end(), {mark, stop});
+    } else {
+        mark.offline = true;
+        commands.insert(commands.end(), {stop, mark});
+    }
+    commands.push_back({node.name, Act::start});
+}
 
 Decision step_for_dead_cluster(Facts const& facts, Wanted const& wanted, Tried const& tried)
 {
@@ -249,7 +271,7 @@ Decision step_for_dead_cluster(Facts const& facts, Wanted const& wanted, Tried c
     // With Mnesia each of those that stopped last is needed, with Khepri a majority of all.
     if (stuck.size() >= (mnesia ? 1 : facts.nodes.size() - facts.nodes.size() / 2)) {
         return mnesia ? without_the_last(facts, wanted, tried, stuck.front())
-                      : Decision{without_majority(facts, stuck.front())};
+                      : Decision{without_majority(facts, stuck)};
     }
     return wait ? Decision{*wait} : Decision{Wait{first.front(), "the nodes are starting"}};
 }

@@ -1,6 +1,10 @@
 #include "recover/decision.hpp"
 
+#include "recover/given_up.hpp"
+#include "recover/replica_decision.hpp"
+
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 
@@ -28,7 +32,9 @@ std::optional<Stuck> hindrance(Node const& node, Wanted const& wanted)
                          "Consume messages from its queues, or add memory."};
         }
         return Stuck{where, fmt::format("{} alarm: accepts no new connections", resource),
-                     "Raise its limit of open files (LimitNOFILE in its systemd unit)."};
+                     node.places.platform == runner::Platform::host
+                         ? "Raise its limit of open files (LimitNOFILE in its systemd unit)."
+                         : "Raise its container's limit of open files."};
     }
     if (wanted.node.empty() && !node.drained.known().empty()) {
         auto const& drained = node.drained->front();
@@ -47,10 +53,9 @@ Decision whole(Facts const& facts, Wanted const& wanted)
         std::erase_if(down, [&](auto const& member) { return contains(node->running, member); });
         auto const gone = std::ranges::find_if(down, [&](auto const& member) { return contains(lost, member); });
         if (gone != down.end()) {
-            return Stuck{*gone,
-                         fmt::format("lost, but still a member for {}", node->name),
-                         "Remove it from the cluster:",
-                         {{node->name, Words{"rabbitmqctl", "forget_cluster_node", *gone}}}};
+            return Stuck{*gone, fmt::format("lost, but still a member for {}", node->name),
+                         fmt::format("Remove it from the cluster and its queues: rmqha failover recover --lost {}",
+                                     fmt::join(lost, " "))};
         }
         if (auto const missing = facts.missing(down); !missing.empty()) {
             return Stuck{missing,
@@ -68,28 +73,43 @@ Decision whole(Facts const& facts, Wanted const& wanted)
     return Done{};
 }
 
+/// Whether replicas can be checked and added: every member of the cluster serves.
+bool are_all_up(Facts const& facts)
+{
+    return std::ranges::all_of(facts.serving(), [](Node const* node) {
+        return std::ranges::all_of(node->members, [&](auto const& name) { return contains(node->running, name); });
+    });
+}
+
+/// Takes nodes that have joined again, and have their replicas, off the record of those that were given up.
+std::optional<Step> readmit_step(Facts const& facts, Wanted const& wanted, Tried const& tried)
+{
+    for (auto const* const node : facts.serving()) {
+        auto still = node->gave_up;
+        std::erase_if(still, [&](auto const& name) {
+            return contains(node->running, name) && (wanted.node.empty() || name == wanted.node);
+        });
+        if (still != node->gave_up && !tried.contains("readmit", node->name)) {
+            return Step{.code = "readmit",
+                        .node = node->name,
+                        .reason = "nodes that it gave up are members again",
+                        .loss = {},
+                        .commands = {record_given_up(*node, still)},
+                        .finishing = true};
+        }
+    }
+    return std::nullopt;
+}
+
 /// When every node is as it should be: what makes the cluster as good as before.
 Decision finish(Facts const& facts, Wanted const& wanted, Tried const& tried)
 {
-    if (!wanted.node.empty() && contains(facts.node(wanted.node).drained.known(), wanted.node)) {
-        if (tried.contains("revive", wanted.node)) {
-            return Stuck{wanted.node, "still in maintenance mode", "Check its log."};
+    if (are_all_up(facts)) {
+        if (auto const decision = step_for_replicas(facts, wanted, tried)) {
+            return *decision;
         }
-        return Step{.code = "revive",
-                    .node = wanted.node,
-                    .reason = "in maintenance mode",
-                    .loss = {},
-                    .commands = {{wanted.node, Words{"rabbitmq-upgrade", "revive"}}}};
-    }
-    for (auto const& node : facts.nodes) {
-        if (tried.renewed.contains(node.name) && !tried.contains("grow", node.name)) {
-            return Step{.code = "grow",
-                        .node = node.name,
-                        .reason = "quorum queues lost their members there",
-                        .loss = {},
-                        // Those that an even number is left of: a queue that never had one there has an odd number.
-                        .commands = {{node.name, Words{"rabbitmq-queues", "grow", node.name, "even"}}},
-                        .finishing = true};
+        if (auto const step = readmit_step(facts, wanted, tried)) {
+            return *step;
         }
     }
     auto const& first = *facts.serving().front();
@@ -97,7 +117,7 @@ Decision finish(Facts const& facts, Wanted const& wanted, Tried const& tried)
     if (wanted.rebalance && !tried.steps.empty() && !done && facts.nodes.size() > 1) {
         return Step{.code = "rebalance",
                     .node = first.name,
-                    .reason = "the leaders of quorum queues moved to the remaining nodes",
+                    .reason = "spread the leaders of quorum queues over all nodes again",
                     .loss = {},
                     // Not "all", which needs queues::may_rebalance(): a recovery sees hosts, not mirrors.
                     .commands = {{first.name, Words{"rabbitmq-queues", "rebalance", "quorum"}}},
@@ -130,6 +150,25 @@ bool is_ambiguous(Facts const& facts, Step const& step, Tried const& tried)
            std::ranges::none_of(facts.serving(step.node), [](auto const* peer) { return peer->members.size() > 1; });
 }
 
+/// As step_for_node(), but a node is not started with its data while those that serve are clusters of their own: they
+/// may have been forced to go on without it.
+Decision step_for_member(Facts const& facts, std::string const& name, Tried const& tried)
+{
+    auto decision = step_for_node(facts, name, tried);
+    auto const* const step = std::get_if<Step>(&decision);
+    auto const& node = facts.node(name);
+    auto const peers = facts.serving(name);
+    if (step == nullptr || step->code != "start" || !node.has_data || node.members.size() == 1 || peers.empty() ||
+        tried.renewed.contains(name) ||
+        std::ranges::any_of(peers, [](auto const* peer) { return peer->members.size() > 1; })) {
+        return decision;
+    }
+    return Stuck{name, fmt::format("has data, but {} runs as a cluster of its own", peers.front()->name),
+                 fmt::format("If {0} was reset: stop it, and run rmqha failover recover --cluster\nIf {0} went on "
+                             "without it, it must never start with that data: rmqha failover recover --lost {1}",
+                             peers.front()->name, name)};
+}
+
 /// What can be done at once, else what to wait for, else what keeps it. Of the sides of a partition the smallest comes
 /// first, and joins the others. Lost nodes are left out, unless they are reached.
 Decision step_for_each(Facts const& facts, Wanted const& wanted, Tried const& tried)
@@ -143,7 +182,7 @@ Decision step_for_each(Facts const& facts, Wanted const& wanted, Tried const& tr
         if (!node.unreached.empty() && contains(wanted.lost, node.name)) {
             continue;
         }
-        auto decision = step_for_node(facts, node.name, tried);
+        auto decision = step_for_member(facts, node.name, tried);
         if (auto const* const step = std::get_if<Step>(&decision)) {
             if (!is_ambiguous(facts, *step, tried)) {
                 return decision;
@@ -162,11 +201,105 @@ Decision step_for_each(Facts const& facts, Wanted const& wanted, Tried const& tr
     return found;
 }
 
+/// For nodes none of which was given up. Done: they need nothing more.
+Decision step_for_nodes(Facts const& facts, Wanted const& wanted, Tried const& tried)
+{
+    auto const& node = wanted.node;
+    if (facts.serving().empty()) {
+        if (auto const stuck = stuck_at_seen(facts, wanted.seen, tried)) {
+            return *stuck;
+        }
+    }
+    if (facts.nodes.size() > 1 && facts.serving(node).empty()) {
+        if (node.empty()) {
+            return step_for_dead_cluster(facts, wanted, tried);
+        }
+        if (auto const wait = wait_for_silent(facts, node, tried)) {
+            return *wait;
+        }
+        if (auto const stuck = stuck_at_unreached(facts, {node})) {
+            return *stuck;
+        }
+        return Stuck{node, "no other node of its cluster is running",
+                     "Recover the whole cluster: rmqha failover recover --cluster"};
+    }
+    auto decision = node.empty() ? step_for_each(facts, wanted, tried) : step_for_member(facts, node, tried);
+    if (!std::holds_alternative<Done>(decision)) {
+        return decision;
+    }
+    if (auto const partition = step_for_partition(facts, wanted, tried)) {
+        return *partition;
+    }
+    return !node.empty() && contains(facts.node(node).drained.known(), node) ? revive_step(node, tried) : decision;
+}
+
+/// Whether a node that was given up may be running with what it had then.
+bool runs_with_old_data(Node const& node, Tried const& tried)
+{
+    return node.unreached.empty() && node.process != ProcessState::stopped && !tried.renewed.contains(node.name) &&
+           node.members != Words{node.name};
+}
+
+/// For a node that was given up: it returns empty. `cluster` has the nodes that were not.
+Decision step_for_given_up(Facts cluster, Node const& node, Tried const& tried)
+{
+    if (cluster.serving().empty()) {
+        return Stuck{node.name, "it was given up, and no node of its cluster is running",
+                     "Recover the whole cluster: rmqha failover recover --cluster"};
+    }
+    cluster.nodes.push_back(node);
+    if (node.unreached.empty() && !tried.renewed.contains(node.name)) {
+        if (runs_with_old_data(node, tried) || node.has_data) {
+            return step_to_replace(cluster, node, tried, "it was given up, and can only return empty");
+        }
+        if (node.process == ProcessState::stopped && !node.is_wiped()) {
+            return Stuck{node.name, "it was given up, and may still have its old data: " + node.no_database,
+                         "Let rmqha read its files, or delete its data, and try again."};
+        }
+    }
+    return step_for_node(cluster, node.name, tried);
+}
+
+/// Those that were given up are left alone until the others serve, and one by one: they must not find each other.
+Decision step_for_all(Facts const& facts, Wanted const& wanted, Tried const& tried)
+{
+    auto const names = given_up_nodes(facts);
+    auto const cluster = without(facts, names);
+    if (cluster.nodes.empty()) {
+        return Stuck{names.front(), "the nodes have given each other up: they are separate clusters now",
+                     "Name only the nodes of one of them (--node)."};
+    }
+    if (!contains(names, wanted.node)) {
+        if (auto decision = step_for_nodes(cluster, wanted, tried); !std::holds_alternative<Done>(decision)) {
+            return decision;
+        }
+    }
+    std::vector<Node const*> returning;
+    for (auto const& node : facts.nodes) {
+        bool const meant = wanted.node.empty() ? node.unreached.empty() : node.name == wanted.node;
+        if (contains(names, node.name) && !meant && runs_with_old_data(node, tried) && !cluster.serving().empty()) {
+            return Stuck{node.name, "it was given up, but is running with its old data",
+                         "Stop it at once. To bring it back empty: rmqha failover recover --cluster"};
+        }
+        if (contains(names, node.name) && meant && !contains(wanted.lost, node.name)) {
+            returning.push_back(&node);
+        }
+    }
+    std::ranges::stable_partition(returning, [&](Node const* node) { return runs_with_old_data(*node, tried); });
+    if (returning.empty()) {
+        return Done{};
+    }
+    auto decision = step_for_given_up(cluster, *returning.front(), tried);
+    return std::holds_alternative<Done>(decision) ? Decision{Wait{returning.front()->name, "the nodes are joining"}}
+                                                  : decision;
+}
+
 } // namespace
 
 void Tried::add(std::string const& code, std::string const& node, std::optional<logs::Time> booted)
 {
     steps.emplace(code, node);
+    ++counts[{code, node}];
     if (code == "replace") {
         emptied.insert(node);
     }
@@ -178,6 +311,12 @@ void Tried::add(std::string const& code, std::string const& node, std::optional<
     } else {
         started.erase(node);
     }
+}
+
+int Tried::times(std::string const& code, std::string const& node) const
+{
+    auto const found = counts.find({code, node});
+    return found == counts.end() ? 0 : found->second;
 }
 
 bool Tried::outdated(Node const& node) const
@@ -219,7 +358,7 @@ std::optional<Stuck> stuck_at_unreached(Facts const& facts, std::vector<std::str
                 node.name, node.unreached,
                 fmt::format(
                     "It may still be running: bring its host back, or let rmqha log in there, and try again.\nIf it is "
-                    "lost for good, recover the others without it: rmqha failover recover --cluster --lost {}",
+                    "lost for good, go on without it and its data: rmqha failover recover --lost {}",
                     node.name)};
         }
     }
@@ -263,7 +402,11 @@ std::optional<Step> cookie_step(Facts const& facts, Node const& node)
     if (node.process != ProcessState::stopped && !seen) {
         step.commands.push_back({node.name, Act::stop});
     }
+    bool const offline = node.process == ProcessState::stopped || !seen;
     add_cookie(step.commands, node, model->name, model->cookie);
+    for (auto& command : step.commands) {
+        command.offline = offline;
+    }
     return step;
 }
 
@@ -279,29 +422,29 @@ void add_cookie(std::vector<Command>& commands, Node const& node, std::string co
     commands.push_back({node.name, Words{"mv", "-fT", fresh, file}});
 }
 
+Decision revive_step(std::string const& node, Tried const& tried)
+{
+    if (tried.contains("revive", node)) {
+        return Stuck{node, "still in maintenance mode", "Check its log."};
+    }
+    return Step{.code = "revive",
+                .node = node,
+                .reason = "in maintenance mode",
+                .loss = {},
+                .commands = {{node, Words{"rabbitmq-upgrade", "revive"}}}};
+}
+
+bool needs_census(Facts const& facts, Wanted const& wanted, Tried const& tried)
+{
+    return std::holds_alternative<Done>(step_for_all(facts, wanted, tried)) &&
+           are_all_up(without(facts, given_up_nodes(facts)));
+}
+
 Decision next_step(Facts const& facts, Wanted const& wanted, Tried const& tried)
 {
-    auto const& node = wanted.node;
-    if (facts.serving().empty()) {
-        if (auto const stuck = stuck_at_seen(facts, wanted.seen, tried)) {
-            return *stuck;
-        }
-    }
-    if (facts.nodes.size() > 1 && facts.serving(node).empty()) {
-        if (node.empty()) {
-            return step_for_dead_cluster(facts, wanted, tried);
-        }
-        if (auto const wait = wait_for_silent(facts, node, tried)) {
-            return *wait;
-        }
-        if (auto const stuck = stuck_at_unreached(facts, {node})) {
-            return *stuck;
-        }
-        return Stuck{node, "no other node of its cluster is running",
-                     "Recover the whole cluster: rmqha failover recover --cluster"};
-    }
-    auto const decision = node.empty() ? step_for_each(facts, wanted, tried) : step_for_node(facts, node, tried);
-    return std::holds_alternative<Done>(decision) ? finish(facts, wanted, tried) : decision;
+    auto decision = step_for_all(facts, wanted, tried);
+    return std::holds_alternative<Done>(decision) ? finish(without(facts, given_up_nodes(facts)), wanted, tried)
+                                                  : decision;
 }
 
 } // namespace rmqha::recover

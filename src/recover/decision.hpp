@@ -39,9 +39,11 @@ struct Tried {
     /// Nodes whose replacing or joining has begun, by an interrupted recovery too: quorum queues may lack a member
     /// there.
     std::set<std::string> renewed;
+    std::map<std::pair<std::string, std::string>, int> counts; ///< of the steps that this very process has taken
 
     void add(std::string const& code, std::string const& node, std::optional<logs::Time> booted);
     bool contains(std::string const& code, std::string const& node) const { return steps.contains({code, node}); }
+    int times(std::string const& code, std::string const& node) const;
     /// The node was started, and its log tells only of the time before yet.
     bool outdated(Node const& node) const;
 };
@@ -49,10 +51,25 @@ struct Tried {
 /// What to do next. Pure.
 Decision next_step(Facts const& facts, Wanted const& wanted, Tried const& tried);
 
+/// Whether next_step() goes by Facts::census: the nodes themselves need nothing more. Pure.
+bool needs_census(Facts const& facts, Wanted const& wanted, Tried const& tried);
+
 // Its parts, all pure.
 
 /// For a node, while others of its cluster serve, or when it has none.
 Decision step_for_node(Facts const& facts, std::string const& node, Tried const& tried);
+/// For a node whose data is of no use, for this reason: a new member begins in its place.
+Decision step_to_replace(Facts const& facts, Node const& node, Tried const& tried, std::string const& why);
+/// For nodes that see each other again after a partition, each side with its own metadata. Nothing: none reports one.
+std::optional<Decision> step_for_partition(Facts const& facts, Wanted const& wanted, Tried const& tried);
+/// For a node in maintenance mode.
+Decision revive_step(std::string const& node, Tried const& tried);
+/// With Mnesia, the nodes that may have stopped after this one.
+std::vector<std::string> outliving(Facts const& facts, Node const& node);
+/// The node with the fewest of those. Null: none has a Mnesia database.
+Node const* last_to_stop(Facts const& facts);
+/// What makes a node with Mnesia boot without waiting for those.
+void add_force_boot(std::vector<Command>& commands, Node const& node);
 /// For a cluster none of whose nodes serves.
 Decision step_for_dead_cluster(Facts const& facts, Wanted const& wanted, Tried const& tried);
 /// A wait for a node that runs and serves, by its log or for all that is known, though it did not answer its tools: one

@@ -10,6 +10,11 @@ bool contains(std::vector<std::string> const& names, std::string const& name)
     return std::ranges::find(names, name) != names.end();
 }
 
+bool Node::is_wiped() const
+{
+    return unreached.empty() && process == runner::ProcessState::stopped && !has_data && no_database.empty();
+}
+
 Node const& Facts::node(std::string const& name) const
 {
     auto const found = std::ranges::find(nodes, name, &Node::name);

@@ -1,9 +1,9 @@
 #pragma once
 
+#include "base/told.hpp"
+#include "recover/census.hpp"
 #include "recover/life.hpp"
 #include "runner/runner.hpp"
-
-#include "base/told.hpp"
 
 #include <map>
 #include <optional>
@@ -47,11 +47,21 @@ struct Node {
     std::optional<std::vector<std::string>> outlived_by;
     std::string no_database; ///< why it cannot be read whom it was outlived by; empty: it can, or there is nothing
     bool has_data = false;   ///< there is a folder of its database; looked for when its process does not run
+    std::vector<std::string> partitioned_from;  ///< the nodes that it reports a partition from; when it serves
+    std::vector<std::string> gave_up;           ///< nodes that it went on without: see given_up.hpp
+    std::optional<runner::Container> container; ///< nothing on a host
+    bool crash_loop = false;                    ///< its container exits whenever it is restarted
+
+    /// It does not run, and is known to have no data.
+    bool is_wiped() const;
 };
 
 struct Facts {
     std::vector<Node> nodes; ///< all of the cluster
     std::string stamp;       ///< when: "20260131T120000Z", for names of files
+    base::Told<Census> census = {}; ///< taken when the nodes are up
+    std::string no_census = {};     ///< why it could not be taken
+    bool settled = false;           ///< the cluster has had the time to mend what it mends by itself
 
     Node const& node(std::string const& name) const; ///< throws std::out_of_range
     Node& node(std::string const& name);

@@ -1,6 +1,9 @@
+#include "recover/given_up.hpp"
 #include "recover/procedure.hpp"
+#include "recover/replica_decision.hpp"
 
 #include <algorithm>
+#include <functional>
 
 namespace rmqha::recover {
 namespace {
@@ -19,22 +22,52 @@ void serve_alone(Node& node)
     node.process = ProcessState::running;
     node.life = {.booted = node.life.booted, .state = Life::State::serves, .trouble = {}, .refused = {}};
     node.serves = true;
-    node.partitioned = false;
+    node.partitioned = node.crash_loop = node.has_data = false;
+    node.partitioned_from.clear();
     node.members = node.running = {node.name};
     node.alarms.emplace();
     node.drained.emplace();
 }
 
+/// All members take part, and each group has a leader.
+void settle_groups(Facts& facts)
+{
+    for (auto& group : facts.census->groups) {
+        for (auto& member : group.members) {
+            member.state = Replica::State::leader;
+        }
+    }
+}
+
+void join_groups(Facts& facts, std::string const& node, std::function<bool(ReplicaGroup const&)> const& joins)
+{
+    for (auto& group : facts.census->groups) {
+        if (group.on(node) == nullptr && joins(group)) {
+            group.members.push_back({.node = node, .state = Replica::State::follower});
+        }
+    }
+}
+
 void serve_with_peers(Facts& facts, Node& node)
 {
+    auto const outside = given_up_nodes(facts);
     serve_alone(node);
+    for (auto& group : facts.census->groups) {
+        for (auto& member : group.members) {
+            member.state = member.node == node.name ? Replica::State::leader : member.state;
+        }
+    }
     for (auto& peer : facts.nodes) {
+        if (peer.name != node.name && contains(outside, peer.name)) {
+            continue;
+        }
         add(node.members, peer.name);
         if (peer.serves) {
             add(node.running, peer.name);
             add(peer.members, node.name);
             add(peer.running, node.name);
             peer.partitioned = false;
+            std::erase(peer.partitioned_from, node.name);
             node.alarms = peer.alarms;
             node.drained = peer.drained;
         }
@@ -48,6 +81,23 @@ void start(Facts& facts, Node& node)
         node.process = ProcessState::stopped;
     } else {
         serve_with_peers(facts, node);
+    }
+}
+
+void expect_in_groups(Facts& facts, Step const& step, Tried const& tried)
+{
+    auto const& node = step.node;
+    if (step.code == "replace" || step.code == "join") {
+        for (auto& group : facts.census->groups) {
+            std::erase_if(group.members,
+                          [&](Replica const& member) { return group.is_queue() && member.node == node; });
+        }
+        std::erase_if(facts.census->groups, [](ReplicaGroup const& group) { return group.members.empty(); });
+    } else if (step.code == "grow") {
+        join_groups(facts, node, [&](auto const& group) { return lacks_member(group, node, facts, tried); });
+    } else if (step.code == "restore") {
+        join_groups(facts, node, [](auto const& group) { return !group.is_queue(); });
+        settle_groups(facts);
     }
 }
 
@@ -74,7 +124,11 @@ void expect(Facts& facts, Step const& step)
             }
         }
     } else if (step.code == "start" || step.code == "restart") {
-        start(facts, node);
+        for (auto& other : facts.nodes) { // of a partition, all that restart together
+            if (std::ranges::find(step.commands, other.name, &Command::node) != step.commands.end()) {
+                start(facts, other);
+            }
+        }
     } else if (!step.finishing) { // resume, join, force-boot
         serve_with_peers(facts, node);
     }
@@ -86,13 +140,29 @@ std::vector<Decision> foreseen_steps(Facts facts, Wanted const& wanted, Tried tr
 {
     constexpr std::size_t k_most = 100; // more than any cluster takes: each node takes each step once
     std::vector<Decision> steps;
+    facts.settled = true;
+    if (!facts.census) { // if no node serves, the queues are not known yet, and that is no problem
+        facts.census.emplace().has_queues = facts.no_census.empty();
+    }
+    for (auto& node : facts.nodes) { // there is no time to watch a container fail again
+        bool const restarted = node.container && node.container->restarts > 0;
+        node.crash_loop =
+            node.crash_loop || (restarted && !node.serves && (node.life.trouble || node.life.earlier_trouble));
+    }
     while (steps.size() < k_most) {
         auto const decision = next_step(facts, wanted, tried);
         steps.push_back(decision);
         if (auto const* const wait = std::get_if<Wait>(&decision)) {
+            if (facts.node(wait->node).serves) {
+                settle_groups(facts);
+            }
             serve_with_peers(facts, facts.node(wait->node));
         } else if (auto const* const step = std::get_if<Step>(&decision)) {
             tried.add(step->code, step->node, facts.node(step->node).life.booted);
+            if (step->code == "start" && facts.node(step->node).is_wiped()) {
+                tried.renewed.insert(step->node);
+            }
+            expect_in_groups(facts, *step, tried);
             expect(facts, *step);
         } else {
             break;

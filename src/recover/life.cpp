@@ -24,7 +24,11 @@ void add(Life& life, logs::Event const& event)
     }
     switch (event.kind) {
     case Kind::boot:
-        life = {.booted = event.time, .state = Life::State::boots, .trouble = {}, .refused = {}};
+        life = {.booted = event.time,
+                .state = Life::State::boots,
+                .trouble = {},
+                .refused = {},
+                .earlier_trouble = life.trouble};
         break;
     case Kind::peers_awaited:
         life.awaits = true;
@@ -33,6 +37,7 @@ void add(Life& life, logs::Event const& event)
         life.state = Life::State::serves;
         life.awaits = false;
         life.trouble.reset();
+        life.earlier_trouble.reset();
         break;
     case Kind::boot_failed:
         life.state = Life::State::failed;

@@ -24,6 +24,7 @@ struct Life {
     bool awaits = false;                ///< it boots, and waits for other nodes longer than any start takes
     std::optional<logs::Event> refused; ///< another node that came with another Erlang cookie
     Join join = Join::none;
+    std::optional<logs::Event> earlier_trouble = {}; ///< what kept it from serving the time before
 };
 
 /// `log` may begin anywhere. Pure.

@@ -1,15 +1,17 @@
 #include "recover/look.hpp"
 
-#include "logs/words.hpp"
-#include "runner/tool.hpp"
-
 #include "base/error.hpp"
 #include "base/json.hpp"
+#include "logs/words.hpp"
+#include "recover/given_up.hpp"
+#include "runner/tool.hpp"
 
 #include <fmt/chrono.h>
 #include <nlohmann/json.hpp>
 
 #include <future>
+#include <iterator>
+#include <sstream>
 #include <utility>
 
 namespace rmqha::recover {
@@ -44,6 +46,7 @@ public:
         try {
             m_node.places = m_runner.places(m_node.name);
             m_node.process = m_runner.state(m_node.name, m_deadline, m_stop);
+            m_node.container = m_runner.container(m_node.name, m_deadline, m_stop);
         } catch (base::Error const& error) {
             m_node.unreached = error.what();
             return m_node;
@@ -52,8 +55,10 @@ public:
         m_node.life = life_of(text_of(places.log, k_log_size, &m_node.no_log).value_or(""));
         read_cookie();
         read_mnesia();
-        if (m_node.process == ProcessState::stopped && !places.output.empty()) {
-            m_node.last_words = text_of(places.output, k_last_words).value_or("");
+        std::istringstream given_up(text_of(given_up_file(places), k_small_file).value_or(""));
+        m_node.gave_up.assign(std::istream_iterator<std::string>(given_up), {});
+        if (m_node.process == ProcessState::stopped) {
+            read_last_words();
         }
         // The broker's tools take a second of processor time each: a node that boots is not asked all the time.
         auto& state = m_node.life.state;
@@ -66,6 +71,10 @@ public:
             }
             ask();
         }
+        if (m_node.process == ProcessState::running && m_node.members.empty() && !m_node.gave_up.empty()) {
+            ask_khepri_for_members();
+        }
+        m_node.crash_loop = !m_node.serves && m_node.container && m_node.container->backing_off;
         return m_node;
     }
 
@@ -90,6 +99,28 @@ private:
                 *problem = error.what();
             }
             return std::nullopt;
+        }
+    }
+
+    void read_last_words()
+    {
+        try {
+            auto const& output = m_node.places.output;
+            m_node.last_words =
+                output.empty() ? m_runner.startup_output(m_node.name, m_deadline, m_stop) : read(output, k_last_words);
+        } catch (base::Error const&) { // they only add to the reason
+        }
+    }
+
+    /// Of a node that boots: it may be waiting for nodes that it once gave up, and that have joined again.
+    void ask_khepri_for_members()
+    {
+        try {
+            auto const census = take_census(m_runner, {m_node.name}, CensusDepth::states, m_deadline, m_stop);
+            if (auto const* const metadata = census.find(ReplicaGroup::Kind::metadata)) {
+                std::ranges::transform(metadata->members, std::back_inserter(m_node.members), &Replica::node);
+            }
+        } catch (base::Error const&) { // not yet
         }
     }
 
@@ -134,7 +165,7 @@ private:
     void look_behind(Life::State state)
     {
         try {
-            base::Finished const found = m_runner.run(
+            base::Finished const found = m_runner.run_offline(
                 m_node.name, {.argv = {"test", "-d", m_node.places.data}, .input = {}, .deadline = m_deadline}, m_stop);
             m_node.has_data = found.status == 0;
         } catch (base::Error const&) { // then it is started first, and says itself what it has
@@ -163,12 +194,22 @@ private:
             auto const names = [&](char const* key) {
                 return answer.value(key, nlohmann::json::array()).get<std::vector<std::string>>();
             };
-            m_node.running = names("running_nodes");
+            if (answer.value("running_nodes", nlohmann::json()).is_string()) {
+                // RabbitMQ 4.1.3 runs the names together. It lists the versions of just these nodes.
+                for (auto const& [name, versions] : answer.at("versions").items()) {
+                    m_node.running.push_back(name);
+                }
+            } else {
+                m_node.running = names("running_nodes");
+            }
             m_node.members = names("disk_nodes");
             auto const others = names("ram_nodes");
             m_node.members.insert(m_node.members.end(), others.begin(), others.end());
             read_versions(answer);
             m_node.partitioned = answer.contains("partitions") && !answer.at("partitions").empty();
+            if (m_node.partitioned && answer.at("partitions").is_object()) {
+                m_node.partitioned_from = answer.at("partitions").value(m_node.name, std::vector<std::string>{});
+            }
             m_node.serves = contains(m_node.running, m_node.name);
             if (auto const alarms = answer.find("alarms"); alarms != answer.end()) {
                 m_node.alarms.emplace();

@@ -1,6 +1,8 @@
 #include "recover/lookout.hpp"
 
+#include "base/error.hpp"
 #include "recover/look.hpp"
+#include "recover/replica_decision.hpp"
 
 #include <algorithm>
 
@@ -12,6 +14,7 @@ using namespace std::chrono_literals;
 constexpr auto k_look_time = 1min; // for all that is asked of a host
 constexpr auto k_least_look_time = 3s;
 constexpr auto k_pause = 1s;
+constexpr auto k_time_to_settle = 1min;
 constexpr int k_looks = 5;
 constexpr int k_looks_at_failed = 2; ///< systemd starts it again after 10 s: that is not the boot that was asked for
 
@@ -22,15 +25,62 @@ Facts Lookout::look(std::vector<std::string> const& nodes)
     auto facts = look_at_all(m_world.runner, nodes, look_until(), m_world.clock, m_world.stop);
     for (auto& node : facts.nodes) {
         make_sure(node);
+        notice_crash_loop(node);
         m_booted[node.name] = node.life.booted;
+        m_wiped.erase(node.name);
+        if (node.is_wiped()) {
+            m_wiped.insert(node.name);
+        }
     }
     return facts;
+}
+
+void Lookout::add_census(Facts& facts, std::vector<std::string> const& nodes, CensusDepth depth) const
+{
+    facts.census.reset();
+    facts.no_census.clear();
+    try {
+        if (!nodes.empty()) {
+            facts.census = take_census(m_world.runner, nodes, depth, look_until(), m_world.stop);
+        }
+    } catch (base::Error const& error) {
+        facts.no_census = error.what();
+    }
+}
+
+Decision Lookout::decide(Facts& facts, std::function<Decision()> const& decision_of_facts, HealthCheck const& health)
+{
+    facts.settled = true;
+    auto last_word = decision_of_facts();
+    auto const objection = std::holds_alternative<Done>(last_word) && health ? health(facts) : std::nullopt;
+    if (!objection && !std::holds_alternative<Stuck>(last_word)) {
+        m_stuck_since.reset();
+        return last_word;
+    }
+    m_stuck_since = m_stuck_since.value_or(m_world.clock.now());
+    facts.settled = m_world.clock.now() - *m_stuck_since >= k_time_to_settle;
+    return objection ? wait_or_stuck(facts, *objection) : decision_of_facts();
+}
+
+void Lookout::notice_crash_loop(Node& node)
+{
+    if (node.container && !node.serves) {
+        auto& first = m_restarts.try_emplace(node.name, node.container->restarts).first->second;
+        first = std::min(first, node.container->restarts); // a new pod counts from 0
+        node.crash_loop = node.crash_loop || node.container->restarts > first;
+    } else {
+        m_restarts.erase(node.name);
+    }
 }
 
 void Lookout::ended(Step const& step)
 {
     m_tried.add(step.code, step.node, m_booted[step.node]);
+    if (step.code == "start" && m_wiped.contains(step.node)) {
+        m_tried.renewed.insert(step.node);
+    }
     m_gone.erase(step.node);
+    m_restarts.erase(step.node);
 }
 
 base::TimePoint Lookout::look_until() const

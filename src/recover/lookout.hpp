@@ -5,6 +5,9 @@
 
 namespace rmqha::recover {
 
+/// Why a cluster is not healthy, though its nodes' own tools show nothing wrong. An empty function never objects.
+using HealthCheck = std::function<std::optional<Stuck>(Facts const&)>;
+
 /// Looks at nodes again and again while steps are taken, and remembers what was tried. Not thread-safe.
 class Lookout {
 public:
@@ -14,6 +17,12 @@ public:
     /// while it becomes another program, nor before systemd gets round to starting it.
     Facts look(std::vector<std::string> const& nodes);
 
+    /// Asks `nodes` for the census, through the first of them. A failure is noted in the facts.
+    void add_census(Facts& facts, std::vector<std::string> const& nodes, CensusDepth depth) const;
+    /// The decision, with Facts::settled set once the cluster has been stuck for a minute. It is not Done while
+    /// `health` objects.
+    Decision decide(Facts& facts, std::function<Decision()> const& decision_of_facts, HealthCheck const& health);
+
     void ended(Step const& step); ///< it was taken
     Tried const& tried() const noexcept { return m_tried; }
 
@@ -22,11 +31,15 @@ public:
 
 private:
     void make_sure(Node& node);
+    void notice_crash_loop(Node& node);
 
     procedure::World const& m_world;
     Tried m_tried;
     std::map<std::string, std::optional<logs::Time>> m_booted; ///< when each had, at the last look
-    std::set<std::string> m_gone; ///< nodes whose process has surely ended since they were started
+    std::set<std::string> m_gone;               ///< nodes whose process has surely ended since they were started
+    std::set<std::string> m_wiped;              ///< nodes that had no data at the last look
+    std::map<std::string, unsigned> m_restarts; ///< of containers, at the first look since their last step
+    std::optional<base::TimePoint> m_stuck_since;
 };
 
 } // namespace rmqha::recover

@@ -1,6 +1,8 @@
+#include "recover/backup.hpp"
 #include "recover/decision.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <functional>
@@ -13,11 +15,16 @@ using runner::Act;
 using runner::ProcessState;
 using Words = std::vector<std::string>;
 
+bool is_on_host(Node const& node)
+{
+    return node.places.platform == runner::Platform::host;
+}
+
 Stuck no_help(Node const& node, std::string const& reason)
 {
     return {node.name, reason,
-            fmt::format("This was tried and did not help. Check the log: {} on the host of {}.", node.places.log,
-                        node.name)};
+            fmt::format("This was tried and did not help. Check the log: {}{}", node.places.log,
+                        is_on_host(node) ? fmt::format(" on the host of {}.", node.name) : "")};
 }
 
 /// What only a person can do about it.
@@ -33,7 +40,8 @@ std::string remedy_of(Node const& node)
     case Kind::name_unknown:
         return "Make its host name resolve on that host (/etc/hosts, DNS), and try again.";
     case Kind::files_out:
-        return "Raise its limit of open files (LimitNOFILE in its systemd unit), and try again.";
+        return is_on_host(node) ? "Raise its limit of open files (LimitNOFILE in its systemd unit), and try again."
+                                : "Raise its container's limit of open files, and try again.";
     default:
         return fmt::format("Check its log: {}", node.places.log);
     }
@@ -64,15 +72,24 @@ std::optional<Stuck> waits_for_member(Facts const& facts, Node const& peer, Node
     };
     for (auto const& member : peer.members) {
         if (member != node.name && !contains(peer.running, member) && !was_reset(member)) {
-            return Stuck{node.name,
-                         fmt::format("{}, and {} is down", why, member),
-                         fmt::format("Bring {} back first: messages that {} lacks would be lost.\nIf it is lost for "
-                                     "good, remove it from the cluster, and try again:",
-                                     member, peer.name),
-                         {{peer.name, Words{"rabbitmqctl", "forget_cluster_node", member}}}};
+            return Stuck{node.name, fmt::format("{}, and {} is down", why, member),
+                         fmt::format("Bring {0} back first: messages that {1} lacks would be lost.\nIf it is lost for "
+                                     "good, stop {2}, and go on without both: rmqha failover recover --lost {0} {2}",
+                                     member, peer.name, node.name)};
         }
     }
     return std::nullopt;
+}
+
+/// A pod is back at once when it is stopped, so nothing can be done to its data in between.
+Stuck replace_pod_by_hand(Node const& node, std::string const& why)
+{
+    auto const lines = node.container ? node.container->discard_data : Words{};
+    return {node.name, why,
+            fmt::format("Kubernetes cannot keep a pod stopped, so its data cannot be moved aside. Delete its "
+                        "PersistentVolumeClaim and its pod, then run this command again. Queues whose only replica is "
+                        "there are lost: take a snapshot of the volume first if you need them.{}{}",
+                        lines.empty() ? "" : "\n  ", fmt::join(lines, "\n  "))};
 }
 
 /// Its data is of no use: a new member begins in its place. The folder is kept, so that what only it had can be saved.
@@ -105,6 +122,9 @@ Decision replace(Facts const& facts, Node const& node, Tried const& tried, std::
     if (auto const stuck = waits_for_member(facts, peer, node, why)) {
         return *stuck;
     }
+    if (node.places.platform == runner::Platform::kubernetes) {
+        return replace_pod_by_hand(node, why);
+    }
     auto const aside = fmt::format("{}.{}", node.places.data, facts.stamp);
     auto const lost = alone ? fmt::format("all data of {}: queues, messages, users, policies", node.name)
                             : fmt::format("queues whose only replica is on {}, and their messages", node.name);
@@ -116,11 +136,12 @@ Decision replace(Facts const& facts, Node const& node, Tried const& tried, std::
     if (contains(peer.members, node.name)) {
         // Not before it is sure that the node can begin anew: its data is there, and may be moved.
         auto const& data = node.places.data;
-        step.commands.push_back({node.name, Words{"test", "-d", data}});
-        step.commands.push_back({node.name, Words{"test", "-w", data.substr(0, data.rfind('/') + 1)}});
+        step.commands.push_back({.node = node.name, .what = Words{"test", "-d", data}, .offline = true});
+        step.commands.push_back(
+            {.node = node.name, .what = Words{"test", "-w", data.substr(0, data.rfind('/') + 1)}, .offline = true});
         step.commands.push_back({peer.name, Words{"rabbitmqctl", "forget_cluster_node", node.name}});
     }
-    step.commands.push_back({node.name, Words{"mv", "-T", node.places.data, aside}});
+    step.commands.push_back(move_data_aside(node, facts.stamp));
     step.commands.push_back({node.name, Act::start});
     return step;
 }
@@ -214,8 +235,32 @@ Decision after_failure(Facts const& facts, Node const& node, Tried const& tried)
     return Stuck{node.name, trouble_text(*node.life.trouble), remedy_of(node)};
 }
 
+/// Its container is restarted again and again, so its last start has failed, or the one before.
+Decision in_crash_loop(Facts const& facts, Node node, Tried const& tried)
+{
+    if (node.container && node.container->out_of_memory) {
+        return Stuck{node.name, "its container is killed again and again for lack of memory",
+                     "Raise the container's memory limit, and try again. To see it: " + node.places.status_command};
+    }
+    auto& life = node.life;
+    if (life.earlier_trouble && (!life.trouble || life.state != Life::State::failed)) {
+        life.trouble = life.earlier_trouble;
+    }
+    if (life.trouble && life.trouble->kind == Kind::peers_timeout && facts.serving(node.name).empty()) {
+        return Wait{node.name, node.name + " is waiting for the other nodes"};
+    }
+    if (!life.trouble) {
+        return Stuck{node.name, "its container exits again and again",
+                     fmt::format("Check its log: {}\nand its state: {}", node.places.log, node.places.status_command)};
+    }
+    return after_failure(facts, node, tried);
+}
+
 Decision step_for_process(Facts const& facts, Node const& node, Tried const& tried)
 {
+    if (node.crash_loop) {
+        return in_crash_loop(facts, node, tried);
+    }
     bool const news = !tried.outdated(node);
     bool const waits = node.process == ProcessState::running && news && node.life.awaits;
     if ((waits || (node.process == ProcessState::stopped && node.has_data)) && is_removed(facts, node, tried)) {
@@ -253,13 +298,19 @@ Decision step_for_process(Facts const& facts, Node const& node, Tried const& tri
     auto const said = life_of(node.last_words); // what kept it from beginning a log
     return Stuck{node.name,
                  said.trouble ? trouble_text(*said.trouble) : std::string("exited before it wrote to its log"),
-                 node.last_words.empty()
+                 !node.last_words.empty() ? "Its last output:\n" + node.last_words
+                 : is_on_host(node)
                      ? fmt::format("Check the journal of its service: journalctl -u rabbitmq-server on the host of {}.",
                                    node.name)
-                     : "Its last output:\n" + node.last_words};
+                     : "Check its container: " + node.places.status_command};
 }
 
 } // namespace
+
+Decision step_to_replace(Facts const& facts, Node const& node, Tried const& tried, std::string const& why)
+{
+    return replace(facts, node, tried, why);
+}
 
 Decision step_for_node(Facts const& facts, std::string const& name, Tried const& tried)
 {
@@ -275,6 +326,12 @@ Decision step_for_node(Facts const& facts, std::string const& name, Tried const&
                     .commands = {{name, Act::resume}}};
     }
     if (auto const step = cookie_step(facts, node)) {
+        if (node.places.platform == runner::Platform::kubernetes) {
+            return Stuck{name,
+                         step->reason,
+                         "A pod gets its cookie from a Secret. Give it the same one as the others, and restart it:",
+                         {{name, Act::stop}}};
+        }
         return tried.contains(step->code, name) ? Decision{no_help(node, step->reason)} : Decision{*step};
     }
     return node.serves ? among_peers(facts, node, tried) : step_for_process(facts, node, tried);

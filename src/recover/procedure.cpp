@@ -1,7 +1,8 @@
 #include "recover/procedure.hpp"
 
-#include "recover/lookout.hpp"
+#include "recover/given_up.hpp"
 
+#include <algorithm>
 #include <utility>
 
 namespace rmqha::recover {
@@ -9,12 +10,29 @@ namespace {
 
 constexpr int k_attempts = 3; // a node that has just stopped is still a running one to its peers for a moment
 
+/// Those that serve in the largest cluster.
+std::vector<std::string> census_nodes(Facts const& facts)
+{
+    auto const cluster = without(facts, given_up_nodes(facts));
+    auto const serving = cluster.serving();
+    if (serving.empty()) {
+        return {};
+    }
+    auto const& first = **std::ranges::max_element(serving, {}, [](Node const* node) { return node->members.size(); });
+    std::vector<std::string> names{first.name};
+    std::ranges::copy_if(first.running, std::back_inserter(names),
+                         [&](auto const& name) { return name != first.name; });
+    return names;
+}
+
 class Recovery final : public procedure::Work {
 public:
-    Recovery(std::vector<std::string> const& nodes, Wanted const& wanted, procedure::World const& world)
+    Recovery(std::vector<std::string> const& nodes, Wanted const& wanted, procedure::World const& world,
+             HealthCheck const& health)
         : m_nodes(nodes),
           m_wanted(wanted),
           m_world(world),
+          m_health(health),
           m_lookout(world, unfinished(*world.journal, world.clock.wall()))
     {
     }
@@ -22,7 +40,12 @@ public:
     Decision next() override
     {
         update();
-        auto decision = next_step(m_facts, m_wanted, m_lookout.tried());
+        auto const& tried = m_lookout.tried();
+        if (needs_census(m_facts, m_wanted, tried)) {
+            m_lookout.add_census(m_facts, census_nodes(m_facts), CensusDepth::states);
+        }
+        auto decision = m_lookout.decide(
+            m_facts, [&] { return next_step(m_facts, m_wanted, tried); }, m_health);
         if (auto const* const stuck = std::get_if<Stuck>(&decision)) {
             throw_if_late(m_world, stuck->reason); // the last look may have had no time to see better
         }
@@ -41,7 +64,7 @@ public:
     void ended(Step const& step) override
     {
         m_lookout.ended(step);
-        m_current = step.finishing; // those change nothing of what is looked at
+        m_current = step.finishing; // those change only the census
     }
 
     Facts& facts() { return m_facts; }
@@ -76,6 +99,7 @@ private:
     std::vector<std::string> const& m_nodes;
     Wanted const& m_wanted;
     procedure::World const& m_world;
+    HealthCheck const& m_health;
     Lookout m_lookout;
     Facts m_facts;
     bool m_current = false; ///< nothing has changed since the last look
@@ -84,14 +108,23 @@ private:
 
 } // namespace
 
-Outcome recover(std::vector<std::string> const& nodes, Wanted const& wanted, procedure::World world)
+Outcome recover(std::vector<std::string> const& nodes, Wanted const& wanted, procedure::World world,
+                HealthCheck const& health)
 {
     world.done = "recovered";
     world.subject = wanted.node;
     world.attempts = k_attempts;
-    Recovery recovery(nodes, wanted, world);
+    Recovery recovery(nodes, wanted, world, health);
     auto outcome = procedure::run(recovery, world);
     return {{std::move(outcome)}, std::move(recovery.facts())};
+}
+
+Facts look_ahead(std::vector<std::string> const& nodes, procedure::World const& world)
+{
+    Lookout lookout(world);
+    auto facts = lookout.look(nodes);
+    lookout.add_census(facts, census_nodes(facts), CensusDepth::states);
+    return facts;
 }
 
 Tried unfinished(procedure::Journal const& journal, procedure::Journal::Wall now)

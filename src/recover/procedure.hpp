@@ -1,7 +1,7 @@
 #pragma once
 
 #include "procedure/procedure.hpp"
-#include "recover/decision.hpp"
+#include "recover/lookout.hpp"
 
 namespace rmqha::recover {
 
@@ -12,7 +12,8 @@ struct Outcome : procedure::Outcome {
 /// Until all is well or a person is needed. Goes on with what an interrupted recovery had done, by the world's journal,
 /// which it must have.
 /// Throws as procedure::run() does.
-Outcome recover(std::vector<std::string> const& nodes, Wanted const& wanted, procedure::World world);
+Outcome recover(std::vector<std::string> const& nodes, Wanted const& wanted, procedure::World world,
+                HealthCheck const& health = {});
 
 /// The steps that the last recovery had taken when it was interrupted; none when it came to its end, or was at work
 /// more than an hour before `now`. Nodes count as not started: who knows what was mended by hand since.
@@ -22,5 +23,8 @@ Tried unfinished(procedure::Journal const& journal, procedure::Journal::Wall now
 /// failed to boot fails again in the same way, and all else does what it is for. The last of them may be a Stuck or
 /// Done. `tried`: what an interrupted recovery had done, which this one would go on with. Pure.
 std::vector<Decision> foreseen_steps(Facts facts, Wanted const& wanted, Tried tried = {});
+
+/// The facts for those, with the census if any node serves.
+Facts look_ahead(std::vector<std::string> const& nodes, procedure::World const& world);
 
 } // namespace rmqha::recover

@@ -107,6 +107,15 @@ class Incidents(Monitoring):
     def no_message_is_lost(self):
         self.expect_messages("rabbit2", self.MESSAGES)
 
+    def two_hosts_are_lost(self):
+        for host in ("rabbit2", "rabbit3"):
+            self.network.hosts[host].kill_broker()
+            self.network.hosts[host].power_off()
+
+    def the_hosts_return(self):
+        for host in ("rabbit2", "rabbit3"):
+            self.network.hosts[host].boot()
+
 
 class ClusterLifecycle(Scene):
     def __init__(self, network, program):

@@ -99,8 +99,7 @@ void check_forgets(Shrinking const& cluster, Words const& reach, Words const& wi
         INFO("two of three are dead");
         Shrinking::run({"cluster", "kill", "--name", own.name(), "2", "3"});
         auto const problem = forget(without_third, "rabbit3", 1).at("problem");
-        bool const khepri = own.cluster().server.version >= "4.2";
-        CHECK_THAT(problem.dump(), Contains(khepri ? "force_standalone_khepri_boot" : "rmqha failover recover"));
+        CHECK_THAT(problem.dump(), Contains("rmqha failover recover --lost"));
     }
     {
         INFO("a host that is gone");

@@ -106,7 +106,7 @@ TEST_CASE("a cluster is recovered from what befalls its nodes", "[own]")
         INFO("it is removed from the cluster while it is down");
         scene.kill("2");
         scene.rmqha({"cluster", "ctl", "1", "--", "rabbitmqctl", "forget_cluster_node", k_node});
-        CHECK(scene.recover({"rabbit2", "--yes", "--no-rebalance"}) == Lines{"replace rabbit2", "grow rabbit2"});
+        CHECK(scene.recover({"rabbit2", "--yes", "--no-rebalance"}) == Lines{"replace rabbit2"});
     }
     {
         INFO("its database is corrupt, and it does not find its peers by itself");
@@ -115,7 +115,7 @@ TEST_CASE("a cluster is recovered from what befalls its nodes", "[own]")
         base::write_file(scene.database(), std::string(5000, 'x'));
         scene.isolate();
         CHECK(scene.recover({"rabbit2", "--yes", "--no-rebalance"}) ==
-              Lines{"start rabbit2", "replace rabbit2", "join rabbit2", "grow rabbit2"});
+              Lines{"start rabbit2", "replace rabbit2", "join rabbit2"});
     }
     {
         INFO("all are killed in turn");

@@ -11,6 +11,21 @@ inline constexpr char const* k_a = "rabbit@a";
 inline constexpr char const* k_b = "rabbit@b";
 inline constexpr char const* k_c = "rabbit@c";
 
+/// Its first member leads, and all have the same ten messages.
+inline recover::ReplicaGroup group_on(recover::ReplicaGroup::Kind kind, std::vector<std::string> const& nodes,
+                                      std::string const& name = "q")
+{
+    using State = recover::Replica::State;
+    recover::ReplicaGroup group{.kind = kind, .vhost = "/", .name = name};
+    for (auto const& node : nodes) {
+        group.members.push_back({.node = node,
+                                 .state = group.members.empty() ? State::leader : State::follower,
+                                 .position = std::pair(1U, 10U),
+                                 .messages = 10U});
+    }
+    return group;
+}
+
 /// A cluster of rabbit@a, @b and @c in which all is well.
 inline recover::Facts well_cluster()
 {
@@ -31,6 +46,7 @@ inline recover::Facts well_cluster()
         node.outlived_by = names;
         facts.nodes.push_back(node);
     }
+    facts.census.emplace().groups = {group_on(recover::ReplicaGroup::Kind::quorum, names)};
     return facts;
 }
 

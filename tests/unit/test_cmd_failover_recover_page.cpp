@@ -52,7 +52,7 @@ TEST_CASE("a dry run has each step with why, what is lost, and the commands to t
      on rabbit@b: mv -fT /home/cookie.new /home/cookie
 2. start rabbit@b: not running
      on rabbit@b: start
-3. rebalance rabbit@a: the leaders of quorum queues moved to the remaining nodes
+3. rebalance rabbit@a: spread the leaders of quorum queues over all nodes again
      on rabbit@a: rabbitmq-queues rebalance quorum
 
 rabbit@b would be healthy after this

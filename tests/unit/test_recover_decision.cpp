@@ -606,9 +606,7 @@ TEST_CASE("Khepri does without a minority", "[recover]")
     auto const stuck = decided<Stuck>(facts, {.force_boot = true}, started(facts, k_c));
     CHECK(stuck.node == k_a);
     CHECK_THAT(stuck.remedy, Catch::Contains("--force-boot is for Mnesia only"));
-    REQUIRE(stuck.commands.size() == 1); // it has been started
-    CHECK(stuck.commands.back().node == k_c);
-    CHECK(words(stuck.commands.back()) == Codes{"rabbitmqctl", "force_standalone_khepri_boot"});
+    CHECK_THAT(stuck.remedy, Catch::EndsWith("rmqha failover recover --lost rabbit@a rabbit@b"));
 }
 
 TEST_CASE("nodes that cannot be helped do not keep the others from being started", "[recover]")
@@ -632,9 +630,7 @@ TEST_CASE("a member that is lost keeps no recovery from its end, and is then to 
     facts = well_cluster();
     kill(facts, k_c);
     facts.node(k_c).unreached = "no route to host";
-    auto const remove = decided<Stuck>(facts, wanted).commands.at(0);
-    CHECK(remove.node == k_a);
-    CHECK(words(remove) == Codes{"rabbitmqctl", "forget_cluster_node", "rabbit@c"});
+    CHECK_THAT(decided<Stuck>(facts, wanted).remedy, Catch::EndsWith("rmqha failover recover --lost rabbit@c"));
     for (auto const* const peer : {k_a, k_b}) {
         std::erase(facts.node(peer).members, k_c);
     }

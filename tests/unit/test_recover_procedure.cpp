@@ -2,6 +2,7 @@
 #include "recover/look.hpp"
 #include "recover/procedure.hpp"
 
+#include "base/encoding.hpp"
 #include "base/error.hpp"
 #include "base/stop.hpp"
 #include "support/catch.hpp"
@@ -33,6 +34,21 @@ std::string status_of(Lines const& running)
 /// Processes that the first looks after their start do not see.
 class SlowRunner final : public FakeRunner {
 public:
+    /// Answers the census with a quorum queue that has its member on rabbit@b, or gets it by `grow`.
+    base::Finished run(std::string const& node, runner::Job const& job, base::Stop const& stop) override
+    {
+        lacks_member = lacks_member && job.argv.at(1) != "grow";
+        if (job.argv.back() != "states") {
+            return FakeRunner::run(node, job, stop);
+        }
+        auto const census =
+            fmt::format(R"({{"has_queues":true,"can_force":true,"groups":[{{"kind":"quorum","vhost":"/","name":"q",)"
+                        R"("members":[{{"node":"rabbit@a","state":"leader"}}{}]}}]}})",
+                        lacks_member ? "" : R"(,{"node":"rabbit@b","state":"follower"})");
+        return {.status = 0, .output = "\ncensus:" + base::to_base64(census) + "\nok\n", .errors = {}};
+    }
+    bool lacks_member = false;
+
     ProcessState state(std::string const& node, base::TimePoint deadline, base::Stop const& stop) override
     {
         auto const state = FakeRunner::state(node, deadline, stop);
@@ -192,13 +208,15 @@ TEST_CASE("an interrupted recovery goes on where it was", "[recover]")
     if (GENERATE(true, false)) {
         later.journal.write({.node = k_b, .to = "replace", .state = "done"}, later.clock.wall());
     }
+    later.runner.lacks_member = true;
     later.runner.process(k_b, ProcessState::running);
     later.log(k_b, k_boot_step + k_ready_step);
     later.runner.answer(k_a, k_status, base::Finished{.status = 0, .output = status_of({k_a, k_b}), .errors = {}});
     later.answer(k_b, {k_a, k_b});
     CHECK(later.recover().done());
     CHECK(later.done() ==
-          Lines{"rabbit@b: rabbitmq-queues grow rabbit@b even", "rabbit@a: rabbitmq-queues rebalance quorum"});
+          Lines{"rabbit@b: rabbitmq-queues grow rabbit@b all --vhost-pattern ^(/)$ --queue-pattern ^(q)$",
+                "rabbit@a: rabbitmq-queues rebalance quorum"});
 }
 
 TEST_CASE("what a node got since an interrupted recovery replaced it is lost only when agreed to", "[recover]")
@@ -220,6 +238,33 @@ TEST_CASE("a node that was started in a way of its own is not taken for dead", "
     auto const node = recover::look_at(scene.runner, k_b, scene.clock.now() + 1min, scene.stop);
     CHECK(node.serves);
     CHECK(node.process == ProcessState::running);
+}
+
+TEST_CASE("running nodes are known though RabbitMQ 4.1 runs their names together", "[recover]")
+{
+    Scene scene;
+    scene.runner.answer(
+        k_b, k_status,
+        base::Finished{.status = 0,
+                       .output = R"({"disk_nodes":["rabbit@a","rabbit@b"],"running_nodes":"rabbit@brabbit@a",)"
+                                 R"("versions":{"rabbit@a":{},"rabbit@b":{}},"partitions":{"rabbit@b":["rabbit@a"]}})",
+                       .errors = {}});
+    auto const node = recover::look_at(scene.runner, k_b, scene.clock.now() + 1min, scene.stop);
+    CHECK(node.running == Lines{k_a, k_b});
+    CHECK(node.partitioned_from == Lines{k_a});
+}
+
+TEST_CASE("a container that is restarted while it is waited for has failed", "[recover]")
+{
+    Scene scene;
+    scene.agrees = false;
+    scene.runner.process(k_b, ProcessState::running);
+    scene.runner.in_container(k_b, runner::Platform::docker, {.restarts = 7});
+    scene.log(k_b, k_boot_step + log_line(11, "error", "{not_a_dets_file,\"/data/schema.DAT\"}") +
+                       log_line(12, "error", "BOOT FAILED") +
+                       log_line(40, "notice", "Logging: configured log handlers are now ACTIVE"));
+    scene.waits = [&] { scene.runner.in_container(k_b, runner::Platform::docker, {.restarts = 8}); };
+    CHECK(scene.recover().not_agreed.value().code == "replace");
 }
 
 TEST_CASE("alarms and nodes in maintenance are known from a node that serves", "[recover]")

@@ -1,0 +1,202 @@
+#include "recover/census.hpp"
+
+#include "base/encoding.hpp"
+#include "base/error.hpp"
+#include "base/json.hpp"
+#include "recover/erlang.hpp"
+#include "runner/tool.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <map>
+
+namespace rmqha::recover {
+namespace {
+
+using GroupKind = ReplicaGroup::Kind;
+
+/// Uses only local state, so that it answers without a majority too. Ra leaves a row in ra_state when a member dies.
+/// A stream's replica is out of sync by the rule of `rabbitmq-streams add_replica`: 10 s behind the writer. The answer
+/// is in Base64, because the tool recodes text and prints log lines in between.
+constexpr auto* k_census = R"erl(
+Nodes = [binary_to_atom(N, utf8) || N <- binary:split(_1, <<",">>, [global])],
+Deep = _2 == <<"positions">>,
+Call = fun(N, M, F, A) -> true = lists:member(N, Nodes), rpc:call(N, M, F, A, 5000) end,
+Or = fun(Default, F) -> try F() catch _:_ -> Default end end,
+Raft = maps:from_list([{N, Or(unknown, fun() ->
+    Alive = maps:from_list([{Name, true} || Name <- Call(N, erlang, registered, [])]),
+    maps:from_list([{element(1, Row), Row} || Row <- Call(N, ets, tab2list, [ra_state]),
+                                              maps:is_key(element(1, Row), Alive)]) end)} || N <- Nodes]),
+Hosts = fun(Name) ->
+    [N || {_, N} <- lists:sort([{element(2, maps:get(Name, Rows)) /= leader, N}
+                                || {N, Rows} <- maps:to_list(Raft), is_map(Rows), maps:is_key(Name, Rows)])] end,
+Position = fun(Name, N) -> Or(#{}, fun() ->
+    true = Deep,
+    {ok, #{log := #{last_written_index_term := {Index, Term}}, machine := Machine}, _} = ra:member_overview({Name, N}),
+    #{term => Term, index => Index, messages => Or(null, fun() -> maps:get(num_messages, Machine) end)} end) end,
+Member = fun(Name, N) -> case maps:get(N, Raft, unknown) of
+    unknown -> #{node => N, state => unknown};
+    #{Name := {_, follower, promotable}} -> (Position(Name, N))#{node => N, state => syncing};
+    #{Name := Row} -> (Position(Name, N))#{node => N, state => element(2, Row)};
+    _ -> #{node => N, state => stopped} end end,
+Group = fun(Kind, Name) ->
+    [#{kind => Kind, members => Or([], fun() ->
+         {ok, Ids, _} = ra:members({local, {Name, Host}}, 5000), [Member(Name, N) || {_, N} <- Ids] end)}
+     || Host <- lists:sublist(Hosts(Name), 1)] end,
+Coordinators = Hosts(rabbit_stream_coordinator),
+Tail = fun(Stream, N) -> Or(#{}, fun() ->
+    true = Deep,
+    case Call(N, rabbit_stream_coordinator, log_overview, [Stream]) of
+        {empty, _} -> #{term => 0, index => 0, messages => 0};
+        {{First, Last}, Epochs} ->
+            #{term => element(1, lists:last(Epochs)), index => Last, messages => Last - First + 1} end end) end,
+Replicas = fun(Stream = #{name := Id, nodes := Homes}) ->
+    Roles = Or(#{}, fun() ->
+        {ok, Known} = Call(hd(Coordinators), rabbit_stream_coordinator, members, [Id]),
+        maps:filter(fun(N, {Pid, _}) -> Or(false, fun() -> Call(N, erlang, is_process_alive, [Pid]) end) == true end,
+                    Known) end),
+    Times = Or(#{}, fun() ->
+        [Writer] = [Pid || {Pid, writer} <- maps:values(Roles)],
+        maps:map(fun(_, {_, Time}) -> Time end, osiris_writer:query_replication_state(Writer)) end),
+    Newest = lists:max([0 | maps:values(Times)]),
+    [(Tail(Stream, N))#{node => N, state => case {maps:get(N, Raft, unknown), Roles, Times} of
+         {unknown, _, _} -> unknown;
+         {_, #{N := {_, writer}}, _} -> leader;
+         {_, #{N := _}, #{N := Time}} when Newest - Time > 10000 -> syncing;
+         {_, #{N := _}, _} -> follower;
+         _ -> stopped end} || N <- Homes] end,
+Size = fun(Q, Key) -> case lists:keyfind(Key, 1, amqqueue:get_arguments(Q)) of
+    {_, _, Count} when is_integer(Count), Count > 0 -> Count; _ -> null end end,
+Queue = fun(Q) ->
+    {resource, VHost, _, Name} = amqqueue:get_name(Q),
+    Shape = case {amqqueue:get_type(Q), amqqueue:get_pid(Q), amqqueue:get_type_state(Q)} of
+        {rabbit_quorum_queue, {Ra, _}, #{nodes := Homes}} ->
+            [#{kind => quorum, size => Size(Q, <<"x-quorum-initial-group-size">>),
+               members => [Member(Ra, N) || N <- if is_map(Homes) -> maps:keys(Homes); true -> Homes end]}];
+        {rabbit_stream_queue, _, Stream} ->
+            [#{kind => stream, size => Size(Q, <<"x-initial-cluster-size">>), members => Replicas(Stream)}];
+        {_, Pid, _} when Deep, is_pid(Pid) -> [#{kind => classic, members => [#{node => node(Pid), state => unknown}]}];
+        _ -> [] end,
+    [Fields#{vhost => VHost, name => Name} || Fields <- Shape] end,
+Serves = rabbit:is_running(),
+Queues = case Serves of
+    true -> Or([], fun() -> true = Deep, rabbit_amqqueue:list_durable() end) ++ rabbit_amqqueue:list();
+    false -> [] end,
+ByName = lists:sort(maps:to_list(maps:from_list([{amqqueue:get_name(Q), Q} || Q <- Queues]))),
+Khepri = Or(false, fun() -> rabbit_feature_flags:is_enabled(khepri_db, non_blocking) == true end),
+io:format("~ncensus:~s~n", [base64:encode(iolist_to_binary(rabbit_json:encode(#{
+    groups => [G || Khepri, G <- Group(metadata, rabbitmq_metadata)] ++ Group(coordinator, rabbit_stream_coordinator)
+              ++ [G || {_, Q} <- ByName, G <- Queue(Q)],
+    has_queues => Serves,
+    can_force => erlang:function_exported(ra_server_proc, force_shrink_members_to_current_member, 1)})))]).
+)erl";
+
+Replica replica_in(nlohmann::json const& member)
+{
+    using State = Replica::State;
+    static std::map<std::string, State> const states{
+        {"unknown", State::unknown},          {"stopped", State::stopped}, {"syncing", State::syncing},
+        {"receive_snapshot", State::syncing}, {"recover", State::syncing}, {"recovered", State::syncing},
+        {"follower", State::follower},        {"leader", State::leader}};
+    auto const state = states.find(member.at("state").get<std::string>());
+    Replica replica{.node = member.at("node").get<std::string>(),
+                    .state = state == states.end() ? State::electing : state->second};
+    if (member.contains("term")) {
+        replica.position.emplace(member.at("term").get<std::uint64_t>(), member.at("index").get<std::uint64_t>());
+    }
+    if (auto const messages = member.find("messages"); messages != member.end() && messages->is_number_unsigned()) {
+        replica.messages = messages->get<std::uint64_t>();
+    }
+    return replica;
+}
+
+ReplicaGroup group_in(nlohmann::json const& entry)
+{
+    static std::map<std::string, GroupKind> const kinds{{"metadata", GroupKind::metadata},
+                                                        {"coordinator", GroupKind::coordinator},
+                                                        {"quorum", GroupKind::quorum},
+                                                        {"stream", GroupKind::stream},
+                                                        {"classic", GroupKind::classic}};
+    ReplicaGroup group{.kind = kinds.at(entry.at("kind").get<std::string>()),
+                       .vhost = entry.value("vhost", ""),
+                       .name = entry.value("name", "")};
+    if (auto const size = entry.find("size"); size != entry.end() && size->is_number_unsigned()) {
+        group.declared_size = size->get<std::size_t>();
+    }
+    for (auto const& member : entry.at("members")) {
+        group.members.push_back(replica_in(member));
+    }
+    return group;
+}
+
+} // namespace
+
+Replica const* ReplicaGroup::on(std::string const& node) const
+{
+    auto const found = std::ranges::find(members, node, &Replica::node);
+    return found == members.end() ? nullptr : &*found;
+}
+
+ReplicaGroup const* Census::find(ReplicaGroup::Kind kind) const
+{
+    auto const found = std::ranges::find(groups, kind, &ReplicaGroup::kind);
+    return found == groups.end() ? nullptr : &*found;
+}
+
+std::string label_of(ReplicaGroup const& group)
+{
+    if (!group.is_queue()) {
+        return group.kind == GroupKind::metadata ? "the metadata store" : "the stream coordinator";
+    }
+    return fmt::format(R"({} "{}" in vhost "{}")", group.kind == GroupKind::stream ? "stream" : "queue", group.name,
+                       group.vhost);
+}
+
+std::vector<std::string> census_command(std::vector<std::string> const& nodes, CensusDepth depth)
+{
+    return eval_command(
+        k_census, {fmt::format("{}", fmt::join(nodes, ",")), depth == CensusDepth::positions ? "positions" : "states"});
+}
+
+Census parse_census(std::string_view output)
+{
+    constexpr std::string_view k_mark = "\ncensus:";
+    auto const mark = output.find(k_mark);
+    output.remove_prefix(mark == std::string_view::npos ? output.size() : mark + k_mark.size());
+    auto const text = base::from_base64(output.substr(0, output.find_first_of("\r\n"))).value_or("");
+    try {
+        auto const answer = base::required_json<nlohmann::json>(text);
+        Census census{.groups = {},
+                      .has_queues = answer.at("has_queues").get<bool>(),
+                      .can_force = answer.at("can_force").get<bool>()};
+        for (auto const& entry : answer.at("groups")) {
+            census.groups.push_back(group_in(entry));
+        }
+        return census;
+    } catch (std::exception const&) { // JSON of another form, or an unknown kind
+        throw base::Error(base::ExitCode::unavailable, "cannot read the answer of rabbitmqctl eval");
+    }
+}
+
+Census take_census(runner::Runner& runner, std::vector<std::string> const& nodes, CensusDepth depth,
+                   base::TimePoint deadline, base::Stop const& stop)
+{
+    std::vector<std::string> const shown{"rabbitmqctl", "eval"}; // messages would be buried under the expressions
+    base::Finished finished;
+    try {
+        finished =
+            runner.run(nodes.front(), {.argv = census_command(nodes, depth), .input = {}, .deadline = deadline}, stop);
+    } catch (base::Error const& error) {
+        if (error.code() != base::ExitCode::timeout) {
+            throw;
+        }
+        throw base::Error(error.code(), nodes.front() + ": rabbitmqctl eval did not end in time");
+    }
+    runner::require_success(finished, nodes.front(), shown, runner.describe(nodes.front(), {"rabbitmqctl", "status"}));
+    return parse_census(finished.output);
+}
+
+} // namespace rmqha::recover

@@ -1,0 +1,76 @@
+#pragma once
+
+#include "base/told.hpp"
+#include "runner/runner.hpp"
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace rmqha::recover {
+
+/// One member of a replica group.
+struct Replica {
+    enum class State {
+        unknown,  ///< its node was not asked, or did not answer
+        stopped,  ///< its node runs without it
+        electing, ///< it runs, and has no leader
+        syncing,  ///< it is still copying the leader's data
+        follower,
+        leader,
+    };
+    std::string node;
+    State state = State::unknown;
+    /// Term and index of its last log entry; of a stream, epoch and offset. The greater has the more recent data.
+    base::Told<std::pair<std::uint64_t, std::uint64_t>> position{};
+    base::Told<std::uint64_t> messages{};
+};
+
+/// Something that needs a majority of its members, or a classic queue with its one.
+struct ReplicaGroup {
+    enum class Kind { metadata, coordinator, quorum, stream, classic };
+    Kind kind = Kind::quorum;
+    std::string vhost{}; ///< of a queue or stream
+    std::string name{};
+    std::optional<std::size_t> declared_size{}; ///< by its arguments
+    std::vector<Replica> members{};
+
+    bool is_queue() const { return kind != Kind::metadata && kind != Kind::coordinator; }
+    /// Null: it has no member there.
+    Replica const* on(std::string const& node) const;
+};
+
+/// Where a cluster keeps its replicas, and how they are doing, according to the nodes themselves. The management API
+/// does not report this for the stream coordinator or the metadata store, and lags behind for streams.
+struct Census {
+    /// The metadata store is among them only if it is Khepri, and the coordinator only if it runs on some node.
+    std::vector<ReplicaGroup> groups;
+    bool has_queues = true; ///< false: the node that was asked is still booting, and lists none
+    bool can_force = true;  ///< this RabbitMQ can make a minority of a group its only members
+
+    /// The first of that kind; null: there is none.
+    ReplicaGroup const* find(ReplicaGroup::Kind kind) const;
+};
+
+/// `stream "s" in vhost "/"`, "the metadata store". Pure.
+std::string label_of(ReplicaGroup const& group);
+
+enum class CensusDepth {
+    states,
+    positions, ///< also classic queues, and the position and messages of each member: a call for each
+};
+
+/// The command that asks `nodes`, all from the node that it is run for. Pure.
+std::vector<std::string> census_command(std::vector<std::string> const& nodes, CensusDepth depth);
+
+/// Reads what that command printed. Throws Error(unavailable) for anything else. Pure.
+Census parse_census(std::string_view output);
+
+/// Runs it for the first of `nodes`. Throws Error, and Interrupted.
+Census take_census(runner::Runner& runner, std::vector<std::string> const& nodes, CensusDepth depth,
+                   base::TimePoint deadline, base::Stop const& stop);
+
+} // namespace rmqha::recover

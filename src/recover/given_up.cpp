@@ -1,0 +1,52 @@
+#include "recover/given_up.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+
+namespace rmqha::recover {
+
+std::string given_up_file(runner::Places const& places)
+{
+    return places.data + "/rmqha-given-up";
+}
+
+procedure::Command record_given_up(Node const& survivor, std::vector<std::string> const& names)
+{
+    using Argv = std::vector<std::string>;
+    auto const file = given_up_file(survivor.places);
+    return {.node = survivor.name,
+            .what =
+                names.empty() ? Argv{"rm", "-f", "--", file} : Argv{"dd", "of=" + file, "conv=fsync", "status=none"},
+            .input = fmt::format("{}", fmt::join(names, " ")),
+            .offline = survivor.process == runner::ProcessState::stopped};
+}
+
+std::vector<std::string> given_up_nodes(Facts const& facts)
+{
+    std::vector<std::string> names;
+    for (auto const& survivor : facts.nodes) {
+        // With Khepri a stopped survivor cannot tell its members. Then the word of any node counts.
+        auto const is_back = [&](std::string const& name) {
+            return std::ranges::any_of(facts.nodes, [&](Node const& witness) {
+                bool const trusted = survivor.members.empty() || !contains(survivor.gave_up, witness.name);
+                return trusted && contains(witness.members, name) && contains(witness.members, survivor.name);
+            });
+        };
+        for (auto const& name : survivor.gave_up) {
+            if (!is_back(name) && !contains(names, name)) {
+                names.push_back(name);
+            }
+        }
+    }
+    return names;
+}
+
+Facts without(Facts facts, std::vector<std::string> const& names)
+{
+    std::erase_if(facts.nodes, [&](Node const& node) { return contains(names, node.name); });
+    return facts;
+}
+
+} // namespace rmqha::recover

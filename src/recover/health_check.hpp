@@ -1,0 +1,25 @@
+#pragma once
+
+#include "recover/procedure.hpp"
+
+#include <optional>
+#include <vector>
+
+namespace rmqha::health {
+struct Finding;
+}
+namespace rmqha::session {
+class Session;
+}
+
+namespace rmqha::recover {
+
+/// The first critical finding about the cluster's nodes, or about whether it serves its queues. Findings about nodes
+/// that are no members do not count, nor those about load, such as a backlog. Pure.
+std::optional<Stuck> objection_among(std::vector<health::Finding> const& findings, Facts const& facts);
+
+/// Looks for those as `monitor check` does. Has none where the brokers cannot be asked from here, as without a
+/// password: a recovery needs only their hosts. `session` must outlive it.
+HealthCheck make_health_check(session::Session& session);
+
+} // namespace rmqha::recover

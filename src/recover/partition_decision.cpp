@@ -1,0 +1,67 @@
+#include "recover/decision.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+
+namespace rmqha::recover {
+namespace {
+
+/// The nodes that this one reports a partition from, or that report one from it.
+std::set<std::string> opponents_of(Facts const& facts, Node const& node)
+{
+    std::set<std::string> names;
+    for (auto const* const other : facts.serving(node.name)) {
+        if (contains(node.partitioned_from, other->name) || contains(other->partitioned_from, node.name)) {
+            names.insert(other->name);
+        }
+    }
+    return names;
+}
+
+} // namespace
+
+std::optional<Decision> step_for_partition(Facts const& facts, Wanted const& wanted, Tried const& tried)
+{
+    auto const serving = facts.serving();
+    auto const rank = [&](Node const* node) { // the larger side has fewer opponents; the named node gives way
+        auto const opponents = opponents_of(facts, *node).size();
+        return std::pair(opponents == 0 ? SIZE_MAX : opponents, node->name == wanted.node);
+    };
+    auto const& winner = **std::ranges::min_element(serving, {}, rank);
+    auto const opponents = opponents_of(facts, winner);
+    if (opponents.empty()) {
+        return std::nullopt;
+    }
+    // A node that started during the partition reports none, and has the data of either side. If it kept running, the
+    // others might load theirs from it.
+    std::vector<std::string> losers(opponents.begin(), opponents.end());
+    for (auto const* const node : serving) {
+        if (!opponents.contains(node->name) && opponents_of(facts, *node) != opponents) {
+            losers.push_back(node->name);
+        }
+    }
+    auto const& first = losers.front();
+    auto const reason = fmt::format("the cluster is partitioned: its metadata differs from that of {}", winner.name);
+    if (tried.contains("restart", first)) {
+        return Stuck{first, reason,
+                     "A restart did not help. Check the network, and the log: " + facts.node(first).places.log};
+    }
+    if (!wanted.node.empty() && losers != std::vector{wanted.node}) {
+        return Stuck{first, reason, "End the partition: rmqha failover recover --cluster"};
+    }
+    Step step{.code = "restart",
+              .node = first,
+              .reason = reason,
+              .loss = fmt::format("changes and messages made only on {} since then", fmt::join(losers, ", ")),
+              .commands = {}};
+    for (auto const act : {runner::Act::stop, runner::Act::start}) {
+        for (auto const& name : losers) {
+            step.commands.push_back({name, act});
+        }
+    }
+    return step;
+}
+
+} // namespace rmqha::recover

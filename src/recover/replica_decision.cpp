@@ -1,0 +1,283 @@
+#include "recover/replica_decision.hpp"
+
+#include "recover/erlang.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <cctype>
+#include <map>
+
+namespace rmqha::recover {
+namespace {
+
+using Groups = std::vector<ReplicaGroup const*>;
+using GroupKind = ReplicaGroup::Kind;
+using ReplicaState = Replica::State;
+
+constexpr std::size_t k_names_in_pattern = 100; ///< of 255 bytes each, within the limits of PCRE and of one argument
+constexpr int k_replica_attempts = 5;           ///< a group takes one change of its members at a time
+
+/// A member without data is taken out of its group, so that it never votes with an empty log; it is added anew later.
+constexpr auto* k_restore_quorum_members = R"erl(
+[case ra:restart_server(quorum_queues, {Name, node()}) of
+     {error, Why} when Why == not_started; Why == name_not_registered -> rabbit_quorum_queue:delete_member(Q, node());
+     Result -> Result end
+ || Q <- rabbit_amqqueue:list(), amqqueue:get_type(Q) == rabbit_quorum_queue,
+    {Name, _} <- [amqqueue:get_pid(Q)], whereis(Name) == undefined, #{nodes := Nodes} <- [amqqueue:get_type_state(Q)],
+    lists:member(node(), if is_map(Nodes) -> maps:keys(Nodes); true -> Nodes end)].
+)erl";
+
+/// The leader adds a member on each node that has none, once a minute or when told to. It never does while it still
+/// counts the one that was lost with the node's data.
+constexpr auto* k_restore_coordinator_member = R"erl(
+Name = rabbit_stream_coordinator, Own = {Name, node()}, Others = [{Name, N} || N <- nodes()],
+case ra:restart_server(coordination, Own) of
+    {error, Why} when Why == not_started; Why == name_not_registered -> ra:remove_member(Others, Own);
+    _ -> ok end,
+Await = fun Await(Left) ->
+    {ok, Members, Leader} = ra:members(Others ++ [Own]),
+    case lists:member(Own, Members) andalso is_pid(whereis(Name)) of
+        false when Left > 0 ->
+            ra:cast_aux_command(Leader, maybe_resize_coordinator_cluster), timer:sleep(1000), Await(Left - 1);
+        true -> ok end end,
+Await(30).
+)erl";
+
+/// "the stream coordinator, queue "a" in vhost "/" and 3 more".
+std::string labels_of(Groups const& groups)
+{
+    constexpr std::size_t k_most = 3;
+    std::vector<std::string> labels;
+    for (std::size_t i = 0; i < std::min(groups.size(), k_most); ++i) {
+        labels.push_back(label_of(*groups[i]));
+    }
+    return fmt::format("{}{}", fmt::join(labels, ", "),
+                       groups.size() > k_most ? fmt::format(" and {} more", groups.size() - k_most) : "");
+}
+
+template <typename Test>
+Groups groups_where(Census const& census, Test test)
+{
+    Groups groups;
+    for (auto const& group : census.groups) {
+        if (group.kind != GroupKind::classic && test(group)) {
+            groups.push_back(&group);
+        }
+    }
+    return groups;
+}
+
+bool has_kind(Groups const& groups, GroupKind kind)
+{
+    return std::ranges::find(groups, kind, &ReplicaGroup::kind) != groups.end();
+}
+
+bool has_leader(ReplicaGroup const& group)
+{
+    return std::ranges::find(group.members, ReplicaState::leader, &Replica::state) != group.members.end();
+}
+
+/// The nodes whose members must take part: a node in maintenance mode has stopped its own.
+std::vector<std::string> nodes_in_service(Facts const& facts)
+{
+    std::vector<std::string> names;
+    for (auto const* const node : facts.serving()) {
+        if (!contains(node->drained.known(), node->name)) {
+            names.push_back(node->name);
+        }
+    }
+    return names;
+}
+
+std::optional<Step> restore_step(Census const& census, std::string const& node)
+{
+    auto const stopped = groups_where(census, [&](ReplicaGroup const& group) {
+        auto const* const member = group.on(node);
+        bool const restartable = group.kind == GroupKind::quorum || group.kind == GroupKind::coordinator;
+        return member == nullptr ? group.kind == GroupKind::coordinator
+                                 : restartable && member->state == ReplicaState::stopped;
+    });
+    if (stopped.empty()) {
+        return std::nullopt;
+    }
+    Step step{.code = "restore",
+              .node = node,
+              .reason = "runs no member of " + labels_of(stopped),
+              .loss = {},
+              .commands = {},
+              .finishing = true};
+    if (has_kind(stopped, GroupKind::quorum)) {
+        step.commands.push_back({node, eval_command(k_restore_quorum_members)});
+    }
+    if (has_kind(stopped, GroupKind::coordinator)) {
+        step.commands.push_back({node, eval_command(k_restore_coordinator_member)});
+    }
+    return step;
+}
+
+/// A regular expression for exactly these names, in ASCII: the broker matches bytes.
+std::string pattern_for(std::vector<std::string> const& names)
+{
+    std::string choices;
+    for (auto const& name : names) {
+        choices += choices.empty() ? "" : "|";
+        for (char const c : name) {
+            auto const byte = static_cast<unsigned char>(c);
+            bool const plain = std::isalnum(byte) != 0 || c == '_' || c == '-' || c == '/';
+            choices += plain ? std::string(1, c) : c == '.' ? std::string("\\.") : fmt::format("\\x{:02x}", byte);
+        }
+    }
+    return fmt::format("^({})$", choices);
+}
+
+Step grow_step(Groups const& lacking, std::string const& node)
+{
+    Step step{.code = "grow",
+              .node = node,
+              .reason = "has no replica of " + labels_of(lacking),
+              .loss = {},
+              .commands = {},
+              .finishing = true};
+    std::map<std::string, std::vector<std::vector<std::string>>> batches; // by vhost
+    for (auto const* const group : lacking) {
+        if (group->kind == GroupKind::quorum) {
+            auto& of_vhost = batches[group->vhost];
+            if (of_vhost.empty() || of_vhost.back().size() == k_names_in_pattern) {
+                of_vhost.emplace_back();
+            }
+            of_vhost.back().push_back(group->name);
+        }
+    }
+    using Argv = std::vector<std::string>;
+    for (auto const& [vhost, of_vhost] : batches) {
+        for (auto const& names : of_vhost) {
+            step.commands.push_back({node, Argv{"rabbitmq-queues", "grow", node, "all", "--vhost-pattern",
+                                                pattern_for({vhost}), "--queue-pattern", pattern_for(names)}});
+        }
+    }
+    for (auto const* const group : lacking) {
+        if (group->kind == GroupKind::stream) {
+            step.commands.push_back(
+                {node, Argv{"rabbitmq-streams", "add_replica", "--vhost", group->vhost, "--", group->name, node}});
+        }
+    }
+    return step;
+}
+
+/// What keeps a group from working with all the members that it has.
+std::optional<Decision> wait_for_groups(Facts const& facts, std::vector<std::string> const& nodes)
+{
+    auto const& census = *facts.census;
+    auto const with_state = [&](std::string const& node, auto test) {
+        return groups_where(census, [&](ReplicaGroup const& group) {
+            auto const* const member = group.on(node);
+            return member != nullptr && test(member->state);
+        });
+    };
+    for (auto const& node : nodes) {
+        auto const idle = with_state(node, [](ReplicaState state) { return state < ReplicaState::syncing; });
+        if (!idle.empty()) {
+            return wait_or_stuck(facts, {node, "its replica does not take part in " + labels_of(idle),
+                                         "Check its log, and the replicas: rmqha queue status NAME"});
+        }
+    }
+    auto const leaderless = groups_where(census, [](ReplicaGroup const& group) { return !has_leader(group); });
+    if (!leaderless.empty()) {
+        return wait_or_stuck(facts, {facts.serving().front()->name, "there is no leader for " + labels_of(leaderless),
+                                     "Check the replicas: rmqha queue status NAME"});
+    }
+    for (auto const& node : nodes) {
+        auto const behind = with_state(node, [](ReplicaState state) { return state == ReplicaState::syncing; });
+        if (!behind.empty()) {
+            return Wait{node, fmt::format("{} is catching up with {}", node, labels_of(behind))};
+        }
+    }
+    return std::nullopt;
+}
+
+bool has_lost_data(std::string const& node, Facts const& facts, Tried const& tried)
+{
+    return tried.renewed.contains(node) ||
+           std::ranges::any_of(facts.nodes, [&](Node const& other) { return contains(other.gave_up, node); });
+}
+
+/// The steps that the census calls for, those that have not helped so far too. A group gets a member only while it has
+/// a leader, and no other member is catching up.
+std::vector<Step> steps_for_groups(Facts const& facts, std::vector<std::string> const& growing, Tried const& tried)
+{
+    std::vector<Step> steps;
+    for (auto const& node : nodes_in_service(facts)) {
+        if (auto step = restore_step(*facts.census, node)) {
+            steps.push_back(*std::move(step));
+        }
+    }
+    for (auto const& node : growing) {
+        auto const lacking = groups_where(*facts.census, [&](ReplicaGroup const& group) {
+            return lacks_member(group, node, facts, tried) && has_leader(group) &&
+                   std::ranges::count(group.members, ReplicaState::syncing, &Replica::state) == 0;
+        });
+        if (!lacking.empty()) {
+            steps.push_back(grow_step(lacking, node));
+        }
+    }
+    return steps;
+}
+
+/// One group that cannot be helped does not keep the others from being completed.
+std::optional<Decision> step_for_groups(Facts const& facts, std::vector<std::string> const& growing, Tried const& tried)
+{
+    if (!facts.census || !facts.census->has_queues) {
+        return wait_or_stuck(facts, {facts.serving().front()->name,
+                                     fmt::format("cannot check whether queues and streams have their replicas{}{}",
+                                                 facts.no_census.empty() ? "" : ": ", facts.no_census),
+                                     "Run the same command again."});
+    }
+    auto const steps = steps_for_groups(facts, growing, tried);
+    for (auto const& step : steps) {
+        if (tried.times(step.code, step.node) < k_replica_attempts) {
+            return step;
+        }
+    }
+    if (!steps.empty()) {
+        return wait_or_stuck(
+            facts, {steps.front().node, steps.front().reason, "Check the node's log, and run the same command again."});
+    }
+    return wait_for_groups(facts, nodes_in_service(facts));
+}
+
+} // namespace
+
+Decision wait_or_stuck(Facts const& facts, Stuck const& stuck)
+{
+    return facts.settled ? Decision{stuck}
+                         : Decision{Wait{stuck.node, fmt::format("{}: {}", stuck.node, stuck.reason)}};
+}
+
+bool lacks_member(ReplicaGroup const& group, std::string const& node, Facts const& facts, Tried const& tried)
+{
+    if ((group.kind != GroupKind::quorum && group.kind != GroupKind::stream) || group.on(node) != nullptr) {
+        return false;
+    }
+    auto const size = group.members.size();
+    if (group.declared_size && size <= *group.declared_size) {
+        return size < *group.declared_size;
+    }
+    return size == 1 ? has_lost_data(node, facts, tried) : size % 2 == 0;
+}
+
+std::optional<Decision> step_for_members(Facts const& facts, Tried const& tried)
+{
+    return step_for_groups(facts, {}, tried);
+}
+
+std::optional<Decision> step_for_replicas(Facts const& facts, Wanted const& wanted, Tried const& tried)
+{
+    auto nodes = nodes_in_service(facts);
+    std::erase_if(nodes, [&](std::string const& node) { return !wanted.node.empty() && node != wanted.node; });
+    std::ranges::stable_partition(nodes, [&](std::string const& node) { return has_lost_data(node, facts, tried); });
+    return step_for_groups(facts, nodes, tried);
+}
+
+} // namespace rmqha::recover

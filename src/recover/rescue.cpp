@@ -1,0 +1,135 @@
+#include "recover/rescue.hpp"
+
+#include "recover/backup.hpp"
+#include "recover/lookout.hpp"
+#include "recover/rescue_steps.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace rmqha::recover {
+namespace {
+
+constexpr int k_rescue_attempts = 3;
+
+/// Asks the survivors that run. The queues are listed by the one with the most recent metadata.
+void add_survivors_census(Facts& facts, RescueOptions const& options, Lookout const& lookout)
+{
+    std::vector<std::string> names;
+    for (auto const& node : survivors_in(facts, options).nodes) {
+        if (node.process == runner::ProcessState::running) {
+            names.push_back(node.name);
+        }
+    }
+    lookout.add_census(facts, names, CensusDepth::positions);
+    for (auto const& plan : facts.census ? plan_rescue(*facts.census, options.lost) : RescuePlan{}) {
+        if (plan.group.kind == ReplicaGroup::Kind::metadata && plan.outcome == GroupPlan::Outcome::forced &&
+            plan.survivors.front().node != names.front()) {
+            std::ranges::stable_partition(names, [&](auto const& name) { return name == plan.survivors.front().node; });
+            lookout.add_census(facts, names, CensusDepth::positions);
+        }
+    }
+}
+
+class Rescue final : public procedure::Work {
+public:
+    Rescue(std::vector<std::string> const& nodes, RescueOptions const& options, procedure::World const& world,
+           HealthCheck const& health)
+        : m_nodes(nodes), m_options(options), m_world(world), m_health(health), m_lookout(world)
+    {
+    }
+
+    Decision next() override
+    {
+        if (std::exchange(m_went_well, false) && !m_agreed.empty()) { // what was announced, and nothing else
+            return m_agreed.front();
+        }
+        m_agreed.clear();
+        auto const stamp = m_facts.stamp; // names the copies, and so what was agreed to
+        m_facts = m_lookout.look(m_nodes);
+        m_facts.stamp = stamp.empty() ? m_facts.stamp : stamp;
+        add_survivors_census(m_facts, m_options, m_lookout);
+        auto decision = m_lookout.decide(
+            m_facts, [&] { return rescue_step(m_facts, m_options, m_lookout.tried()); }, m_health);
+        if (auto const* const step = std::get_if<Step>(&decision); step != nullptr && step->code == "give-up") {
+            m_plan = plan_rescue(*m_facts.census, m_options.lost);
+            m_agreed = rescue_steps(m_facts, m_options, m_lookout.tried());
+        }
+        return decision;
+    }
+
+    std::optional<Stuck> take(Step const& step) override
+    {
+        for (auto const& command : step.commands) {
+            if (!is_backup(command)) {
+                procedure::run_commands({command}, m_world, m_world.stop);
+            } else if (auto stuck = take_backup(command, m_world)) {
+                return stuck;
+            }
+        }
+        return std::nullopt;
+    }
+
+    void ended(Step const& step) override
+    {
+        m_lookout.ended(step);
+        std::erase_if(m_agreed, [&](Step const& one) { return one.code == step.code; });
+        m_went_well = true;
+    }
+
+    Facts& facts() { return m_facts; }
+    RescuePlan const& plan() const { return m_plan; }
+
+private:
+    std::vector<std::string> const& m_nodes;
+    RescueOptions const& m_options;
+    procedure::World const& m_world;
+    HealthCheck const& m_health;
+    Lookout m_lookout;
+    Facts m_facts;
+    RescuePlan m_plan;
+    std::vector<Step> m_agreed; ///< the steps of m_plan that are left; after a failure they are worked out anew
+    bool m_went_well = false;   ///< the last decision was a step, and it was taken
+};
+
+} // namespace
+
+RescueOutcome rescue(std::vector<std::string> const& nodes, RescueOptions const& options, procedure::World world,
+                     std::function<void(RescuePlan const&)> const& announce, HealthCheck const& health)
+{
+    Rescue work(nodes, options, world, health);
+    world.done = "recovered";
+    world.attempts = k_rescue_attempts;
+    world.agrees = [&, agrees = world.agrees](Step const& step) {
+        if (step.code == "give-up") {
+            announce(work.plan());
+        }
+        return agrees(step);
+    };
+    auto outcome = procedure::run(work, world);
+    return {{{std::move(outcome)}, std::move(work.facts())}, work.plan()};
+}
+
+RescueForecast forecast_rescue(std::vector<std::string> const& nodes, RescueOptions const& options,
+                               procedure::World const& world)
+{
+    Lookout lookout(world);
+    RescueForecast forecast{.facts = lookout.look(nodes), .plan = {}, .decisions = {}};
+    auto& facts = forecast.facts;
+    add_survivors_census(facts, options, lookout);
+    facts.settled = true;
+    auto const next = rescue_step(facts, options, {});
+    auto const* const step = std::get_if<Step>(&next);
+    if (step == nullptr || step->code != "give-up") {
+        forecast.decisions = {next};
+        forecast.complete = std::holds_alternative<Done>(next) || std::holds_alternative<Stuck>(next);
+        return forecast;
+    }
+    forecast.plan = plan_rescue(*facts.census, options.lost);
+    auto const steps = rescue_steps(facts, options, {});
+    forecast.decisions.assign(steps.begin(), steps.end());
+    forecast.complete = true;
+    return forecast;
+}
+
+} // namespace rmqha::recover

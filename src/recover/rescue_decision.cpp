@@ -1,0 +1,219 @@
+#include "recover/given_up.hpp"
+#include "recover/replica_decision.hpp"
+#include "recover/rescue_steps.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+
+namespace rmqha::recover {
+namespace {
+
+using runner::ProcessState;
+
+/// A node that runs is not lost: forcing the others would make two clusters of one.
+std::optional<Stuck> stuck_at_living(Facts const& facts, Facts const& survivors, RescueOptions const& options)
+{
+    for (auto const& name : options.lost) {
+        auto const node = std::ranges::find(facts.nodes, name, &Node::name);
+        bool const known = node != facts.nodes.end();
+        bool const managed = known && node->unreached.empty() && node->process != ProcessState::stopped;
+        bool const seen = options.seen.contains(name) || std::ranges::any_of(survivors.nodes, [&](Node const& other) {
+                              return contains(other.running, name);
+                          });
+        if (!managed && !seen) {
+            continue;
+        }
+        Stuck stuck{name, "it is running, so it is not lost",
+                    "To bring it back into the cluster: rmqha failover recover --cluster\nTo give it up all the same, "
+                    "stop it first"};
+        if (managed && node->places.platform != runner::Platform::kubernetes) {
+            stuck.remedy += ":";
+            stuck.commands = {{name, runner::Act::stop}};
+        } else {
+            stuck.remedy += managed ? ": scale its StatefulSet down." : ".";
+        }
+        return stuck;
+    }
+    return std::nullopt;
+}
+
+/// The members of the cluster, by the account of any survivor.
+std::vector<std::string> known_members(Facts const& survivors)
+{
+    std::vector<std::string> names;
+    for (auto const& node : survivors.nodes) {
+        names.insert(names.end(), node.members.begin(), node.members.end());
+    }
+    if (auto const* const metadata =
+            survivors.census ? survivors.census->find(ReplicaGroup::Kind::metadata) : nullptr) {
+        std::ranges::transform(metadata->members, std::back_inserter(names), &Replica::node);
+    }
+    return names;
+}
+
+/// Each member must be either lost or looked at: any other may have more recent data, or be running.
+std::optional<Stuck> stuck_at_roster(Facts const& facts, Facts const& survivors, RescueOptions const& options)
+{
+    auto members = known_members(survivors);
+    for (auto const& name : options.lost) {
+        if (!members.empty() && !contains(members, name) && !contains(given_up_nodes(facts), name) &&
+            !facts.missing({name}).empty()) {
+            return Stuck{name, "neither a member of the cluster nor among the nodes given",
+                         "Check the name: rmqha cluster status"};
+        }
+    }
+    std::erase_if(members, [&](std::string const& name) { return contains(options.lost, name); });
+    if (auto const missing = survivors.missing(members); !missing.empty()) {
+        return Stuck{missing, "member of the cluster, but not among the nodes given: it may have more recent data",
+                     "Name all nodes of the cluster (--node). If it is lost too, add it to --lost."};
+    }
+    for (auto const& node : survivors.nodes) {
+        if (auto const& why = node.unreached.empty() ? node.no_database : node.unreached;
+            !why.empty() && node.process == ProcessState::stopped) {
+            return Stuck{node.name, why,
+                         "It may have more recent data than the others. Let rmqha reach it, and try again.\nIf it is "
+                         "lost too, add it to --lost."};
+        }
+    }
+    return std::nullopt;
+}
+
+/// The first step for any survivor, else what keeps one, else what to wait for.
+Decision step_for_survivors(Facts const& survivors, Tried const& tried)
+{
+    Decision found = Done{};
+    for (auto const& node : survivors.nodes) {
+        auto decision = step_for_node(survivors, node.name, tried);
+        if (std::holds_alternative<Step>(decision)) {
+            return decision;
+        }
+        if (std::holds_alternative<Done>(found) || std::holds_alternative<Stuck>(decision)) {
+            found = std::move(decision);
+        }
+    }
+    return found;
+}
+
+bool was_forced(Tried const& tried)
+{
+    return std::ranges::any_of(tried.steps, [](auto const& step) { return step.first == "force-boot"; });
+}
+
+/// With Mnesia, a node does not boot before those that ran when it stopped.
+std::optional<Step> mnesia_boot_step(Facts const& facts, Facts const& survivors, RescueOptions const& options)
+{
+    auto const* const latest = last_to_stop(survivors);
+    if (latest == nullptr || !survivors.serving().empty() || wait_for_silent(survivors, {}, {})) {
+        return std::nullopt;
+    }
+    bool const outlived = std::ranges::any_of(outliving(survivors, *latest),
+                                              [&](std::string const& name) { return contains(options.lost, name); });
+    bool const all_wait = std::ranges::all_of(
+        survivors.nodes, [](Node const& node) { return node.process == ProcessState::running && node.life.awaits; });
+    bool const can_force =
+        latest->places.platform != runner::Platform::kubernetes || latest->process == ProcessState::running;
+    return (outlived || all_wait) && can_force ? std::optional(force_mnesia_boot(facts, options, *latest))
+                                               : std::nullopt;
+}
+
+std::optional<Stuck> stuck_at_release(Facts const& survivors, RescuePlan const& plan)
+{
+    bool const needs_force = std::ranges::any_of(plan, [](GroupPlan const& one) {
+        return one.outcome == GroupPlan::Outcome::forced || one.outcome == GroupPlan::Outcome::unavailable;
+    });
+    if (!needs_force || survivors.census->can_force) {
+        return std::nullopt;
+    }
+    return Stuck{
+        survivors.nodes.front().name, "this RabbitMQ cannot continue a queue without a majority of its members",
+        "Bring back one of the lost nodes. Otherwise remove them, and declare those queues again: rmqha cluster "
+        "forget NODE --force"};
+}
+
+/// While a survivor does not serve.
+Decision boot_step(Facts const& facts, Facts const& survivors, RescueOptions const& options, Tried const& tried)
+{
+    if (was_forced(tried)) {
+        return step_for_survivors(survivors, tried);
+    }
+    if (auto step = mnesia_boot_step(facts, survivors, options)) {
+        return *std::move(step);
+    }
+    auto decision = step_for_survivors(survivors, tried);
+    if (std::holds_alternative<Wait>(decision) && survivors.census) {
+        for (auto const& plan : plan_rescue(*survivors.census, options.lost)) {
+            if (plan.group.kind == ReplicaGroup::Kind::metadata && plan.outcome == GroupPlan::Outcome::forced) {
+                return force_khepri_boot(facts, options, plan);
+            }
+        }
+    }
+    return decision;
+}
+
+/// After all steps: nothing counts a lost node, and what is left works.
+Decision check_rescue(Facts const& survivors, RescueOptions const& options, Tried const& tried)
+{
+    auto const& speaker = survivors.nodes.front();
+    for (auto const& lost : options.lost) {
+        if (contains(speaker.members, lost)) {
+            return wait_or_stuck(survivors, {lost, "still a member of the cluster", "Run the same command again."});
+        }
+    }
+    if (auto const left = plan_rescue(*survivors.census, options.lost); !left.empty()) {
+        return wait_or_stuck(survivors,
+                             {speaker.name,
+                              fmt::format("{}{} still {} a member on a lost node", label_of(left.front().group),
+                                          left.size() > 1 ? fmt::format(" and {} more", left.size() - 1) : "",
+                                          left.size() > 1 ? "have" : "has"),
+                              "Check the node's log, restart it, and run the same command again."});
+    }
+    return step_for_members(survivors, tried).value_or(Done{});
+}
+
+} // namespace
+
+Decision rescue_step(Facts const& facts, RescueOptions const& options, Tried const& tried)
+{
+    auto const survivors = survivors_in(facts, options);
+    if (survivors.nodes.empty()) {
+        return Stuck{options.lost.front(), "no node would be left",
+                     "Name the nodes that have survived, in the context or by --node."};
+    }
+    if (auto const stuck = stuck_at_living(facts, survivors, options)) {
+        return *stuck;
+    }
+    if (auto const stuck = stuck_at_roster(facts, survivors, options)) {
+        return *stuck;
+    }
+    if (survivors.serving().size() < survivors.nodes.size()) {
+        return boot_step(facts, survivors, options, tried);
+    }
+    if (auto decision = step_for_survivors(survivors, tried); !std::holds_alternative<Done>(decision)) {
+        return decision;
+    }
+    for (auto const& node : survivors.nodes) { // its members of quorum queues are stopped, and cannot be compared
+        if (contains(node.drained.known(), node.name)) {
+            return revive_step(node.name, tried);
+        }
+    }
+    if (!survivors.census || !survivors.census->has_queues) {
+        return *step_for_members(survivors, tried);
+    }
+    if (auto const stuck = stuck_at_release(survivors, plan_rescue(*survivors.census, options.lost))) {
+        return *stuck;
+    }
+    auto const steps = rescue_steps(facts, options, tried);
+    auto const given_up = given_up_nodes(facts);
+    bool const is_over = steps.size() == 1 && !was_forced(tried) &&
+                         std::ranges::all_of(options.lost, [&](auto const& name) { return contains(given_up, name); });
+    for (auto const& step : steps) {
+        if (!is_over && !tried.contains(step.code, step.node)) {
+            return step;
+        }
+    }
+    return check_rescue(survivors, options, tried);
+}
+
+} // namespace rmqha::recover

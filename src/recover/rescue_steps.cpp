@@ -1,0 +1,285 @@
+#include "recover/rescue_steps.hpp"
+
+#include "base/units.hpp"
+#include "recover/backup.hpp"
+#include "recover/erlang.hpp"
+#include "recover/given_up.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <set>
+
+namespace rmqha::recover {
+namespace {
+
+using GroupKind = ReplicaGroup::Kind;
+using Argv = std::vector<std::string>;
+using Plans = std::vector<GroupPlan const*>;
+using PlanOutcome = GroupPlan::Outcome;
+
+constexpr std::size_t k_queues_in_command = 50; ///< their names fit into one argument
+
+/// Makes the first node's member the only one, and then adds the other survivors' again: they catch up with it.
+constexpr std::string_view k_force_group = R"erl(
+Atoms = fun(Names) -> [binary_to_atom(N, utf8) || N <- Names] end,
+Retry = fun Retry(F, Left) -> try F() catch _:_ when Left > 0 -> timer:sleep(100), Retry(F, Left - 1) end end,
+Force = fun(Name, [Best | Others]) ->
+    ok = ra_server_proc:force_shrink_members_to_current_member({Name, Best}),
+    Retry(fun() -> {ok, [_], _} = ra:members({Name, Best}) end, 300),
+    [Retry(fun() -> case ra:add_member({Name, Best}, {Name, N}) of
+         {ok, _, _} -> ok; {error, already_member} -> ok end end, 300) || N <- Others],
+    ok end,
+)erl";
+
+constexpr std::string_view k_force_named_group = R"erl(
+Force(binary_to_atom(_1, utf8), Atoms(binary:split(_2, <<",">>, [global]))).
+)erl";
+
+constexpr std::string_view k_force_quorum_queues = R"erl(
+lists:foreach(fun([VHost, Queue, Survivors]) ->
+    Id = rabbit_misc:r(VHost, queue, Queue), Nodes = Atoms(Survivors),
+    {ok, Q} = rabbit_amqqueue:lookup(Id), {Name, _} = amqqueue:get_pid(Q),
+    Force(Name, Nodes),
+    rabbit_amqqueue:update(Id, fun(Old) ->
+        State = #{nodes := Were} = amqqueue:get_type_state(Old),
+        amqqueue:set_type_state(amqqueue:set_pid(Old, {Name, hd(Nodes)}),
+                                State#{nodes := if is_map(Were) -> maps:with(Nodes, Were); true -> Nodes end}) end)
+    end, rabbit_json:decode(_1)).
+)erl";
+
+/// A stream elects a writer when a majority of its replicas has reported its last offset, and each change of its
+/// replicas begins an election. Two things keep that from ever ending, because the coordinator does not ask a stopped
+/// writer a second time. So all lost replicas are deleted at once. And a survivor that is the stopped writer is elected
+/// first, by reporting the lost replicas as empty.
+constexpr std::string_view k_shrink_lost_streams = R"erl(
+Lost = [binary_to_atom(N, utf8) || N <- binary:split(_1, <<",">>, [global])],
+{ok, _, Leader} = ra:members([{rabbit_stream_coordinator, N} || N <- [node() | nodes()] -- Lost]),
+Send = fun(Command) -> ra:pipeline_command(Leader, Command, no_correlation, normal) end,
+Runs = fun({running, _, Pid}) -> rpc:call(node(Pid), erlang, is_process_alive, [Pid]) == true; (_) -> false end,
+Shrink = fun Shrink(Id, Left) when Left > 0 ->
+    {ok, #{epoch := Epoch, members := Members}} =
+        rpc:call(element(2, Leader), rabbit_stream_coordinator, stream_overview, [Id]),
+    Kept = maps:values(maps:without(Lost, Members)), Gone = maps:to_list(maps:with(Lost, Members)),
+    case [State || Gone /= [], #{role := {writer, _}, state := State} <- Kept, not Runs(State)] of
+        [] -> [Send({delete_replica, Id, #{node => N}}) || Kept /= [], {N, _} <- Gone];
+        _ -> [Send({member_stopped, Id, #{node => N, index => Index, epoch => Epoch, tail => empty}})
+              || lists:all(fun(#{state := State}) -> element(1, State) == stopped end, Kept),
+                 {N, #{current := {stopping, Index}}} <- Gone],
+             timer:sleep(250), Shrink(Id, Left - 1) end end,
+lists:foreach(fun([VHost, Stream, _]) ->
+    {ok, Q} = rabbit_amqqueue:lookup(rabbit_misc:r(VHost, queue, Stream)),
+    catch Shrink(maps:get(name, amqqueue:get_type_state(Q)), 120) end, rabbit_json:decode(_2)).
+)erl";
+
+constexpr std::string_view k_delete_lost_queues = R"erl(
+lists:foreach(fun([VHost, Queue, _]) ->
+    case rabbit_amqqueue:lookup(rabbit_misc:r(VHost, queue, Queue)) of
+        {ok, Q} -> case amqqueue:get_type(Q) of
+            rabbit_stream_queue -> rabbit_stream_coordinator:delete_stream(Q, <<"rmqha">>);
+            _ -> rabbit_amqqueue:internal_delete(Q, <<"rmqha">>) end;
+        {error, not_found} -> ok end end, rabbit_json:decode(_1)).
+)erl";
+
+/// What `forget_cluster_node` does besides; it refuses a node that the forced metadata store has dropped already.
+constexpr std::string_view k_drop_lost_members = R"erl(
+Node = binary_to_atom(_1, utf8), rabbit_quorum_queue:shrink_all(Node),
+catch ra:remove_member({rabbit_stream_coordinator, node()}, {rabbit_stream_coordinator, Node}), ok.
+)erl";
+
+std::string comma_list(std::vector<std::string> const& names)
+{
+    return fmt::format("{}", fmt::join(names, ","));
+}
+
+std::vector<std::string> surviving_nodes(GroupPlan const& plan)
+{
+    std::vector<std::string> names;
+    std::ranges::transform(plan.survivors, std::back_inserter(names), &Replica::node);
+    return names;
+}
+
+template <typename Test>
+Plans plans_where(RescuePlan const& plan, Test test)
+{
+    Plans plans;
+    for (auto const& one : plan) {
+        if (test(one)) {
+            plans.push_back(&one);
+        }
+    }
+    return plans;
+}
+
+Plans plans_of(RescuePlan const& plan, ReplicaGroup::Kind kind, PlanOutcome outcome)
+{
+    return plans_where(plan, [&](GroupPlan const& one) { return one.group.kind == kind && one.outcome == outcome; });
+}
+
+/// Runs `expressions` for batches of the queues. Their last argument is JSON: [[vhost, name, survivors], ...].
+void add_batches(Step& step, std::string_view expressions, Plans const& queues, Argv arguments = {})
+{
+    arguments.emplace_back();
+    for (std::size_t first = 0; first < queues.size(); first += k_queues_in_command) {
+        auto batch = nlohmann::json::array();
+        for (std::size_t i = first; i < std::min(first + k_queues_in_command, queues.size()); ++i) {
+            auto const& group = queues[i]->group;
+            batch.push_back(nlohmann::json::array({group.vhost, group.name, surviving_nodes(*queues[i])}));
+        }
+        arguments.back() = batch.dump(-1, ' ', true); // ASCII, whatever the host's locale
+        step.commands.push_back({step.node, eval_command(expressions, arguments)});
+    }
+}
+
+Command force_command(GroupPlan const& plan)
+{
+    auto const nodes = surviving_nodes(plan);
+    auto const* const name =
+        plan.group.kind == ReplicaGroup::Kind::metadata ? "rabbitmq_metadata" : "rabbit_stream_coordinator";
+    return {nodes.front(),
+            eval_command(fmt::format("{}{}", k_force_group, k_force_named_group), {name, comma_list(nodes)})};
+}
+
+void add_backups(Step& step, Facts const& facts, RescueOptions const& options)
+{
+    if (!options.backup) {
+        return;
+    }
+    for (auto const& survivor : survivors_in(facts, options).nodes) {
+        step.commands.push_back(backup_command(survivor, facts.stamp));
+    }
+    step.loss += fmt::format("; the survivors' data directories are first copied to DIRECTORY.{}", facts.stamp);
+}
+
+/// Keeps the lost nodes from running with their old data: where their hosts can be reached, and for later recoveries.
+void add_fencing(Step& step, Facts const& facts, RescueOptions const& options)
+{
+    for (auto const& survivor : survivors_in(facts, options).nodes) {
+        std::set<std::string> names(survivor.gave_up.begin(), survivor.gave_up.end());
+        names.insert(options.lost.begin(), options.lost.end());
+        step.commands.push_back(record_given_up(survivor, {names.begin(), names.end()}));
+    }
+    for (auto const& node : facts.nodes) {
+        if (contains(options.lost, node.name) && node.has_data &&
+            node.places.platform != runner::Platform::kubernetes) {
+            step.commands.push_back({node.name, runner::Act::stop}); // something may be about to start it again
+            step.commands.push_back(move_data_aside(node, facts.stamp));
+        }
+    }
+}
+
+Step force_boot_step(Facts const& facts, RescueOptions const& options, std::string const& node)
+{
+    Step step{.code = "force-boot",
+              .node = node,
+              .reason = fmt::format("cannot boot without {}", fmt::join(options.lost, ", ")),
+              .loss = fmt::format("changes to queues, bindings, users and policies that had not reached {}", node),
+              .commands = {}};
+    add_backups(step, facts, options);
+    add_fencing(step, facts, options);
+    return step;
+}
+
+/// Has no numbers of messages, which change while the question is asked.
+std::string loss_summary(RescuePlan const& plan, RescueOptions const& options)
+{
+    auto const queues = [&](PlanOutcome outcome) {
+        return plans_where(plan, [&](GroupPlan const& one) { return one.group.is_queue() && one.outcome == outcome; })
+            .size();
+    };
+    auto text = fmt::format("the data of {}", fmt::join(options.lost, ", "));
+    if (auto const forced = queues(PlanOutcome::forced); forced > 0) {
+        text += fmt::format(", messages that had not reached the survivors in {}", base::counted(forced, "queue"));
+    }
+    if (auto const deleted = queues(PlanOutcome::deleted); deleted > 0) {
+        text += fmt::format(", and {} with no other replica", base::counted(deleted, "queue"));
+    }
+    return text;
+}
+
+Step give_up_step(Facts const& facts, RescueOptions const& options, RescuePlan const& plan, Tried const& tried)
+{
+    Step step{.code = "give-up",
+              .node = survivors_in(facts, options).nodes.front().name,
+              .reason = fmt::format("goes on without {}", fmt::join(options.lost, ", ")),
+              .loss = loss_summary(plan, options),
+              .commands = {}};
+    bool const copied = std::ranges::any_of(tried.steps, [](auto const& one) { return one.first == "force-boot"; });
+    if (!copied && std::ranges::find(plan, PlanOutcome::forced, &GroupPlan::outcome) != plan.end()) {
+        add_backups(step, facts, options);
+    }
+    add_fencing(step, facts, options);
+    return step;
+}
+
+} // namespace
+
+Facts survivors_in(Facts const& facts, RescueOptions const& options)
+{
+    return without(without(facts, given_up_nodes(facts)), options.lost);
+}
+
+Step force_mnesia_boot(Facts const& facts, RescueOptions const& options, Node const& latest)
+{
+    auto step = force_boot_step(facts, options, latest.name);
+    add_force_boot(step.commands, latest);
+    return step;
+}
+
+Step force_khepri_boot(Facts const& facts, RescueOptions const& options, GroupPlan const& metadata)
+{
+    auto step = force_boot_step(facts, options, metadata.survivors.front().node);
+    step.commands.push_back(force_command(metadata));
+    return step;
+}
+
+std::vector<Step> rescue_steps(Facts const& facts, RescueOptions const& options, Tried const& tried)
+{
+    auto const plan = plan_rescue(*facts.census, options.lost);
+    auto const survivors = survivors_in(facts, options);
+    auto const& speaker = survivors.nodes.front();
+    std::vector<Step> steps{give_up_step(facts, options, plan, tried)};
+    auto const add = [&](char const* code, std::string reason) -> Step& {
+        return steps.emplace_back(
+            Step{.code = code, .node = speaker.name, .reason = std::move(reason), .loss = {}, .commands = {}});
+    };
+    for (auto const* const metadata : plans_of(plan, GroupKind::metadata, PlanOutcome::forced)) {
+        add("force-metadata", "the metadata store has lost its majority").commands = {force_command(*metadata)};
+    }
+    add_batches(add("force-queues", "quorum queues have lost their majority"),
+                fmt::format("{}{}", k_force_group, k_force_quorum_queues),
+                plans_of(plan, GroupKind::quorum, PlanOutcome::forced));
+    for (auto const* const coordinator : plans_of(plan, GroupKind::coordinator, PlanOutcome::forced)) {
+        add("force-coordinator", "the stream coordinator has lost its majority").commands = {
+            force_command(*coordinator)};
+    }
+    auto const streams = plans_where(plan, [](GroupPlan const& one) {
+        return one.group.kind == GroupKind::stream &&
+               (one.outcome == PlanOutcome::forced || one.outcome == PlanOutcome::kept);
+    });
+    if (facts.census->find(GroupKind::coordinator) != nullptr) {
+        add_batches(add("shrink-streams", "streams still count the lost replicas"), k_shrink_lost_streams, streams,
+                    {comma_list(options.lost)});
+    }
+    add_batches(add("delete-queues", "queues have no replica left"), k_delete_lost_queues,
+                plans_where(plan, [](GroupPlan const& one) { return one.outcome == PlanOutcome::deleted; }));
+    bool const dropped = !plans_of(plan, GroupKind::metadata, PlanOutcome::forced).empty();
+    auto& forget = add("forget", "the cluster still counts the lost nodes");
+    for (auto const& lost : options.lost) {
+        if (std::ranges::any_of(plan, [&](GroupPlan const& one) {
+                bool const raft = one.group.kind == GroupKind::quorum || one.group.kind == GroupKind::coordinator;
+                return raft && one.outcome == PlanOutcome::kept && one.group.on(lost) != nullptr;
+            })) {
+            forget.commands.push_back({speaker.name, eval_command(k_drop_lost_members, {lost})});
+        }
+        if (!dropped && contains(speaker.members, lost)) {
+            forget.commands.push_back({speaker.name, Argv{"rabbitmqctl", "forget_cluster_node", lost}});
+        }
+    }
+    std::erase_if(steps, [](Step const& step) { return step.commands.empty(); });
+    return steps;
+}
+
+} // namespace rmqha::recover

@@ -1,0 +1,22 @@
+#pragma once
+
+#include "recover/rescue.hpp"
+
+#include <string>
+#include <vector>
+
+// The steps of a rescue, with their commands. `facts` are those of all nodes, the lost ones too. All pure.
+namespace rmqha::recover {
+
+/// Lets survivors boot that wait for the lost nodes. With Mnesia, `latest` is the one that stopped last.
+Step force_mnesia_boot(Facts const& facts, RescueOptions const& options, Node const& latest);
+/// With Khepri, `metadata` is the plan for the metadata store.
+Step force_khepri_boot(Facts const& facts, RescueOptions const& options, GroupPlan const& metadata);
+
+/// All that is left to do once every survivor serves. Only the first, "give-up", asks.
+std::vector<Step> rescue_steps(Facts const& facts, RescueOptions const& options, Tried const& tried);
+
+/// The facts of the nodes that the cluster goes on with.
+Facts survivors_in(Facts const& facts, RescueOptions const& options);
+
+} // namespace rmqha::recover

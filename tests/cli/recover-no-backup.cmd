@@ -1,0 +1,2 @@
+64
+--node a,name=rabbit@a failover recover --cluster --no-backup

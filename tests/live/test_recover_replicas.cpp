@@ -1,0 +1,289 @@
+// What a recovery leaves behind, as a client that shares no code with rmqha finds it.
+#include "base/file.hpp"
+#include "support/brokers.hpp"
+#include "support/catch.hpp"
+#include "support/own_cluster.hpp"
+#include "support/skip.hpp"
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <filesystem>
+#include <map>
+
+using namespace rmqha;
+using namespace std::chrono_literals;
+using Catch::Contains;
+using nlohmann::json;
+
+namespace {
+
+using Arguments = std::vector<std::string>;
+
+/// PORT PASSWORD QUEUE COUNT: publishes with confirms. Without COUNT: prints how many messages it can read.
+constexpr auto* k_pika_witness = R"py(
+import sys, pika
+port, password, queue = sys.argv[1:4]
+login = pika.PlainCredentials("rmqha", password)
+connection = pika.BlockingConnection(pika.ConnectionParameters("127.0.0.1", int(port), credentials=login))
+channel = connection.channel()
+channel.confirm_delivery()
+def publish(body):
+    channel.basic_publish("", queue, body, pika.BasicProperties(delivery_mode=2), mandatory=True)
+if len(sys.argv) > 4:
+    for _ in range(int(sys.argv[4])):
+        publish(b"message")
+else:
+    import uuid
+    end, count, stream = uuid.uuid4().bytes, 0, queue.startswith("stream")
+    publish(end)
+    channel.basic_qos(prefetch_count=1000)
+    for method, _, body in channel.consume(queue, arguments={"x-stream-offset": "first"} if stream else None):
+        count += body == b"message"
+        if body != b"message":
+            channel.basic_ack(method.delivery_tag)
+        if body == end:
+            break
+    print(count)
+connection.close()
+)py";
+
+std::string node_called(int number)
+{
+    return fmt::format("rabbit{}@localhost", number);
+}
+
+class ReplicatedCluster {
+public:
+    explicit ReplicatedCluster(int nodes) : m_own(test::server_under_test(), {"--nodes", std::to_string(nodes)}) {}
+
+    test::OwnCluster const& own() const { return m_own; }
+    std::filesystem::path data(int node) const { return m_own.cluster().folder / "data" / node_called(node); }
+
+    /// Runs rmqha for this cluster, and returns its output.
+    std::string rmqha(Arguments words, int status = 0) const
+    {
+        words.insert(words.begin(), {"--context", m_own.name()});
+        auto const done = test::run_rmqha(words);
+        CAPTURE(words, done.output, done.errors);
+        REQUIRE(done.status == status);
+        return done.output;
+    }
+    void local(std::string const& command, Arguments nodes) const
+    {
+        nodes.insert(nodes.begin(), {"cluster", command, "--name", m_own.name()});
+        REQUIRE(test::run_rmqha(nodes).status == 0);
+    }
+    json recover(Arguments words, int status = 0) const
+    {
+        words.insert(words.begin(), {"failover", "recover", "--format", "json", "--no-rebalance"});
+        return json::parse(rmqha(words, status));
+    }
+    std::string evaluate(int node, std::string const& expressions) const
+    {
+        return test::run_tool(m_own.name(), std::to_string(node), {"rabbitmqctl", "eval", expressions});
+    }
+
+    /// Declares it with its leader on `node`, and publishes ten messages. Its name begins with its type.
+    void fill(std::string const& queue, int node, std::string const& argument = {}) const
+    {
+        evaluate(node, fmt::format(R"(rabbit_amqqueue:declare(rabbit_misc:r(<<"/">>, queue, <<"{}">>), true, false, )"
+                                   R"([{{<<"x-queue-type">>, longstr, <<"{}">>}}{}], none, <<"test">>), ok.)",
+                                   queue, queue.substr(0, queue.find('.')), argument));
+        publish(queue, node, 10);
+    }
+    void publish(std::string const& queue, int node, int count) const
+    {
+        auto const done = witness(queue, node, {std::to_string(count)});
+        CAPTURE(queue, done.errors);
+        REQUIRE(done.status == 0);
+    }
+    /// Also shows that the queue confirms a new message. Repeated while a leader is elected.
+    int messages(std::string const& queue, int node) const
+    {
+        base::Finished done;
+        bool const read = test::wait_until(2min, [&] { return (done = witness(queue, node, {})).status == 0; });
+        CAPTURE(queue, node, done.errors);
+        REQUIRE(read);
+        return std::stoi(done.output);
+    }
+    bool exists(std::string const& queue, int node) const
+    {
+        return witness(queue, node, {"1"}).errors.find("UnroutableError") == std::string::npos;
+    }
+
+private:
+    base::Finished witness(std::string const& queue, int node, Arguments const& more) const
+    {
+        auto const& cluster = m_own.cluster();
+        auto password = base::read_file(cluster.folder / "password").value_or("");
+        password.erase(password.find_last_not_of('\n') + 1);
+        auto const port = cluster.nodes.at(static_cast<std::size_t>(node) - 1).ports.amqp;
+        Arguments argv{"timeout", "60", "/usr/bin/python3", "-c", k_pika_witness, std::to_string(port),
+                       password,  queue};
+        argv.insert(argv.end(), more.begin(), more.end());
+        base::Stop const never;
+        return base::run({.argv = argv}, std::chrono::steady_clock::now() + 2min, never);
+    }
+
+    test::OwnCluster m_own;
+};
+
+bool is_older_than_3_13()
+{
+    auto const version = test::server_under_test().version;
+    return version.starts_with("3.") && !version.starts_with("3.13.");
+}
+
+/// "start rabbit1", ...
+Arguments steps_in(json const& report)
+{
+    Arguments steps;
+    for (auto const& step : report.at("steps")) {
+        steps.push_back(step.at("step").get<std::string>() + " " + step.at("node").get<std::string>().substr(0, 7));
+    }
+    return steps;
+}
+
+/// What a report says of each queue, by name.
+std::map<std::string, json> losses_in(json const& report)
+{
+    std::map<std::string, json> losses;
+    for (auto const& loss : report.at("losses")) {
+        losses[loss.value("name", "")] = loss;
+    }
+    return losses;
+}
+
+} // namespace
+
+TEST_CASE("a node that lost its disk is recovered so that another can fail", "[own]")
+{
+    if (test::server_under_test().version.starts_with("3.8.")) {
+        test::skip("RabbitMQ 3.8 has no streams");
+        return;
+    }
+    ReplicatedCluster const cluster(3);
+    cluster.fill("quorum.a", 1);
+    cluster.fill("stream.a", 1);
+    cluster.local("kill", {"3"});
+    cluster.own().wipe(node_called(3));
+    cluster.recover({"rabbit3", "--yes"});
+    CHECK(steps_in(cluster.recover({"--cluster"})).empty());
+    cluster.local("kill", {"1"});
+    CHECK(cluster.messages("quorum.a", 3) == 10);
+    CHECK(cluster.messages("stream.a", 3) == 10);
+}
+
+TEST_CASE("a cluster goes on without two of its three nodes, and grows again", "[own]")
+{
+    if (is_older_than_3_13()) {
+        test::skip("continuing without a majority is tested from RabbitMQ 3.13 on");
+        return;
+    }
+    ReplicatedCluster const cluster(3);
+    Arguments const replicated{"quorum.led", "quorum.followed", "stream.led", "stream.followed"};
+    for (auto const& queue : replicated) {
+        cluster.fill(queue, queue.ends_with("led") ? 1 : 2);
+    }
+    std::map<std::string, std::string> const single{
+        {"classic.only", ""},
+        {"quorum.only", R"(, {<<"x-quorum-initial-group-size">>, long, 1})"},
+        {"stream.only", R"(, {<<"x-initial-cluster-size">>, long, 1})"}};
+    for (auto const& [queue, argument] : single) {
+        cluster.fill(queue, 3, argument);
+    }
+    Arguments const give_up{"--lost", "rabbit2", "rabbit3", "--yes"};
+    CHECK_THAT(cluster.recover(give_up, 1).at("problem").dump(), Contains("it is running, so it is not lost"));
+    {
+        INFO("the survivor is running");
+        cluster.local("kill", {"2", "3"});
+        auto const losses = losses_in(cluster.recover(give_up));
+        for (auto const& queue : replicated) {
+            CHECK(losses.at(queue).at("messages") == 10);
+            CHECK(cluster.messages(queue, 1) == 10);
+        }
+        for (auto const& [queue, argument] : single) {
+            CHECK(losses.at(queue).at("outcome") == "deleted");
+            CHECK_FALSE(cluster.exists(queue, 1));
+        }
+        auto const copies = std::ranges::count_if(
+            std::filesystem::directory_iterator(cluster.data(1).parent_path()),
+            [](auto const& entry) { return entry.path().filename().string().starts_with(node_called(1) + ".2"); });
+        CHECK(copies == 1);
+        CHECK(steps_in(cluster.recover(give_up)).empty());
+    }
+    {
+        INFO("the hosts return with their old data, while the survivor is down");
+        for (auto const& entry : std::filesystem::directory_iterator(cluster.data(1).parent_path())) {
+            if (entry.path().filename().string().starts_with(node_called(2) + ".2")) {
+                std::filesystem::rename(entry.path(), cluster.data(2));
+            }
+        }
+        REQUIRE(std::filesystem::exists(cluster.data(2)));
+        cluster.local("stop", {"1"});
+        auto const steps = steps_in(cluster.recover({"--cluster", "--yes"}));
+        CAPTURE(steps);
+        CHECK(steps.at(0) == "start rabbit1");
+        CHECK(steps.at(1) == "replace rabbit2");
+    }
+    {
+        INFO("the survivor was stopped first, and lacks messages");
+        cluster.local("stop", {"2"});
+        for (auto const& queue : replicated) {
+            CHECK(cluster.messages(queue, 3) == 10);
+            cluster.publish(queue, 3, 5);
+        }
+        cluster.local("kill", {"1", "3"});
+        auto const losses = losses_in(cluster.recover({"--lost", "rabbit1", "rabbit3", "--yes"}));
+        for (auto const& queue : replicated) {
+            CHECK(losses.at(queue).at("outcome") == "forced");
+            CHECK(losses.at(queue).at("messages") == 10);
+            CHECK(cluster.messages(queue, 2) == 10);
+        }
+    }
+}
+
+TEST_CASE("of two survivors, the one with the more recent data is followed", "[own][once]")
+{
+    if (is_older_than_3_13()) {
+        test::skip("continuing without a majority is tested from RabbitMQ 3.13 on");
+        return;
+    }
+    ReplicatedCluster const cluster(5);
+    cluster.fill("quorum.a", 3, R"(, {<<"x-quorum-initial-group-size">>, long, 5})");
+    cluster.fill("stream.a", 2, R"(, {<<"x-initial-cluster-size">>, long, 5})");
+    cluster.local("stop", {"1"});
+    cluster.fill("classic.late", 2);
+    cluster.publish("quorum.a", 2, 5);
+    cluster.publish("stream.a", 2, 5);
+    cluster.local("kill", {"3", "4", "5"});
+    auto const losses = losses_in(cluster.recover({"--lost", "rabbit3", "rabbit4", "rabbit5", "--yes"}));
+    CHECK(losses.at("quorum.a").at("node") == node_called(2));
+    CHECK(cluster.messages("quorum.a", 1) == 15);
+    CHECK(cluster.messages("stream.a", 1) == 15);
+    CHECK(cluster.messages("classic.late", 1) == 10);
+}
+
+TEST_CASE("a partition is ended though its sides see each other again", "[own]")
+{
+    ReplicatedCluster const cluster(3);
+    if (!std::filesystem::exists(cluster.data(1) / "schema.DAT")) {
+        test::skip("only Mnesia has partitions");
+        return;
+    }
+    cluster.local("stop", {"2"});
+    cluster.evaluate(1,
+                     "erlang:disconnect_node(rabbit3@localhost), timer:sleep(3000), net_adm:ping(rabbit3@localhost).");
+    REQUIRE(test::wait_until(1min, [&] { return cluster.evaluate(1, "rabbit_node_monitor:partitions().") != "[]\n"; }));
+    cluster.fill("classic.one", 1);
+    cluster.fill("classic.three", 3);
+    CHECK_THAT(cluster.recover({"rabbit2", "--yes"}, 1).at("problem").dump(), Contains("partitioned"));
+    cluster.recover({"--cluster", "--yes"});
+    cluster.rmqha({"monitor", "check", "partitions", "views"});
+    for (int const node : {1, 2, 3}) {
+        CHECK(cluster.exists("classic.one", node));
+        CHECK_FALSE(cluster.exists("classic.three", node));
+    }
+}

@@ -1,0 +1,170 @@
+#include "base/stop.hpp"
+#include "recover/backup.hpp"
+#include "recover/rescue.hpp"
+#include "support/catch.hpp"
+#include "support/fake_runner.hpp"
+#include "support/manual_clock.hpp"
+#include "support/recover_samples.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+using namespace rmqha;
+using namespace rmqha::test;
+using Catch::Contains;
+
+namespace {
+
+using GroupKind = recover::ReplicaGroup::Kind;
+using PlanOutcome = recover::GroupPlan::Outcome;
+
+recover::RescueOptions const k_two_lost{.lost = {k_b, k_c}};
+
+recover::Facts lone_survivor()
+{
+    auto facts = well_cluster();
+    for (auto const* const name : {k_b, k_c}) {
+        kill(facts, name);
+        facts.node(name).unreached = "no route to host";
+    }
+    facts.census->groups = {
+        group_on(GroupKind::metadata, {k_a, k_b, k_c}), group_on(GroupKind::coordinator, {k_a, k_b, k_c}),
+        group_on(GroupKind::quorum, {k_b, k_a, k_c}), group_on(GroupKind::stream, {k_a, k_b, k_c}, "s"),
+        group_on(GroupKind::classic, {k_c}, "c")};
+    return facts;
+}
+
+template <typename Expected>
+Expected rescue_does(recover::Facts const& facts, recover::RescueOptions const& options = k_two_lost,
+                     recover::Tried const& tried = {})
+{
+    auto const decision = recover::rescue_step(facts, options, tried);
+    REQUIRE(std::holds_alternative<Expected>(decision));
+    return std::get<Expected>(decision);
+}
+
+/// "rabbit@a cp, rabbit@a dd": the programs of a step, without its acts.
+std::string programs_of(recover::Step const& step)
+{
+    std::vector<std::string> programs;
+    for (auto const& command : step.commands) {
+        if (auto const* const argv = std::get_if<std::vector<std::string>>(&command.what)) {
+            programs.push_back(command.node + " " + argv->front());
+        }
+    }
+    return fmt::format("{}", fmt::join(programs, ", "));
+}
+
+} // namespace
+
+TEST_CASE("each group goes on from the survivor with the latest term, then the longest log", "[recover]")
+{
+    auto group = group_on(GroupKind::quorum, {k_a, k_b, "x", "y", "z"});
+    group.members[0].position = std::pair(1, 90);
+    group.members[1].position = std::pair(2, 50);
+    auto const plan = [&](std::vector<std::string> const& lost) { return recover::plan_rescue({{group}}, lost); };
+    CHECK(plan({"x", "y", "z"}).at(0).outcome == PlanOutcome::forced);
+    CHECK(plan({"x", "y", "z"}).at(0).survivors.front().node == k_b);
+    CHECK(plan({"x", "y"}).at(0).outcome == PlanOutcome::kept);
+    CHECK(plan({k_a, k_b, "x", "y", "z"}).at(0).outcome == PlanOutcome::deleted);
+    CHECK(plan({"other"}).empty());
+    group.members[1].position.reset();
+    CHECK(plan({"x", "y", "z"}).at(0).outcome == PlanOutcome::unavailable);
+}
+
+TEST_CASE("nothing is forced before the question and the copy, and the result is checked", "[recover]")
+{
+    auto facts = lone_survivor();
+    auto const first = rescue_does<recover::Step>(facts);
+    CHECK_THAT(first.loss, Contains("in 2 queues") && Contains("1 queue with no other replica"));
+    CHECK(programs_of(first) == "rabbit@a cp, rabbit@a dd");
+    CHECK(programs_of(rescue_does<recover::Step>(facts, {.lost = {k_b, k_c}, .backup = false})) == "rabbit@a dd");
+
+    recover::Tried tried;
+    for (auto const* const code :
+         {"give-up", "force-metadata", "force-queues", "force-coordinator", "shrink-streams", "delete-queues"}) {
+        CHECK(rescue_does<recover::Step>(facts, k_two_lost, tried).code == code);
+        tried.add(code, k_a, {});
+    }
+    facts.settled = true;
+    facts.node(k_a).members = {k_a};
+    CHECK_THAT(rescue_does<recover::Stuck>(facts, k_two_lost, tried).reason, Contains("a member on a lost node"));
+    facts.census->groups = {group_on(GroupKind::quorum, {k_a})};
+    rescue_does<recover::Done>(facts, k_two_lost, tried);
+}
+
+TEST_CASE("the data of a lost node is moved aside where its host can be reached", "[recover]")
+{
+    auto facts = lone_survivor();
+    facts.node(k_c).unreached.clear();
+    facts.node(k_c).has_data = true;
+    CHECK(programs_of(rescue_does<recover::Step>(facts)) == "rabbit@a cp, rabbit@a dd, rabbit@c mv");
+}
+
+TEST_CASE("no node is given up that runs, and no member is overlooked", "[recover]")
+{
+    auto facts = lone_survivor();
+    CHECK_THAT(rescue_does<recover::Stuck>(facts, {.lost = {k_b, k_c}, .seen = {k_c}}).reason, Contains("is running"));
+    CHECK_THAT(rescue_does<recover::Stuck>(well_cluster()).reason, Contains("is running"));
+    CHECK(rescue_does<recover::Stuck>(facts, {.lost = {k_b}}).node == k_c);
+    CHECK(rescue_does<recover::Stuck>(facts, {.lost = {k_b, k_c, "rabbit@typo"}}).node == "rabbit@typo");
+    CHECK_THAT(rescue_does<recover::Stuck>(facts, {.lost = {k_a, k_b, k_c}}).reason, Contains("no node would be left"));
+    facts.nodes.pop_back();
+    CHECK_THAT(rescue_does<recover::Stuck>(facts, {.lost = {k_b}}).reason, Contains("not among the nodes given"));
+    facts.census->can_force = false;
+    CHECK_THAT(rescue_does<recover::Stuck>(facts).reason, Contains("cannot continue"));
+}
+
+TEST_CASE("a survivor that waits for the lost nodes is made to boot, after a question of its own", "[recover]")
+{
+    auto facts = lone_survivor();
+    kill(facts, k_a);
+    auto& survivor = facts.node(k_a);
+    facts.census->has_queues = false;
+    if (GENERATE(true, false)) { // Mnesia
+        survivor.outlived_by = {k_a, k_b};
+    } else {
+        survivor.outlived_by.reset();
+        CHECK(rescue_does<recover::Step>(facts).code == "start");
+        survivor.process = runner::ProcessState::running;
+        survivor.life.state = recover::Life::State::boots;
+    }
+    auto const step = rescue_does<recover::Step>(facts);
+    CHECK(step.code == "force-boot");
+    CHECK_FALSE(step.loss.empty());
+    CHECK(programs_of(step) == "rabbit@a cp, rabbit@a dd, rabbit@a rabbitmqctl");
+}
+
+TEST_CASE("a copy is made only if it fits, and files may vanish meanwhile", "[recover]")
+{
+    FakeRunner runner;
+    ManualClock clock;
+    base::Stop const stop;
+    procedure::World const world{.runner = runner, .clock = clock, .stop = stop};
+    auto const backup = [&] {
+        return recover::take_backup(recover::backup_command(well_cluster().node(k_a), "NOW"), world);
+    };
+    CHECK_THAT(backup().value().reason, Contains("cannot tell"));
+
+    auto const [free, complaint] = GENERATE(
+        table<int, std::string>({{1000, ""},
+                                 {900000, "cp: cannot stat '/data/rabbit@a/1.qs': No such file or directory\n"},
+                                 {900000, "cp: I/O error\n"}}));
+    FakeRunner host;
+    host.answer(k_a, "env LC_ALL=C du -sk /data/rabbit@a", base::Finished{.output = "2048\t/data/rabbit@a\n"});
+    host.answer(k_a, "env LC_ALL=C df -Pk /data/rabbit@a",
+                base::Finished{.output = fmt::format("Filesystem\n/dev/sda 9 9 {} 1% /\n", free)});
+    host.answer(k_a, "env LC_ALL=C cp -aT /data/rabbit@a /data/rabbit@a.NOW",
+                base::Finished{.status = 1, .errors = complaint});
+    auto const copy = [&] {
+        return recover::take_backup(recover::backup_command(well_cluster().node(k_a), "NOW"),
+                                    {.runner = host, .clock = clock, .stop = stop});
+    };
+    if (complaint.empty()) {
+        CHECK_THAT(copy().value().reason, Contains("no room"));
+    } else if (complaint.starts_with("cp: cannot stat")) {
+        CHECK_FALSE(copy());
+    } else {
+        CHECK_THROWS_WITH(copy(), Contains("I/O error"));
+    }
+}
