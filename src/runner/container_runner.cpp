@@ -1,5 +1,6 @@
 #include "base/error.hpp"
 #include "base/shell.hpp"
+#include "base/stop.hpp"
 #include "runner/command_stream.hpp"
 #include "runner/container_tool.hpp"
 #include "runner/make.hpp"
@@ -8,82 +9,177 @@
 
 #include <fmt/format.h>
 
+#include <deque>
+#include <functional>
+
 namespace rmqha::runner {
 
 using base::Error;
+using base::ExitCode;
 
 namespace {
+
+/// The output of several commands, one after the other. Which ones, is found out at the first read.
+class ChainedStream final : public Stream {
+public:
+    struct Part {
+        base::Command command;
+        CommandStream::Settle settle;
+    };
+    using Plan = std::function<std::deque<Part>(base::TimePoint, base::Stop const&)>;
+
+    explicit ChainedStream(Plan plan) : m_plan(std::move(plan)) {}
+
+    std::string next(base::TimePoint deadline, base::Stop const& stop) override
+    {
+        if (m_plan) {
+            m_parts = std::exchange(m_plan, nullptr)(deadline, stop);
+        }
+        for (; !m_parts.empty(); m_parts.pop_front()) {
+            if (!m_current) {
+                m_current = std::make_unique<CommandStream>(m_parts.front().command, m_parts.front().settle);
+            }
+            if (auto block = m_current->next(deadline, stop); !block.empty()) {
+                m_within_line = !block.ends_with('\n');
+                return block;
+            }
+            m_current.reset();
+            if (m_parts.size() > 1 && std::exchange(m_within_line, false)) {
+                m_parts.pop_front();
+                return "\n";
+            }
+        }
+        return {};
+    }
+
+private:
+    Plan m_plan;
+    std::deque<Part> m_parts;
+    std::unique_ptr<Stream> m_current; ///< of the first of the parts
+    bool m_within_line = false;
+};
 
 /// Nodes in containers of docker, or in pods of Kubernetes.
 class ContainerRunner final : public Runner {
 public:
     explicit ContainerRunner(Containers const& containers)
-        : m_containers(containers), m_tool(make_container_tool(containers))
+        : m_containers(containers),
+          m_pods(containers.tool == Containers::Tool::kubectl),
+          m_tool(m_pods ? make_kubectl_tool(containers) : make_docker_tool(containers))
     {
     }
 
     base::Finished run(std::string const& node, Job const& job, base::Stop const& stop) override
     {
-        base::Command command{.argv = sudo(m_tool->exec(node, asking(node, job.argv), !job.input.empty()))};
-        command.input = job.input;
-        return finish(std::move(command), node, job, stop);
+        return finish(m_tool->exec(node, addressed(node, job)), node, job, stop);
+    }
+
+    base::Finished run_offline(std::string const& node, Job const& job, base::Stop const& stop) override
+    {
+        auto const image = inspect(node, job.deadline, stop).offline_image;
+        auto const words = m_tool->offline(node, job, image);
+        if (image.empty()) {
+            throw Error(ExitCode::unavailable, fmt::format("{}: {} is on no volume", node, m_containers.home),
+                        "If the node's data is elsewhere, give its home: --runner-home FOLDER");
+        }
+        return finish(words, node, job, stop);
     }
 
     void act(std::string const& node, Act act, base::TimePoint deadline, base::Stop const& stop) override
     {
-        auto const now = act == Act::stop || act == Act::resume ? state(node, deadline, stop) : ProcessState::running;
-        if (now == ProcessState::paused && act == Act::stop) {
-            run_tool(m_tool->act(node, Act::resume, {}), node, deadline, stop); // else it cannot end in order
+        auto const take = [&](Act one) {
+            run_tool(m_tool->act(node, one, deadline - m_clock.now()), node, deadline, stop);
+        };
+        if (act == Act::start && m_pods) {
+            return await(node, "did not start", deadline, stop, [](auto const& now) { return now.started; });
         }
-        if (now != ProcessState::paused && act == Act::resume) {
-            return;
+        if (act == Act::kill && m_pods) {
+            return kill_in_pod(node, deadline, stop);
         }
-        auto const patience = deadline - std::chrono::steady_clock::now();
-        run_tool(m_tool->act(node, act, patience), node, deadline, stop);
+        if (act == Act::start || act == Act::pause) {
+            return take(act);
+        }
+        auto const now = inspect(node, deadline, stop);
+        if (act != Act::resume && now.container && !now.container->lost_on_stop.empty()) {
+            throw Error(ExitCode::no, fmt::format("{}: not stopped: {}", node, now.container->lost_on_stop),
+                        "Deploy the node so that it survives a restart, as the files of `rmqha cluster init` do.");
+        }
+        if (now.process == ProcessState::paused && act != Act::kill) {
+            take(Act::resume); // before a stop too: else it cannot end in order
+        }
+        if (act != Act::resume) {
+            take(act);
+        }
     }
 
     ProcessState state(std::string const& node, base::TimePoint deadline, base::Stop const& stop) override
     {
-        return m_tool->state_of(run_tool(m_tool->state(node), node, deadline, stop));
+        return inspect(node, deadline, stop).process;
+    }
+
+    std::optional<Container> container(std::string const& node, base::TimePoint deadline,
+                                       base::Stop const& stop) override
+    {
+        return inspect(node, deadline, stop).container;
     }
 
     Places places(std::string const& node) const override
     {
-        return {.log = m_containers.log_folder.empty() ? base::shell_line(m_tool->logs(node, UINT64_MAX))
-                                                       : fmt::format("{}/{}.log", m_containers.log_folder, node),
+        bool const is_output = m_containers.log_folder.empty();
+        return {.log = is_output ? typed(m_tool->logs(node, UINT64_MAX, Log::current))
+                                 : fmt::format("{}/{}.log", m_containers.log_folder, node),
                 .output = {},
                 .data = fmt::format("{}/mnesia/{}", m_containers.home, node),
-                .cookie = m_containers.home + "/.erlang.cookie"};
+                .cookie = m_containers.home + "/.erlang.cookie",
+                .platform = m_pods ? Platform::kubernetes : Platform::docker,
+                .log_is_output = is_output,
+                .status_command = typed(m_tool->status(node))};
     }
 
     std::unique_ptr<Stream> read(std::string const& node, std::string const& path, std::uint64_t most) override
     {
-        bool const is_log = m_containers.log_folder.empty() && path == places(node).log;
-        auto const words =
-            is_log ? m_tool->logs(node, most) : m_tool->exec(node, in_english(tail_of(path, most)), false);
-        return std::make_unique<CommandStream>(own_command(words), [this, node, path](base::Finished const& finished) {
-            if (auto const failure = m_tool->failure_of(node, finished)) {
-                throw Error(*failure);
-            }
-            require_read(finished, node, path);
-        });
+        return std::make_unique<ChainedStream>(
+            [this, node, path, most](base::TimePoint deadline, base::Stop const& stop) {
+                return reading(node, path, most, inspect(node, deadline, stop));
+            });
     }
 
     std::string describe(std::string const& node, std::vector<std::string> const& argv) const override
     {
-        return base::shell_line(sudo(m_tool->exec(node, asking(node, argv), false)));
+        return typed(m_tool->exec(node, addressed(node, job_of(argv))));
     }
 
     std::string describe(std::string const& node, Act act) const override
     {
-        return base::shell_line(sudo(m_tool->act(node, act, k_shown_patience)));
+        auto const line = typed(m_tool->act(node, act, k_shown_timeout));
+        return act == Act::start && m_pods // kubectl does not wait for a pod that does not exist yet
+                   ? fmt::format("until {} | grep -q .; do sleep 2; done; {}",
+                                 typed(m_tool->inspect(node, "{.metadata.name}")), line)
+                   : line;
+    }
+
+    std::string describe_offline(std::string const& node, std::vector<std::string> const& argv) const override
+    {
+        static std::string const placeholder = "IMAGE-OF-THE-CONTAINER";
+        auto line = typed(m_tool->offline(node, job_of(argv), placeholder));
+        return line.replace(line.find(placeholder), placeholder.size(),
+                            fmt::format("\"$({})\"", typed(m_tool->inspect(node, "{{.Image}}"))));
     }
 
 private:
     using Words = ContainerTool::Words;
+    using Log = ContainerTool::Log;
 
-    static constexpr auto k_shown_patience = std::chrono::minutes(5);
-    static constexpr auto* k_kubectl_end = "command terminated with exit code";
+    static constexpr auto k_shown_timeout = std::chrono::minutes(5);
+    static constexpr auto k_between_inspections = std::chrono::seconds(1);
+
+    static Job job_of(Words argv) { return {.argv = std::move(argv), .input = {}, .deadline = {}}; }
+
+    static Job addressed(std::string const& node, Job job)
+    {
+        job.argv = asking(node, std::move(job.argv));
+        return job;
+    }
 
     Words sudo(Words words) const
     {
@@ -93,6 +189,8 @@ private:
         return words;
     }
 
+    std::string typed(Words const& words) const { return base::shell_line(sudo(words)); }
+
     base::Command own_command(Words const& words) const
     {
         base::Command command{.argv = sudo(words)};
@@ -100,29 +198,86 @@ private:
         return command;
     }
 
-    base::Finished finish(base::Command command, std::string const& node, Job const& job, base::Stop const& stop) const
+    /// Leaves only what the program in the container has said. Throws Error if the tool itself has failed.
+    void settle(base::Finished& finished, std::string const& node) const
     {
-        command.own_session = true;
-        auto finished = run_as(command, node, job, stop);
-        if (auto const own = finished.errors.rfind(k_kubectl_end); own != std::string::npos) {
-            finished.errors.erase(own); // after what the program said
+        if (auto const own = finished.errors.rfind("command terminated with exit code"); own != std::string::npos) {
+            finished.errors.erase(own); // kubectl's closing line
         }
         if (auto const failure = m_tool->failure_of(node, finished)) {
             throw Error(*failure);
         }
+    }
+
+    base::Finished finish(Words const& words, std::string const& node, Job const& job, base::Stop const& stop) const
+    {
+        auto command = own_command(words);
+        command.input = job.input;
+        auto finished = run_as(command, node, job, stop);
+        settle(finished, node);
         return finished;
     }
 
     std::string run_tool(Words const& words, std::string const& node, base::TimePoint deadline,
                          base::Stop const& stop) const
     {
-        auto finished = finish(own_command(words), node, {.argv = words, .input = {}, .deadline = deadline}, stop);
-        require_success(finished, node, words, base::shell_line(sudo(words)));
+        auto finished = finish(words, node, {.argv = words, .input = {}, .deadline = deadline}, stop);
+        require_success(finished, node, words, typed(words));
         return std::move(finished.output);
     }
 
+    Inspection inspect(std::string const& node, base::TimePoint deadline, base::Stop const& stop) const
+    {
+        return m_tool->inspection_of(node, run_tool(m_tool->inspect(node, {}), node, deadline, stop));
+    }
+
+    void await(std::string const& node, char const* otherwise, base::TimePoint deadline, base::Stop const& stop,
+               std::function<bool(Inspection const&)> const& reached)
+    {
+        while (!reached(inspect(node, deadline, stop))) {
+            if (m_clock.now() + 2 * k_between_inspections >= deadline) {
+                throw Error(ExitCode::timeout, fmt::format("{}: its pod {} in time", node, otherwise),
+                            "See why: " + typed(m_tool->status(node)));
+            }
+            m_clock.sleep_until(m_clock.now() + k_between_inspections, stop);
+        }
+    }
+
+    /// The command ends with the container, so its exit status says nothing.
+    void kill_in_pod(std::string const& node, base::TimePoint deadline, base::Stop const& stop)
+    {
+        auto const before = inspect(node, deadline, stop);
+        auto const words = m_tool->act(node, Act::kill, {});
+        finish(words, node, {.argv = words, .input = {}, .deadline = deadline}, stop);
+        await(node, "was not killed", deadline, stop,
+              [&](auto const& now) { return now.process == ProcessState::stopped || now.run != before.run; });
+    }
+
+    std::deque<ChainedStream::Part> reading(std::string const& node, std::string const& path, std::uint64_t most,
+                                            Inspection const& now) const
+    {
+        auto const checked = [this, node, path](base::Finished& finished) {
+            settle(finished, node);
+            require_read(finished, node, path);
+        };
+        if (auto const where = places(node); where.log_is_output && path == where.log) {
+            std::deque<ChainedStream::Part> parts{{own_command(m_tool->logs(node, most, Log::current)), checked}};
+            if (now.has_previous_log) { // the kubelet may have deleted it, which is no failure
+                parts.push_front({own_command(m_tool->logs(node, most, Log::previous)), [](base::Finished&) {}});
+            }
+            return parts;
+        }
+        auto const job = job_of(in_english(tail_of(path, most)));
+        bool const offline =
+            now.process != ProcessState::running && !now.offline_image.empty() && is_within(path, m_containers.home);
+        return {
+            {own_command(offline ? m_tool->offline(node, job, now.offline_image) : m_tool->exec(node, job)), checked}};
+    }
+
     Containers const m_containers;
+    bool const m_pods;
     std::unique_ptr<ContainerTool> const m_tool;
+    base::SystemClock m_clock;
 };
 
 } // namespace

@@ -154,7 +154,7 @@ TEST_CASE("every option of the table is honoured, and the stronger of two source
             bool const tested =
                 std::any_of(rows().begin(), rows().end(), [&](Row const& row) { return row.name == option.name; });
             std::set<std::string> const elsewhere{"runner.start", "runner.stop", "runner.container", "runner.pod",
-                                                  "runner.namespace"}; // Configuration
+                                                  "runner.namespace", "runner.context"}; // Configuration
             bool const is_elsewhere = elsewhere.contains(option.name);
             CHECK((tested || is_elsewhere || option.name == "key")); // below: a key needs its certificate
         }

@@ -9,6 +9,8 @@
 
 #include <fmt/format.h>
 
+#include <sstream>
+
 using namespace rmqha;
 using namespace std::chrono_literals;
 using Catch::Contains;
@@ -28,6 +30,7 @@ public:
     {
         auto const script =
             fmt::format("#!/bin/sh\ncd {}\n{{ printf '%s' \"${{0##*/}}\"; printf '[%s]' \"$@\"; echo; }} >>calls\n"
+                        "case \"$*\" in *inspect*|*'get pod'*) [ -f state ] && cat state && exit 0;; esac\n"
                         "[ -f errors ] && cat errors >&2\n[ -f output ] && cat output\n"
                         "[ \"$2\" = -i ] && cat\n[ -f status ] && exit \"$(cat status)\"\nexit 0\n",
                         m_folder.path().string());
@@ -42,6 +45,8 @@ public:
         base::write_file(m_folder / "errors", errors);
         base::write_file(m_folder / "status", std::to_string(status));
     }
+    /// What docker inspect or kubectl get pod prints.
+    void describe(std::string const& json) const { base::write_file(m_folder / "state", json); }
     /// What was called since the last time.
     std::string calls() const
     {
@@ -62,8 +67,20 @@ public:
     ProcessState state() const { return runner()->state(k_pod_node, deadline(), m_stop); }
     std::string read(std::string const& path, std::uint64_t most) const
     {
-        return runner()->read(k_pod_node, path, most)->next(deadline(), m_stop);
+        auto const reading = runner();
+        auto const stream = reading->read(k_pod_node, path, most);
+        std::string text;
+        for (auto block = stream->next(deadline(), m_stop); !block.empty(); block = stream->next(deadline(), m_stop)) {
+            text += block;
+        }
+        return text;
     }
+    base::Finished run_offline(Lines argv) const
+    {
+        return runner()->run_offline(k_pod_node, {.argv = std::move(argv), .input = {}, .deadline = deadline()},
+                                     m_stop);
+    }
+    runner::Container container() const { return runner()->container(k_pod_node, deadline(), m_stop).value(); }
     std::unique_ptr<runner::Runner> runner() const { return runner::make_container_runner(m_containers); }
 
 private:
@@ -75,6 +92,36 @@ private:
     base::Stop m_stop;
 };
 
+std::string docker_state(std::string const& status, std::string const& more = R"("RestartCount": 0)")
+{
+    return fmt::format(R"([{{"Image": "sha256:1", "State": {{"Status": "{}"}},
+                             "Mounts": [{{"Destination": "/var/lib/rabbitmq"}}], {}}}])",
+                       status, more);
+}
+
+/// A pod whose sidecar runs, and comes first among the statuses.
+struct PodText {
+    std::string status = R"("state": {"running": {}})";
+    std::string spec = R"("image": "rabbitmq")";
+    std::string volume = R"("persistentVolumeClaim": {"claimName": "data-mq-0"})";
+    std::string metadata = R"("ownerReferences": [{"kind": "StatefulSet"}])";
+
+    std::string json() const
+    {
+        return fmt::format(R"({{"metadata": {{{}}},
+            "spec": {{"containers": [{{"name": "rabbitmq", {}, "volumeMounts": [
+                                        {{"name": "data", "mountPath": "/var/lib/rabbitmq/mnesia"}},
+                                        {{"name": "home", "mountPath": "/var/lib/rabbitmq/"}}]}}, {{"name": "istio"}}],
+                      "volumes": [{{"name": "home", "emptyDir": {{}}}}, {{"name": "data", {}}}]}},
+            "status": {{"containerStatuses": [{{"name": "istio", "state": {{"running": {{}}}}}},
+                                              {{"name": "rabbitmq", {}}}]}}}})",
+                           metadata, spec, volume, status);
+    }
+};
+
+constexpr auto* k_crash_loop =
+    R"("restartCount": 3, "state": {"waiting": {}}, "lastState": {"terminated": {"reason": "OOMKilled"}})";
+
 } // namespace
 
 TEST_CASE("a node's container is reached by docker, without a shell", "[runner]")
@@ -85,19 +132,19 @@ TEST_CASE("a node's container is reached by docker, without a shell", "[runner]"
     CHECK(docker.run({"dd", "of=a b"}, "secret").output == "secret");
     CHECK(docker.calls() == "docker[exec][-i][mq-0][dd][of=a b]\n");
     CHECK(docker.act(Act::start) == "docker[start][mq-0]\n");
-    CHECK(docker.act(Act::kill) == "docker[kill][mq-0]\n");
     CHECK(docker.act(Act::pause) == "docker[pause][mq-0]\n");
 
-    docker.answer("running\n");
+    docker.describe(docker_state("running"));
     CHECK(docker.state() == ProcessState::running);
-    CHECK(docker.calls() == "docker[inspect][--format][{{.State.Status}}][mq-0]\n");
+    CHECK(docker.calls() == "docker[container][inspect][mq-0]\n");
+    CHECK(docker.act(Act::kill).ends_with("docker[kill][mq-0]\n"));
     CHECK_THAT(docker.act(Act::stop), Contains("docker[stop][-t][59][mq-0]\n"));
     CHECK_THAT(docker.act(Act::resume), !Contains("unpause"));
-    docker.answer("paused\n");
+    docker.describe(docker_state("paused"));
     CHECK(docker.state() == ProcessState::paused);
     docker.calls();
     CHECK_THAT(docker.act(Act::stop), Contains("docker[unpause][mq-0]\ndocker[stop]"));
-    docker.answer("exited\n");
+    docker.describe(docker_state("exited"));
     CHECK(docker.state() == ProcessState::stopped);
 
     StandIn const named({.tool = Containers::Tool::docker, .container = "prod_{host}", .sudo = false});
@@ -116,26 +163,125 @@ TEST_CASE("a node's pod is reached by kubectl, which starts it again by itself",
         {.tool = Containers::Tool::kubectl, .container = "rabbitmq", .pod = "x-{host}", .name_space = "mq"});
     pod.run({"cat"}, "in");
     CHECK(pod.calls() == "kubectl[-n][mq][exec][-i][x-mq-0.mq-nodes.prod][-c][rabbitmq][--][cat]\n");
-    CHECK(pod.act(Act::stop).ends_with("kubectl[-n][mq][delete][pod][x-mq-0.mq-nodes.prod]\n"));
-    CHECK(pod.act(Act::kill) == "kubectl[-n][mq][delete][pod][x-mq-0.mq-nodes.prod][--grace-period=1]\n");
-    CHECK_THAT(pod.act(Act::start), Contains("[wait][--for=jsonpath={.status.phase}=Running][--timeout=59s]"
-                                             "[pod/x-mq-0.mq-nodes.prod]"));
-    CHECK(test::error_of([&] { pod.act(Act::pause); }).code() == base::ExitCode::usage);
-    CHECK(pod.state() == ProcessState::stopped); // nothing said: there is no such pod, or its container does not run
-    CHECK_THAT(pod.calls(), Contains("[--ignore-not-found][-o][jsonpath={.status.containerStatuses"
-                                     "[?(@.name==\"rabbitmq\")].state.running.startedAt}]"));
-    pod.answer("2026-01-01T00:00:00Z");
+    CHECK(pod.state() == ProcessState::stopped); // nothing said: there is no such pod
+    CHECK_THAT(pod.calls(), Contains("[get][pod][x-mq-0.mq-nodes.prod][--ignore-not-found][-o][json]"));
+    pod.describe(PodText{}.json());
     CHECK(pod.state() == ProcessState::running);
+    CHECK(pod.act(Act::stop).ends_with("kubectl[-n][mq][delete][pod][x-mq-0.mq-nodes.prod]\n"));
+    CHECK_THAT(pod.act(Act::start), Contains("[get][pod]") && !Contains("[wait]"));
+    CHECK(test::error_of([&] { pod.act(Act::pause); }).code() == base::ExitCode::usage);
+    CHECK(test::error_of([&] { pod.run_offline({"mv", "a", "b"}); }).code() == base::ExitCode::usage);
+    pod.describe(PodText{.status = k_crash_loop}.json());
+    CHECK_THAT(pod.act(Act::kill), Contains("[eval][erlang:halt(") && !Contains("[delete]"));
+}
+
+TEST_CASE("a pod that does not exist yet, or is being deleted, has not started", "[runner]")
+{
+    StandIn const pod({.tool = Containers::Tool::kubectl});
+    auto const start = [&] {
+        pod.runner()->act(k_pod_node, Act::start, std::chrono::steady_clock::now() + 2s, base::Stop());
+    };
+    CHECK(test::error_of(start).code() == base::ExitCode::timeout);
+    pod.describe(PodText{.metadata = R"("deletionTimestamp": "2026-01-01T00:00:00Z")"}.json());
+    CHECK(test::error_of(start).code() == base::ExitCode::timeout);
+    CHECK_THAT(pod.runner()->describe(k_pod_node, Act::start), Contains("until kubectl get pod mq-0 "));
+}
+
+TEST_CASE("the context of docker or kubectl is named in every command", "[runner]")
+{
+    for (auto const tool : {Containers::Tool::docker, Containers::Tool::kubectl}) {
+        StandIn const pinned({.tool = tool, .context = "staging"});
+        pinned.describe(tool == Containers::Tool::docker ? docker_state("running") : PodText{}.json());
+        pinned.run({"true"});
+        pinned.read(pinned.runner()->places(k_pod_node).log, 100);
+        std::istringstream calls(pinned.act(Act::stop));
+        int count = 0;
+        for (std::string call; std::getline(calls, call); ++count) {
+            CHECK_THAT(call, Contains("[--context][staging]"));
+        }
+        CHECK(count == 5);
+    }
+}
+
+TEST_CASE("of a pod, the broker's container counts: its restarts, hook, probe and volume", "[runner]")
+{
+    StandIn const pod({.tool = Containers::Tool::kubectl, .name_space = "prod"});
+    pod.describe(PodText{.status = k_crash_loop}.json());
+    CHECK(pod.state() == ProcessState::stopped); // though its sidecar runs
+    auto const crashing = pod.container();
+    CHECK((crashing.restarts == 3 && crashing.backing_off && crashing.out_of_memory));
+    CHECK((!crashing.drains_on_stop && !crashing.restarts_when_drained && crashing.lost_on_stop.empty()));
+    CHECK(crashing.discard_data ==
+          Lines{"kubectl -n prod delete pvc data-mq-0 --wait=false", "kubectl -n prod delete pod mq-0"});
+
+    auto const with = [&](std::string const& spec) {
+        pod.describe(PodText{.spec = spec}.json());
+        return pod.container();
+    };
+    CHECK(with(R"("lifecycle": {"preStop": {"exec": {"command": ["sh", "-c", "rabbitmq-upgrade drain -t 9"]}}})")
+              .drains_on_stop);
+    CHECK_FALSE(with(R"("lifecycle": {"preStop": {"exec": {"command": ["rabbitmqctl", "stop"]}}})").drains_on_stop);
+    CHECK(with(R"("livenessProbe": {"exec": {"command": ["curl", "127.0.0.1:15672"]}})").restarts_when_drained);
+    CHECK_FALSE(with(R"("livenessProbe": {"tcpSocket": {"port": 25672}})").restarts_when_drained);
+}
+
+TEST_CASE("a container or pod that would be lost by a stop is not stopped", "[runner]")
+{
+    auto const refusal = [](Containers::Tool tool, std::string const& state) {
+        StandIn const stand_in({.tool = tool});
+        stand_in.describe(state);
+        auto const error = test::error_of([&] { stand_in.act(Act::stop); });
+        CHECK_THAT(stand_in.calls(), !Contains("[stop]") && !Contains("[delete]"));
+        return std::string(error.what());
+    };
+    CHECK_THAT(refusal(Containers::Tool::docker, docker_state("running", R"("HostConfig": {"AutoRemove": true})")),
+               Contains("--rm"));
+    CHECK_THAT(refusal(Containers::Tool::kubectl, PodText{.volume = R"("emptyDir": {})"}.json()),
+               Contains("temporary volume"));
+    CHECK_THAT(refusal(Containers::Tool::kubectl, PodText{.metadata = ""}.json()), Contains("no controller"));
+}
+
+TEST_CASE("the files of a stopped container are reached through a temporary one", "[runner]")
+{
+    StandIn const docker({.tool = Containers::Tool::docker});
+    docker.describe(docker_state("restarting", R"("RestartCount": 2)"));
+    CHECK((docker.container().backing_off && docker.container().restarts == 2));
+    docker.run_offline({"mv", "a", "b"});
+    CHECK(docker.calls().ends_with("[--volumes-from][mq-0][--entrypoint][mv][sha256:1][a][b]\n"));
+    docker.read("/var/lib/rabbitmq/.erlang.cookie", UINT64_MAX);
+    CHECK_THAT(docker.calls(), Contains("[--volumes-from][mq-0][--entrypoint][env][sha256:1][LC_ALL=C][cat]"));
+    CHECK(docker.runner()
+              ->describe_offline(k_pod_node, {"mv", "a", "b"})
+              .ends_with(R"sh(--entrypoint mv "$(docker container inspect -f '{{.Image}}' mq-0)" a b)sh"));
+
+    StandIn const elsewhere({.tool = Containers::Tool::docker, .home = "/var/lib/rabbitmq2"});
+    elsewhere.describe(docker_state("exited"));
+    CHECK_THAT(test::error_of([&] { elsewhere.run_offline({"true"}); }).what(), Contains("is on no volume"));
+}
+
+TEST_CASE("the log of a restarted pod begins with that of its previous container", "[runner]")
+{
+    StandIn const pod({.tool = Containers::Tool::kubectl});
+    auto const log = pod.runner()->places(k_pod_node).log;
+    pod.answer("cut off");
+    pod.describe(PodText{.status = R"("restartCount": 1, "state": {"running": {}})"}.json());
+    CHECK(pod.read(log, UINT64_MAX) == "cut off\ncut off");
+    CHECK(pod.calls().ends_with("kubectl[logs][--previous][mq-0]\nkubectl[logs][mq-0]\n"));
+    for (auto const& once : {PodText{}, PodText{.status = k_crash_loop}}) {
+        pod.describe(once.json());
+        CHECK(pod.read(log, UINT64_MAX) == "cut off");
+    }
 }
 
 TEST_CASE("a node in a container logs to its standard output, unless it has a folder for logs", "[runner]")
 {
     StandIn const docker({.tool = Containers::Tool::docker});
+    docker.describe(docker_state("running"));
     docker.answer("a line\n");
     CHECK(docker.read(docker.runner()->places(k_pod_node).log, 5000) == "a line\n");
-    CHECK(docker.calls() == "docker[logs][--tail][51][mq-0]\n");
+    CHECK(docker.calls().ends_with("docker[logs][--tail][51][mq-0]\n"));
     docker.read("/var/lib/rabbitmq/.erlang.cookie", UINT64_MAX);
-    CHECK(docker.calls() == "docker[exec][mq-0][env][LC_ALL=C][cat][--][/var/lib/rabbitmq/.erlang.cookie]\n");
+    CHECK(docker.calls().ends_with("docker[exec][mq-0][env][LC_ALL=C][cat][--][/var/lib/rabbitmq/.erlang.cookie]\n"));
     StandIn const folder({.tool = Containers::Tool::docker, .log_folder = "/logs"});
     CHECK(folder.runner()->places(k_pod_node).log == "/logs/rabbit@mq-0.mq-nodes.prod.log");
 }
@@ -155,6 +301,9 @@ TEST_CASE("what docker or kubectl fails with is told from what the program in th
     StandIn const pod({.tool = Containers::Tool::kubectl});
     pod.answer("", "Error: no\ncommand terminated with exit code 70\n", 70);
     CHECK(pod.run({"rabbitmqctl", "status"}).errors == "Error: no\n");
+    pod.describe(PodText{}.json());
+    pod.answer("", "cat: /a: No such file or directory\ncommand terminated with exit code 1\n", 1);
+    CHECK(test::error_of([&] { pod.read("/a", UINT64_MAX); }).code() == base::ExitCode::data);
     pod.answer("", "Error from server (NotFound): pods \"mq-0\" not found\n", 1);
     CHECK_THAT(test::error_of([&] { pod.run({"true"}); }).hint(), Contains("--runner-namespace"));
     CHECK(test::error_of([&] { pod.runner()->describe("rabbit@-it", Lines{"true"}); }).code() == base::ExitCode::data);

@@ -1,0 +1,131 @@
+#include "runner/container_pod.hpp"
+
+#include "base/json.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <array>
+
+namespace rmqha::runner {
+namespace {
+
+using PodJson = nlohmann::json;
+
+/// Null if there is none.
+PodJson const& part_at(PodJson const& object, char const* path)
+{
+    static PodJson const none;
+    PodJson::json_pointer const pointer(path);
+    return object.contains(pointer) ? object.at(pointer) : none;
+}
+
+std::string text_at(PodJson const& object, char const* path)
+{
+    auto const& part = part_at(object, path);
+    return part.is_string() ? part.get<std::string>() : "";
+}
+
+/// The item of the list that has this name; null if there is none.
+PodJson const& item_named(PodJson const& list, std::string const& name)
+{
+    static PodJson const none;
+    auto const found =
+        std::find_if(list.begin(), list.end(), [&](auto const& item) { return text_at(item, "/name") == name; });
+    return found == list.end() ? none : *found;
+}
+
+/// As kubectl exec and kubectl logs choose it.
+std::string default_container(PodJson const& pod)
+{
+    auto const annotated = text_at(pod, "/metadata/annotations/kubectl.kubernetes.io~1default-container");
+    return annotated.empty() ? text_at(pod, "/spec/containers/0/name") : annotated;
+}
+
+/// The Cluster Operator and rmqha call rabbitmq-upgrade. Bitnami's script stops the node without draining it.
+bool has_draining_hook(PodJson const& container)
+{
+    auto const hook = base::json_text(part_at(container, "/lifecycle/preStop/exec/command"));
+    return hook.find("rabbitmq-upgrade") != std::string::npos && hook.find("drain") != std::string::npos;
+}
+
+/// Maintenance mode closes the ports of clients and of the management API.
+bool probes_client_port(PodJson const& container)
+{
+    constexpr std::array k_signs{"5672", "5671", "amqp", "management", "/api/", "check_port_", "check_protocol_"};
+    auto probe = base::json_text(part_at(container, "/livenessProbe"));
+    if (auto const between_nodes = probe.find("25672"); between_nodes != std::string::npos) {
+        probe.erase(between_nodes, 5);
+    }
+    return std::ranges::any_of(k_signs, [&](char const* sign) { return probe.find(sign) != std::string::npos; });
+}
+
+/// The volume that holds the data; null if that lies in the container's own file system.
+PodJson const& data_volume(PodJson const& pod, PodJson const& container, std::string const& data)
+{
+    std::string name;
+    std::size_t longest = 0;
+    for (auto const& mount : part_at(container, "/volumeMounts")) {
+        auto const path = text_at(mount, "/mountPath");
+        if (path.size() > longest && is_within(data, path)) {
+            longest = path.size();
+            name = text_at(mount, "/name");
+        }
+    }
+    return item_named(part_at(pod, "/spec/volumes"), name);
+}
+
+std::string loss_by_deleting(PodJson const& pod, PodJson const& volume)
+{
+    if (part_at(pod, "/metadata/ownerReferences").empty()) {
+        return "its pod has no controller that would create it again";
+    }
+    if (volume.contains("emptyDir") || volume.contains("ephemeral")) {
+        return "its data is on a temporary volume, which is deleted with its pod";
+    }
+    // With such a volume elsewhere, the node's home is probably not where it is expected.
+    auto const& volumes = part_at(pod, "/spec/volumes");
+    bool const persists = std::any_of(volumes.begin(), volumes.end(), [](auto const& one) {
+        return one.contains("persistentVolumeClaim") || one.contains("hostPath");
+    });
+    return volume.is_null() && !persists ? "its data is on no volume, and is deleted with its pod" : "";
+}
+
+} // namespace
+
+std::optional<Pod> read_pod(std::string_view json, PodLayout const& layout)
+{
+    auto const pod = base::parsed_json<PodJson>(json);
+    if (!pod.is_object()) {
+        return std::nullopt;
+    }
+    auto const name = layout.container.empty() ? default_container(pod) : layout.container;
+    auto const& container = item_named(part_at(pod, "/spec/containers"), name);
+    if (container.is_null()) {
+        return std::nullopt;
+    }
+    // By its name: the kubelet sorts these, so a sidecar may come first.
+    auto const& status = item_named(part_at(pod, "/status/containerStatuses"), name);
+    auto const& volume = data_volume(pod, container, layout.data);
+    auto const& count = part_at(status, "/restartCount");
+    auto const restarts = count.is_number_unsigned() ? count.get<unsigned>() : 0U;
+    bool const running = !part_at(status, "/state/running").is_null();
+    bool const exited = !part_at(status, "/state/terminated").is_null();
+    bool const deleted = !part_at(pod, "/metadata/deletionTimestamp").is_null();
+    auto const last_exit = text_at(status, exited ? "/state/terminated/reason" : "/lastState/terminated/reason");
+    bool const has_exited = exited || !part_at(status, "/lastState/terminated").is_null();
+    return Pod{.inspection = {.process = running ? ProcessState::running : ProcessState::stopped,
+                              .container = Container{.restarts = restarts,
+                                                     .backing_off = !running && has_exited && !deleted,
+                                                     .out_of_memory = last_exit == "OOMKilled",
+                                                     .drains_on_stop = has_draining_hook(container),
+                                                     .restarts_when_drained = probes_client_port(container),
+                                                     .lost_on_stop = loss_by_deleting(pod, volume)},
+                              .run = text_at(status, "/containerID"),
+                              .started = !deleted && (running || has_exited),
+                              // While it waits for its restart, the current log is that of its last run.
+                              .has_previous_log = restarts > 0 && (running || exited)},
+               .claim = text_at(volume, "/persistentVolumeClaim/claimName")};
+}
+
+} // namespace rmqha::runner
