@@ -222,6 +222,9 @@ it can be repeated.
 *--runner-namespace* _NAME_
 	@help.
 
+*--runner-context* _NAME_
+	@help.
+
 *--runner-log-folder* _FOLDER_
 	@help.
 
@@ -473,10 +476,35 @@ above:
 
 	*--runner-kind* _docker_ *--runner-container* '_prod-{host}-1_'
 
-With kubectl, *--runner-container* names the container within the pod. Containers are started and stopped by
-_docker start_ and _docker stop_. Pods are stopped by _kubectl delete pod_ and started again by Kubernetes, so
-stopping a node restarts it; pods cannot be paused. The log is the standard output of the container, unless
-*--runner-log-folder* is given.
+With kubectl, *--runner-container* names the container within the pod. Bitnami's image needs *--runner-home*
+_/opt/bitnami/rabbitmq/.rabbitmq_.
+
+Both tools act on their current context, which may change at any time. To keep rmqha with one cluster, name that
+context in rmqha's own:
+
+	*rmqha context set* _staging_ _runner.context=staging-eu_
+
+Containers are started and stopped by _docker start_ and _docker stop_. To work on the data of a stopped container,
+rmqha runs a temporary one with the same image and volumes, and without a network.
+
+Pods are stopped by _kubectl delete pod_ and started again by Kubernetes, so stopping a node restarts it. A pod cannot
+be paused or upgraded in place, and its data cannot be moved aside; commands that would have to do so refuse, and say
+what works instead. To kill a node, rmqha halts its Erlang VM, and Kubernetes restarts the container. rmqha needs the
+rights to get and delete pods, to get pods/log, and to create pods/exec.
+
+rmqha does not stop a container that was started with _--rm_, a pod that has no controller, or a pod whose data would
+be deleted with it.
+
+The log is the standard output of the container, unless *--runner-log-folder* is given. If Kubernetes has restarted
+the container, the log of the previous one is read too. The log of a deleted pod or container is lost.
+
+Before a command changes anything on the nodes, it checks that the hosts, containers or pods run the nodes that answer
+at the configured addresses, and not those of another cluster with the same names. It compares the uptime and the cluster
+ID that _rabbitmqctl_ reports there with those from the management API and the metrics. If they differ, or if no running
+node can be asked on its host, the command exits with 1. For *failover drill* and *bench stress*, every node must confirm.
+
+If the nodes report neither value at their addresses, there is nothing to compare. The command then continues, unless
+RabbitMQ runs in containers or pods and *--runner-context* is not set.
 
 If a node has no _name=_, rmqha uses the name that the broker reports, or the one that *failover detect* saw last. If
 neither is known, it assumes _rabbit@_ followed by the host name.

@@ -4,11 +4,11 @@
 #include "cmd/cli/drill_question.hpp"
 #include "cmd/cli/options.hpp"
 #include "cmd/cli/runner.hpp"
-#include "workload/usage.hpp"
 
 #include "base/error.hpp"
 #include "base/units.hpp"
 #include "bench/verdict.hpp"
+#include "workload/usage.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -108,7 +108,7 @@ ExitCode stress(Context& context, StressOptions const& options)
     for (auto const& text : options.assertions) {
         assertions.push_back(bench::parse_assertion(text));
     }
-    auto const kinds = named_faults(options.faults);
+    auto const kinds = named_faults(context, options.faults);
     auto& console = context.console;
     if (!kinds.empty() && !may_break(context, fmt::format("break a node of the cluster every {}",
                                                           base::format_duration(options.fault_every)))) {
@@ -118,7 +118,7 @@ ExitCode stress(Context& context, StressOptions const& options)
     StressReport report;
     Watch watch(context);
     drill::RandomFaults faults(context, {.kinds = kinds, .every = options.fault_every, .hold = options.fault_hold},
-                               kinds.empty() ? nullptr : make_runner(context));
+                               runner_for_faults(context, kinds));
     auto const target = workload::target_of(context);
     // What is left can be read from all nodes once no fault is there any more.
     report.result = run_load(target, options.load, {.published = [&] { faults.end(); }});

@@ -11,8 +11,13 @@ class Context;
 
 /// What --fault takes: "all", and every kind of a node's fault.
 std::vector<std::string> fault_words();
-/// The kinds that such words mean; "all" is each once. Throws Error(usage) for others.
-std::vector<drill::FaultKind> named_faults(std::vector<std::string> const& words);
+/// The kinds that such words mean; "all" is each that the context's nodes allow, once. Throws Error(usage) for other
+/// words, and for a pause of pods.
+std::vector<drill::FaultKind> named_faults(Context& context, std::vector<std::string> const& words);
+
+/// The way to break the context's nodes with these faults; null if none needs it. Unless in a dry run, throws Error(no)
+/// if it leads to other nodes, or to containers that do not survive a restart.
+std::unique_ptr<runner::Runner> runner_for_faults(Context& context, std::vector<drill::FaultKind> const& faults);
 
 /// Whether the cluster may be broken: one that `rmqha cluster up` made may, another when the user agrees to "break
 /// nodes of ...".

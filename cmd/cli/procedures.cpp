@@ -1,5 +1,7 @@
 #include "cmd/cli/procedures.hpp"
 
+#include "cmd/cli/own_nodes.hpp"
+
 #include "procedure/lock.hpp"
 
 #include <fmt/format.h>
@@ -22,6 +24,9 @@ void run_procedure(Context& context, ProcedureOptions const& options,
                    std::function<void(procedure::World&)> const& work)
 {
     auto const locks = options.dry_run ? std::vector<base::FileLock>{} : lock_nodes(context);
+    if (!options.dry_run) {
+        require_own_nodes(context, options.runner);
+    }
     auto& console = context.console;
     procedure::World world{
         .runner = options.runner,

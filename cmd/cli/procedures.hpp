@@ -28,7 +28,8 @@ struct ProcedureOptions {
     bool dry_run = false;  ///< takes no step, and no lock
 };
 
-/// Calls `work` under lock_nodes(), with a World that reports steps, waits and failures on the console.
+/// Calls `work` under lock_nodes() and after require_own_nodes(), with a World that reports steps, waits and failures
+/// on the console.
 void run_procedure(Context& context, ProcedureOptions const& options,
                    std::function<void(procedure::World&)> const& work);
 

@@ -2,9 +2,6 @@
 
 #include "cmd/cli/command.hpp"
 #include "cmd/cli/node_naming.hpp"
-#include "runner/host_access.hpp"
-#include "runner/make.hpp"
-#include "runner/ssh.hpp"
 
 #include "base/error.hpp"
 #include "base/file.hpp"
@@ -13,6 +10,9 @@
 #include "failover/sightings.hpp"
 #include "health/snapshots.hpp"
 #include "local/manifest.hpp"
+#include "runner/host_access.hpp"
+#include "runner/make.hpp"
+#include "runner/ssh.hpp"
 
 #include <fmt/format.h>
 
@@ -37,11 +37,10 @@ failover::Sightings remembered(config::Settings const& settings)
 }
 
 /// The nodes as the brokers see them; none when nobody can be asked, as without a password.
-health::Snapshot seen(Context& context)
+health::Snapshot seen(Context& context, base::milliseconds timeout)
 {
     try {
-        return health::Snapshots(context, {.queues = false, .traffic = false})
-            .take(context.clock.now() + k_runner_time);
+        return health::Snapshots(context, {.queues = false, .traffic = false}).take(context.clock.now() + timeout);
     } catch (base::Error const& error) {
         context.console.detail(fmt::format("brokers not asked: {}", error.what()));
         return {};
@@ -80,6 +79,7 @@ std::unique_ptr<runner::Runner> host_runner(Context& context, config::Settings c
                                           .container = configuration.text("runner.container"),
                                           .pod = configuration.text("runner.pod"),
                                           .name_space = configuration.text("runner.namespace"),
+                                          .context = configuration.text("runner.context"),
                                           .log_folder = configuration.text("runner.log_folder"),
                                           .home = settings.runner.home,
                                           .sudo = settings.runner.sudo});
@@ -110,6 +110,11 @@ bool runs_local_cluster(Context& context)
            context.settings().runner.kind == config::RunnerSettings::Kind::automatic;
 }
 
+bool runs_in_pods(Context& context)
+{
+    return context.configuration().text("runner.kind") == "kubectl";
+}
+
 std::unique_ptr<runner::Runner> make_runner(Context& context)
 {
     return runs_local_cluster(context) ? runner::make_cluster_runner(context.settings().context)
@@ -132,7 +137,14 @@ KnownNodes known_nodes(Context& context)
 {
     auto const& settings = context.settings();
     return runs_local_cluster(context) ? KnownNodes{.names = runner::node_names(settings), .serving = {}}
-                                       : known_by(settings, seen(context));
+                                       : known_by(settings, seen(context, k_runner_time));
+}
+
+SeenNodes seen_nodes(Context& context, base::milliseconds timeout)
+{
+    auto snapshot = seen(context, timeout);
+    auto names = known_by(context.settings(), snapshot).names;
+    return {.snapshot = std::move(snapshot), .names = std::move(names)};
 }
 
 std::string known_node(Context& context, std::vector<std::string> const& names, std::string const& word)

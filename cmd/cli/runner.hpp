@@ -19,6 +19,8 @@ std::unique_ptr<runner::Runner> make_runner(Context& context, std::vector<std::s
 
 /// Whether make_runner() leads to a cluster that `rmqha cluster up` made: one that may be broken without being asked.
 bool runs_local_cluster(Context& context);
+/// Whether it leads to pods of Kubernetes.
+bool runs_in_pods(Context& context);
 
 /// What the brokers themselves say of the context's nodes.
 struct KnownNodes {

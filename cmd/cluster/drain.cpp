@@ -1,4 +1,5 @@
 #include "cmd/cli/options.hpp"
+#include "cmd/cli/own_nodes.hpp"
 #include "cmd/cli/procedures.hpp"
 #include "cmd/cli/runner.hpp"
 #include "cmd/cluster/commands.hpp"
@@ -122,6 +123,7 @@ ExitCode drain_node(Context& context, DrainOptions const& options)
                           .effect = "would go into maintenance mode, and disconnect its clients",
                           .argv = maintenance::drain_command()});
     }
+    require_own_nodes(context, access.runner());
     auto& console = context.console;
     auto const load = maintenance::drain(node, access.drain_world(deadline));
     console.clear_progress();
@@ -150,6 +152,7 @@ ExitCode revive_node(Context& context, DrainOptions const& options)
                           .argv = maintenance::revive_command()});
     }
     auto const locks = lock_nodes(context);
+    require_own_nodes(context, access.runner());
     maintenance::revive(node, access.drain_world(deadline));
     if (!context.wants_table()) {
         answer_json(context, output::document({{"node", node}, {"revived", true}, {"dry_run", false}}));

@@ -3,16 +3,16 @@
 #include "cmd/cli/runner.hpp"
 #include "cmd/failover/commands.hpp"
 #include "cmd/failover/drill_page.hpp"
+
+#include "base/file.hpp"
+#include "base/stop.hpp"
+#include "base/units.hpp"
 #include "drill/queue.hpp"
 #include "drill/remains.hpp"
 #include "drill/round.hpp"
 #include "drill/target.hpp"
 #include "drill/verdict.hpp"
 #include "session/management.hpp"
-
-#include "base/file.hpp"
-#include "base/stop.hpp"
-#include "base/units.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -50,9 +50,9 @@ struct DrillOptions {
     }
 };
 
-std::vector<drill::FaultKind> faults_of(DrillOptions const& options)
+std::vector<drill::FaultKind> faults_of(Context& context, DrillOptions const& options)
 {
-    auto faults = named_faults(options.faults);
+    auto faults = named_faults(context, options.faults);
     if (!options.target.exec.empty()) {
         faults.push_back(drill::FaultKind::command);
     }
@@ -160,9 +160,9 @@ base::ExitCode conclude(Context& context, DrillOptions const& options, DrillRepo
 base::ExitCode drill(Context& context, DrillOptions const& options)
 {
     check(options);
-    auto const faults = faults_of(options);
+    auto const faults = faults_of(context, options);
     auto const rounds = options.rounds.value_or(static_cast<int>(faults.size()));
-    drill::Target target(context, options.target, make_runner(context));
+    drill::Target target(context, options.target, runner_for_faults(context, faults));
     auto const overview = session::Management(context, base::milliseconds::max())
                               .get(management::path::k_overview, management::read_overview, "cluster");
     DrillReport report{.cluster = overview.cluster_name,

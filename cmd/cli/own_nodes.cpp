@@ -1,0 +1,95 @@
+#include "cmd/cli/own_nodes.hpp"
+
+#include "cmd/cli/command.hpp"
+#include "cmd/cli/node_naming.hpp"
+#include "cmd/cli/runner.hpp"
+
+#include "config/configuration.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace rmqha::cmd {
+namespace {
+
+using namespace std::chrono_literals;
+using maintenance::IdentityVerdict;
+
+constexpr auto k_identity_snapshot_time = 10s;
+constexpr auto k_identity_hosts_time = 45s;
+constexpr auto k_statistics_refresh = 6s;
+
+/// How the user reaches the nodes, for messages.
+struct HostWay {
+    std::string noun; ///< "pod"
+    std::string hint;
+    bool follows_current_context = false; ///< of docker or kubectl, which anything may have changed
+};
+
+HostWay way_to_hosts(Context& context)
+{
+    auto& configuration = context.configuration();
+    auto const kind = configuration.text("runner.kind");
+    if (kind != "docker" && kind != "kubectl") {
+        return {.noun = "host", .hint = "Check how rmqha reaches the nodes' hosts: rmqha(1), NODE HOSTS."};
+    }
+    bool const pods = kind == "kubectl";
+    bool const pinned = !configuration.text("runner.context").empty();
+    return {.noun = pods ? "pod" : "container",
+            .hint = pinned ? fmt::format("Check --runner-context and {}.",
+                                         pods ? "--runner-namespace" : "--runner-container")
+                           : fmt::format("{} may be set to another cluster. Name the right context with "
+                                         "--runner-context, or with runner.context in rmqha's context.",
+                                         kind),
+            .follows_current_context = !pinned};
+}
+
+} // namespace
+
+void require_own_nodes(Context& context, runner::Runner& runner, maintenance::Proof proof)
+{
+    if (runs_local_cluster(context)) { // its addresses and its processes are in the same manifest
+        return;
+    }
+    health::Snapshot snapshot;
+    auto const ask = [&] {
+        auto seen = seen_nodes(context, k_identity_snapshot_time);
+        snapshot = std::move(seen.snapshot);
+        auto const answers = maintenance::ask_hosts(
+            runner,
+            {.snapshot = snapshot, .names = seen.names, .deadline = context.clock.now() + k_identity_hosts_time},
+            context.clock, context.stop);
+        return judge_identity(snapshot, answers, proof);
+    };
+    auto verdict = ask();
+    if (verdict.kind == IdentityVerdict::Kind::foreign) { // what is reported of a node that has just restarted is old
+        context.clock.sleep_until(context.clock.now() + k_statistics_refresh, context.stop);
+        verdict = ask();
+    }
+    auto const way = way_to_hosts(context);
+    auto const refuse = [&](std::string const& text) {
+        throw base::Error(base::ExitCode::no, text, "Nothing was changed. " + way.hint);
+    };
+    if (verdict.kind == IdentityVerdict::Kind::foreign) {
+        refuse(fmt::format("{}: its {} runs a node of another cluster: {}", verdict.node, way.noun, verdict.reason));
+    }
+    if (verdict.kind == IdentityVerdict::Kind::silent) {
+        refuse(
+            fmt::format("{}: cannot confirm that its {} runs this node: {}", verdict.node, way.noun, verdict.reason));
+    }
+    if (verdict.kind == IdentityVerdict::Kind::unconfirmed) {
+        auto const text = fmt::format("cannot confirm that the {}s belong to this cluster: RabbitMQ runs there, but no "
+                                      "node reports its uptime or cluster ID at the configured addresses",
+                                      way.noun);
+        if (way.follows_current_context) {
+            refuse(text);
+        }
+        // New nodes answer, but do not know the user yet.
+        if (std::ranges::none_of(snapshot.nodes, &health::Node::answers)) {
+            context.console.warn(text);
+        }
+    }
+}
+
+} // namespace rmqha::cmd

@@ -1,0 +1,152 @@
+#include "maintenance/identity.hpp"
+
+#include "base/units.hpp"
+#include "runner/tool.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <future>
+#include <sstream>
+
+namespace rmqha::maintenance {
+namespace {
+
+using namespace std::chrono_literals;
+using IdentityKind = IdentityVerdict::Kind;
+
+bool reports_identity(health::Node const& node)
+{
+    return node.up() && (node.uptime || !node.cluster_id.empty());
+}
+
+std::string rounded_age(base::milliseconds age)
+{
+    return base::format_duration(std::chrono::round<std::chrono::seconds>(age));
+}
+
+/// Empty if nothing that is known of the node contradicts its host.
+std::string contradiction(health::Snapshot const& snapshot, health::Node const& node, HostAnswer const& answer)
+{
+    auto const& found = *answer.identity;
+    // A node that was reset has a new ID, and reports it. One that reports none must have that of another node.
+    auto const has_id = [&](health::Node const& one) { return one.cluster_id == found.cluster_id; };
+    auto const lacks_id = [](health::Node const& one) { return one.cluster_id.empty(); };
+    bool const other_cluster = !lacks_id(node) ? !has_id(node)
+                                               : !node.up() && std::ranges::none_of(snapshot.nodes, has_id) &&
+                                                     !std::ranges::all_of(snapshot.nodes, lacks_id);
+    if (!found.cluster_id.empty() && other_cluster) {
+        return "it has another cluster ID";
+    }
+    if (!node.up() || !node.uptime) {
+        return {};
+    }
+    constexpr auto k_margin = 5s;
+    auto const ahead = found.uptime - *node.uptime;
+    if (ahead < -k_margin || ahead > answer.took + 2 * found.statistics_interval + k_margin) {
+        return fmt::format("it has run for {}, not {}", rounded_age(found.uptime), rounded_age(*node.uptime));
+    }
+    return {};
+}
+
+HostAnswer ask_for_identity(runner::Runner& runner, IdentityQuestion const& question, std::size_t index,
+                            base::Stop const& stop)
+{
+    HostAnswer answer{.node = question.names[index]};
+    try {
+        auto const process = runner.state(answer.node, question.deadline, stop);
+        answer.process_runs = process == runner::ProcessState::running;
+        // It may have been started in a way that the runner does not know. But on a wiped host, the tools would leave a
+        // new Erlang cookie.
+        auto const& nodes = question.snapshot.nodes;
+        if (!answer.process_runs && (index >= nodes.size() || !reports_identity(nodes[index]))) {
+            return answer;
+        }
+        auto const finished =
+            runner.run(answer.node, {.argv = identity_command(), .input = {}, .deadline = question.deadline}, stop);
+        answer.identity = finished.status == 0 ? parse_identity(finished.output) : std::nullopt;
+        answer.problem = answer.identity ? "" : "rabbitmqctl: " + runner::complaint_in(finished);
+    } catch (base::Error const& error) {
+        answer.problem = error.what();
+        if (answer.problem.starts_with(answer.node + ": ")) {
+            answer.problem.erase(0, answer.node.size() + 2);
+        }
+    }
+    return answer;
+}
+
+} // namespace
+
+std::vector<std::string> identity_command()
+{
+    return {
+        "rabbitmqctl", "eval",
+        "{element(1, erlang:statistics(wall_clock)), application:get_env(rabbit, collect_statistics_interval, 5000), "
+        "catch rabbit_runtime_parameters:value_global(internal_cluster_id)}."};
+}
+
+std::optional<NodeIdentity> parse_identity(std::string_view output)
+{
+    // {61234,5000,<<"rabbitmq-cluster-id-abc">>}, on several lines if it is long
+    std::istringstream text{std::string(output.substr(std::min(output.find('{'), output.size())))};
+    char brace = 0;
+    char comma = 0;
+    std::int64_t uptime = 0;
+    std::int64_t interval = 0;
+    if (!(text >> brace >> uptime >> comma >> interval)) {
+        return std::nullopt;
+    }
+    auto const id = output.substr(std::min(output.find("rabbitmq-cluster-id-"), output.size()));
+    return NodeIdentity{.uptime = base::milliseconds(uptime),
+                        .statistics_interval = base::milliseconds(interval),
+                        .cluster_id = std::string(id.substr(0, id.find('"')))};
+}
+
+IdentityVerdict judge_identity(health::Snapshot const& snapshot, std::vector<HostAnswer> const& answers, Proof proof)
+{
+    bool proven = false;
+    bool serves = false;
+    HostAnswer const* silent = nullptr;
+    for (std::size_t i = 0; i < answers.size(); ++i) {
+        auto const& answer = answers[i];
+        auto const node = i < snapshot.nodes.size() ? snapshot.nodes[i] : health::Node{};
+        if (answer.identity) {
+            if (auto reason = contradiction(snapshot, node, answer); !reason.empty()) {
+                return {.kind = IdentityKind::foreign, .node = answer.node, .reason = std::move(reason)};
+            }
+            proven = proven || (reports_identity(node) && (node.uptime || !answer.identity->cluster_id.empty()));
+            serves = serves || !answer.identity->cluster_id.empty();
+        } else if (silent == nullptr && reports_identity(node) && (answer.process_runs || proof == Proof::each)) {
+            silent = &answer;
+        }
+    }
+    if (silent != nullptr && (proof == Proof::each || !proven)) {
+        return {.kind = IdentityKind::silent, .node = silent->node, .reason = silent->problem};
+    }
+    return {.kind = proven   ? IdentityKind::confirmed
+                    : serves ? IdentityKind::unconfirmed
+                             : IdentityKind::no_node_serves};
+}
+
+std::vector<HostAnswer> ask_hosts(runner::Runner& runner, IdentityQuestion const& question, base::Clock const& clock,
+                                  base::Stop const& stop)
+{
+    auto const began = clock.now() - question.snapshot.took;
+    std::vector<std::future<HostAnswer>> pending;
+    pending.reserve(question.names.size());
+    for (std::size_t i = 0; i < question.names.size(); ++i) {
+        pending.push_back(std::async(std::launch::async, [&, i] {
+            auto answer = ask_for_identity(runner, question, i, stop);
+            answer.took = std::chrono::ceil<base::milliseconds>(clock.now() - began);
+            return answer;
+        }));
+    }
+    std::vector<HostAnswer> answers;
+    answers.reserve(pending.size());
+    for (auto& answer : pending) {
+        answers.push_back(answer.get());
+    }
+    return answers;
+}
+
+} // namespace rmqha::maintenance
