@@ -181,21 +181,28 @@ refuses to replace files that were changed.
 	configuration file for this cluster.
 
 *init kubernetes*
-	A StatefulSet with everything it needs. Pods are stopped one at a time, and only if all queues stay available
-	without that node.
+	A StatefulSet with everything it needs; it meets the Pod Security Standard _restricted_. Pods are stopped one at a
+	time, and only if all queues stay available without that node. It includes _rmqha.toml_, for use where the pods'
+	names resolve. With *--monitor-image*, a new cluster of RabbitMQ 3.12 or later gets the user _monitor_, which can
+	only observe; otherwise the monitor logs in as _admin_.
+
+	For Compose and Kubernetes, *--runner-context* names the context of docker or kubectl in _rmqha.toml_.
+	Without it, one of the printed commands sets the current one.
 
 *init operator*
 	A RabbitmqCluster for RabbitMQ's Cluster Operator.
 
 *init systemd* _HOST..._
-	For hosts with the package rabbitmq-server: the script _install_ turns each host into a node.
+	For hosts with the package rabbitmq-server: the script _install_ turns each host into the node rabbit@_HOST_. Give it
+	_HOST_ as an argument where that is not the host's own name. Either all names have a domain, or none.
 
 *init haproxy* _HOST..._
 	HAProxy in front of the nodes, with the agent checks of *rmqha monitor serve*.
 
 *init firewall* _ADDRESS..._
 	Rules for nftables: nodes can reach each other on all RabbitMQ ports, operators can reach the management API and
-	metrics, and clients can reach AMQP and the other protocols.
+	metrics, and clients can reach AMQP and the other protocols. Streams replicate over ports 6000 to 6500, so other
+	services in that range can only be reached from the nodes; the file says how to narrow it.
 
 *-o*, *--output* _DIR_
 	@help.

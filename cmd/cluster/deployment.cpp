@@ -55,7 +55,7 @@ void require_all_or_none(fs::path const& folder, std::vector<File> const& files,
 {
     bool const kept = std::ranges::count(states, FileState::kept) > 0;
     for (std::size_t i = 0; i < files.size(); ++i) {
-        if (kept && files[i].secret() && states[i] != FileState::kept) {
+        if (kept && files[i].secret() && !files[i].derived && states[i] != FileState::kept) {
             throw Error(ExitCode::no,
                         fmt::format("{}: missing, and other secrets of the cluster are there",
                                     (folder / files[i].path).string()),
@@ -105,6 +105,11 @@ std::string deployment_page(fs::path const& folder, Deployment const& deployment
 
 } // namespace
 
+fs::path folder_of(DeploymentOptions const& options, std::string const& name)
+{
+    return options.folder.empty() ? name : options.folder;
+}
+
 ExitCode write_deployment(Context& context, DeploymentOptions const& options, Deployment const& deployment)
 {
     if (options.folder == "-") {
@@ -114,7 +119,7 @@ ExitCode write_deployment(Context& context, DeploymentOptions const& options, De
         context.console.answer(deployment.files.front().text);
         return ExitCode::ok;
     }
-    fs::path const folder(options.folder.empty() ? deployment.name : options.folder);
+    auto const folder = folder_of(options, deployment.name);
     std::vector<FileState> states;
     for (auto const& file : deployment.files) {
         states.push_back(state_of(folder / file.path, file, options.force));

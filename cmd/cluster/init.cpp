@@ -3,10 +3,14 @@
 #include "cmd/cluster/deployment.hpp"
 
 #include "base/error.hpp"
+#include "base/file.hpp"
 #include "base/random.hpp"
+#include "base/shell.hpp"
 #include "base/spelling.hpp"
+#include "config/configuration.hpp"
 #include "deploy/deploy.hpp"
 #include "deploy/names.hpp"
+#include "deploy/template.hpp"
 
 #include <fmt/format.h>
 
@@ -118,23 +122,68 @@ void require_image(std::string const& image)
     }
 }
 
+/// What an earlier run has written.
+std::optional<std::string> earlier_file(InitOptions const& options, char const* name)
+{
+    return base::read_file(folder_of(options.deployment, options.name) / name, ExitCode::unavailable);
+}
+
+/// The context of docker or kubectl that rmqha.toml is to name: as given, or as it was set there since.
+std::string tool_context(Context& context, InitOptions const& options)
+{
+    auto name = context.configuration().text("runner.context");
+    if (name.find_first_of("\"\\\n") != std::string::npos) {
+        throw Error(ExitCode::usage, fmt::format("--runner-context \"{}\": not the name of a context", name));
+    }
+    return name.empty() ? deploy::value_after(earlier_file(options, "rmqha.toml").value_or(""), "\ncontext = ") : name;
+}
+
+/// The tool, told which context to use if that is known.
+std::string tool_in(char const* tool, std::string const& tool_context)
+{
+    return tool_context.empty() ? tool : fmt::format("{} --context {}", tool, base::shell_word(tool_context));
+}
+
+/// The command that keeps rmqha with this cluster when the tool is set to another one. `current` prints its context.
+std::string pin_command(InitOptions const& options, char const* current)
+{
+    return fmt::format("rmqha --config rmqha.toml context set {} runner.context=\"$({})\"", options.name, current);
+}
+
 ExitCode init_compose(Context& context, InitOptions const& options)
 {
     require_image(options.monitor_image);
     deploy::Compose wanted{.cluster = cluster_wanted(options, deploy::compose_hosts(options.name, options.nodes)),
-                           .monitor_image = options.monitor_image};
+                           .monitor_image = options.monitor_image,
+                           .tool_context = tool_context(context, options)};
     set_memory(wanted.cluster);
+    std::vector<std::string> next{tool_in("docker", wanted.tool_context) + " compose up -d"};
+    if (wanted.tool_context.empty()) {
+        next.push_back(pin_command(options, "docker context inspect -f '{{.Name}}'"));
+    }
+    next.emplace_back("rmqha --config rmqha.toml monitor status");
     return write_deployment(
         context, options.deployment,
         {.name = options.name,
          .files = files_of(wanted, new_secrets()),
          .notes = {deploy::survival(options.nodes), "All of them run on this host, and are lost with it."},
-         .next = {"docker compose up -d", "rmqha --config rmqha.toml monitor status"}});
+         .next = next});
 }
 
 deploy::Kubernetes kubernetes_wanted(InitOptions const& options)
 {
     deploy::require_name("--namespace", options.name_space);
+    deploy::require_name("--name", options.name);
+    // Services are called after it, and labels of up to 63 characters: NAME-server-0123456789 with the operator.
+    constexpr std::size_t k_longest_name = 45;
+    constexpr std::size_t k_longest_namespace = 63;
+    if (options.name.find_first_of("0123456789") == 0 || options.name.size() > k_longest_name) {
+        throw Error(ExitCode::usage, fmt::format("--name \"{}\": not a valid name in Kubernetes", options.name),
+                    fmt::format("Begin with a letter, and use at most {} characters.", k_longest_name));
+    }
+    if (options.name_space.size() > k_longest_namespace) {
+        throw Error(ExitCode::usage, fmt::format("--namespace: longer than {} characters", k_longest_namespace));
+    }
     require_image(options.monitor_image);
     if (!options.storage_class.empty()) {
         deploy::require_name("--storage-class", options.storage_class, ".");
@@ -164,15 +213,44 @@ std::string survival_of(InitOptions const& options)
                                  : deploy::survival(deploy::spread(options.nodes, options.zones));
 }
 
+/// Those of the running cluster, if an earlier run has written them. Only a new cluster can be given more users.
+deploy::Secrets kubernetes_secrets(InitOptions const& options, deploy::Cluster const& cluster)
+{
+    if (auto const earlier = earlier_file(options, "secrets.yaml")) {
+        return deploy::secrets_in(*earlier);
+    }
+    auto secrets = new_secrets();
+    if (!options.monitor_image.empty() && has(cluster.version(), release::Feature::default_users)) {
+        secrets.monitor_password = new_secrets().password;
+    }
+    return secrets;
+}
+
 ExitCode init_kubernetes(Context& context, InitOptions const& options)
 {
-    return write_deployment(
-        context, options.deployment,
-        {.name = options.name,
-         .files = files_of(kubernetes_wanted(options), new_secrets()),
-         .notes = {survival_of(options)},
-         .next = {"kubectl apply -f secrets.yaml -f rabbitmq.yaml",
-                  fmt::format("kubectl -n {} rollout status statefulset/{}", options.name_space, options.name)}});
+    auto wanted = kubernetes_wanted(options);
+    wanted.tool_context = tool_context(context, options);
+    auto const secrets = kubernetes_secrets(options, wanted.cluster);
+    auto const kubectl = tool_in("kubectl", wanted.tool_context);
+    Deployment deployment{
+        .name = options.name,
+        .files = files_of(wanted, secrets),
+        .notes = {survival_of(options)},
+        .next = {kubectl + " apply -f secrets.yaml -f rabbitmq.yaml",
+                 fmt::format("{} -n {} rollout status statefulset/{}", kubectl, options.name_space, options.name)}};
+    if (secrets.password.empty()) { // secrets.yaml was changed, perhaps encrypted
+        std::erase_if(deployment.files, [](auto const& file) { return file.derived; });
+        deployment.notes.emplace_back("rmqha.toml expects the password of admin in a file called password.");
+    }
+    if (!options.monitor_image.empty() && secrets.monitor_password.empty()) {
+        deployment.notes.emplace_back(
+            "The monitor logs in as admin: its own user needs a new cluster of 3.12 or later.");
+    }
+    if (wanted.tool_context.empty()) {
+        deployment.next.push_back(pin_command(options, "kubectl config current-context"));
+    }
+    deployment.next.emplace_back("rmqha --config rmqha.toml monitor status   # where the pods' names resolve");
+    return write_deployment(context, options.deployment, deployment);
 }
 
 ExitCode init_operator(Context& context, InitOptions const& options)
@@ -187,13 +265,18 @@ ExitCode init_operator(Context& context, InitOptions const& options)
 ExitCode init_systemd(Context& context, InitOptions const& options)
 {
     auto const cluster = cluster_wanted(options, hosts_wanted(options));
+    auto const is_long = [](std::string const& host) { return host.find('.') != std::string::npos; };
+    if (std::ranges::any_of(cluster.hosts, is_long) && !std::ranges::all_of(cluster.hosts, is_long)) {
+        throw Error(ExitCode::usage, "some host names have a domain, and some do not",
+                    "Erlang nodes with long and with short names cannot connect. Give all names in the same form.");
+    }
     return write_deployment(
         context, options.deployment,
         {.name = options.name,
          .files = files_for_systemd(cluster, new_secrets()),
          .notes = {deploy::survival(static_cast<int>(cluster.hosts.size()))},
          .next = {fmt::format("scp -r . root@{}:{}   # and to the other hosts", cluster.hosts.front(), options.name),
-                  fmt::format("ssh root@{} ./{}/install", cluster.hosts.front(), options.name)}});
+                  fmt::format("ssh root@{0} ./{1}/install {0}", cluster.hosts.front(), options.name)}});
 }
 
 ExitCode init_haproxy(Context& context, InitOptions const& options)
@@ -213,7 +296,8 @@ ExitCode init_firewall(Context& context, InitOptions const& options)
         {.name = options.name,
          .files = {deploy::firewall_file(
              {.nodes = options.hosts, .clients = options.clients, .operators = options.operators})},
-         .notes = {},
+         .notes = {"Streams replicate over ports 6000 to 6500. Other services there, such as Redis,",
+                   "are cut off too: the file says how to narrow the range."},
          .next = {"nft -c -f rabbitmq.nft   # check it", "nft -f rabbitmq.nft      # on each node"}});
 }
 

@@ -60,6 +60,16 @@ constexpr std::string_view k_disk =
 disk_free_limit.absolute = %limit%MiB
 )";
 
+constexpr std::string_view k_monitor_user =
+    R"(# For rmqha monitor serve. It is given a permission in each new vhost that lets it see queues, and use none.
+default_users.monitor.password = %password%
+default_users.monitor.tags = monitoring
+default_users.monitor.vhost_pattern = .*
+default_users.monitor.configure = ^$
+default_users.monitor.write = ^$
+default_users.monitor.read = ^$
+)";
+
 std::string memory_settings(Cluster const& cluster)
 {
     if (!cluster.memory) {
@@ -72,14 +82,15 @@ std::string memory_settings(Cluster const& cluster)
 
 } // namespace
 
-std::vector<std::pair<std::string, std::string>> peer_settings(std::vector<std::string> const& nodes, Series series)
+std::vector<std::pair<std::string, std::string>> peer_settings(std::vector<std::string> const& nodes,
+                                                               release::Version const& version)
 {
     std::vector<std::pair<std::string, std::string>> settings{
         {"cluster_formation.peer_discovery_backend", "classic_config"}};
     for (std::size_t i = 0; i < nodes.size(); ++i) {
         settings.emplace_back(fmt::format("cluster_formation.classic_config.nodes.{}", i + 1), nodes[i]);
     }
-    if (release::has(release::Version{series}, release::Feature::cluster_size_hint)) {
+    if (release::has(version, release::Feature::cluster_size_hint)) {
         settings.emplace_back("cluster_formation.target_cluster_size_hint", std::to_string(nodes.size()));
     }
     return settings;
@@ -98,7 +109,7 @@ std::string broker_conf(Cluster const& cluster)
         nodes.push_back("rabbit@" + host);
     }
     std::string peers;
-    for (auto const& [key, value] : peer_settings(nodes, cluster.series)) {
+    for (auto const& [key, value] : peer_settings(nodes, cluster.version())) {
         peers += fmt::format("{} = {}\n", key, value);
     }
     return filled(k_conf, {{"name", cluster.name},
@@ -129,10 +140,12 @@ std::string enabled_plugins(Cluster const& cluster)
 
 std::string administrator_conf(Secrets const& secrets)
 {
-    return fmt::format("# The first user of a new cluster. Later changes here have no effect.\n"
-                       "default_user = admin\n"
-                       "default_pass = {}\n",
-                       secrets.password);
+    return fmt::format(
+        "# The first user of a new cluster. Later changes here have no effect.\n"
+        "default_user = admin\n"
+        "default_pass = {}\n{}",
+        secrets.password,
+        secrets.monitor_password.empty() ? "" : filled(k_monitor_user, {{"password", secrets.monitor_password}}));
 }
 
 } // namespace rmqha::deploy

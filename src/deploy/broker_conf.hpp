@@ -6,7 +6,7 @@ namespace rmqha::deploy {
 
 /// The settings by which nodes of these names find each other, also one that has lost its disk: keys with their values.
 std::vector<std::pair<std::string, std::string>> peer_settings(std::vector<std::string> const& nodes,
-                                                               release::Series series);
+                                                               release::Version const& version);
 
 /// Whether its nodes have a choice of what to do in a network partition.
 bool handles_partitions(release::Series series);

@@ -76,6 +76,11 @@ constexpr std::string_view k_monitor_service = R"(
 monitor:
   image: %image%
   restart: unless-stopped
+  # The secret keeps the owner and mode that it has on this host: only root can read it, and may do nothing else.
+  user: "0"
+  cap_drop: [ALL]
+  cap_add: [DAC_OVERRIDE]
+  security_opt: ["no-new-privileges:true"]
   command: [monitor, serve, --listen, "0.0.0.0:15693"]
   environment:
     RMQHA_NODE: "%hosts%"
@@ -95,6 +100,7 @@ password_file = "secrets/password"
 %nodes%
 [contexts.%name%.runner] # how "rmqha failover recover" and others reach the nodes
 kind = "docker"
+%context%
 )";
 
 constexpr std::string_view k_context_node = R"([[contexts.%name%.nodes]]
@@ -152,7 +158,9 @@ std::vector<File> files_of(Compose const& wanted, Secrets const& secrets)
                                 {"monitor_secret", monitored ? "password:\n  file: secrets/password" : ""}})},
             {"rabbitmq.conf", broker_conf(cluster)},
             {"enabled_plugins", enabled_plugins(cluster)},
-            {"rmqha.toml", filled(k_context, {{"name", cluster.name}, {"nodes", joined_parts(context_nodes)}})},
+            {"rmqha.toml", filled(k_context, {{"name", cluster.name},
+                                              {"nodes", joined_parts(context_nodes)},
+                                              {"context", context_setting(wanted.tool_context)}})},
             {"secrets/cookie", secrets.cookie, 0600},
             {"secrets/administrator.conf", administrator_conf(secrets), 0600},
             {"secrets/password", secrets.password + "\n", 0600}};

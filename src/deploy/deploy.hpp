@@ -10,7 +10,8 @@ namespace rmqha::deploy {
 /// Docker Compose, all nodes on one host.
 struct Compose {
     Cluster cluster;
-    std::string monitor_image; ///< that has rmqha, for "monitor serve"; empty: none
+    std::string monitor_image;  ///< that has rmqha, for "monitor serve"; empty: none
+    std::string tool_context{}; ///< of docker, for rmqha.toml; empty: none is named there
 };
 /// The names of its containers, which are hosts to each other.
 std::vector<std::string> compose_hosts(std::string const& name, int nodes);
@@ -23,11 +24,14 @@ struct Kubernetes {
     std::string storage_class;      ///< empty: the default one
     std::vector<std::string> zones; ///< values of topology.kubernetes.io/zone; empty: anywhere
     std::string monitor_image;      ///< as above
+    std::string tool_context{};     ///< of kubectl, as above
 };
 /// The pods' names as they see each other.
 std::vector<std::string> kubernetes_hosts(std::string const& name, std::string const& name_space, int nodes);
 std::vector<File> files_of(Kubernetes const& wanted, Secrets const& secrets);
-/// The same for RabbitMQ's Cluster Operator, which makes the secrets itself.
+/// What a secrets.yaml of these holds. What it lacks is empty.
+Secrets secrets_in(std::string_view secrets_yaml);
+/// The same files for RabbitMQ's Cluster Operator, which makes the secrets itself.
 std::vector<File> files_for_operator(Kubernetes const& wanted);
 
 /// Hosts with Debian's or RabbitMQ's own package, under systemd.

@@ -31,9 +31,11 @@ table inet rabbitmq {
         iif lo accept
         ct state established,related accept
 
-        # epmd, the connections between nodes, RabbitMQ's tools, replication of streams: with the cookie, whoever gets here
-        # controls the cluster.
-        tcp dport { 4369, 25672, 35672-35682, 6000-6500 } jump nodes_only
+        # epmd, the connections between nodes, RabbitMQ's tools: with the cookie, whoever gets here controls the cluster.
+        tcp dport { 4369, 25672, 35672-35682 } jump nodes_only
+        # Replication of streams. Other services in this range, such as Redis on 6379, are cut off too. To avoid that, narrow it
+        # here and in rabbitmq.conf (stream.replication.port_range.min and .max).
+        tcp dport 6000-6500 jump nodes_only
 
         # The management API, and metrics.
         tcp dport { 15671, 15672, 15691, 15692 } jump operators_only
@@ -55,8 +57,8 @@ table inet rabbitmq {
 )";
 
 constexpr std::string_view k_client_rule = R"(
-# AMQP, streams, MQTT, STOMP, each with and without TLS.
-tcp dport { 5671, 5672, 5551, 5552, 1883, 8883, 61613, 61614 } jump clients_only)";
+# AMQP, streams, MQTT, STOMP, and the last two over WebSockets, each with and without TLS.
+tcp dport { 5671, 5672, 5551, 5552, 1883, 8883, 61613, 61614, 15673-15676 } jump clients_only)";
 
 constexpr std::string_view k_clients_chain = R"(
 chain clients_only {

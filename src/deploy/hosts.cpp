@@ -12,9 +12,9 @@ namespace {
 
 constexpr std::string_view k_install = R"sh(#!/bin/sh
 # Makes this host a node of the cluster %name%. Install the package rabbitmq-server (RabbitMQ %series%) on each host, copy this
-# folder there, and run this script as root:
+# folder there, and run this script as root, with the name of the host if that is not its host name:
 #
-#     %hosts%
+#     install [--discard-data] [%choices%]
 #
 # The order does not matter: nodes that start later join the others. Run it again to install changed settings; they take effect
 # when the node restarts (rmqha cluster rolling-restart).
@@ -22,13 +22,29 @@ set -eu
 cd "$(dirname "$0")"
 home=/var/lib/rabbitmq
 
+discard=
+names="$(hostname) $(hostname -s) $(hostname -f 2>/dev/null || true)"
+for word; do
+    if [ "$word" = --discard-data ]; then discard=yes; else names=$word; fi
+done
+# The nodes look for each other by these names. One that is called otherwise would start a cluster of its own.
+host=
+for listed in %hosts%; do
+    case " $names " in *" $listed "*) host=$listed ;; esac
+done
+if [ -z "$host" ]; then
+    echo "$0: ${names%% *} is none of the hosts of this cluster: %hosts%" >&2
+    echo "Say which one this is: $0 HOST" >&2
+    exit 1
+fi
+
 new=yes
-if cmp -s cookie "$home/.erlang.cookie"; then
+if cmp -s cookie "$home/.erlang.cookie" && [ -d "$home/mnesia/rabbit@$host" ]; then
     new=
-elif [ -e "$home/mnesia" ] && [ "${1-}" != --discard-data ]; then
+elif [ -n "$(ls -A "$home/mnesia" 2>/dev/null)" ] && [ -z "$discard" ]; then
     # Packages start a node as soon as they are installed. One that has data does not look for peers.
     echo "$0: RabbitMQ has run on this host before, and its data would be lost: $home/mnesia" >&2
-    echo "If you do not need it: $0 --discard-data" >&2
+    echo "If you do not need it: $0 --discard-data $host" >&2
     exit 1
 fi
 
@@ -40,6 +56,10 @@ fi
 install -d /etc/rabbitmq/conf.d /etc/systemd/system/rabbitmq-server.service.d
 install -m 644 rabbitmq.conf enabled_plugins /etc/rabbitmq/
 %environment%
+touch /etc/rabbitmq/rabbitmq-env.conf
+chmod 644 /etc/rabbitmq/rabbitmq-env.conf
+sed -i -e '/^\(RABBITMQ_\)\{0,1\}NODENAME=/d' -e '$a\' /etc/rabbitmq/rabbitmq-env.conf
+echo "NODENAME=rabbit@$host" >>/etc/rabbitmq/rabbitmq-env.conf
 install -o root -g rabbitmq -m 640 administrator.conf /etc/rabbitmq/conf.d/20-administrator.conf
 install -m 644 service.conf /etc/systemd/system/rabbitmq-server.service.d/%name%.conf
 systemctl daemon-reload
@@ -71,6 +91,7 @@ std::vector<File> files_for_systemd(Cluster const& cluster, Secrets const& secre
          filled(k_install, {{"name", cluster.name},
                             {"series", to_string(cluster.series)},
                             {"hosts", fmt::format("{}", fmt::join(cluster.hosts, " "))},
+                            {"choices", fmt::format("{}", fmt::join(cluster.hosts, " | "))},
                             {"environment", long_names ? "install -m 644 rabbitmq-env.conf /etc/rabbitmq/" : ""}}),
          0755},
         {"rabbitmq.conf", broker_conf(cluster)},

@@ -15,14 +15,15 @@ constexpr std::string_view k_secrets =
 apiVersion: v1
 kind: Secret
 metadata:
-  name: %name%
-  namespace: %namespace%
-  labels: {app.kubernetes.io/name: rabbitmq, app.kubernetes.io/instance: %name%}
+  name: %yaml_name%
+  namespace: %yaml_namespace%
+  labels: {app.kubernetes.io/name: rabbitmq, app.kubernetes.io/instance: %yaml_name%}
 type: Opaque
 stringData:
   cookie: %cookie%
   username: admin
   password: %password%
+  %monitor_password%
   administrator.conf: |
     %administrator%
 )";
@@ -39,9 +40,9 @@ constexpr std::string_view k_manifest = R"(# %name%: RabbitMQ %series% on %count
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: %name%
-  namespace: %namespace%
-  labels: {app.kubernetes.io/name: rabbitmq, app.kubernetes.io/instance: %name%}
+  name: %yaml_name%
+  namespace: %yaml_namespace%
+  labels: {app.kubernetes.io/name: rabbitmq, app.kubernetes.io/instance: %yaml_name%}
 data:
   enabled_plugins: |
     %plugins%
@@ -53,12 +54,12 @@ apiVersion: v1
 kind: Service
 metadata:
   name: %name%-nodes
-  namespace: %namespace%
-  labels: {app.kubernetes.io/name: rabbitmq, app.kubernetes.io/instance: %name%}
+  namespace: %yaml_namespace%
+  labels: {app.kubernetes.io/name: rabbitmq, app.kubernetes.io/instance: %yaml_name%}
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
-  selector: {app.kubernetes.io/instance: %name%}
+  selector: {app.kubernetes.io/instance: %yaml_name%}
   ports:
     - {name: epmd, port: 4369}
     - {name: cluster, port: 25672}
@@ -67,11 +68,11 @@ spec:
 apiVersion: v1
 kind: Service
 metadata:
-  name: %name%
-  namespace: %namespace%
-  labels: {app.kubernetes.io/name: rabbitmq, app.kubernetes.io/instance: %name%}
+  name: %yaml_name%
+  namespace: %yaml_namespace%
+  labels: {app.kubernetes.io/name: rabbitmq, app.kubernetes.io/instance: %yaml_name%}
 spec:
-  selector: {app.kubernetes.io/instance: %name%}
+  selector: {app.kubernetes.io/instance: %yaml_name%}
   ports:
     - {name: amqp, port: 5672}
     - {name: management, port: 15672}
@@ -81,34 +82,35 @@ spec:
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
-  name: %name%
-  namespace: %namespace%
+  name: %yaml_name%
+  namespace: %yaml_namespace%
 spec:
   maxUnavailable: 1
   selector:
-    matchLabels: {app.kubernetes.io/instance: %name%}
+    matchLabels: {app.kubernetes.io/instance: %yaml_name%}
 ---
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
-  name: %name%
-  namespace: %namespace%
-  labels: {app.kubernetes.io/name: rabbitmq, app.kubernetes.io/instance: %name%}
+  name: %yaml_name%
+  namespace: %yaml_namespace%
+  labels: {app.kubernetes.io/name: rabbitmq, app.kubernetes.io/instance: %yaml_name%}
 spec:
   serviceName: %name%-nodes
   replicas: %count%
   # All pods start together. One after the other, the first would wait for peers that Kubernetes does not start.
   podManagementPolicy: Parallel
   selector:
-    matchLabels: {app.kubernetes.io/instance: %name%}
+    matchLabels: {app.kubernetes.io/instance: %yaml_name%}
   template:
     metadata:
-      labels: {app.kubernetes.io/name: rabbitmq, app.kubernetes.io/instance: %name%}
+      labels: {app.kubernetes.io/name: rabbitmq, app.kubernetes.io/instance: %yaml_name%}
     spec:
       # An hour to hand over queues. Kubernetes kills the pod then, even if queues lose their majority by it.
       terminationGracePeriodSeconds: 3600
       automountServiceAccountToken: false
-      securityContext: {runAsUser: 999, runAsGroup: 999, runAsNonRoot: true, fsGroup: 999}
+      # With the settings of the containers, this meets the Pod Security Standard "restricted".
+      securityContext: {runAsUser: 999, runAsGroup: 999, runAsNonRoot: true, fsGroup: 999, seccompProfile: {type: RuntimeDefault}}
       %placement%
       initContainers:
         # Erlang wants a cookie that only its owner can read, and a mounted secret is not one.
@@ -155,6 +157,8 @@ spec:
                   - |
                     grep -q . /pod/skip-checks && exit 0
                     %mirrors%
+                    # A drained node has stopped its replicas, and would wait for them in vain.
+                    rabbitmqctl status --formatter json | grep -q '"is_under_maintenance": *true' && exit 0
                     rabbitmq-upgrade await_online_quorum_plus_one -t 3000 && rabbitmq-upgrade drain -t 300
           volumeMounts:
             - {name: home, mountPath: /var/lib/rabbitmq}
@@ -164,11 +168,14 @@ spec:
             - {name: secrets, mountPath: /etc/rabbitmq/conf.d/20-administrator.conf, subPath: administrator.conf}
             - {name: pod, mountPath: /pod}
             - {name: temporary, mountPath: /tmp}
+            # Up to 3.11, RabbitMQ does not start without its upgrade log, even if it logs to the console.
+            - {name: logs, mountPath: /var/log/rabbitmq}
       volumes:
         - {name: home, emptyDir: {}}
         - {name: temporary, emptyDir: {}}
-        - {name: config, configMap: {name: %name%}}
-        - {name: secrets, secret: {secretName: %name%}}
+        - {name: logs, emptyDir: {}}
+        - {name: config, configMap: {name: %yaml_name%}}
+        - {name: secrets, secret: {secretName: %yaml_name%}}
         - name: pod
           downwardAPI:
             items:
@@ -187,30 +194,52 @@ apiVersion: apps/v1
 kind: Deployment
 metadata:
   name: %name%-monitor
-  namespace: %namespace%
-  labels: {app.kubernetes.io/name: rmqha, app.kubernetes.io/part-of: %name%}
+  namespace: %yaml_namespace%
+  labels: {app.kubernetes.io/name: rmqha, app.kubernetes.io/part-of: %yaml_name%}
 spec:
   selector:
-    matchLabels: {app.kubernetes.io/name: rmqha, app.kubernetes.io/part-of: %name%}
+    matchLabels: {app.kubernetes.io/name: rmqha, app.kubernetes.io/part-of: %yaml_name%}
   template:
     metadata:
-      labels: {app.kubernetes.io/name: rmqha, app.kubernetes.io/part-of: %name%}
+      labels: {app.kubernetes.io/name: rmqha, app.kubernetes.io/part-of: %yaml_name%}
       annotations: {prometheus.io/scrape: "true", prometheus.io/port: "15693"}
     spec:
       automountServiceAccountToken: false
+      securityContext: {runAsUser: 65534, runAsGroup: 65534, runAsNonRoot: true, seccompProfile: {type: RuntimeDefault}}
       containers:
         - name: rmqha
           image: %image%
+          securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
           args: [monitor, serve, --listen, "0.0.0.0:15693"]
           env:
             - {name: RMQHA_NODE, value: "%hosts%"}
-            - {name: RMQHA_USER, value: admin}
-            - {name: RMQHA_PASSWORD, valueFrom: {secretKeyRef: {name: %name%, key: password}}}
+            - {name: RMQHA_USER, value: %monitor_user%}
+            - {name: RMQHA_PASSWORD, valueFrom: {secretKeyRef: {name: %yaml_name%, key: %monitor_key%}}}
+            - {name: XDG_STATE_HOME, value: /state}
           ports:
             - {name: http, containerPort: 15693}
           readinessProbe:
             tcpSocket: {port: http}
           resources: {requests: {cpu: 50m, memory: 64Mi}, limits: {memory: 256Mi}}
+          volumeMounts:
+            - {name: state, mountPath: /state}
+      volumes:
+        - {name: state, emptyDir: {}}
+)";
+
+constexpr std::string_view k_pods_context = R"(# rmqha --config rmqha.toml monitor status
+# The pods' names resolve only inside the Kubernetes cluster: use this file there.
+current = "%name%"
+
+[contexts.%name%]
+node = [%nodes%]
+user = "admin"
+password_file = "password"
+
+[contexts.%name%.runner] # how "rmqha failover recover" and others reach the nodes
+kind = "kubectl"
+namespace = "%namespace%"
+%context%
 )";
 
 constexpr std::string_view k_await_mirrors = "rabbitmq-upgrade await_online_synchronized_mirror -t 3000 || true";
@@ -230,12 +259,20 @@ std::vector<std::string> kubernetes_hosts(std::string const& name, std::string c
 std::vector<File> files_of(Kubernetes const& wanted, Secrets const& secrets)
 {
     auto const& cluster = wanted.cluster;
-    auto const selector = fmt::format("app.kubernetes.io/instance: {}", cluster.name);
-    Values values{{"name", cluster.name}, {"namespace", wanted.name_space}};
+    auto const selector = fmt::format("app.kubernetes.io/instance: {}", yaml_text(cluster.name));
+    bool const monitor_user = !secrets.monitor_password.empty();
+    Values values{{"name", cluster.name},
+                  {"yaml_name", yaml_text(cluster.name)},
+                  {"namespace", wanted.name_space},
+                  {"yaml_namespace", yaml_text(wanted.name_space)},
+                  {"nodes", fmt::format("\"{}\"", fmt::join(cluster.hosts, "\", \""))},
+                  {"context", context_setting(wanted.tool_context)}};
     auto secret_values = values;
-    secret_values.insert(secret_values.end(), {{"cookie", secrets.cookie},
-                                               {"password", secrets.password},
-                                               {"administrator", without_last_line_end(administrator_conf(secrets))}});
+    secret_values.insert(secret_values.end(),
+                         {{"cookie", secrets.cookie},
+                          {"password", secrets.password},
+                          {"monitor_password", monitor_user ? "monitor-password: " + secrets.monitor_password : ""},
+                          {"administrator", without_last_line_end(administrator_conf(secrets))}});
     values.insert(values.end(), {{"series", to_string(cluster.series)},
                                  {"count", std::to_string(cluster.hosts.size())},
                                  {"survival", survival_of(wanted)},
@@ -250,12 +287,24 @@ std::vector<File> files_of(Kubernetes const& wanted, Secrets const& secrets)
                                  {"storage_class", storage_class(wanted)},
                                  {"disk", mebibytes(wanted.disk)},
                                  {"image", wanted.monitor_image},
+                                 {"monitor_user", monitor_user ? "monitor" : "admin"},
+                                 {"monitor_key", monitor_user ? "monitor-password" : "password"},
                                  {"hosts", fmt::format("{}", fmt::join(cluster.hosts, " "))}});
     auto text = filled(k_manifest, values);
     if (!wanted.monitor_image.empty()) {
         text += filled(k_monitor_pod, values);
     }
-    return {{"rabbitmq.yaml", text}, {"secrets.yaml", filled(k_secrets, secret_values), 0600}};
+    return {{"rabbitmq.yaml", text},
+            {"rmqha.toml", filled(k_pods_context, values)},
+            {"secrets.yaml", filled(k_secrets, secret_values), 0600},
+            {.path = "password", .text = secrets.password + "\n", .mode = 0600, .derived = true}};
+}
+
+Secrets secrets_in(std::string_view secrets_yaml)
+{
+    return {.cookie = value_after(secrets_yaml, "\n  cookie: "),
+            .password = value_after(secrets_yaml, "\n  password: "),
+            .monitor_password = value_after(secrets_yaml, "\n  monitor-password: ")};
 }
 
 } // namespace rmqha::deploy

@@ -2,6 +2,7 @@
 #include "deploy/deploy.hpp"
 #include "deploy/placement.hpp"
 #include "deploy/template.hpp"
+#include "release/features.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -18,8 +19,9 @@ constexpr std::string_view k_operator =
 apiVersion: rabbitmq.com/v1beta1
 kind: RabbitmqCluster
 metadata:
-  name: %name%
+  name: %yaml_name%
   namespace: %namespace%
+  %annotations%
 spec:
   replicas: %count%
   image: rabbitmq:%series%-management
@@ -44,13 +46,17 @@ spec:
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
-  name: %name%
+  name: %yaml_name%
   namespace: %namespace%
 spec:
   maxUnavailable: 1
   selector:
-    matchLabels: {app.kubernetes.io/name: %name%}
+    matchLabels: {app.kubernetes.io/name: %yaml_name%}
 )";
+
+constexpr std::string_view k_legacy_probe =
+    R"(# The operator's usual startup probe asks a health check that this release does not have: no pod would get ready.
+annotations: {rabbitmq.com/legacy-startup-probe: "true"})";
 
 constexpr std::string_view k_override = R"(override:
   statefulSet:
@@ -65,14 +71,18 @@ constexpr std::string_view k_override = R"(override:
 std::vector<File> files_for_operator(Kubernetes const& wanted)
 {
     auto const& cluster = wanted.cluster;
-    auto const selector = fmt::format("app.kubernetes.io/name: {}", cluster.name); // the operator's label
+    auto const selector = fmt::format("app.kubernetes.io/name: {}", yaml_text(cluster.name)); // the operator's label
     auto const constraint = spread_constraint(selector, wanted.zones);
     auto const plugins = cluster.plugins.empty() // besides management and prometheus, which the operator enables
                              ? ""
                              : fmt::format("additionalPlugins: [{}]", fmt::join(cluster.plugins, ", "));
     return {{"rabbitmq.yaml",
              filled(k_operator, {{"name", cluster.name},
-                                 {"namespace", wanted.name_space},
+                                 {"yaml_name", yaml_text(cluster.name)},
+                                 {"namespace", yaml_text(wanted.name_space)},
+                                 {"annotations", release::has(cluster.version(), release::Feature::cluster_size_check)
+                                                     ? ""
+                                                     : std::string(k_legacy_probe)},
                                  {"series", to_string(cluster.series)},
                                  {"count", std::to_string(cluster.hosts.size())},
                                  {"survival", survival_of(wanted)},

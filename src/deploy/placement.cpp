@@ -53,7 +53,7 @@ std::string spread_constraint(std::string const& selector, std::vector<std::stri
 
 std::string storage_class(Kubernetes const& wanted)
 {
-    return wanted.storage_class.empty() ? "" : "storageClassName: " + wanted.storage_class;
+    return wanted.storage_class.empty() ? "" : "storageClassName: " + yaml_text(wanted.storage_class);
 }
 
 std::string mebibytes(std::uint64_t bytes)

@@ -1,6 +1,7 @@
 #include "deploy/template.hpp"
 
 #include <algorithm>
+#include <array>
 
 namespace rmqha::deploy {
 namespace {
@@ -62,6 +63,27 @@ std::string without_last_line_end(std::string text)
         text.pop_back();
     }
     return text;
+}
+
+std::string yaml_text(std::string const& name)
+{
+    constexpr std::array<std::string_view, 9> k_words{"y", "n", "yes", "no", "on", "off", "true", "false", "null"};
+    bool const plain = name.find_first_of("0123456789") != 0 && std::ranges::find(k_words, name) == k_words.end();
+    return plain ? name : '"' + name + '"';
+}
+
+std::string value_after(std::string_view text, std::string_view key)
+{
+    auto const found = text.find(key);
+    auto value = found == std::string_view::npos ? std::string_view() : text.substr(found + key.size());
+    value = value.substr(0, value.find('\n'));
+    bool const quoted = value.size() >= 2 && (value.front() == '"' || value.front() == '\'');
+    return std::string(quoted ? value.substr(1, value.find(value.front(), 1) - 1) : value);
+}
+
+std::string context_setting(std::string const& tool_context)
+{
+    return tool_context.empty() ? "" : "context = \"" + tool_context + '"';
 }
 
 } // namespace rmqha::deploy

@@ -10,7 +10,7 @@ namespace rmqha::membership {
 std::string settings_text(Blueprint const& cluster, std::string const& version)
 {
     auto const series = release::version_or_newest(version).series;
-    auto const peers = deploy::peer_settings(cluster.nodes, series);
+    auto const peers = deploy::peer_settings(cluster.nodes, release::version_or_newest(version));
     std::map<std::string, std::string> settings(peers.begin(), peers.end());
     settings["cluster_name"] = cluster.name;
     if (deploy::handles_partitions(series)) {

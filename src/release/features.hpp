@@ -14,6 +14,8 @@ enum class Feature {
     supported_khepri,           ///< no longer experimental: later releases can read its data
     parallel_first_boot,        ///< the nodes of a new cluster can start together
     cluster_size_hint,          ///< cluster_formation.target_cluster_size_hint
+    cluster_size_check,         ///< the health check reached-target-cluster-size, which the Cluster Operator asks
+    default_users,              ///< default_users in rabbitmq.conf; the last patches of 3.11 have them too
     leader_locator_setting,     ///< queue_leader_locator in rabbitmq.conf
     node_default_queue_type,    ///< default_queue_type in rabbitmq.conf; a vhost without one of its own follows it
     reset_on_join,              ///< join_cluster resets the node itself

@@ -98,7 +98,7 @@ TEST_CASE("secrets are in secret files only, and no key is left in any file")
         CHECK(tells == file.secret());
         secret += tells ? 1 : 0;
     }
-    CHECK(secret == 6);
+    CHECK(secret == 7);
 }
 
 TEST_CASE("for Kubernetes: what only old releases need, and what was asked for")
@@ -117,6 +117,65 @@ TEST_CASE("for Kubernetes: what only old releases need, and what was asked for")
     text = text_of(deploy::files_of(wanted, {}), "rabbitmq.yaml");
     CHECK_THAT(text,
                !Contains("synchronized_mirror") && Contains("values: [\"a\", \"b\"]") && Contains("topologySpread"));
+}
+
+TEST_CASE("pods meet the standard \"restricted\", have a place for logs, and the monitor has a user of its own")
+{
+    deploy::Kubernetes const wanted{.cluster = cluster_of(deploy::kubernetes_hosts("mq", "prod", 1), {3, 12}),
+                                    .name_space = "prod",
+                                    .disk = 1ULL << 34U,
+                                    .storage_class = "",
+                                    .zones = {},
+                                    .monitor_image = "rmqha",
+                                    .tool_context = "staging"};
+    auto const files = deploy::files_of(wanted, {.cookie = "c", .password = "p", .monitor_password = "m"});
+    auto const text = text_of(files, "rabbitmq.yaml");
+    CHECK(text.find("seccompProfile") < text.find("kind: Deployment"));
+    CHECK(text.rfind("seccompProfile") > text.find("kind: Deployment"));
+    CHECK_THAT(text, Contains("mountPath: /var/log/rabbitmq") && Contains("RMQHA_USER, value: monitor") &&
+                         !Contains("key: password"));
+    CHECK_THAT(text_of(files, "rmqha.toml"), Contains("namespace = \"prod\"\ncontext = \"staging\"\n"));
+    auto const secrets = text_of(files, "secrets.yaml");
+    CHECK_THAT(secrets, Contains("default_users.monitor.password = m\n"));
+    auto const read = deploy::secrets_in(secrets);
+    CHECK(read.cookie + read.password + read.monitor_password == "cpm");
+}
+
+TEST_CASE("names that YAML would take for something else are quoted")
+{
+    deploy::Kubernetes wanted{.cluster = cluster_of({"a"}),
+                              .name_space = "123",
+                              .disk = 1ULL << 34U,
+                              .storage_class = "on",
+                              .zones = {"a"},
+                              .monitor_image = "rmqha"};
+    wanted.cluster.name = "no";
+    for (auto const& files : {deploy::files_of(wanted, {}), deploy::files_for_operator(wanted)}) {
+        CHECK_THAT(text_of(files, "rabbitmq.yaml"), !Contains(": no\n") && !Contains(": no}") && !Contains(": no,") &&
+                                                        !Contains(": 123") && Contains("storageClassName: \"on\""));
+    }
+}
+
+TEST_CASE("the operator is told to use its old startup probe where the broker lacks the new one")
+{
+    auto const text = [](release::Series series) {
+        return deploy::files_for_operator({.cluster = cluster_of({"a"}, series),
+                                           .name_space = "default",
+                                           .disk = 1,
+                                           .storage_class = "",
+                                           .zones = {},
+                                           .monitor_image = ""})
+            .front()
+            .text;
+    };
+    CHECK_THAT(text({4, 1}), Contains("\n  annotations: {rabbitmq.com/legacy-startup-probe: \"true\"}\nspec:"));
+    CHECK_THAT(text({4, 2}), !Contains("annotations"));
+}
+
+TEST_CASE("the hint of the cluster's size is left out for the patches of 3.9 that refuse it")
+{
+    CHECK(deploy::peer_settings({"rabbit@a"}, {{3, 9}, 8}).size() == 2);
+    CHECK(deploy::peer_settings({"rabbit@a"}, {{3, 9}, 9}).size() == 3);
 }
 
 TEST_CASE("hosts with dots need long node names")
@@ -160,7 +219,7 @@ TEST_CASE("a firewall: addresses by family, and clients from everywhere unless t
                Contains("elements = { 10.0.0.1 }") && Contains("elements = { fd00::1 }") && !Contains("clients_only"));
     auto const closed =
         deploy::firewall_file({.nodes = {"10.0.0.1"}, .clients = {"10.1.0.0/16"}, .operators = {}}).text;
-    CHECK_THAT(closed, Contains("ip saddr @clients4 accept"));
+    CHECK_THAT(closed, Contains("ip saddr @clients4 accept") && Contains("15673-15676 } jump clients_only"));
     for (auto const* const wrong : {"rabbit1", "10.0.0.1/33", "10.0.0.1/", "10.0.0.0/8 }"}) {
         CHECK_THROWS_AS(deploy::firewall_file({.nodes = {wrong}, .clients = {}, .operators = {}}), base::Error);
     }

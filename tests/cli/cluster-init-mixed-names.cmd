@@ -1,0 +1,2 @@
+64
+cluster init systemd a b.example.com --dry-run

@@ -1,0 +1,2 @@
+64
+cluster init kubernetes --name 1mq --dry-run
