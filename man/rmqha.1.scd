@@ -476,7 +476,8 @@ above:
 
 	*--runner-kind* _docker_ *--runner-container* '_prod-{host}-1_'
 
-With kubectl, *--runner-container* names the container within the pod. Bitnami's image needs *--runner-home*
+Commands that take a _NODE_ also accept this first part. With kubectl, *--runner-container* names the container
+within the pod. Bitnami's image needs *--runner-home*
 _/opt/bitnami/rabbitmq/.rabbitmq_.
 
 Both tools act on their current context, which may change at any time. To keep rmqha with one cluster, name that

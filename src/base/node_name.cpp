@@ -11,12 +11,14 @@ namespace rmqha::base {
 namespace {
 
 /// What else a node called "rabbit@a", "a:5672" or "[::1]:5672" may be called: "rabbit" and "a", "a", "[::1]" and
-/// "::1".
+/// "::1". Of "rabbit@mq-0.mq-nodes" also "mq-0", which is the name of its pod.
 std::set<std::string> short_names(std::string const& label)
 {
     std::set<std::string> names;
     if (auto const at = label.find('@'); at != std::string::npos) {
-        return {label.substr(0, at), label.substr(at + 1)};
+        auto const host = label.substr(at + 1);
+        bool const is_address = host.find_first_not_of("0123456789.") == std::string::npos;
+        return {label.substr(0, at), host, is_address ? host : host.substr(0, host.find('.'))};
     }
     if (!label.empty()) {
         auto const host = label.substr(0, label.rfind(':'));

@@ -34,6 +34,15 @@ TEST_CASE("a node is meant by its name, its address, its host, or what stands be
     CHECK(named_node(of_one_host(), "127.0.0.1:5671").name == "rabbit1@localhost");
 }
 
+TEST_CASE("a node is meant by the name of its pod, but not by a part of an address")
+{
+    auto snapshot = test::healthy_snapshot();
+    snapshot.nodes[1].name = "rabbit@mq-1.mq-nodes.prod";
+    snapshot.nodes[2].name = "rabbit@10.0.0.3";
+    CHECK(named_node(snapshot, "mq-1").name == "rabbit@mq-1.mq-nodes.prod");
+    CHECK(test::error_of([&] { named_node(snapshot, "10"); }).code() == base::ExitCode::data);
+}
+
 TEST_CASE("IPv6 hosts are meant with and without brackets")
 {
     auto snapshot = test::healthy_snapshot();
