@@ -17,7 +17,7 @@ using namespace std::chrono_literals;
 using maintenance::IdentityVerdict;
 
 constexpr auto k_identity_snapshot_time = 10s;
-constexpr auto k_identity_hosts_time = 45s;
+constexpr auto k_identity_hosts_time = 3min; // on a busy host, a tool takes long to start
 constexpr auto k_statistics_refresh = 6s;
 
 /// How the user reaches the nodes, for messages.
@@ -54,6 +54,7 @@ void require_own_nodes(Context& context, runner::Runner& runner, maintenance::Pr
     }
     health::Snapshot snapshot;
     auto const ask = [&] {
+        context.console.progress("checking that the hosts run this cluster's nodes");
         auto seen = seen_nodes(context, k_identity_snapshot_time);
         snapshot = std::move(seen.snapshot);
         auto const answers = maintenance::ask_hosts(
@@ -67,6 +68,7 @@ void require_own_nodes(Context& context, runner::Runner& runner, maintenance::Pr
         context.clock.sleep_until(context.clock.now() + k_statistics_refresh, context.stop);
         verdict = ask();
     }
+    context.console.clear_progress();
     auto const way = way_to_hosts(context);
     auto const refuse = [&](std::string const& text) {
         throw base::Error(base::ExitCode::no, text, "Nothing was changed. " + way.hint);

@@ -52,9 +52,11 @@ std::string contradiction(health::Snapshot const& snapshot, health::Node const& 
 HostAnswer ask_for_identity(runner::Runner& runner, IdentityQuestion const& question, std::size_t index,
                             base::Stop const& stop)
 {
+    constexpr auto k_reach_time = 45s; // a host that is gone must not use up the time that the tools may need
     HostAnswer answer{.node = question.names[index]};
     try {
-        auto const process = runner.state(answer.node, question.deadline, stop);
+        auto const process = runner.state(
+            answer.node, std::min(question.deadline, std::chrono::steady_clock::now() + k_reach_time), stop);
         answer.process_runs = process == runner::ProcessState::running;
         // It may have been started in a way that the runner does not know. But on a wiped host, the tools would leave a
         // new Erlang cookie.
@@ -67,7 +69,7 @@ HostAnswer ask_for_identity(runner::Runner& runner, IdentityQuestion const& ques
         answer.identity = finished.status == 0 ? parse_identity(finished.output) : std::nullopt;
         answer.problem = answer.identity ? "" : "rabbitmqctl: " + runner::complaint_in(finished);
     } catch (base::Error const& error) {
-        answer.problem = error.what();
+        answer.problem = error.code() == base::ExitCode::timeout ? "no answer in time" : error.what();
         if (answer.problem.starts_with(answer.node + ": ")) {
             answer.problem.erase(0, answer.node.size() + 2);
         }
