@@ -232,7 +232,9 @@ constexpr std::string_view k_pods_context = R"(# rmqha --config rmqha.toml monit
 current = "%name%"
 
 [contexts.%name%]
-node = [%nodes%]
+node = [
+  %nodes%
+]
 user = "admin"
 password_file = "password"
 
@@ -260,12 +262,16 @@ std::vector<File> files_of(Kubernetes const& wanted, Secrets const& secrets)
 {
     auto const& cluster = wanted.cluster;
     auto const selector = fmt::format("app.kubernetes.io/instance: {}", yaml_text(cluster.name));
+    std::string nodes; // with their names, which a node that is down cannot tell
+    for (auto const& host : cluster.hosts) {
+        nodes += fmt::format("\"{0},name=rabbit@{0}\",\n", host);
+    }
     bool const monitor_user = !secrets.monitor_password.empty();
     Values values{{"name", cluster.name},
                   {"yaml_name", yaml_text(cluster.name)},
                   {"namespace", wanted.name_space},
                   {"yaml_namespace", yaml_text(wanted.name_space)},
-                  {"nodes", fmt::format("\"{}\"", fmt::join(cluster.hosts, "\", \""))},
+                  {"nodes", without_last_line_end(nodes)},
                   {"context", context_setting(wanted.tool_context)}};
     auto secret_values = values;
     secret_values.insert(secret_values.end(),

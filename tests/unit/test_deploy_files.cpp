@@ -135,6 +135,7 @@ TEST_CASE("pods meet the standard \"restricted\", have a place for logs, and the
     CHECK_THAT(text, Contains("mountPath: /var/log/rabbitmq") && Contains("RMQHA_USER, value: monitor") &&
                          !Contains("key: password"));
     CHECK_THAT(text_of(files, "rmqha.toml"), Contains("namespace = \"prod\"\ncontext = \"staging\"\n"));
+    CHECK_THAT(text_of(files, "rmqha.toml"), Contains("\"mq-0.mq-nodes.prod,name=rabbit@mq-0.mq-nodes.prod\""));
     auto const secrets = text_of(files, "secrets.yaml");
     CHECK_THAT(secrets, Contains("default_users.monitor.password = m\n"));
     auto const read = deploy::secrets_in(secrets);
