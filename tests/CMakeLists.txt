@@ -32,6 +32,7 @@ add_test(NAME unit_tests COMMAND unit_tests -d yes)
 set_tests_properties(unit_tests PROPERTIES LABELS unit TIMEOUT 3600 COST 100)
 
 add_subdirectory(live)
+add_subdirectory(containers)
 if(RMQHA_FUZZ)
     add_subdirectory(fuzz)
 endif()
