@@ -396,7 +396,8 @@ so on.
 *--dry-run* and *--yes* cannot be set in a file.
 
 Commands use the context named by *--context* or *RMQHA\_CONTEXT*. Otherwise they use _current_ from the file or,
-failing that, the newest local cluster (see *rmqha-cluster*(1)). Nodes given as flags or variables need no context.
+failing that, the newest local cluster (see *rmqha-cluster*(1)). Nodes given as flags or variables need no context,
+and do not get the login of the current one: a note says so. To use that login, add *--context*.
 
 A path that begins with _~/_ is in the home directory. Other relative paths start from the directory of the
 configuration file.

@@ -45,7 +45,9 @@ config::ContextEntry read_entry(std::string const& path)
         throw Error(ExitCode::config, fmt::format("cannot read {}: no such file", path),
                     "rmqha-cluster(1) shows what such a file has, under FORM.");
     }
-    return config::parse_context(*text, path, "");
+    auto entry = config::parse_context(*text, path, "");
+    entry.local = false;
+    return entry;
 }
 
 /// One line of rabbitmq.conf.

@@ -109,7 +109,12 @@ ExitCode status(Context& context, LocalOptions const& options)
     if (!means_local_cluster(context, options.name)) {
         return show_members(context);
     }
-    auto const cluster = local::require_manifest(cluster_name(context, options.name));
+    auto name = cluster_name(context, options.name);
+    if (auto const* const entry = options.name ? nullptr : context.configuration().context();
+        entry != nullptr && entry->local && !local::load_manifest(name)) {
+        name = entry->name; // it only reads, so the current context will do
+    }
+    auto const cluster = local::require_manifest(name);
     auto const status = in_world(context, [&](auto const& world) { return local::status_of(cluster, world); });
     context.console.answer(status_view(status, context.format(), context.console, members_of_local(context, status)));
     return status.whole() ? ExitCode::ok : ExitCode::no;

@@ -99,6 +99,23 @@ std::optional<base::milliseconds> deadline_in(std::vector<Source> sources)
     return resolve(sources).deadline;
 }
 
+/// The context that would be in force if no nodes were given, if it names a user. Empty: there is none.
+std::string context_with_login(Inputs inputs)
+{
+    inputs.flags.erase("node");
+    inputs.flags.erase("uri");
+    inputs.environment = [given = inputs.environment](std::string const& name) {
+        return name == "RMQHA_NODE" || name == "RMQHA_URI" ? std::nullopt : given(name);
+    };
+    try {
+        Configuration without_nodes(std::move(inputs));
+        auto const* const entry = without_nodes.context();
+        return entry != nullptr && !entry->local && resolve({entry->source}).login_given ? entry->name : "";
+    } catch (Error const&) { // a file that is not needed must not stop the command
+        return {};
+    }
+}
+
 } // namespace
 
 Places find_places(std::string const& file, Environment const& environment)
@@ -302,6 +319,14 @@ Settings const& Configuration::settings()
     if (!m_settings) {
         auto settings = resolve(sources());
         settings.context = choice().name;
+        if (settings.context.empty() && settings.nodes_given && !settings.login_given) {
+            if (auto const name = context_with_login(m_inputs); !name.empty()) {
+                settings.notes.push_back(
+                    fmt::format("nodes were given, so the login of context \"{0}\" is not used; to use it, add "
+                                "--context {0}",
+                                name));
+            }
+        }
         m_settings = std::move(settings);
     }
     return *m_settings;

@@ -338,3 +338,15 @@ TEST_CASE("a configuration file asked for by name must exist", "[config]")
     Configuration configuration({.flags = {}, .context = {}, .environment = nothing, .places = places, .commands = {}});
     CHECK_THROWS_WITH(configuration.settings(), "cannot read /nowhere/a.toml: no such file");
 }
+
+TEST_CASE("nodes given without a login say that the context's login is left out", "[config]")
+{
+    Setup setup;
+    setup.write("user.toml", k_user_file);
+    CHECK(setup.settings().notes.empty());
+    setup.flags["node"] = {"other"};
+    REQUIRE(setup.settings().notes.size() == 1);
+    CHECK_THAT(setup.settings().notes.front(), Catch::Contains("add --context prod"));
+    setup.flags["user"] = {"me"};
+    CHECK(setup.settings().notes.empty());
+}
