@@ -52,8 +52,9 @@ the newest local cluster. *up*, *down*, *kill* and the other commands for local 
 *--name*, *--context* or _RMQHA\_CONTEXT_; their default is the cluster called _local_.
 
 *Other clusters* are named by the context or *--node*. *join*, *forget*, *form*, *dissolve*, *drain*, *revive*,
-*rolling-restart* and *rolling-upgrade* run RabbitMQ's own tools on the nodes' hosts: see *NODE HOSTS* in
-*rmqha*(1). With *--dry-run*, they show the commands instead.
+*rolling-restart* and *rolling-upgrade* run RabbitMQ's own tools on the nodes' hosts: see *NODE HOSTS*
+in *rmqha*(1). With *--dry-run*, they show the commands instead. While they wait, they say for what: on a terminal in a
+progress line, otherwise in a note on stderr at least once a minute.
 
 If one of these commands is interrupted, run it again: it finds out from the nodes where it stopped, and continues.
 Add *--resume* if the command must only continue and never start a new run, as in a script that retries. *--resume*
@@ -114,7 +115,8 @@ Stops a local cluster and deletes all its data, including what an interrupted *u
 
 Shows the members of a cluster, their versions, and where they disagree.
 
-For a local cluster, it shows the processes and ports of the nodes. For any other cluster, named by *--context* or
+For a local cluster, it shows the processes and ports of the nodes; if none is named and none is called _local_, it
+shows that of the current context. For any other cluster, named by *--context* or
 *--node*, it queries the management API of each node, and shows the versions of RabbitMQ and Erlang, memory, free disk
 space, and how many members each node sees running. It then lists differences between the nodes, and disabled feature
 flags. "-" means that a node did not report a value.
@@ -259,8 +261,8 @@ ENTRYPOINT ["rmqha"]
 
 ## form
 
-Forms a cluster of nodes on your own hosts, as described in a file. RabbitMQ must be installed on each host. The
-file is TOML:
+Forms a cluster of nodes on your own hosts, as described in a file. RabbitMQ must be installed on each host, and
+rmqha must be root there, or use sudo. The file is TOML:
 
 ```
 node = ["rabbit1", "rabbit2", "rabbit3"]
@@ -519,8 +521,11 @@ Restarts all nodes, one at a time, each only when the cluster can spare it. For 
 
 At the end, it rebalances queue leaders. If anything is in doubt, it stops no further node, says why and how to
 continue, and exits with 1. Run it again within a day to continue: nodes that have been restarted since the first run
-began are not restarted again. *--dry-run* shows the plan, and which nodes the cluster could not spare now. The
+began are named, and not restarted again. A run that touched no node leaves nothing to continue.
+*--dry-run* shows the plan, and which nodes the cluster could not spare now. The
 context or *--node* must name all nodes of the cluster. *rmqha failover history* shows the progress.
+
+Before it asks, the command warns of queues without a replica, which are unavailable while their node is stopped.
 
 *--only* _NODE_
 	@help.
@@ -551,8 +556,9 @@ node is stopped, it runs your *--hook* command, which installs the new version. 
 run the target version are skipped. Afterwards, once you are sure that no node has to be rolled back, enable the new
 feature flags: _rabbitmqctl enable\_feature\_flag all_.
 
-If the hook fails, the node is started again as it is, and no further node is stopped. After an interruption, the hook
-may run a second time for the same node.
+The hook runs only after the node's process has ended. If it fails, the node is started again as it is, and no further
+node is stopped. After an interruption, the hook may run a
+second time for the same node.
 
 *--to* _VERSION_
 	Version that *--hook* installs: 4.2, or 4.2.1 for a specific release.

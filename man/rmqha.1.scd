@@ -468,7 +468,8 @@ _{host}_ by the part after the _@_:
 
 	*--runner-start* '_env RABBITMQ\_NODENAME={node} rabbitmq-server -detached_'
 
-A node's process is found through RabbitMQ's pid file, _mnesia/NODE.pid_ in *--runner-home*.
+A node's process is found through RabbitMQ's pid file, _mnesia/NODE.pid_ in *--runner-home*. While a node begins to boot
+or shuts down, there is no such file, and rmqha looks for a broker with that home directory.
 
 Nodes in containers are reached with *--runner-kind* _docker_ or _kubectl_, which run these tools on this host. By
 default, the name of a node's container or pod is the first part of the node's host name: _mq-0_ for

@@ -33,6 +33,7 @@ set_tests_properties(unit_tests PROPERTIES LABELS unit TIMEOUT 3600 COST 100)
 
 add_subdirectory(live)
 add_subdirectory(containers)
+add_subdirectory(hosts)
 if(RMQHA_FUZZ)
     add_subdirectory(fuzz)
 endif()

@@ -2,6 +2,7 @@
 
 #include "cmd/cli/own_nodes.hpp"
 
+#include "output/wait_reporter.hpp"
 #include "procedure/lock.hpp"
 
 #include <fmt/format.h>
@@ -28,18 +29,23 @@ void run_procedure(Context& context, ProcedureOptions const& options,
         require_own_nodes(context, options.runner);
     }
     auto& console = context.console;
-    procedure::World world{
-        .runner = options.runner,
-        .clock = context.clock,
-        .stop = context.stop,
-        .deadline = context.deadline(options.timeout),
-        .agrees = options.agrees,
-        .begins = [&](auto const& step) { console.note(fmt::format("{} {}: {}", step.code, step.node, step.reason)); },
-        .waits = [&](auto const& reason) { console.progress(reason); },
-        .failed = [&](auto const& /*step*/, auto const& problem) { console.warn(problem); },
-        .journal = &options.journal,
-        .subject = options.subject,
-        .dry_run = options.dry_run};
+    output::WaitReporter waits(console, context.clock);
+    console.progress("checking the nodes");
+    procedure::World world{.runner = options.runner,
+                           .clock = context.clock,
+                           .stop = context.stop,
+                           .deadline = context.deadline(options.timeout),
+                           .agrees = options.agrees,
+                           .begins =
+                               [&](auto const& step) {
+                                   console.note(fmt::format("{} {}: {}", step.code, step.node, step.reason));
+                                   waits.reset();
+                               },
+                           .waits = [&](auto const& reason) { waits.waiting(reason); },
+                           .failed = [&](auto const& /*step*/, auto const& problem) { console.warn(problem); },
+                           .journal = &options.journal,
+                           .subject = options.subject,
+                           .dry_run = options.dry_run};
     work(world);
     console.clear_progress();
 }

@@ -3,6 +3,7 @@
 #include "cmd/cli/procedures.hpp"
 #include "cmd/cli/runner.hpp"
 #include "cmd/cluster/commands.hpp"
+#include "cmd/cluster/typed_hints.hpp"
 
 #include "base/error.hpp"
 #include "base/units.hpp"
@@ -127,7 +128,7 @@ ExitCode drain_node(Context& context, DrainOptions const& options)
     auto& console = context.console;
     auto const load = maintenance::drain(node, access.drain_world(deadline));
     console.clear_progress();
-    answer(context, drained_text(node, load),
+    answer(context, with_context_option(context, drained_text(node, load)),
            output::document({{"node", node},
                              {"drained", load.gone()},
                              {"dry_run", false},
@@ -154,11 +155,12 @@ ExitCode revive_node(Context& context, DrainOptions const& options)
     auto const locks = lock_nodes(context);
     require_own_nodes(context, access.runner());
     maintenance::revive(node, access.drain_world(deadline));
+    context.console.clear_progress();
     if (!context.wants_table()) {
         answer_json(context, output::document({{"node", node}, {"revived", true}, {"dry_run", false}}));
     }
-    context.console.note(
-        fmt::format("{} accepts clients again; to give it leaders again: rmqha queue rebalance", node));
+    context.console.note(with_context_option(
+        context, fmt::format("{} accepts clients again; to give it leaders again: rmqha queue rebalance", node)));
     return ExitCode::ok;
 }
 
@@ -174,13 +176,13 @@ void add_cluster_drain(Command cluster)
     drain.add_duration("--wait", options->wait, "Longest wait until clients and leaders have left (default 2m)");
     drain.add_flag("--force", options->force, "Do it even if the cluster cannot spare the node now");
     drain.set_examples({{"rmqha cluster drain rabbit2", "exits 0 when it can be stopped without affecting clients"}});
-    drain.set_action(Effect::plans, drain_node, options);
+    drain.set_action(Effect::plans, with_typed_hints(drain_node), options);
 
     auto const revive =
         cluster.add_command("revive", "End a node's maintenance mode, and wait until it accepts clients");
     revive.add_text("node", options->node, "NODE", k_node).required();
     revive.add_duration("--wait", options->wait, "Longest wait until it accepts clients (default 2m)");
-    revive.set_action(Effect::plans, revive_node, options);
+    revive.set_action(Effect::plans, with_typed_hints(revive_node), options);
 }
 
 } // namespace rmqha::cmd

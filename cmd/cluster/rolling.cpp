@@ -4,6 +4,7 @@
 #include "cmd/cluster/commands.hpp"
 #include "cmd/cluster/rolling_page.hpp"
 #include "cmd/cluster/script.hpp"
+#include "cmd/cluster/typed_hints.hpp"
 #include "cmd/cluster/upgrade_question.hpp"
 
 #include "base/error.hpp"
@@ -164,6 +165,7 @@ RollingReport planned(BrokerAccess& access, safety::StopFacts const& facts, Roll
                     fmt::format("{}: {}", answer.objections.front().object, answer.objections.front().reason);
             }
             plan.commands = typed_commands(access.runner(), options, name);
+            plan.unreplicated = maintenance::queues_on(facts.snapshot, name).single;
         }
         report.plan.push_back(std::move(plan));
     }
@@ -236,12 +238,18 @@ ExitCode roll(Context& context, RollingOptions const& options)
     auto const facts = access.brokers().ask();
     fail_unless_reached(facts.snapshot);
     require_all_members(facts, access.names());
+    auto const plan = planned(access, facts, wanted, options);
     if (!options.emit.empty()) {
-        answer(context, script_for(access, planned(access, facts, wanted, options), facts, options));
+        answer(context, script_for(access, plan, facts, options));
         return ExitCode::ok;
     }
     if (context.dry_run()) {
-        return answer_rolling(context, planned(access, facts, wanted, options));
+        return answer_rolling(context, plan);
+    }
+    for (auto const& node : plan.plan) {
+        if (node.unreplicated > 0) {
+            console.warn(fmt::format("{}: {}", node.node, unreplicated_text(node.unreplicated)));
+        }
     }
     if (unfinished) {
         console.note(fmt::format("continuing the run that began at {}{}", base::format_time(unfinished->since),
@@ -280,9 +288,20 @@ ExitCode roll(Context& context, RollingOptions const& options)
                          .nodes = wanted.nodes.size(),
                          .stuck = outcome.stuck};
     report.rebalance_problem = rebalance_problem;
-    if (!outcome.stuck && options.upgrades()) {
+    if (report.stuck) {
+        report.stuck->remedy = with_context_option(context, report.stuck->remedy);
+        return answer_rolling(context, report);
+    }
+    for (auto const& node : wanted.nodes) {
+        if (std::ranges::count(report.restarted, node) == 0) {
+            note(options.upgrades() ? fmt::format("{} was skipped: it already runs {}", node, options.to)
+                                    : fmt::format("{} was skipped: it has restarted since {}", node,
+                                                  base::format_time(wanted.since)));
+        }
+    }
+    if (options.upgrades()) {
         report.next_step =
-            "enable the new feature flags, after which there is no way back: rabbitmqctl enable_feature_flag all";
+            with_context_option(context, "to keep this version, enable its feature flags: rabbitmqctl enable_feature_flag all");
     }
     return answer_rolling(context, report);
 }
@@ -312,7 +331,7 @@ void add_cluster_rolling(Command cluster)
     restart.set_examples(
         {{"rmqha cluster rolling-restart --dry-run", "the plan, as commands to type"},
          {"rmqha cluster rolling-restart --yes", "without a question; if it stops, run it again to continue"}});
-    restart.set_action(Effect::plans, roll, restarts);
+    restart.set_action(Effect::plans, with_typed_hints(roll), restarts);
 
     auto const upgrades = std::make_shared<RollingOptions>();
     auto const upgrade = cluster.add_command("rolling-upgrade",
@@ -330,7 +349,7 @@ void add_cluster_rolling(Command cluster)
     upgrade.set_examples({{"rmqha cluster rolling-upgrade --to 4.2.1 --hook 'ssh $RMQHA_NODE_HOST apt-get install -y "
                            "rabbitmq-server=4.2.1-1'",
                            "all nodes to 4.2.1"}});
-    upgrade.set_action(Effect::plans, roll, upgrades);
+    upgrade.set_action(Effect::plans, with_typed_hints(roll), upgrades);
 }
 
 } // namespace rmqha::cmd

@@ -1,5 +1,6 @@
 #include "cmd/cluster/rolling_page.hpp"
 
+#include "base/units.hpp"
 #include "output/json.hpp"
 
 #include <fmt/format.h>
@@ -8,6 +9,11 @@
 namespace rmqha::cmd {
 
 using nlohmann::ordered_json;
+
+std::string unreplicated_text(std::size_t queues)
+{
+    return base::counted(queues, "queue") + " without a replica will be unavailable while it is stopped";
+}
 
 std::string rolling_page(RollingReport const& report)
 {
@@ -18,6 +24,7 @@ std::string rolling_page(RollingReport const& report)
                             planned.done               ? "nothing to do"
                             : planned.obstacle.empty() ? "can be stopped now"
                                                        : "cannot be spared now: " + planned.obstacle);
+        text += planned.unreplicated > 0 ? fmt::format("   {}\n", unreplicated_text(planned.unreplicated)) : "";
         for (auto const& line : planned.commands) {
             text += fmt::format("     {}\n", line);
         }
@@ -53,7 +60,8 @@ std::string rolling_json(RollingReport const& report, bool indented)
                 {{"node", planned.node},
                  {"done", planned.done},
                  {"obstacle", planned.obstacle.empty() ? ordered_json(nullptr) : ordered_json(planned.obstacle)},
-                 {"commands", planned.commands}});
+                 {"commands", planned.commands},
+                 {"unreplicated_queues", planned.unreplicated}});
         }
     }
     if (!report.rebalance_problem.empty()) {

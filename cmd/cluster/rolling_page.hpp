@@ -15,6 +15,7 @@ struct RollingReport {
         bool done = false;                 ///< it was restarted already, or runs the new version
         std::string obstacle{};            ///< why the cluster cannot spare it now; empty: it can
         std::vector<std::string> commands; ///< as a person would type them
+        std::size_t unreplicated = 0;      ///< queues that have no replica on another node
     };
     bool dry_run = false;
     std::vector<Planned> plan;          ///< of a dry run
@@ -24,6 +25,9 @@ struct RollingReport {
     std::string next_step{};            ///< once all is done
     std::optional<procedure::Stuck> stuck;
 };
+
+/// "2 queues without a replica will be unavailable while it is stopped"
+std::string unreplicated_text(std::size_t queues);
 
 std::string rolling_page(RollingReport const& report);
 std::string rolling_json(RollingReport const& report, bool indented);

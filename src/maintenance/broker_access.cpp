@@ -1,7 +1,6 @@
 #include "maintenance/broker_access.hpp"
 
 #include "health/snapshots.hpp"
-#include "output/console.hpp"
 
 namespace rmqha::maintenance {
 namespace {
@@ -23,7 +22,8 @@ BrokerAccess::BrokerAccess(session::Session& session, std::vector<std::string> n
     : m_session(session),
       m_names(std::move(names)),
       m_runner(std::move(runner)),
-      m_brokers(options_with_names(session, m_names), {session.transport(), *m_runner, session.clock, session.stop})
+      m_brokers(options_with_names(session, m_names), {session.transport(), *m_runner, session.clock, session.stop}),
+      m_waits(session.console, session.clock)
 {
 }
 
@@ -34,7 +34,7 @@ DrainWorld BrokerAccess::drain_world(base::TimePoint deadline)
             .stop = m_session.stop,
             .deadline = deadline,
             .look = [this] { return m_brokers.ask().snapshot; },
-            .waits = [this](Load const& load) { m_session.console.progress("still there: " + text_of(load)); }};
+            .waits = [this](std::string const& reason) { m_waits.waiting(reason); }};
 }
 
 } // namespace rmqha::maintenance

@@ -2,6 +2,7 @@
 
 #include "maintenance/brokers.hpp"
 #include "maintenance/drain.hpp"
+#include "output/wait_reporter.hpp"
 #include "session/session.hpp"
 
 #include <memory>
@@ -28,6 +29,7 @@ private:
     std::vector<std::string> m_names;
     std::unique_ptr<runner::Runner> m_runner;
     Brokers m_brokers;
+    output::WaitReporter m_waits;
 };
 
 } // namespace rmqha::maintenance

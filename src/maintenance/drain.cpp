@@ -24,8 +24,14 @@ constexpr auto k_least_tool_time = 30s; // on a busy machine a tool takes second
 std::string run_tool(std::string const& node, std::vector<std::string> argv, DrainWorld const& world)
 {
     auto const deadline = std::max(world.deadline, world.clock.now() + k_least_tool_time);
-    return runner::run_well(world.runner, node, {.argv = std::move(argv), .input = {}, .deadline = deadline},
-                            world.stop);
+    runner::Job const job{.argv = std::move(argv), .input = {}, .deadline = deadline};
+    auto finished = world.runner.run(node, job, world.stop);
+    if (finished.status != 0 && world.runner.state(node, deadline, world.stop) == runner::ProcessState::stopped) {
+        throw Error(ExitCode::unavailable, node + ": it is not running",
+                    fmt::format("Bring it back: rmqha failover recover {}", node));
+    }
+    runner::require_success(finished, node, job.argv, world.runner.describe(node, job.argv));
+    return std::move(finished.output);
 }
 
 /// What the node itself says: in maintenance mode its management API is closed.
@@ -105,9 +111,7 @@ Load drain(std::string const& node, DrainWorld const& world)
         if (load.gone() || world.clock.now() >= world.deadline) {
             return load;
         }
-        if (world.waits) {
-            world.waits(load);
-        }
+        world.waits(fmt::format("{} still has {}", node, text_of(load)));
         world.clock.sleep_until(world.clock.now() + k_between_looks, world.stop);
     }
 }
@@ -125,6 +129,7 @@ void revive(std::string const& node, DrainWorld const& world)
             throw Error(ExitCode::timeout, node + ": maintenance mode has ended, but it does not accept clients yet",
                         "Check it with: rmqha failover detect");
         }
+        world.waits(node + " does not accept clients yet");
         world.clock.sleep_until(world.clock.now() + k_between_looks, world.stop);
     }
 }

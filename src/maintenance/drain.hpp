@@ -32,8 +32,8 @@ struct DrainWorld {
     base::Clock& clock;
     base::Stop const& stop;
     base::TimePoint deadline;
-    std::function<health::Snapshot()> look;      ///< what the other nodes see
-    std::function<void(Load const&)> waits = {}; ///< for this to be gone; several times
+    std::function<health::Snapshot()> look;        ///< what the other nodes see
+    std::function<void(std::string const&)> waits; ///< for what; several times
 };
 
 /// What drain() and revive() run on the node.

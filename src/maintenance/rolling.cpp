@@ -140,6 +140,11 @@ RollingDecision next_restart(RollingFacts const& facts, RollingWanted const& wan
         auto const* const node = node_named(snapshot, name);
         bool const runs = node != nullptr && node->up(); // perhaps in maintenance: then it was not stopped yet
         if (facts.stopped.contains(name) && !facts.restarted.contains(name) && !runs) {
+            if (facts.alive.contains(name)) {
+                return Hold{.why = {name, "its process is running, but it does not accept clients yet",
+                                    fmt::format("Bring it back: rmqha failover recover {}", name)},
+                            .returning = true};
+            }
             return step("start", name, "this restart has stopped it");
         }
     }

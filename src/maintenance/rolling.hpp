@@ -28,6 +28,7 @@ struct RollingFacts {
     std::set<std::string> stopped;   ///< nodes that this restart has stopped and not seen serve since
     std::set<std::string> restarted; ///< nodes that this very process has restarted
     std::set<std::string> started{}; ///< and those that it had started before it was interrupted
+    std::set<std::string> alive{};   ///< of the stopped ones, those that do not serve, but have a process
 };
 
 /// Time may mend this; when it takes too long, it is why the restart ends.

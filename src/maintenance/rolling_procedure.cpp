@@ -44,6 +44,7 @@ public:
     {
         m_facts.brokers = m_rolling.brokers.ask();
         note_those_back();
+        inspect_nodes();
         auto const decision = next_restart(m_facts, m_wanted);
         if (auto const* const hold = std::get_if<Hold>(&decision)) {
             return wait_or_give_up(*hold);
@@ -57,7 +58,7 @@ public:
 
     std::optional<Stuck> take(procedure::Step const& step) override
     {
-        return step.code == "restart" ? take_out_and_back(step.node) : change_and_start(step.node);
+        return step.code == "restart" ? take_out_and_back(step.node) : start_again(step.node);
     }
 
     /// By this very process.
@@ -82,6 +83,24 @@ private:
                 m_held_since = {}; // it has as long to catch up
             }
         }
+    }
+
+    /// Notes which nodes that an earlier run has stopped are booting or still shutting down.
+    void inspect_nodes()
+    {
+        auto down = m_facts.stopped;
+        for (auto const& node : m_facts.brokers.snapshot.nodes) {
+            if (node.up() || m_facts.restarted.contains(node.name)) {
+                down.erase(node.name);
+            }
+        }
+        std::erase_if(down, [this](std::string const& node) { return !has_process(node); });
+        m_facts.alive = std::move(down);
+    }
+
+    bool has_process(std::string const& node) const
+    {
+        return m_world.runner.state(node, m_world.clock.now() + k_stop_time, m_world.stop) != ProcessState::stopped;
     }
 
     void write_serves(std::string const& node) const
@@ -113,8 +132,7 @@ private:
         if (!m_facts.stopped.contains(node)) {
             return false;
         }
-        auto const state = m_world.runner.state(node, m_world.clock.now() + k_stop_time, m_world.stop);
-        m_missed = state == ProcessState::stopped ? m_missed + 1 : 0;
+        m_missed = has_process(node) ? 0 : m_missed + 1;
         return m_missed >= k_looks_until_gone;
     }
 
@@ -157,7 +175,7 @@ private:
                         m_facts.brokers = m_rolling.brokers.ask();
                         return m_facts.brokers.snapshot;
                     },
-                .waits = [this](Load const& load) { m_world.waits("still there: " + text_of(load)); }};
+                .waits = m_world.waits};
     }
 
     std::optional<Stuck> take_out_and_back(std::string const& node)
@@ -219,6 +237,14 @@ private:
         } catch (Error const& error) {
             m_rolling.note(fmt::format("{}: its maintenance mode could not be ended: {}", node, error.what()));
         }
+    }
+
+    std::optional<Stuck> start_again(std::string const& node)
+    {
+        if (m_rolling.hook) { // systemd restarts a node whose boot has failed, unless it is told to stop
+            m_world.runner.act(node, Act::stop, m_world.clock.now() + k_stop_time, m_world.stop);
+        }
+        return change_and_start(node);
     }
 
     std::optional<Stuck> change_and_start(std::string const& node)

@@ -1,6 +1,7 @@
 #include "runner/service.hpp"
 
 #include "base/stop.hpp"
+#include "runner/broker_process.hpp"
 #include "runner/tool.hpp"
 #include "runner/words.hpp"
 
@@ -23,49 +24,20 @@ constexpr auto k_pause = 200ms; // between looks at a process that is to end
 constexpr auto* k_own_command =
     "If something other than systemd starts the node, give its command: --runner-start COMMAND";
 
-ProcessState state_of(HostAccess const& access, std::string const& node, std::string const& pid,
-                      base::TimePoint deadline, base::Stop const& stop)
+/// The state of the node's process, whatever has started it. Throws Error(denied) when its pid file may not be read.
+ProcessState state_of_node(BrokerProcesses const& processes, std::string const& node, base::TimePoint deadline,
+                           base::Stop const& stop)
 {
-    auto const seen =
-        access.run(node, {.argv = {"ps", "-o", "state=", "-p", pid}, .input = {}, .deadline = deadline}, stop);
-    return seen.status != 0               ? ProcessState::stopped // it has ended since
-           : seen.output.starts_with('T') ? ProcessState::paused
-                                          : ProcessState::running;
-}
-
-/// Where RabbitMQ itself writes its process id, whatever starts it.
-std::string pid_file(RunnerSettings const& settings, std::string const& node)
-{
-    return fmt::format("{}/mnesia/{}.pid", settings.home, node);
-}
-
-/// The node's process by that file; stopped when there is none. Throws Error(denied) when it may not be read.
-ProcessState state_by_file(HostAccess const& access, RunnerSettings const& settings, std::string const& node,
-                           base::TimePoint deadline, base::Stop const& stop)
-{
-    // Of a process that has died the file is left, and its id may be another's now.
-    auto const file = pid_file(settings, node);
-    auto const ask = [&](Words argv) {
-        return access.run(node, {.argv = std::move(argv), .input = {}, .deadline = deadline}, stop);
-    };
-    auto const found = ask({"pgrep", "-F", file, "beam"});
-    if (found.errors.find("pidfile") != std::string::npos) {
-        try {
-            require_read(ask(in_english(tail_of(file, UINT64_MAX))), node, file);
-        } catch (Error const& error) {
-            if (error.code() != ExitCode::data) { // else there is no such file
-                throw;
-            }
-        }
-        return ProcessState::stopped;
-    }
-    auto const pid = last_line(found.output);
-    return found.status != 0 || pid.empty() ? ProcessState::stopped : state_of(access, node, pid, deadline, stop);
+    auto const process = processes.find(node, deadline, stop);
+    return process ? processes.state_of(node, process->pid, deadline, stop) : ProcessState::stopped;
 }
 
 class Systemd final : public Service {
 public:
-    Systemd(RunnerSettings settings, HostAccess const& access) : m_settings(std::move(settings)), m_access(access) {}
+    Systemd(RunnerSettings settings, HostAccess const& access)
+        : m_settings(std::move(settings)), m_access(access), m_processes(access, m_settings.home)
+    {
+    }
 
     void act(std::string const& node, Act act, base::TimePoint deadline, base::Stop const& stop) const override
     {
@@ -88,9 +60,9 @@ public:
     ProcessState state(std::string const& node, base::TimePoint deadline, base::Stop const& stop) const override
     {
         auto const pid = main_pid(node, deadline, stop);
-        return !pid           ? state_by_file(m_access, m_settings, node, deadline, stop)
+        return !pid           ? state_of_node(m_processes, node, deadline, stop)
                : pid->empty() ? unknown_to_systemd(node, deadline, stop)
-                              : state_of(m_access, node, *pid, deadline, stop);
+                              : m_processes.state_of(node, *pid, deadline, stop);
     }
 
     std::string describe(std::string const& node, Act act) const override
@@ -121,7 +93,7 @@ private:
     ProcessState unknown_to_systemd(std::string const& node, base::TimePoint deadline, base::Stop const& stop) const
     {
         try {
-            return state_by_file(m_access, m_settings, node, deadline, stop);
+            return state_of_node(m_processes, node, deadline, stop);
         } catch (Error const& error) {
             if (error.code() != ExitCode::denied) {
                 throw;
@@ -160,14 +132,15 @@ private:
 
     RunnerSettings const m_settings;
     HostAccess const& m_access;
+    BrokerProcesses const m_processes;
 };
 
 /// The user's command starts the node, and may stop it; signals do the rest.
 class OwnService final : public Service {
 public:
-    OwnService(RunnerSettings settings, OwnCommands const& own, HostAccess const& access)
-        : m_settings(std::move(settings)),
-          m_access(access),
+    OwnService(RunnerSettings const& settings, OwnCommands const& own, HostAccess const& access)
+        : m_access(access),
+          m_processes(access, settings.home),
           m_start(parse_words(own.start, "--runner-start")),
           m_stop(own.stop.empty() ? Words{} : parse_words(own.stop, "--runner-stop"))
     {
@@ -175,7 +148,11 @@ public:
 
     void act(std::string const& node, Act act, base::TimePoint deadline, base::Stop const& stop) const override
     {
-        auto const now = state(node, deadline, stop);
+        auto const process = settled_process(node, deadline, stop);
+        auto const state_now = [&] {
+            return process ? m_processes.state_of(node, process->pid, deadline, stop) : ProcessState::stopped;
+        };
+        auto const now = state_now();
         if ((now == ProcessState::stopped) != (act == Act::start)) {
             return; // nothing to start, or nothing to stop
         }
@@ -187,7 +164,7 @@ public:
         }
         take(act);
         base::SystemClock clock;
-        while (act == Act::stop && state(node, deadline, stop) != ProcessState::stopped) {
+        while (act == Act::stop && state_now() != ProcessState::stopped) {
             if (clock.now() >= deadline) {
                 throw Error(ExitCode::timeout, node + ": it did not stop in time");
             }
@@ -197,7 +174,7 @@ public:
 
     ProcessState state(std::string const& node, base::TimePoint deadline, base::Stop const& stop) const override
     {
-        return state_by_file(m_access, m_settings, node, deadline, stop);
+        return state_of_node(m_processes, node, deadline, stop);
     }
 
     std::string describe(std::string const& node, Act act) const override
@@ -206,28 +183,38 @@ public:
     }
 
 private:
-    Words words_of(std::string const& node, Act act) const
+    /// Waits while the process has no pid file. It then either ends or writes one, which proves whose it is.
+    std::optional<BrokerProcess> settled_process(std::string const& node, base::TimePoint deadline,
+                                                 base::Stop const& stop) const
     {
-        auto const signal = [&](std::string const& name) {
-            return Words{"pkill", "-" + name, "-F", pid_file(m_settings, node), "beam"};
-        };
-        switch (act) {
-        case Act::start:
-            return words_for(m_start, node);
-        case Act::stop:
-            return m_stop.empty() ? signal("TERM") : words_for(m_stop, node);
-        case Act::kill:
-            return signal("KILL");
-        case Act::pause:
-            return signal("STOP");
-        case Act::resume:
-            return signal("CONT");
+        base::SystemClock clock;
+        auto process = m_processes.find(node, deadline, stop);
+        while (process && !process->in_pid_file) {
+            clock.sleep_until(clock.now() + k_pause, stop);
+            if (clock.now() >= deadline) {
+                throw Error(ExitCode::timeout,
+                            fmt::format("{}: process {} is still starting or shutting down", node, process->pid));
+            }
+            process = m_processes.find(node, deadline, stop);
         }
-        throw std::logic_error("no such act");
+        return process;
     }
 
-    RunnerSettings const m_settings;
+    static char const* signal_for(Act act)
+    {
+        return act == Act::stop ? "-TERM" : act == Act::kill ? "-KILL" : act == Act::pause ? "-STOP" : "-CONT";
+    }
+
+    Words words_of(std::string const& node, Act act) const
+    {
+        if (act == Act::start || (act == Act::stop && !m_stop.empty())) {
+            return words_for(act == Act::start ? m_start : m_stop, node);
+        }
+        return {"pkill", signal_for(act), "-F", m_processes.pid_file(node), "beam"};
+    }
+
     HostAccess const& m_access;
+    BrokerProcesses const m_processes;
     Words const m_start;
     Words const m_stop;
 };

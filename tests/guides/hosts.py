@@ -13,6 +13,7 @@ import shutil
 import subprocess
 import sys
 import tempfile
+import time
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
@@ -36,7 +37,7 @@ for own in /etc/rabbitmq /var/lib/rabbitmq /var/log/rabbitmq; do
     mount --bind "$DISK/rabbitmq$own" "$own"
 done
 rm -f /etc/hosts /etc/hostname /etc/resolv.conf
-touch /etc/resolv.conf
+touch /etc/hosts /etc/resolv.conf
 echo "$NAME" >/etc/hostname
 hostname "$NAME"
 ip link set lo up
@@ -58,16 +59,23 @@ echo 'admin ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/admin
 INSTALL_SERVER = """
 id rabbitmq >/dev/null 2>&1 || useradd --no-log-init --system --home-dir /var/lib/rabbitmq rabbitmq
 chown rabbitmq: /etc/rabbitmq /var/lib/rabbitmq /var/log/rabbitmq
+mkdir -p /usr/lib/rabbitmq/available
+rm -f /etc/systemd/system/*.wants/rabbitmq-server.service
 install "$SCRIPTS/systemctl" "$SCRIPTS/apt-get" /usr/local/sbin
 for tool in rabbitmq-server $TOOLS; do install "$SCRIPTS/rabbitmq-tool" "/usr/local/sbin/$tool"; done
 """
 
 # conda-forge's build keeps its files below its own prefix; a package keeps them in /etc and /var.
-OFFER_VERSION = """
-mkdir -p /usr/lib/rabbitmq/available
-ln -sfn "$PREFIX" "/usr/lib/rabbitmq/available/$VERSION"
+OFFER_BUILD = """
 sed 's/^SYS_PREFIX=.*/SYS_PREFIX=/' "$PREFIX/lib/rabbitmq/sbin/rabbitmq-defaults" >"/run/defaults-$VERSION"
 mount --bind "/run/defaults-$VERSION" "$PREFIX/lib/rabbitmq/sbin/rabbitmq-defaults"
+"""
+
+# The package of a newer Debian needs that release's libraries: it runs in its own root, with the host's files mounted there.
+OFFER_ROOT = """
+for path in /etc/rabbitmq /var/lib/rabbitmq /var/log/rabbitmq /etc/hosts /etc/resolv.conf /etc/passwd /etc/group /proc /dev; do
+    mount --rbind "$path" "$PREFIX$path"
+done
 """
 
 
@@ -75,16 +83,26 @@ class Unavailable(Exception):
     """This machine cannot provide the hosts; the text says why."""
 
 
+def wait_until(what, condition, timeout=600):
+    deadline = time.monotonic() + timeout
+    while not condition():
+        if time.monotonic() > deadline:
+            raise TimeoutError(f"not after {timeout} s: {what}")
+        time.sleep(1)  # between two polls
+
+
 def broker_prefix(version):
-    """The directory with bin/erl and lib/rabbitmq of a version that scripts/brokers takes from conda-forge."""
+    """Where scripts/brokers keeps a version: conda-forge's prefix with bin/erl and lib/rabbitmq, or a Debian root."""
     done = subprocess.run([BROKERS, version], stdout=subprocess.PIPE, text=True, check=False)
     if done.returncode != 0:
         if not (os.environ.get("RMQHA_MICROMAMBA") or shutil.which("micromamba")):
             raise Unavailable(f"RabbitMQ {version} comes from conda-forge, and there is no micromamba on the PATH")
         raise RuntimeError(f"scripts/brokers {version} failed")
     option, directory = done.stdout.strip().split(" ", 1)
-    if option != "--server" or not directory.endswith("/lib/rabbitmq"):
-        raise ValueError(f"hosts run builds from conda-forge only, and RabbitMQ {version} is not one")
+    if option == "--chroot":
+        return Path(directory)
+    if not directory.endswith("/lib/rabbitmq"):
+        raise ValueError(f"hosts cannot run this machine's own RabbitMQ {version}")
     return Path(directory).parent.parent
 
 
@@ -169,12 +187,17 @@ class Server(Host):
     def boot(self):
         is_new = not self.disk.exists()
         super().boot()
-        for version, prefix in self.prefixes.items():
-            self.run(OFFER_VERSION, VERSION=version, PREFIX=prefix)
         if is_new:
             self.run(INSTALL_SERVER, SCRIPTS=HERE / "host", TOOLS=" ".join(TOOLS))
-            self.run(f"apt-get install -y 'rabbitmq-server={next(iter(self.prefixes))}.*'")
+        for version, prefix in self.prefixes.items():
+            self.run('ln -sfn "$PREFIX" "/usr/lib/rabbitmq/available/$VERSION"\n'
+                     + (OFFER_BUILD if (prefix / "conda-meta").exists() else OFFER_ROOT), VERSION=version, PREFIX=prefix)
+        if is_new:
+            self.install(next(iter(self.prefixes)))
         self.run('mkdir /run/sshd; /usr/sbin/sshd -f /dev/null -h "$KEY" -o MaxStartups=50', KEY=self.network.directory / "host")
+
+    def install(self, version):
+        self.run(f"apt-get install -y 'rabbitmq-server={version}.*'")
 
     def start_broker(self):
         self.run("systemctl start --no-block rabbitmq-server")

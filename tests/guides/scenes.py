@@ -5,18 +5,10 @@ A guide's <!-- test: rabbit2 crashes --> calls the method rabbit2_crashes() of i
 import json
 import time
 
-from hosts import OPERATOR, broker_prefix
+from hosts import OPERATOR, Server, broker_prefix, wait_until
 
 PASSWORD = "guides-secret"
 CURRENT = "4.2"
-
-
-def wait_until(what, condition, timeout=600):
-    deadline = time.monotonic() + timeout
-    while not condition():
-        if time.monotonic() > deadline:
-            raise TimeoutError(f"not after {timeout} s: {what}")
-        time.sleep(1)  # between two polls
 
 
 class Scene:
@@ -37,21 +29,24 @@ class Scene:
                                    f"'http://{host}:15672/api/{path}'", stdin=json.dumps(body))
         return json.loads(answer) if answer else None
 
-    def start_cluster(self, name, hosts, version):
-        """A running cluster with the administrator ops, whose password is in the operator's file ops.password."""
+    def start_cluster(self, name, hosts, version, *, upgrades=(), plugins=(), start=Server.start_broker):
+        """A running cluster with the administrator ops, whose password is in the operator's file ops.password. Returns its
+        servers."""
         settings = [f"cluster_name = {name}", "default_user = ops", f"default_pass = {PASSWORD}",
                     "cluster_partition_handling = pause_minority", "cluster_formation.peer_discovery_backend = classic_config",
                     *(f"cluster_formation.classic_config.nodes.{i} = rabbit@{host}" for i, host in enumerate(hosts, 1))]
-        servers = [self.network.add_server(host, version) for host in hosts]
+        servers = [self.network.add_server(host, version, upgrades) for host in hosts]
+        plugins = ",".join(["rabbitmq_management", "rabbitmq_prometheus", *plugins])
         for server in servers:
             server.write("/etc/rabbitmq/rabbitmq.conf", "\n".join(settings) + "\n")
-            server.write("/etc/rabbitmq/enabled_plugins", "[rabbitmq_management,rabbitmq_prometheus].\n")
+            server.write("/etc/rabbitmq/enabled_plugins", f"[{plugins}].\n")
             server.run(f"cd /var/lib/rabbitmq; printf {name}cookie >.erlang.cookie; chown rabbitmq: .erlang.cookie; "
                        "chmod 400 .erlang.cookie")
-            server.start_broker()
+            start(server)
         for host in hosts:
             wait_until(f"{host} sees all nodes of {name}", lambda host=host: self.running_nodes(host) == len(hosts))
         self.as_operator(f"umask 077; echo {PASSWORD} >ops.password")
+        return servers
 
     def running_nodes(self, host):
         try:

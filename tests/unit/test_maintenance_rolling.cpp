@@ -119,6 +119,12 @@ TEST_CASE("an interrupted restart goes on with the node that it has stopped", "[
         test::take_down(scene.facts.brokers.snapshot, 2);
         CHECK(scene.told() == "start r2@h2");
     }
+    SECTION("which is booting, or still shutting down")
+    {
+        test::take_down(scene.facts.brokers.snapshot, 2);
+        scene.facts.alive = {k_r2};
+        CHECK_THAT(scene.told(), Contains("hold r2@h2: its process is running"));
+    }
     SECTION("which is in maintenance yet")
     {
         scene.node(1).uptime = 5min;

@@ -4,7 +4,9 @@
 #include "base/stop.hpp"
 #include "output/console.hpp"
 #include "output/json.hpp"
+#include "output/wait_reporter.hpp"
 #include "support/catch.hpp"
+#include "support/manual_clock.hpp"
 #include "support/variable.hpp"
 
 #include <fcntl.h>
@@ -271,4 +273,23 @@ TEST_CASE("JSON text ends its line and replaces what is not UTF-8", "[output]")
     nlohmann::ordered_json const value{{"name", "a\xff"}, {"n", 1}};
     CHECK(output::to_text(value, false) == "{\"name\":\"a\xef\xbf\xbd\",\"n\":1}\n");
     CHECK(output::to_text(nlohmann::ordered_json{{"n", 1}}) == "{\n  \"n\": 1\n}\n");
+}
+
+TEST_CASE("a wait is noted in a log when it lasts, changes, or goes on for long", "[output]")
+{
+    Pipe const log;
+    Console console({}, {.answer = log.in.get(), .talk = log.in.get()});
+    test::ManualClock clock;
+    output::WaitReporter reporter(console, clock);
+    auto const after = [&](int seconds, std::string const& reason) {
+        clock.advance(std::chrono::seconds(seconds));
+        reporter.waiting(reason);
+        return log.text();
+    };
+    CHECK(after(1, "a").empty());
+    CHECK(after(4, "a") == "rmqha: waiting: a\n");
+    CHECK(after(30, "a").empty());
+    CHECK(after(30, "a") == "rmqha: waiting: a\n");
+    CHECK(after(1, "b").empty());
+    CHECK(after(4, "b") == "rmqha: waiting: b\n");
 }

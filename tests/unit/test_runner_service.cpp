@@ -1,5 +1,6 @@
 #include "base/file.hpp"
 #include "base/stop.hpp"
+#include "runner/broker_process.hpp"
 #include "runner/make.hpp"
 #include "support/catch.hpp"
 #include "support/error_of.hpp"
@@ -89,4 +90,31 @@ TEST_CASE("the user's own command stops a node, and none that nothing could star
                Catch::StartsWith("pkill -KILL"));
     host.act(Act::stop);
     CHECK(host.state() == ProcessState::stopped);
+}
+
+TEST_CASE("a stop waits for the process, whose pid file goes first", "[runner]")
+{
+    Host host;
+    auto const pid_file = (host.folder / "mnesia/rabbit@localhost.pid").string();
+    host.own = {.start = host.own_start(), .stop = "rm " + pid_file};
+    host.act(Act::start);
+    auto const pid = base::read_file(pid_file).value();
+    auto const runner = runner::make_host_runner(host.settings, host.own);
+    CHECK_THROWS_WITH(runner->act(k_service_node, Act::stop, std::chrono::steady_clock::now() + 2s, host.stop),
+                      Catch::Contains("in time"));
+    base::write_file(pid_file, pid);
+    host.own.stop.clear();
+    host.act(Act::stop);
+}
+
+TEST_CASE("a broker without a pid file is told from tools and from other nodes", "[runner]")
+{
+    std::string const listing = "7 /erts/beam.smp -W w -- -home /var/lib/rabbitmq -- -noshell -s rabbit boot -boot x\n"
+                                "8 /erts/beam.smp -B -- -home /var/lib/rabbitmq -- -run escript start\n"
+                                "9 /erts/beam.smp -W w -- -home /var/lib/rabbitmq2 -- -s rabbit boot\n";
+    CHECK(runner::brokers_in(listing, "/var/lib/rabbitmq/") == std::vector<std::string>{"7"});
+    auto const environment = std::string("A=1") + '\0' + "RABBITMQ_NODENAME=hare@a" + '\0';
+    CHECK(runner::names_other_node(environment, "rabbit@a"));
+    CHECK_FALSE(runner::names_other_node(environment, "hare@a"));
+    CHECK_FALSE(runner::names_other_node("A=1", "rabbit@a"));
 }

@@ -1,0 +1,22 @@
+"""What only real hosts show: processes, services, files and logins. RabbitMQ's own tools are the witnesses."""
+
+# Keeps the node's main supervisor from ending for some seconds after the pid file is gone, as much data would.
+SLOW_SHUTDOWN = """spawn(fun Poll() ->
+    case prim_file:read_file_info("/var/lib/rabbitmq/mnesia/rabbit@rabbit3.pid") of
+        {ok, _} -> timer:sleep(2), Poll();
+        _ -> erlang:suspend_process(whereis(rabbit_sup)), timer:sleep(8000)
+    end
+end)."""
+
+
+def test_hook_never_runs_beside_the_broker(site):
+    *_, last = site.three_nodes("4.2", "'runner.start=rabbitmq-server -detached'",
+                                start=lambda server: server.run("rabbitmq-server -detached"))
+    last.run('rabbitmqctl eval "$CODE"', CODE=SLOW_SHUTDOWN)
+    upgrade = "cluster rolling-upgrade --to 4.2.99 --only rabbit3 --yes --hook 'ssh admin@rabbit3 pgrep beam >seen; {}'"
+
+    assert "the hook failed" in site.rmqha(upgrade.format("false"), exits=1)
+    assert site.as_operator("cat seen; rm seen") == "", "the hook ran while the broker was shutting down"
+
+    assert "still runs RabbitMQ 4.2" in site.rmqha(upgrade.format("true"), exits=1)
+    assert site.as_operator("cat seen") == "", "the hook ran while the broker was booting"
