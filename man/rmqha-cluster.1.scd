@@ -483,8 +483,8 @@ reports them: which AMQP 1.0 clients use version 1 addresses, and what advanced.
 
 Puts a node into maintenance mode: its clients and leaders move to the other nodes. The node closes its ports for
 clients and the management API. The command waits until no client and no leader of a quorum queue is left, or reports
-what remains. Leaders of streams and mirrored queues move only when the node stops. The output counts these leaders,
-and the unreplicated queues on the node. The command refuses to drain a node that *rmqha failover can-stop* says must
+what remains. Leaders of streams and mirrored queues move only when the node stops, and clients of the stream protocol
+stay connected until then. The output counts these, and the unreplicated queues on the node. The command refuses to drain a node that *rmqha failover can-stop* says must
 not be stopped now. Maintenance mode ends with *revive*, or when the node restarts.
 
 *drain* and *revive* exit with 69 while the same user on this host is running another command that changes the nodes,

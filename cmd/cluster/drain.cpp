@@ -72,10 +72,14 @@ void require_stoppable(Context& context, BrokerAccess& access, std::string const
 
 std::string drained_text(std::string const& node, Load const& load)
 {
-    auto text =
-        load.gone()
-            ? fmt::format("{} is in maintenance mode: no client and no leader of a quorum queue is left\n", node)
-            : fmt::format("{} is in maintenance mode, but still has {}\n", node, text_of(load));
+    auto const* const left = load.stream_connections > 0 ? "only stream clients are left"
+                                                         : "no client and no leader of a quorum queue is left";
+    auto text = load.gone() ? fmt::format("{} is in maintenance mode: {}\n", node, left)
+                            : fmt::format("{} is in maintenance mode, but still has {}\n", node, text_of(load));
+    if (load.stream_connections > 0) {
+        text += fmt::format("  connections of the stream protocol, which close when it stops: {}\n",
+                            base::format_count(load.stream_connections));
+    }
     if (load.late_leaders > 0) {
         text += fmt::format("  leaders of streams or mirrored queues that move when it stops: {}\n",
                             base::format_count(load.late_leaders));
@@ -135,7 +139,8 @@ ExitCode drain_node(Context& context, DrainOptions const& options)
                              {"connections", output::or_null<nlohmann::ordered_json>(load.connections)},
                              {"quorum_leaders", output::or_null<nlohmann::ordered_json>(load.leaders)},
                              {"other_leaders", load.late_leaders},
-                             {"unreplicated_queues", load.single}}));
+                             {"unreplicated_queues", load.single},
+                             {"stream_connections", load.stream_connections}}));
     return load.gone() ? ExitCode::ok : ExitCode::partial;
 }
 

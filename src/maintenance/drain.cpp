@@ -40,6 +40,18 @@ nlohmann::json status_of(std::string const& node, DrainWorld const& world)
     return base::parsed_json<nlohmann::json>(run_tool(node, {"rabbitmqctl", "status", "--formatter", "json"}, world));
 }
 
+/// From RabbitMQ 3.12 on, the node's count of connections includes them. Before, the expression fails.
+std::uint64_t stream_connections_on(std::string const& node, DrainWorld const& world)
+{
+    constexpr auto* k_count = "length([P || P <- rabbit_networking:local_non_amqp_connections(), "
+                              "element(1, proc_lib:translate_initial_call(P)) =:= rabbit_stream_reader]).";
+    auto const deadline = std::max(world.deadline, world.clock.now() + k_least_tool_time);
+    auto const counted = world.runner.run(
+        node, {.argv = {"rabbitmqctl", "eval", k_count}, .input = {}, .deadline = deadline}, world.stop);
+    auto const count = base::parse_integer(runner::last_line(counted.output), 0, INT64_MAX);
+    return counted.status == 0 && count ? static_cast<std::uint64_t>(*count) : 0;
+}
+
 std::string counted_text(std::size_t count, char const* one, char const* many)
 {
     return fmt::format("{} {}", base::format_count(count), count == 1 ? one : many);
@@ -107,6 +119,10 @@ Load drain(std::string const& node, DrainWorld const& world)
         auto load = queues_on(world.look(), node);
         if (auto const* const totals = management::member(status, "totals")) {
             load.connections = management::number(*totals, "connection_count");
+        }
+        if (load.connections && *load.connections > 0) {
+            load.stream_connections = std::min(*load.connections, stream_connections_on(node, world));
+            load.connections = *load.connections - load.stream_connections;
         }
         if (load.gone() || world.clock.now() >= world.deadline) {
             return load;

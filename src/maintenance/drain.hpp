@@ -14,11 +14,13 @@ namespace rmqha::maintenance {
 
 /// What a node still does for clients, or in its cluster.
 struct Load {
-    base::Told<std::uint64_t> connections; ///< of clients
+    base::Told<std::uint64_t> connections; ///< of clients, but for those of the stream protocol
     base::Told<std::size_t> leaders;       ///< of quorum queues: they move away in maintenance mode
     /// Leaders that only move when the node stops: of streams and mirrored queues.
     std::size_t late_leaders = 0;
     std::size_t single = 0; ///< classic queues that have no copy elsewhere, without those of one connection
+    /// They stay until the node stops, as the leaders of their streams do.
+    std::uint64_t stream_connections = 0;
 
     bool gone() const { return connections == std::uint64_t{0} && leaders == std::size_t{0}; }
 };
