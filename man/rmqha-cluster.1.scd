@@ -28,7 +28,8 @@ rmqha-cluster - form, secure, restart and upgrade clusters, and run one on this 
 *rmqha cluster drain* [_options_] _NODE_++
 *rmqha cluster revive* [_options_] _NODE_++
 *rmqha cluster rolling-restart* [_options_]++
-*rmqha cluster rolling-upgrade* [_options_] *--to* _VERSION_ *--hook* _COMMAND_
+*rmqha cluster rolling-upgrade* [_options_] *--to* _VERSION_ *--hook* _COMMAND_++
+*rmqha cluster enable-flags* [_options_] [_FLAG..._]
 
 # DESCRIPTION
 
@@ -43,7 +44,7 @@ rmqha-cluster - form, secure, restart and upgrade clusters, and run one on this 
 |  Change its members
 :  *join*, *forget*, *dissolve*
 |  Maintain and upgrade it
-:  *status*, *drain*, *revive*, *rolling-restart*, *upgrade-check*, *rolling-upgrade*
+:  *status*, *drain*, *revive*, *rolling-restart*, *upgrade-check*, *rolling-upgrade*, *enable-flags*
 
 *Local clusters* run on this machine, with several nodes of the installed RabbitMQ server. They have their own ports,
 Erlang cookie, epmd and data, and share nothing with another server on the machine. They work as root and as an
@@ -52,7 +53,7 @@ the newest local cluster. *up*, *down*, *kill* and the other commands for local 
 *--name*, *--context* or _RMQHA\_CONTEXT_; their default is the cluster called _local_.
 
 *Other clusters* are named by the context or *--node*. *join*, *forget*, *form*, *dissolve*, *drain*, *revive*,
-*rolling-restart* and *rolling-upgrade* run RabbitMQ's own tools on the nodes' hosts: see *NODE HOSTS*
+*rolling-restart*, *rolling-upgrade* and *enable-flags* run RabbitMQ's own tools on the nodes' hosts: see *NODE HOSTS*
 in *rmqha*(1). With *--dry-run*, they show the commands instead. While they wait, they say for what: on a terminal in a
 progress line, otherwise in a note on stderr at least once a minute.
 
@@ -554,7 +555,7 @@ Upgrades all nodes, one at a time. It works like *rolling-restart* and has the s
 node is stopped, it runs your *--hook* command, which installs the new version. The upgrade starts only if
 *upgrade-check* says that the cluster is ready, and each run covers one step of the upgrade path. Nodes that already
 run the target version are skipped. Afterwards, once you are sure that no node has to be rolled back, enable the new
-feature flags: _rabbitmqctl enable\_feature\_flag all_.
+feature flags with *enable-flags*.
 
 The hook runs only after the node's process has ended. If it fails, the node is started again as it is, and no further
 node is stopped. After an interruption, the hook may run a
@@ -570,6 +571,21 @@ second time for the same node.
 *--hook-timeout* _DURATION_
 	@help.
 
+## enable-flags
+
+Enables feature flags, and checks that the nodes report them as enabled. A release may require the flags of the one
+before it, so run this command after each upgrade. A flag cannot be disabled again, and a node that does not have it
+can no longer be a member. All members must be running, with the same release series.
+
+_khepri\_db_ moves the metadata store from Mnesia to Khepri, which needs a majority of the nodes to work. This flag and
+experimental ones are enabled only if you name them, and after a question. On RabbitMQ 3.13, _khepri\_db_ is refused,
+because such a cluster cannot be upgraded.
+
+JSON has _enabled_ (by this call), _disabled_ (afterwards), _commands_ and _done_.
+
+_FLAG..._
+	Feature flag; repeat for more. Default: all stable flags except _khepri\_db_.
+
 # FILES
 
 _~/.local/state/rmqha/clusters/NAME/_
@@ -583,8 +599,8 @@ _~/.local/state/rmqha/clusters/NAME/_
 
 *1*
 	*status*: not all nodes accept clients, or some differ from _FILE_. *upgrade-check*: something has to be done
-	first. *init*: a file was changed, and *--force* was not given. *join*, *forget*, *form*, *dissolve*: refused, or
-	you declined. *drain*, *rolling-restart*, *rolling-upgrade*: the cluster cannot spare the node, or something else
+	first. *init*: a file was changed, and *--force* was not given. *join*, *forget*, *form*, *dissolve*,
+	*enable-flags*: refused, or you declined. *drain*, *rolling-restart*, *rolling-upgrade*: the cluster cannot spare the node, or something else
 	is in doubt.
 
 *3*
@@ -596,7 +612,7 @@ _~/.local/state/rmqha/clusters/NAME/_
 	Wrong usage, no such local cluster, or no such node in a local cluster.
 
 *65*
-	*drain*, *revive*, *rolling-restart --only*: no such node.
+	*drain*, *revive*, *rolling-restart --only*: no such node. *enable-flags*: no such flag.
 
 *69*
 	The server is not installed, or could not be started; or another rmqha command is making changes to the same

@@ -29,6 +29,7 @@ void add_cluster(Command root)
     add_cluster_drain(maintaining);
     add_cluster_upgrade_check(maintaining);
     add_cluster_rolling(maintaining);
+    add_cluster_enable_flags(maintaining);
 }
 
 } // namespace rmqha::cmd

@@ -14,6 +14,7 @@ void add_cluster_tls(Command cluster);
 void add_cluster_join(Command cluster);
 void add_cluster_forget(Command cluster);
 void add_cluster_upgrade_check(Command cluster);
+void add_cluster_enable_flags(Command cluster);
 void add_cluster_drain(Command cluster);   ///< and revive
 void add_cluster_rolling(Command cluster); ///< rolling-restart and rolling-upgrade
 

@@ -301,7 +301,7 @@ ExitCode roll(Context& context, RollingOptions const& options)
     }
     if (options.upgrades()) {
         report.next_step =
-            with_context_option(context, "to keep this version, enable its feature flags: rabbitmqctl enable_feature_flag all");
+            with_context_option(context, "to keep this version, enable its feature flags: rmqha cluster enable-flags");
     }
     return answer_rolling(context, report);
 }

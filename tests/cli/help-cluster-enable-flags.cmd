@@ -1,0 +1,2 @@
+0
+cluster enable-flags --help
