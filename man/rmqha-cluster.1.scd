@@ -21,6 +21,7 @@ rmqha-cluster - form, secure, restart and upgrade clusters, and run one on this 
 *rmqha cluster form* [_options_] _FILE_++
 *rmqha cluster dissolve* [_options_] [_FILE_]++
 *rmqha cluster tls init* [_options_] _HOST..._++
+*rmqha cluster tls install* [_options_] [_DIR_]++
 *rmqha cluster tls check* [_options_]++
 *rmqha cluster join* [_options_] _NODE_ *--to* _NODE_++
 *rmqha cluster forget* [_options_] _NODE_++
@@ -341,6 +342,10 @@ change nothing. Then it logs in as the new administrator and, after asking, dele
 *--admin* or *--monitor* names that user. If the context uses _guest_, the context is changed to log in as the
 administrator. At the end, it checks all users.
 
+By default, _guest_ can only log in on a node's own host. If its login is refused and the cluster has no other
+administrator, the command creates the administrator with *rabbitmqctl* on a host (see *NODE HOSTS* in *rmqha*(1)), and
+continues as that user.
+
 Existing users keep their passwords, tags and permissions. There is one exception: if the password of the
 administrator or the monitoring user is in *--dir*, that user gets a permission in each vhost where it has none. So
 you can run the command again after adding a vhost.
@@ -364,9 +369,14 @@ TLS also needs certificates on the nodes: see *tls*.
 ## tls
 
 *tls init* _HOST..._ creates a CA, and a certificate signed by it for each node. Existing files are kept, so that you
-can add a node later. The output says where to put the files. _tls.conf_ has the settings for rabbitmq.conf: TLS for
+can add a node later. _tls.conf_ has the settings for rabbitmq.conf: TLS for
 clients, the management API and metrics, on separate ports, in addition to the existing ones. *tls init* needs the
 openssl command.
+
+*tls install* [_DIR_] copies these files from _DIR_ (default _tls_) to the host of each node in the context: the
+certificates and the node's key to _/etc/rabbitmq/tls_, and the settings to _/etc/rabbitmq/conf.d/30-tls.conf_. Only
+RabbitMQ's user can read them, and the CA's key is not copied. Files that are already the same are left alone. New
+settings take effect at a node's next start: use *rolling-restart*. Nodes in containers are refused.
 
 *tls check* connects to every TLS listener that the cluster reports, for AMQP, streams, MQTT, the management
 API and others, and checks its certificate: whether it has expired or soon will, matches the host name, and is
@@ -622,7 +632,7 @@ _~/.local/state/rmqha/clusters/NAME/_
 	Not all nodes accepted clients in time.
 
 *78*
-	The cluster file, or the file given to *--conf*, does not exist.
+	The cluster file, the file given to *--conf*, or a file for *tls install* does not exist.
 
 Other exit codes, and the options common to all commands, are described in *rmqha*(1).
 

@@ -1,5 +1,7 @@
 #include "cmd/cluster/cluster_file.hpp"
 
+#include "cmd/cluster/nested_context.hpp"
+
 #include "base/error.hpp"
 #include "base/file.hpp"
 #include "base/spelling.hpp"
@@ -18,23 +20,17 @@ using base::Error;
 using base::ExitCode;
 
 /// The same command, with the nodes of a cluster's file.
-class FileContext final : public Context {
+class FileContext final : public NestedContext {
 public:
     FileContext(Context& outer, config::Configuration configuration)
-        : Context(outer.console, outer.stop, outer.clock), m_outer(outer), m_configuration(std::move(configuration))
+        : NestedContext(outer), m_configuration(std::move(configuration))
     {
     }
 
     config::Settings const& settings() override { return m_configuration.settings(); }
     config::Configuration& configuration() override { return m_configuration; }
-    base::Credentials const& credentials() override { return m_outer.credentials(); }
-    output::Format format() const override { return m_outer.format(); }
-    bool dry_run() const override { return m_outer.dry_run(); }
-    bool confirmed(std::string const& question) override { return m_outer.confirmed(question); }
-    base::TimePoint deadline(base::milliseconds default_time) override { return m_outer.deadline(default_time); }
 
 private:
-    Context& m_outer;
     config::Configuration m_configuration;
 };
 

@@ -11,6 +11,7 @@ void add_cluster_secure(Command cluster);
 void add_cluster_form(Command cluster);
 void add_cluster_dissolve(Command cluster);
 void add_cluster_tls(Command cluster);
+void add_cluster_tls_install(Command tls);
 void add_cluster_join(Command cluster);
 void add_cluster_forget(Command cluster);
 void add_cluster_upgrade_check(Command cluster);

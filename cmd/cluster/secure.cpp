@@ -1,6 +1,10 @@
+#include "cmd/cli/own_nodes.hpp"
 #include "cmd/cli/own_text.hpp"
+#include "cmd/cli/procedures.hpp"
+#include "cmd/cli/runner.hpp"
 #include "cmd/cli/secret_files.hpp"
 #include "cmd/cluster/commands.hpp"
+#include "cmd/cluster/nested_context.hpp"
 #include "cmd/page/audit.hpp"
 #include "cmd/page/setup_answer.hpp"
 
@@ -9,9 +13,14 @@
 #include "config/configuration.hpp"
 #include "config/edit.hpp"
 #include "config/settings.hpp"
+#include "membership/first_administrator.hpp"
+#include "output/json.hpp"
+#include "output/text.hpp"
 #include "setup/accounts.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <nlohmann/json.hpp>
 
 #include <algorithm>
 #include <array>
@@ -93,36 +102,37 @@ void replace_guest_login(Context& context, setup::Account const& admin)
     }
 }
 
-ExitCode secure(Context& context, SecureOptions const& options)
+/// Completes an account with the password in its file, or a new one. `there`: the users of the broker.
+setup::Account account_named(Context& context, SecureOptions const& options, std::vector<User> const& there,
+                             setup::Account account)
 {
-    session::Management api(context, setup::k_setup_time);
-    if (options.check) {
-        return check_users(context, api);
-    }
-    if (options.admin == options.monitor) {
-        throw Error(ExitCode::usage, fmt::format("--admin and --monitor both name \"{}\"", options.admin),
-                    "Give them different names.");
-    }
-    bool const keeps_guest = options.admin == "guest" || options.monitor == "guest";
     std::filesystem::path const folder =
         options.folder.empty() ? base::config_home() / "passwords" : std::filesystem::path(options.folder);
-    auto const there = api.get(management::path::k_users, management::read_users, "users");
-    auto const password_in = [&](std::filesystem::path const& file) {
+    account.file = folder / (account.name + ".password");
+    return setup::account_for(context, there, std::move(account), [&](std::filesystem::path const& file) {
         config::Settings where;
         where.password_file = file.string();
         return read_password(context, where, context.deadline(setup::k_setup_time));
-    };
-    std::vector<setup::Account> users;
-    for (auto const& [name, tag] :
-         {std::pair(options.admin, "administrator"), std::pair(options.monitor, "monitoring")}) {
-        users.push_back(setup::account_for(
-            context, there, {.name = name, .tag = tag, .file = folder / (name + ".password")}, password_in));
-    }
+    });
+}
+
+Error password_file_missing(setup::Account const& admin)
+{
+    return {ExitCode::config, fmt::format("user \"{}\" exists, and {} does not", admin.name, admin.file.string()),
+            "Write its password into this file, or choose another name with --admin. Nothing was changed."};
+}
+
+/// `there`: the users of the broker.
+ExitCode replace_guest(Context& context, SecureOptions const& options, std::vector<User> const& there)
+{
+    session::Management api(context, setup::k_setup_time);
+    bool const keeps_guest = options.admin == "guest" || options.monitor == "guest";
+    std::vector<setup::Account> const users{
+        account_named(context, options, there, {.name = options.admin, .tag = "administrator", .file = {}}),
+        account_named(context, options, there, {.name = options.monitor, .tag = "monitoring", .file = {}})};
     auto const& admin = users.front();
     if (admin.password.empty()) {
-        throw Error(ExitCode::config,
-                    fmt::format("user \"{}\" exists, and {} does not", admin.name, admin.file.string()),
-                    "Write its password into this file, or choose another name with --admin. Nothing was changed.");
+        throw password_file_missing(admin);
     }
     auto const state = setup::get_setup(api);
     setup::PlanOptions const planning{.user =
@@ -140,15 +150,117 @@ ExitCode secure(Context& context, SecureOptions const& options)
     if (!compared.empty()) {
         answer_done(context, compared, setup::carry_out(context, api, compared, state, planning));
     }
+    bool guest_is_unusable = context.credentials().user != context.settings().user; // its successor has logged in
     if (keeps_guest) {
         context.console.note("user \"guest\" stays, because --admin or --monitor names it");
     } else if (setup::delete_guest(context, admin, [&](auto const& question) { return context.confirmed(question); })) {
         context.console.answer_line("user \"guest\": deleted");
+        guest_is_unusable = true;
+    }
+    if (guest_is_unusable) {
         replace_guest_login(context, admin);
     }
     base::Credentials const credentials{.user = admin.name, .password = admin.password};
     session::Management checking(context, context.settings(), credentials, context.deadline(setup::k_setup_time));
     return check_users(context, checking);
+}
+
+class LoggedInContext final : public NestedContext {
+public:
+    LoggedInContext(Context& outer, base::Credentials login) : NestedContext(outer), m_login(std::move(login)) {}
+
+    base::Credentials const& credentials() override { return m_login; }
+
+private:
+    base::Credentials m_login;
+};
+
+std::vector<User> users_of_broker(Context& context)
+{
+    return session::Management(context, setup::k_setup_time)
+        .get(management::path::k_users, management::read_users, "users");
+}
+
+/// The first node whose host lists the users, and those.
+std::pair<std::string, membership::UserTags>
+users_on_a_host(Context& context, runner::Runner& runner, std::vector<std::string> const& nodes, Error const& refusal)
+{
+    std::optional<Error> first;
+    for (auto const& node : nodes) {
+        try {
+            return {node, membership::list_users(runner, node, context.deadline(setup::k_setup_time), context.stop)};
+        } catch (Error const& error) {
+            first = first.value_or(error);
+        }
+    }
+    throw Error(refusal.code(),
+                fmt::format("{}\nand no node could be asked on its host: {}", refusal.what(), first->what()),
+                "Log in as an administrator with --user and --password-file, or let rmqha reach a host: see NODE "
+                "HOSTS in rmqha(1).");
+}
+
+ExitCode plan_first_administrator(Context& context, runner::Runner const& runner,
+                                  std::vector<procedure::Command> const& commands)
+{
+    std::vector<std::string> lines; // without their input, the password
+    for (auto const& command : commands) {
+        lines.push_back(runner.describe(command.node, std::get<std::vector<std::string>>(command.what)));
+    }
+    answer(context,
+           output::escaped_lines(fmt::format(
+               "guest cannot log in from here, so the administrator would be created on a host:\n  {}\n"
+               "Then it would get its permissions, the monitoring user would be added, and guest deleted.\n",
+               fmt::join(lines, "\n  "))),
+           output::document({{"dry_run", true}, {"commands", lines}}));
+    return ExitCode::ok;
+}
+
+/// `refusal`: of guest's login. It stands if the cluster already has another administrator.
+ExitCode secure_from_a_host(Context& context, SecureOptions const& options, Error const& refusal)
+{
+    auto const names = known_names(context);
+    auto const runner = make_runner(context, names);
+    auto const [node, users] = users_on_a_host(context, *runner, names, refusal);
+    if (!membership::lacks_administrator(users, options.admin)) {
+        throw Error(refusal);
+    }
+    auto const admin = account_named(context, options, {}, {.name = options.admin, .tag = "administrator", .file = {}});
+    if (admin.is_new && users.contains(admin.name)) {
+        throw password_file_missing(admin);
+    }
+    base::Credentials const login{.user = admin.name, .password = admin.password};
+    auto const commands = membership::administrator_commands(users, login, node);
+    if (context.dry_run()) {
+        return plan_first_administrator(context, *runner, commands);
+    }
+    require_own_nodes(context, *runner);
+    context.console.note(fmt::format(R"(guest cannot log in from here: creating user "{}" on {})", admin.name, node));
+    setup::save_new_passwords(context, {admin});
+    procedure::run_commands(commands, {.runner = *runner, .clock = context.clock, .stop = context.stop}, context.stop);
+    LoggedInContext as_admin(context, login);
+    return replace_guest(as_admin, options, users_of_broker(as_admin));
+}
+
+ExitCode secure(Context& context, SecureOptions const& options)
+{
+    if (options.check) {
+        session::Management api(context, setup::k_setup_time);
+        return check_users(context, api);
+    }
+    if (options.admin == options.monitor) {
+        throw Error(ExitCode::usage, fmt::format("--admin and --monitor both name \"{}\"", options.admin),
+                    "Give them different names.");
+    }
+    std::vector<User> there;
+    try {
+        there = users_of_broker(context);
+    } catch (Error const& error) {
+        if (error.code() != ExitCode::denied || context.settings().user != "guest" || options.admin == "guest") {
+            throw;
+        }
+        return secure_from_a_host(context, options, error);
+    }
+    return replace_guest(context, options, there);
 }
 
 } // namespace
@@ -166,7 +278,7 @@ void add_cluster_secure(Command cluster)
         "directory with their passwords, NAME.password; missing ones are generated (default: in the configuration "
         "directory)");
     sub.add_flag("--check", options->check, "only report unsafe users, as monitor audit does");
-    sub.set_examples({{"rmqha cluster secure --user guest", "on a fresh cluster; deletes guest last"},
+    sub.set_examples({{"rmqha cluster secure", "on a fresh cluster; deletes guest last"},
                       {"rmqha cluster secure --check", "exits 0 if there is nothing to report"}});
     sub.set_action(Effect::plans, secure, options);
 }

@@ -5,6 +5,7 @@
 
 #include "base/error.hpp"
 #include "base/file.hpp"
+#include "base/shell.hpp"
 #include "base/units.hpp"
 #include "deploy/certificates_conf.hpp"
 #include "deploy/names.hpp"
@@ -115,12 +116,9 @@ ExitCode init_tls(Context& context, TlsInitOptions const& options)
     if (files.back().made && !context.dry_run()) {
         base::write_file(conf, std::string(deploy::tls_conf()), 0644);
     }
-    std::vector<std::string> const next{
-        fmt::format(
-            "copy {0}/HOST/*.pem and {0}/ca.pem to /etc/rabbitmq/tls on each HOST: chown rabbitmq, chmod 400 key.pem",
-            options.folder),
-        fmt::format("copy {0}/tls.conf to /etc/rabbitmq/conf.d/30-tls.conf on each", options.folder),
-        "rmqha cluster rolling-restart", fmt::format("rmqha cluster tls check --authority {0}/ca.pem", options.folder)};
+    std::vector<std::string> const next{"rmqha cluster tls install " + base::shell_word(options.folder),
+                                        "rmqha cluster rolling-restart",
+                                        fmt::format("rmqha cluster tls check --authority {0}/ca.pem", options.folder)};
     if (!context.wants_table()) {
         auto json = output::document({{"dry_run", context.dry_run()},
                                       {"folder", options.folder},
@@ -272,7 +270,7 @@ ExitCode check_tls(Context& context, TlsCheckOptions const& options)
 
 void add_cluster_tls(Command cluster)
 {
-    auto const tls = cluster.add_command("tls", "Create certificates for the nodes, and check the ones in use");
+    auto const tls = cluster.add_command("tls", "Create, install and check certificates for the nodes");
 
     auto const making = std::make_shared<TlsInitOptions>();
     auto const init = tls.add_command("init", "Create a CA, and a certificate for each node");
@@ -287,6 +285,8 @@ void add_cluster_tls(Command cluster)
     init.set_examples({{"rmqha cluster tls init rabbit1 rabbit2 rabbit3 --also mq.example.com",
                         "clients may use any of these names"}});
     init.set_action(Effect::plans, init_tls, making);
+
+    add_cluster_tls_install(tls);
 
     auto const checking = std::make_shared<TlsCheckOptions>();
     auto const check = tls.add_command("check", "Check the certificates of all TLS listeners, as clients see them");

@@ -20,11 +20,12 @@ struct Request {
 
 base::Command request_command(Request const& request)
 {
+    constexpr std::size_t k_longest_common_name = 64; // RFC 5280; clients go by the alternative names
+    auto const name = request.name.substr(0, k_longest_common_name);
     // Without a configuration file: the system's would add extensions of its own.
     base::Command command{.argv = {"openssl", "req", "-config", "/dev/null", "-x509", "-newkey", "ec", "-pkeyopt",
                                    "ec_paramgen_curve:P-256", "-nodes", "-days", std::to_string(request.days), "-subj",
-                                   "/CN=" + request.name, "-keyout", request.files.key, "-out",
-                                   request.files.certificate},
+                                   "/CN=" + name, "-keyout", request.files.key, "-out", request.files.certificate},
                           .environment = {},
                           .input = {},
                           .folder = request.folder};

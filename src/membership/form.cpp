@@ -1,5 +1,7 @@
 #include "membership/form.hpp"
 
+#include "membership/host_file.hpp"
+
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -39,16 +41,11 @@ Cookie cookie_for_all(FormFacts const& facts, Blueprint const& cluster, std::str
     return settled ? Cookie{first.name, first.cookie} : Cookie{procedure::k_new_cookie, new_cookie};
 }
 
-/// A file that only the node's own user can read. It is there at once, or not at all.
 void add_file(std::vector<Command>& commands, Node const& node, std::string const& text)
 {
-    auto const& file = node.places.settings;
-    auto const fresh = file + ".new";
-    commands.push_back({node.name, Words{"mkdir", "-p", file.substr(0, file.rfind('/'))}});
-    commands.push_back({node.name, Words{"install", "-m", "600", "/dev/null", fresh}});
-    commands.push_back({node.name, Words{"chown", "--reference=" + node.places.cookie, fresh}});
-    commands.push_back({node.name, Words{"dd", "of=" + fresh, "conv=fsync", "status=none"}, {}, text});
-    commands.push_back({node.name, Words{"mv", "-fT", fresh, file}});
+    std::ranges::copy(
+        write_commands({.node = node.name, .path = node.places.settings, .text = text}, node.places.cookie),
+        std::back_inserter(commands));
 }
 
 /// What the clients of a node lose that restarts.

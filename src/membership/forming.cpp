@@ -2,6 +2,7 @@
 
 #include "base/error.hpp"
 #include "base/random.hpp"
+#include "membership/host_file.hpp"
 #include "runner/tool.hpp"
 
 #include <future>
@@ -52,7 +53,10 @@ public:
         auto const& name = m_node.name;
         auto const plugins = old.plugins.find(name);
         auto const holdings = old.holdings.find(name);
-        Host host{.version = m_node.version, .settings = settings(), .plugins = {}, .holdings = {}};
+        Host host{.version = m_node.version,
+                  .settings = read_host_file(m_world.runner, name, m_node.places.settings, m_deadline, m_world.stop),
+                  .plugins = {},
+                  .holdings = {}};
         if (plugins != old.plugins.end()) {
             host.plugins = plugins->second;
         } else if (m_node.serves) { // else RabbitMQ 4.0 of Debian 13 does not find them
@@ -76,24 +80,6 @@ private:
     {
         return runner::run_well(m_world.runner, m_node.name,
                                 {.argv = std::move(argv), .input = {}, .deadline = m_deadline}, m_world.stop);
-    }
-
-    std::optional<std::string> settings() const
-    {
-        try {
-            std::string text;
-            auto const stream = m_world.runner.read(m_node.name, m_node.places.settings);
-            for (auto block = stream->next(m_deadline, m_world.stop); !block.empty();
-                 block = stream->next(m_deadline, m_world.stop)) {
-                text += block;
-            }
-            return text;
-        } catch (base::Error const& error) {
-            if (error.code() != base::ExitCode::data) { // else there is no such file
-                throw;
-            }
-            return std::nullopt;
-        }
     }
 
     recover::Node const& m_node;

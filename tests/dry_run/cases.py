@@ -53,6 +53,7 @@ CASES = [
     reads("cluster upgrade-check --to {series}.99"),
     reads("cluster tls check"),
     plans("cluster tls init mq1 -o certificates"),
+    plans("cluster tls install"),
     plans("cluster enable-flags"),
     plans("cluster secure --dir passwords"),
     plans("cluster init compose -o deploy"),

@@ -100,6 +100,7 @@ class Scene:
             ".config/rmqha/config.toml": f'current = "three"\n[contexts.three]\n{login}nodes = [{", ".join(nodes)}]\n'
                                          f'[contexts.four]\n{login}nodes = [{", ".join(nodes + [down])}]\n',
             "cluster.toml": '[cluster]\nname = "formed"\n',
+            **{f"tls/{name}": "text\n" for name in ("ca.pem", "tls.conf", "127.0.0.1/cert.pem", "127.0.0.1/key.pem")},
             "policies.toml": '[[policies]]\nname = "limit"\npattern = "^jobs$"\ndefinition = {max-length = 1}\n',
             "setup.toml": f'vhosts = ["{self.vhost}"]\n[[queues]]\nvhost = "{self.vhost}"\nname = "spare"\ntype = "quorum"\n',
         }

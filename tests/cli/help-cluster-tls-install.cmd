@@ -1,0 +1,2 @@
+0
+cluster tls install --help
