@@ -498,6 +498,9 @@ what remains. Leaders of streams and mirrored queues move only when the node sto
 stay connected until then. The output counts these, and the unreplicated queues on the node. The command refuses to drain a node that *rmqha failover can-stop* says must
 not be stopped now. Maintenance mode ends with *revive*, or when the node restarts.
 
+On Kubernetes, the command warns if the pod's preStop hook may never end on a drained node, or if its liveness probe
+fails in maintenance mode.
+
 *drain* and *revive* exit with 69 while the same user on this host is running another command that changes the nodes,
 such as *rolling-restart*, *join* or *rmqha failover recover*. This does not apply to *--dry-run*.
 
@@ -538,6 +541,9 @@ context or *--node* must name all nodes of the cluster. *rmqha failover history*
 
 Before it asks, the command warns of queues without a replica, which are unavailable while their node is stopped.
 
+A pod whose preStop hook drains the node is only deleted, because such a hook never ends on a node that was drained
+before. The command refuses to begin if a container or pod would lose its data when it stops.
+
 *--only* _NODE_
 	@help.
 
@@ -570,6 +576,9 @@ feature flags with *enable-flags*.
 The hook runs only after the node's process has ended. If it fails, the node is started again as it is, and no further
 node is stopped. After an interruption, the hook may run a
 second time for the same node.
+
+Pods are refused, because Kubernetes restarts them with their old image. Run *upgrade-check*, change the image of the
+StatefulSet or RabbitmqCluster, wait until Kubernetes has replaced all pods, and run *enable-flags*.
 
 *--to* _VERSION_
 	Version that *--hook* installs: 4.2, or 4.2.1 for a specific release.

@@ -91,6 +91,19 @@ std::string drained_text(std::string const& node, Load const& load)
     return text + fmt::format("It accepts clients again after a restart, or after: rmqha cluster revive {}\n", node);
 }
 
+void warn_of_container(Context& context, BrokerAccess& access, std::string const& node, base::TimePoint deadline)
+{
+    auto const container = access.runner().container(node, deadline, context.stop);
+    if (container && container->drains_on_stop) {
+        context.console.warn(node + ": its preStop hook may never end on a drained node; revive it before the pod is "
+                                    "deleted or evicted");
+    }
+    if (container && container->restarts_when_drained) {
+        context.console.warn(node + ": its liveness probe fails in maintenance mode, so Kubernetes will restart it "
+                                    "within minutes");
+    }
+}
+
 /// The one command that --dry-run does not run.
 struct MaintenanceStep {
     std::string node;
@@ -121,6 +134,7 @@ ExitCode drain_node(Context& context, DrainOptions const& options)
     if (!options.force) {
         require_stoppable(context, access, node);
     }
+    warn_of_container(context, access, node, std::max(deadline, context.clock.now() + k_settling_time));
     if (context.dry_run()) {
         return show_step(context, access,
                          {.node = node,

@@ -35,6 +35,7 @@ using maintenance::RollingWanted;
 
 constexpr base::milliseconds k_rolling_time = std::chrono::hours(24); ///< when no --deadline says otherwise
 constexpr auto k_balance_time = std::chrono::minutes(5);
+constexpr auto k_inspection_time = std::chrono::minutes(1);
 
 struct RollingOptions {
     std::vector<std::string> only;
@@ -101,6 +102,38 @@ void require_upgradable(Context& context, release::Version const& to, std::set<s
     }
 }
 
+void refuse_upgrade_of_pods(runner::Runner const& runner, std::string const& node, std::string const& to)
+{
+    if (runner.places(node).platform == runner::Platform::kubernetes) {
+        throw Error(ExitCode::usage, "pods cannot be upgraded by a hook: Kubernetes restarts them with their old image",
+                    fmt::format("Let Kubernetes replace the pods in turn:\n"
+                                "  rmqha cluster upgrade-check --to {0}\n"
+                                "  kubectl set image statefulset/NAME rabbitmq=rabbitmq:{0}-management\n"
+                                "  kubectl rollout status statefulset/NAME\n"
+                                "  rmqha cluster enable-flags\n"
+                                "With the Cluster Operator, change spec.image of the RabbitmqCluster instead.",
+                                to));
+    }
+}
+
+/// Returns the nodes that a preStop hook drains. Throws Error(no) if a node would lose its data when it stops.
+std::set<std::string> inspect_containers(Context& context, runner::Runner& runner,
+                                         std::vector<std::string> const& nodes)
+{
+    std::set<std::string> self_draining;
+    for (auto const& node : nodes) {
+        auto const container = runner.container(node, context.clock.now() + k_inspection_time, context.stop);
+        if (container && !container->lost_on_stop.empty()) {
+            throw Error(ExitCode::no, fmt::format("{} must not be stopped: {}", node, container->lost_on_stop),
+                        "No node was stopped.");
+        }
+        if (container && container->drains_on_stop) {
+            self_draining.insert(node);
+        }
+    }
+    return self_draining;
+}
+
 base::Command hook_command(RollingOptions const& options, std::string const& node)
 {
     base::Command command;
@@ -139,8 +172,7 @@ std::string rebalance_leaders(Context& context, BrokerAccess& access)
 std::vector<std::string> typed_commands(runner::Runner const& runner, RollingOptions const& options,
                                         std::string const& node)
 {
-    std::vector<std::string> lines{runner.describe(node, std::vector<std::string>{"rabbitmq-upgrade", "drain"}),
-                                   runner.describe(node, runner::Act::stop)};
+    std::vector<std::string> lines{runner.describe(node, runner::Act::stop)};
     if (!options.hook.empty()) {
         auto const hook = hook_command(options, node);
         lines.push_back(fmt::format("env {} {}", base::shell_line(hook.environment), base::shell_line(hook.argv)));
@@ -150,7 +182,7 @@ std::vector<std::string> typed_commands(runner::Runner const& runner, RollingOpt
 }
 
 RollingReport planned(BrokerAccess& access, safety::StopFacts const& facts, RollingWanted const& wanted,
-                      RollingOptions const& options)
+                      RollingOptions const& options, std::set<std::string> const& self_draining)
 {
     RollingReport report{.dry_run = true, .plan = {}, .restarted = {}, .nodes = wanted.nodes.size(), .stuck = {}};
     for (auto const& name : wanted.nodes) {
@@ -165,6 +197,10 @@ RollingReport planned(BrokerAccess& access, safety::StopFacts const& facts, Roll
                     fmt::format("{}: {}", answer.objections.front().object, answer.objections.front().reason);
             }
             plan.commands = typed_commands(access.runner(), options, name);
+            if (!self_draining.contains(name)) {
+                plan.commands.insert(plan.commands.begin(),
+                                     access.runner().describe(name, maintenance::drain_command()));
+            }
             plan.unreplicated = maintenance::queues_on(facts.snapshot, name).single;
         }
         report.plan.push_back(std::move(plan));
@@ -228,17 +264,19 @@ ExitCode roll(Context& context, RollingOptions const& options)
     }
     wanted.since = unfinished ? unfinished->since : context.clock.wall();
     auto const before = unfinished.value_or(maintenance::Unfinished{});
-    if (wanted.to) {
-        require_upgradable(context, *wanted.to, before.stopped);
-    }
     auto const names = known_names(context);
     BrokerAccess access(context, names, make_runner(context, names));
+    if (wanted.to) {
+        refuse_upgrade_of_pods(access.runner(), names.front(), options.to);
+        require_upgradable(context, *wanted.to, before.stopped);
+    }
     wanted.nodes = nodes_to_restart(context, access, options);
     auto& console = context.console;
     auto const facts = access.brokers().ask();
     fail_unless_reached(facts.snapshot);
     require_all_members(facts, access.names());
-    auto const plan = planned(access, facts, wanted, options);
+    auto const plan =
+        planned(access, facts, wanted, options, inspect_containers(context, access.runner(), wanted.nodes));
     if (!options.emit.empty()) {
         answer(context, script_for(access, plan, facts, options));
         return ExitCode::ok;

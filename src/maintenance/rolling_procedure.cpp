@@ -180,7 +180,11 @@ private:
 
     std::optional<Stuck> take_out_and_back(std::string const& node)
     {
+        auto const container = m_world.runner.container(node, m_world.clock.now() + k_stop_time, m_world.stop);
         m_facts.stopped.insert(node);
+        if (container && container->drains_on_stop) {
+            return replace_pod(node);
+        }
         try {
             auto const load = drain(node, drain_world());
             if (auto doubt = lasting_doubt_about(node, load)) {
@@ -191,6 +195,23 @@ private:
             m_world.runner.act(node, Act::stop, m_world.clock.now() + k_stop_time, m_world.stop);
         } catch (Error const& error) {
             give_back(node);
+            return Stuck{node, error.what(), error.hint()};
+        }
+        return change_and_start(node);
+    }
+
+    /// The preStop hook drains the node, and would wait for ever for the members that an earlier drain has stopped.
+    std::optional<Stuck> replace_pod(std::string const& node)
+    {
+        try {
+            auto const& nodes = m_facts.brokers.snapshot.nodes;
+            auto const found = std::ranges::find(nodes, node, &health::Node::name);
+            if (found != nodes.end() && found->state == health::NodeState::draining) {
+                revive(node, drain_world());
+            }
+            m_rolling.note(node + ": stopping; its preStop hook drains it");
+            m_world.runner.act(node, Act::stop, m_world.clock.now() + m_rolling.patience, m_world.stop);
+        } catch (Error const& error) { // the pod may still be terminating: there is nothing to undo
             return Stuck{node, error.what(), error.hint()};
         }
         return change_and_start(node);
