@@ -539,7 +539,10 @@ began are named, and not restarted again. A run that touched no node leaves noth
 *--dry-run* shows the plan, and which nodes the cluster could not spare now. The
 context or *--node* must name all nodes of the cluster. *rmqha failover history* shows the progress.
 
-Before it asks, the command warns of queues without a replica, which are unavailable while their node is stopped.
+Before it asks, the command warns of queues without a replica, which are unavailable while their node is stopped. If a
+node does not come back, it gives the reason from the node's log, or from what the node printed before it had a log:
+_startup\_log_, _startup\_err_, _rabbitmq-server.log_ and _rabbitmq-server.error.log_ in the log directory, or else
+systemd's journal.
 
 A pod whose preStop hook drains the node is only deleted, because such a hook never ends on a node that was drained
 before. The command refuses to begin if a container or pod would lose its data when it stops.
@@ -574,7 +577,9 @@ run the target version are skipped. Afterwards, once you are sure that no node h
 feature flags with *enable-flags*.
 
 The hook runs only after the node's process has ended. If it fails, the node is started again as it is, and no further
-node is stopped. After an interruption, the hook may run a
+node is stopped. If _rabbitmqctl version_ then reports a series that is neither the target nor in use in the cluster,
+the node stays stopped, so that this version does not touch its data: correct the hook, and run the command again.
+This cannot protect a node that the hook itself starts, as a package may. After an interruption, the hook may run a
 second time for the same node.
 
 Pods are refused, because Kubernetes restarts them with their old image. Run *upgrade-check*, change the image of the

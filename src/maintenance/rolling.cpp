@@ -116,6 +116,16 @@ std::optional<bool> is_restarted(Node const& node, Wall now, RollingWanted const
     return node.uptime ? std::optional(now - *node.uptime > wanted.since) : std::nullopt;
 }
 
+std::optional<Stuck> wrong_installation(std::string const& node, release::Version const& installed,
+                                        release::Version const& to, std::set<release::Series> const& in_use)
+{
+    if (installed.series == to.series || in_use.contains(installed.series)) {
+        return std::nullopt;
+    }
+    return Stuck{node, fmt::format("the hook installed RabbitMQ {}, not {}", to_string(installed), to_string(to)),
+                 "The node was not started, so that this version does not touch its data. Correct the hook."};
+}
+
 std::vector<std::string> behind_on(health::Snapshot const& snapshot, std::string const& node, std::uint64_t lag_max)
 {
     std::vector<std::string> behind;

@@ -44,6 +44,11 @@ RollingDecision next_restart(RollingFacts const& facts, RollingWanted const& wan
 /// Whether the node needs no restart any more; nothing when it does not say since when it runs, or which version.
 std::optional<bool> is_restarted(health::Node const& node, Wall now, RollingWanted const& wanted);
 
+/// Why a stopped node on which the hook has left RabbitMQ `installed` must not start: it would convert its data to a
+/// series that is neither the one wanted nor one `in_use` in the cluster. Pure.
+std::optional<procedure::Stuck> wrong_installation(std::string const& node, release::Version const& installed,
+                                                   release::Version const& to, std::set<release::Series> const& in_use);
+
 /// Queues whose copy on this node is not up to date: `queue "q" in vhost "v"`. Pure.
 std::vector<std::string> behind_on(health::Snapshot const& snapshot, std::string const& node, std::uint64_t lag_max);
 

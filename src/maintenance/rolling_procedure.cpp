@@ -5,6 +5,7 @@
 #include "maintenance/drain.hpp"
 #include "recover/decision.hpp"
 #include "recover/look.hpp"
+#include "runner/tool.hpp"
 
 #include <fmt/format.h>
 
@@ -85,13 +86,16 @@ private:
         }
     }
 
-    /// Notes which nodes that an earlier run has stopped are booting or still shutting down.
+    /// Notes the series in use, and which nodes that an earlier run has stopped are booting or still shutting down.
     void inspect_nodes()
     {
         auto down = m_facts.stopped;
         for (auto const& node : m_facts.brokers.snapshot.nodes) {
             if (node.up() || m_facts.restarted.contains(node.name)) {
                 down.erase(node.name);
+            }
+            if (auto const version = release::parse_version(node.version)) {
+                m_series.insert(version->series);
             }
         }
         std::erase_if(down, [this](std::string const& node) { return !has_process(node); });
@@ -142,7 +146,8 @@ private:
         auto const facts =
             recover::look_at_all(m_world.runner, names(), m_world.clock.now() + 1min, m_world.clock, m_world.stop);
         recover::Tried tried;
-        tried.add("start", why.node, {});
+        auto const booted = m_booted.find(why.node);
+        tried.add("start", why.node, booted == m_booted.end() ? std::nullopt : booted->second);
         auto const decision = recover::step_for_node(facts, why.node, tried);
         if (auto const* const stuck = std::get_if<Stuck>(&decision)) {
             why.reason = fmt::format("it does not come back: {}", stuck->reason);
@@ -268,15 +273,38 @@ private:
         return change_and_start(node);
     }
 
+    /// Nothing if the tool does not say, as in a stopped container.
+    std::optional<release::Version> installed_on(std::string const& node) const
+    {
+        try {
+            return release::parse_version(runner::last_line(runner::run_well(
+                m_world.runner, node,
+                {.argv = {"rabbitmqctl", "version"}, .input = {}, .deadline = m_world.clock.now() + k_stop_time},
+                m_world.stop)));
+        } catch (Error const& error) {
+            m_rolling.note(fmt::format("the installed version is not known before the start: {}", error.what()));
+            return std::nullopt;
+        }
+    }
+
     std::optional<Stuck> change_and_start(std::string const& node)
     {
         std::optional<Stuck> failed;
+        if (m_world.runner.places(node).platform == runner::Platform::host) { // to tell this boot from the last one
+            m_booted[node] =
+                recover::look_at(m_world.runner, node, m_world.clock.now() + 1min, m_world.stop).life.booted;
+        }
         if (m_rolling.hook) {
             m_rolling.note(node + ": running the hook");
             try {
                 m_rolling.hook(node);
             } catch (Error const& error) { // one node less would be the worse end
                 failed = Stuck{node, fmt::format("the hook failed: {}", error.what()), error.hint()};
+            }
+        }
+        if (auto const installed = m_wanted.to ? installed_on(node) : std::nullopt) {
+            if (auto wrong = wrong_installation(node, *installed, *m_wanted.to, m_series)) {
+                return wrong;
             }
         }
         m_rolling.note(node + ": starting");
@@ -299,7 +327,9 @@ private:
     procedure::World const& m_world;
     RollingFacts m_facts;
     std::vector<std::string> m_restarted;
-    std::string m_held; ///< the node that is waited for
+    std::set<release::Series> m_series;                        ///< that nodes were seen to run
+    std::map<std::string, std::optional<logs::Time>> m_booted; ///< when each node had booted before it was stopped
+    std::string m_held;                                        ///< the node that is waited for
     base::TimePoint m_held_since{};
     int m_missed = 0; ///< looks in a row that saw no process of it
 };

@@ -2,6 +2,7 @@
 #include "runner/make.hpp"
 #include "runner/service.hpp"
 #include "runner/ssh.hpp"
+#include "runner/startup_output.hpp"
 #include "runner/tool.hpp"
 #include "runner/words.hpp"
 
@@ -42,10 +43,15 @@ public:
         return m_service->state(node, deadline, stop);
     }
 
+    std::string startup_output(std::string const& node, base::TimePoint deadline, base::Stop const& stop) override
+    {
+        return read_startup_output(m_access, m_settings, node, deadline, stop);
+    }
+
     Places places(std::string const& node) const override
     {
         return {.log = fmt::format("{}/{}.log", m_settings.log_folder, node),
-                .output = {}, // in systemd's journal
+                .output = {}, // see startup_output()
                 .data = fmt::format("{}/mnesia/{}", m_settings.home, node),
                 .cookie = m_settings.home + "/.erlang.cookie",
                 .settings = "/etc/rabbitmq/conf.d/90-rmqha.conf"};

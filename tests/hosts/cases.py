@@ -1,4 +1,5 @@
 """What only real hosts show: processes, services, files and logins. RabbitMQ's own tools are the witnesses."""
+from site_under_test import ctl
 
 # Keeps the node's main supervisor from ending for some seconds after the pid file is gone, as much data would.
 SLOW_SHUTDOWN = """spawn(fun Poll() ->
@@ -7,6 +8,10 @@ SLOW_SHUTDOWN = """spawn(fun Poll() ->
         _ -> erlang:suspend_process(whereis(rabbit_sup)), timer:sleep(8000)
     end
 end)."""
+
+
+def installs(version):
+    return f"ssh admin@$RMQHA_NODE_HOST sudo apt-get install -y rabbitmq-server={version}.\\*"
 
 
 def test_hook_never_runs_beside_the_broker(site):
@@ -20,3 +25,18 @@ def test_hook_never_runs_beside_the_broker(site):
 
     assert "still runs RabbitMQ 4.2" in site.rmqha(upgrade.format("true"), exits=1)
     assert site.as_operator("cat seen") == "", "the hook ran while the broker was booting"
+
+
+def test_failed_upgrade_says_why(site):
+    *_, last = site.three_nodes("3.13", upgrades=["4.1", "4.2"])
+    upgrade = 'cluster rolling-upgrade --to 4.1 --only rabbit3 --yes --hook "{}"'
+
+    assert "the hook installed RabbitMQ 4.2" in site.rmqha(upgrade.format(installs("4.2")), exits=1)
+    assert "4.2" not in last.run("grep 'Starting RabbitMQ' /var/log/rabbitmq/rabbit@rabbit3.log | cut -d'>' -f2")
+
+    last.run("mkdir -p /etc/rabbitmq/conf.d; echo 'no.such.key = 1' >/etc/rabbitmq/conf.d/bad.conf")
+    assert "no.such.key" in site.rmqha(upgrade.format(installs("4.1")), exits=1)
+
+    last.run("rm /etc/rabbitmq/conf.d/bad.conf")
+    assert "waiting: rabbit@rabbit3" in site.rmqha(upgrade.format(installs("4.1")))
+    assert ctl(last, "status")["rabbitmq_version"].startswith("4.1.")

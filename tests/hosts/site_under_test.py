@@ -1,4 +1,5 @@
 """An operator's host with rmqha, and the servers that a case adds."""
+import json
 import shlex
 import subprocess
 
@@ -31,3 +32,8 @@ class Site(Scene):
 
     def wait_until_spare(self, node):
         wait_until(f"{node} can be stopped", lambda: self.as_operator(f"rmqha failover can-stop {node} >&2 && echo yes || :"))
+
+
+def ctl(server, command):
+    """The answer of RabbitMQ's own tool."""
+    return json.loads(server.run(f"rabbitmqctl -q {command} --formatter json"))

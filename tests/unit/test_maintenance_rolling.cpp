@@ -145,6 +145,19 @@ TEST_CASE("nodes are upgraded until they run the version, however long they have
     CHECK(scene.told() == "done");
 }
 
+TEST_CASE("a node is not started with a series that nobody asked for", "[maintenance]")
+{
+    auto const wrong = [](char const* installed) {
+        return wrong_installation(k_r1, *parse_version(installed), *parse_version("4.2.1"), {Series{3, 13}})
+            .has_value();
+    };
+    CHECK_FALSE(wrong("4.2.5"));
+    CHECK_FALSE(wrong("3.13.7")); // the hook has changed nothing
+    CHECK(wrong("4.3.0"));
+    CHECK(wrong("4.1.3"));
+    CHECK(wrong("3.12.13"));
+}
+
 TEST_CASE("the load of a node in maintenance tells what moves away, and what does not", "[maintenance]")
 {
     auto snapshot = test::healthy_snapshot();

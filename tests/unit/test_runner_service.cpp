@@ -2,6 +2,7 @@
 #include "base/stop.hpp"
 #include "runner/broker_process.hpp"
 #include "runner/make.hpp"
+#include "runner/startup_output.hpp"
 #include "support/catch.hpp"
 #include "support/error_of.hpp"
 #include "support/temporary_folder.hpp"
@@ -117,4 +118,30 @@ TEST_CASE("a broker without a pid file is told from tools and from other nodes",
     CHECK(runner::names_other_node(environment, "rabbit@a"));
     CHECK_FALSE(runner::names_other_node(environment, "hare@a"));
     CHECK_FALSE(runner::names_other_node("A=1", "rabbit@a"));
+}
+
+TEST_CASE("the reason of a failed boot is found in what the broker printed", "[runner]")
+{
+    auto const logged = [](std::vector<std::string> const& lines) {
+        std::string text;
+        for (auto const& line : lines) {
+            text += fmt::format("2026-01-31 12:00:00.138648+00:00 [error] <0.144.0> {}\n", line);
+        }
+        return text;
+    };
+    auto const failure = [&](std::string const& key) {
+        return logged({"  - Conf file attempted to set unknown variable: " + key, "", "BOOT FAILED", "===========",
+                       "Error during startup: {error,failed_to_prepare_configuration}", "", "  crasher:", ""});
+    };
+    Host host;
+    host.settings.runner.log_folder = host.folder.path();
+    base::write_file(host.folder / "startup_log", failure("old") + failure("new"));
+    base::write_file(host.folder / "startup_err", "Kernel pid terminated\n");
+    auto const output = [&] {
+        return runner::make_host_runner(host.settings)->startup_output(k_service_node, base::k_never, host.stop);
+    };
+    CHECK(output() == "  - Conf file attempted to set unknown variable: new\nBOOT FAILED\n===========\n"
+                      "Error during startup: {error,failed_to_prepare_configuration}");
+    base::write_file(host.folder / "startup_log", failure("old") + "  Starting broker... completed with 0 plugins.\n");
+    CHECK(output() == "Kernel pid terminated");
 }

@@ -1,0 +1,110 @@
+#include "runner/startup_output.hpp"
+
+#include "runner/tool.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <sstream>
+
+namespace rmqha::runner {
+namespace {
+
+using OutputLines = std::vector<std::string>;
+
+constexpr std::uint64_t k_output_size = 32768; // a crash report alone has some kilobytes
+constexpr std::ptrdiff_t k_excerpt_lines = 12;
+
+OutputLines split_output(std::string const& text)
+{
+    OutputLines lines;
+    std::istringstream stream(text);
+    for (std::string line; std::getline(stream, line);) {
+        lines.push_back(line.substr(0, line.find_last_not_of(" \r") + 1));
+    }
+    return lines;
+}
+
+/// The text of "TIME [error] <0.144.0> text"; nothing for any other line.
+std::optional<std::string> logged_error(std::string const& line)
+{
+    auto const level = line.find(" [error] <");
+    if (level == std::string::npos) {
+        return std::nullopt;
+    }
+    auto const end = line.find("> ", level);
+    return end == std::string::npos ? "" : line.substr(end + 2);
+}
+
+std::string final_lines(std::string const& text)
+{
+    auto lines = split_output(text);
+    std::erase(lines, "");
+    auto const count = std::min(std::ssize(lines), k_excerpt_lines / 2);
+    return fmt::format("{}", fmt::join(lines.end() - count, lines.end(), "\n"));
+}
+
+} // namespace
+
+std::string boot_failure_in(std::string const& output)
+{
+    auto const lines = split_output(output);
+    auto const last = std::find_if(lines.rbegin(), lines.rend(), [](std::string const& line) {
+        return line.ends_with("BOOT FAILED") || line.find("Starting broker... completed") != std::string::npos;
+    });
+    if (last == lines.rend() || !last->ends_with("BOOT FAILED")) {
+        return {};
+    }
+    auto const message = [](std::string const& line) { return logged_error(line).value_or(line); };
+    OutputLines excerpt;
+    auto before = std::next(last);
+    if (before != lines.rend() && message(*before).empty()) { // the report begins with an empty line
+        ++before;
+    }
+    for (; before != lines.rend() && std::ssize(excerpt) < k_excerpt_lines; ++before) {
+        auto const error = logged_error(*before).value_or("");
+        if (error.empty()) {
+            break;
+        }
+        excerpt.insert(excerpt.begin(), error);
+    }
+    auto const report = std::prev(last.base());
+    for (auto line = report; line != lines.end() && line - report < k_excerpt_lines && !message(*line).empty();
+         ++line) {
+        excerpt.push_back(message(*line));
+    }
+    return fmt::format("{}", fmt::join(excerpt, "\n"));
+}
+
+std::string read_startup_output(HostAccess const& access, config::RunnerSettings const& settings,
+                                std::string const& node, base::TimePoint deadline, base::Stop const& stop)
+{
+    auto const output_of = [&](std::vector<std::string> argv) {
+        try {
+            return access.run(node, {.argv = std::move(argv), .input = {}, .deadline = deadline}, stop).output;
+        } catch (base::Error const&) { // the caller has other evidence
+            return std::string();
+        }
+    };
+    // Of the packages' wrapper script, and of Debian's unit. Standard output comes first: only it names a bad setting.
+    std::vector<std::string> find{"find"};
+    for (auto const* const name : {"startup_log", "rabbitmq-server.log", "startup_err", "rabbitmq-server.error.log"}) {
+        find.push_back(fmt::format("{}/{}", settings.log_folder, name));
+    }
+    find.insert(find.end(), {"-mmin", "-10", "-size", "+0"});
+    std::string text;
+    for (auto const& file : split_output(output_of(find))) {
+        text = output_of(tail_of(file, k_output_size));
+        if (auto failure = boot_failure_in(text); !failure.empty()) {
+            return failure;
+        }
+    }
+    if (text.empty()) {
+        text = output_of({"journalctl", "-q", "-u", settings.service, "--since=-10min", "-n", "200", "-o", "cat"});
+    }
+    auto const failure = boot_failure_in(text);
+    return failure.empty() ? final_lines(text) : failure;
+}
+
+} // namespace rmqha::runner

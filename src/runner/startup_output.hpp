@@ -1,0 +1,18 @@
+#pragma once
+
+#include "runner/host_access.hpp"
+
+#include <string>
+
+namespace rmqha::runner {
+
+/// What a start within the last minutes printed outside the node's log: from the files to which packages redirect it,
+/// or else from systemd's journal. Empty if nothing can be read. Throws Interrupted.
+std::string read_startup_output(HostAccess const& access, config::RunnerSettings const& settings,
+                                std::string const& node, base::TimePoint deadline, base::Stop const& stop);
+
+/// The last "BOOT FAILED" report in `output` with the errors that led to it, without timestamps and crash reports.
+/// Empty if there is none, or the broker has started since. Pure.
+std::string boot_failure_in(std::string const& output);
+
+} // namespace rmqha::runner
