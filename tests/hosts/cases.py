@@ -1,4 +1,9 @@
 """What only real hosts show: processes, services, files and logins. RabbitMQ's own tools are the witnesses."""
+import subprocess
+from pathlib import Path
+
+from hosts import wait_until
+from scenes import PASSWORD
 from site_under_test import ctl
 
 # Keeps the node's main supervisor from ending for some seconds after the pid file is gone, as much data would.
@@ -40,3 +45,18 @@ def test_failed_upgrade_says_why(site):
     last.run("rm /etc/rabbitmq/conf.d/bad.conf")
     assert "waiting: rabbit@rabbit3" in site.rmqha(upgrade.format(installs("4.1")))
     assert ctl(last, "status")["rabbitmq_version"].startswith("4.1.")
+
+
+def test_stream_clients_do_not_hold_up_a_restart(site):
+    site.three_nodes("3.13", plugins=["rabbitmq_stream"])
+    client = subprocess.Popen(site.operator.argv(["/usr/bin/python3", "-c", Path(__file__).with_name("stream_client.py").read_text(),
+                                                  "rabbit3", "ops", PASSWORD]), stdout=subprocess.PIPE, text=True)
+    assert client.stdout.readline() == "open\n"
+
+    assert "stream protocol, which close when it stops: 1" in site.rmqha("cluster drain rabbit3 --wait 1m")
+    assert client.poll() is None
+    site.rmqha("cluster revive rabbit3")
+    site.wait_until_spare("rabbit3")
+    site.declare("rabbit3", "lonely", "classic")
+    assert "1 queue without a replica" in site.rmqha("cluster rolling-restart --only rabbit3 --yes")
+    wait_until("the client is disconnected", lambda: client.poll() is not None)
