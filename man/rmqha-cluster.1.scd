@@ -408,7 +408,8 @@ does not have, it is refused, unless *--discard-data* is given. A node is always
 
 - it runs another release series of RabbitMQ than the cluster, such as 4.1 instead of 4.0, or another major version of
   Erlang,
-- it has feature flags enabled that the cluster does not have, or lacks some that the cluster uses,
+- it lacks feature flags that the cluster uses or, up to RabbitMQ 4.0, has some enabled that the cluster does not have
+  (later releases adopt the cluster's flags, so a new 4.2 node can join a cluster that still uses Mnesia),
 - its Erlang cookie differs, or it cannot reach the cluster's nodes over Erlang distribution,
 - it belongs to another cluster, or a majority of the target cluster's members is down.
 

@@ -1,6 +1,6 @@
 #include "membership/join.hpp"
 
-#include "release/version.hpp"
+#include "release/features.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -73,15 +73,13 @@ std::optional<Stuck> unlike_flags(Node const& joiner, Node const& peer)
                      "Check what it reports:",
                      {{silent.name, Words{"rabbitmqctl", "list_feature_flags"}}}};
     }
-    if (auto const more = flags_beyond(joiner, peer, true); !more.empty()) {
-        Stuck stuck{
+    bool const adopts = release::is_known_to_have(joiner.version, release::Feature::adopts_flags_on_join);
+    if (auto const more = flags_beyond(joiner, peer, true); !more.empty() && !adopts) {
+        return Stuck{
             joiner.name,
             fmt::format("it has feature flags enabled that the cluster does not have: {}", fmt::join(more, ", ")),
-            "Enable them in the cluster first, which cannot be undone:"};
-        for (auto const& flag : more) {
-            stuck.commands.push_back({peer.name, Words{"rabbitmqctl", "enable_feature_flag", flag}});
-        }
-        return stuck;
+            fmt::format("Enable them in the cluster first, which cannot be undone: rmqha cluster enable-flags {}",
+                        fmt::join(more, " "))};
     }
     if (auto const unknown = flags_beyond(peer, joiner, false); !unknown.empty()) {
         return Stuck{

@@ -4,7 +4,7 @@ from pathlib import Path
 
 from hosts import wait_until
 from scenes import PASSWORD
-from site_under_test import ctl
+from site_under_test import ctl, disabled_flags, start_and_wait
 
 # Keeps the node's main supervisor from ending for some seconds after the pid file is gone, as much data would.
 SLOW_SHUTDOWN = """spawn(fun Poll() ->
@@ -60,3 +60,28 @@ def test_stream_clients_do_not_hold_up_a_restart(site):
     site.declare("rabbit3", "lonely", "classic")
     assert "1 queue without a replica" in site.rmqha("cluster rolling-restart --only rabbit3 --yes")
     wait_until("the client is disconnected", lambda: client.poll() is not None)
+
+
+def test_new_node_joins_a_cluster_on_mnesia(site):
+    old = site.network.add_server("rabbit1", "3.13", upgrades=["4.2"])
+    new = site.network.add_server("rabbit2", "4.2")
+    for server in (old, new):
+        server.run("cd /var/lib/rabbitmq; printf cookie >.erlang.cookie; chown rabbitmq: .erlang.cookie; chmod 400 .erlang.cookie")
+        start_and_wait(server)
+    site.use_context(["rabbit1"])
+    assert "cannot be upgraded" in site.rmqha("cluster enable-flags khepri_db --yes", exits=1)
+    old.run("systemctl stop rabbitmq-server")
+    old.install("4.2")
+    start_and_wait(old)
+    assert "khepri_db" not in disabled_flags(new)
+
+    site.rmqha("cluster join rabbit2 --to rabbit1 --no-replicas")
+    assert sorted(ctl(old, "cluster_status")["running_nodes"]) == ["rabbit@rabbit1", "rabbit@rabbit2"]
+    assert disabled_flags(new) > {"khepri_db"}
+
+    site.use_context(["rabbit1", "rabbit2"])
+    site.rmqha("cluster enable-flags")
+    site.rmqha("cluster enable-flags khepri_db", exits=64)  # nobody to ask
+    assert disabled_flags(new) == {"khepri_db"}
+    site.rmqha("cluster enable-flags khepri_db --yes")
+    assert disabled_flags(new) == set()

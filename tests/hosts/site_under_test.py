@@ -37,3 +37,13 @@ class Site(Scene):
 def ctl(server, command):
     """The answer of RabbitMQ's own tool."""
     return json.loads(server.run(f"rabbitmqctl -q {command} --formatter json"))
+
+
+def disabled_flags(server):
+    return {flag["name"] for flag in ctl(server, "list_feature_flags") if flag["state"] != "enabled"}
+
+
+def start_and_wait(server):
+    server.start_broker()
+    wait_until(f"{server.name} listens", lambda: server.run("ss -Hltn sport = 5672"))
+    server.run("rabbitmqctl await_startup")

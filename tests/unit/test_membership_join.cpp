@@ -138,6 +138,9 @@ TEST_CASE("nodes that do not fit the cluster are refused whatever they may lose"
     {
         facts.joiner.feature_flags["khepri_db"] = true;
         CHECK_THAT(refusal_of(facts), Contains("enabled that the cluster does not have: khepri_db"));
+        auto later = facts;
+        later.joiner.version = later.peer.version = "4.2.5"; // the joiner goes back to Mnesia by itself
+        CHECK(join_decision<Step>(later).code == "join");
         facts.joiner.feature_flags = {{"quorum_queue", true}};
         CHECK(join_decision<Step>(facts).code == "join");
         facts.peer.feature_flags["khepri_db"] = true;
