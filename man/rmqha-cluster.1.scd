@@ -128,8 +128,9 @@ all nodes accept clients and its context is selected.
 
 _FILE_
 	Compare the hosts with this cluster file (see *form*), and change nothing. The output shows the members, plugins
-	and settings that the file declares, next to what each host has. This needs access to the hosts, but no RabbitMQ
-	user. Settings are read from the configuration file that *form* wrote on the host, which a node uses only from its
+	and settings that the file declares, next to what each host has, and whether each service starts at boot.
+	This needs access to the hosts, but no RabbitMQ user.
+	Settings are read from the configuration file that *form* wrote on the host, which a node uses only from its
 	next start. Values whose key contains "pass" or "secret" are hidden, and so are passwords in URIs. JSON has
 	_state_ (matches, differs, unknown) and _comparison_; _found_ is null where it is not known.
 
@@ -292,7 +293,7 @@ For each node, the command
 . sets the cluster's Erlang cookie, which is generated for this cluster alone and never shown,
 . writes _/etc/rabbitmq/conf.d/90-rmqha.conf_ with the settings and the list of nodes; with this list, a node that has
   lost its disk can find its cluster again (your own rabbitmq.conf is not changed),
-. enables the plugins,
+. enables the plugins, and the systemd unit, so that the node starts when its host boots,
 . joins the node to the first node, or to the cluster that some of the nodes already form, with the same checks as
   *join*.
 
@@ -300,6 +301,9 @@ Each node is restarted after it is configured and before it joins; if the node h
 first node keeps its data, and the others lose theirs: see *--discard-data*. Nodes that are already members are never
 restarted: new settings take effect at their next start, for example by *rolling-restart*. The first node can take two
 minutes to start, because it looks for peers that do not have the cookie yet.
+
+If the file names the nodes, the command finally adds a context with the cluster's name to your configuration file. If
+that context exists and shares a node with the file, only its nodes are updated.
 
 You can run the command again at any time. Based on what the nodes report, it continues an interrupted run, or finds
 nothing to do. To add a node or change settings, edit the file and run the command again. A member that is missing

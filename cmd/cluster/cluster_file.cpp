@@ -1,11 +1,13 @@
 #include "cmd/cluster/cluster_file.hpp"
 
+#include "cmd/cli/own_text.hpp"
 #include "cmd/cluster/nested_context.hpp"
 
 #include "base/error.hpp"
 #include "base/file.hpp"
 #include "base/spelling.hpp"
 #include "config/configuration.hpp"
+#include "config/edit.hpp"
 #include "runner/make.hpp"
 
 #include <fmt/format.h>
@@ -100,6 +102,42 @@ membership::Blueprint blueprint_of(config::ContextEntry const& entry)
     return blueprint;
 }
 
+/// For the user's configuration file, where a relative path would mean another file.
+config::Values with_absolute_paths(config::Values values)
+{
+    for (auto& [name, texts] : values) {
+        auto const* const option = config::find_option(name);
+        for (auto& text : texts) {
+            if (option != nullptr && option->metavar == "FILE" && text != "-" && !text.starts_with('~')) {
+                text = std::filesystem::absolute(text).string();
+            }
+        }
+    }
+    return values;
+}
+
+/// The changes that make `existing` name the nodes of `file`; none if it does. Throws Error if it may be another
+/// cluster's, or cannot be changed here.
+config::Values node_changes(config::ContextEntry const& existing, config::ContextEntry const& file,
+                            std::filesystem::path const& own_file)
+{
+    auto const before = config::labels(config::resolve({existing.source}).nodes);
+    auto const after = config::labels(config::resolve({file.source}).nodes);
+    if (before == after) {
+        return {};
+    }
+    if (std::ranges::find_first_of(before, after) == before.end()) {
+        throw Error(ExitCode::config, "it names none of these nodes");
+    }
+    if (existing.path != own_file.string()) {
+        throw Error(ExitCode::config, "it is defined in " + existing.path);
+    }
+    if (existing.source.values.contains("uri") || file.source.values.contains("uri")) {
+        throw Error(ExitCode::config, "a URI names the nodes");
+    }
+    return {{"node", file.source.values.at("node")}};
+}
+
 } // namespace
 
 ClusterFile::ClusterFile(Context& context, std::string const& path) : m_outer(context)
@@ -111,6 +149,32 @@ ClusterFile::ClusterFile(Context& context, std::string const& path) : m_outer(co
         m_own = std::make_unique<FileContext>(context, context.configuration().in_context(std::move(entry)));
     }
     m_blueprint.nodes = runner::node_names(this->context().settings());
+}
+
+void ClusterFile::save_context()
+{
+    if (!m_own) {
+        return;
+    }
+    auto const& file = *m_own->configuration().context();
+    auto& configuration = m_outer.configuration();
+    try {
+        auto const& known = configuration.contexts();
+        auto const existing = std::ranges::find(known, file.name, &config::ContextEntry::name);
+        bool const is_new = existing == known.end();
+        auto const changes =
+            is_new ? with_absolute_paths(file.source.values) : node_changes(*existing, file, configuration.own_file());
+        if (changes.empty()) {
+            return;
+        }
+        OwnText const own(m_outer);
+        base::rewrite_file(own.path, config::with_context(own.text, own.path.string(), file.name, changes));
+        m_outer.console.note(
+            is_new ? fmt::format("context \"{0}\" added; select it with: rmqha context use {0}", file.name)
+                   : fmt::format("context \"{}\" now has the nodes of {}", file.name, file.path));
+    } catch (Error const& error) {
+        m_outer.console.warn(fmt::format("context \"{}\" was not written: {}", file.name, error.what()));
+    }
 }
 
 void require_hosts(Context& context)

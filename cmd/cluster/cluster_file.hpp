@@ -20,6 +20,9 @@ public:
     /// The command's, with the file's nodes in force; the command's own when the file names none.
     Context& context() { return m_own ? *m_own : m_outer; }
     membership::Blueprint const& blueprint() const noexcept { return m_blueprint; }
+    /// If the file names nodes: adds a context with the cluster's name to the user's configuration, or updates the
+    /// nodes of that context. Only warns if it cannot.
+    void save_context();
 
 private:
     Context& m_outer;

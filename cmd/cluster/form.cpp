@@ -155,6 +155,9 @@ ExitCode form_cluster(Context& outer, FormOptions const& options)
         if (std::ranges::any_of(outcome.taken, [](auto const& taken) { return taken.step.code == "settings"; })) {
             context.console.note("settings of members take effect at their next start: rmqha cluster rolling-restart");
         }
+        if (outcome.done()) {
+            file.save_context();
+        }
         return outcome;
     };
     return work.run({.agrees = agrees, .plan = plan, .apply = apply},

@@ -74,6 +74,11 @@ void compare_members(Blueprint const& cluster, FormFacts const& facts, std::vect
         bool const silent = !node.serves && node.process == runner::ProcessState::running && !node.no_answer.empty();
         add_value(all, {"running", "yes", yes_or_no(node.unreached.empty() && !silent, node.serves), {node.name}});
     }
+    for (auto const& name : cluster.nodes) {
+        if (auto const found = facts.autostarts.find(name); found != facts.autostarts.end()) {
+            add_value(all, {"starts at boot", "yes", yes_or_no(true, found->second.enabled), {name}});
+        }
+    }
 }
 
 void compare_plugins(Blueprint const& cluster, FormFacts const& facts, std::vector<Comparison>& all)

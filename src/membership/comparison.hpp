@@ -10,7 +10,7 @@ namespace rmqha::membership {
 
 /// One thing that a cluster's file declares, beside what some of the nodes have.
 struct Comparison {
-    std::string what; ///< "member", "running", "plugin NAME", or a key of rabbitmq.conf
+    std::string what; ///< "member", "running", "starts at boot", "plugin NAME", or a key of rabbitmq.conf
     std::string declared;
     base::Told<std::string> found;
     std::vector<std::string> nodes; ///< all that have this value

@@ -109,6 +109,24 @@ std::optional<Step> plugins_step(FormFacts const& facts, Blueprint const& cluste
                 .commands = {{node.name, argv}}};
 }
 
+/// RPM packages leave the service disabled.
+std::optional<Decision> autostart_step(FormFacts const& facts, Node const& node, recover::Tried const& tried)
+{
+    auto const found = facts.autostarts.find(node.name);
+    if (found == facts.autostarts.end() || found->second.enabled) {
+        return std::nullopt;
+    }
+    std::vector<Command> const commands{{node.name, found->second.enable}};
+    if (tried.contains("enable", node.name)) {
+        return Stuck{node.name, "its service is still disabled", "Check what this does on its host:", commands};
+    }
+    return Step{.code = "enable",
+                .node = node.name,
+                .reason = "its service does not start at boot",
+                .loss = {},
+                .commands = commands};
+}
+
 /// What it takes for the node to run, by itself or among the members of its cluster.
 Decision starting_step(FormFacts const& facts, Node const& node, recover::Tried const& tried)
 {
@@ -152,6 +170,10 @@ void expect_configured(FormFacts& facts, Blueprint const& cluster, Step const& s
     auto& node = facts.nodes.node(step.node);
     if (step.code == "plugins") {
         facts.plugins[node.name].insert(cluster.plugins.begin(), cluster.plugins.end());
+        return;
+    }
+    if (step.code == "enable") {
+        facts.autostarts[node.name].enabled = true;
         return;
     }
     facts.settings[node.name] = settings_text(cluster, facts.versions.at(node.name));
@@ -207,8 +229,13 @@ Decision prepare_step(FormFacts const& facts, Blueprint const& cluster, std::str
         if (!node.unreached.empty()) {
             return Stuck{node.name, node.unreached, "Bring its host back, or let rmqha log in there, and try again."};
         }
-        if (node.cookie.empty() && node.process == ProcessState::stopped && !tried.contains("start", node.name)) {
-            return starting_step(facts, node, tried); // Erlang makes one when there is none
+        // Erlang makes a cookie when there is none. That first boot must end before the node is stopped again.
+        bool const started = tried.contains("start", node.name);
+        bool const never_ran = node.cookie.empty() && (node.process == ProcessState::stopped || started);
+        bool const first_boot =
+            started && node.process == ProcessState::running && is_alone(node) && !facts.settings.contains(node.name);
+        if (!node.serves && (never_ran || first_boot)) {
+            return starting_step(facts, node, tried);
         }
         if (node.cookie.empty()) {
             return Stuck{node.name, "its Erlang cookie cannot be read: " + node.places.cookie,
@@ -231,6 +258,9 @@ Decision prepare_step(FormFacts const& facts, Blueprint const& cluster, std::str
         }
         if (auto const step = plugins_step(facts, cluster, node)) {
             return *step;
+        }
+        if (auto const decision = autostart_step(facts, node, tried)) {
+            return *decision;
         }
     }
     return procedure::Done{};
@@ -281,7 +311,8 @@ std::vector<Decision> foreseen_steps(FormFacts facts, Blueprint const& cluster, 
         tried.add(step->code, step->node, {});
         if (step->code == "join") {
             expect_joined(facts, joiner, first_member(facts, cluster).name);
-        } else if (step->code == "configure" || step->code == "settings" || step->code == "plugins") {
+        } else if (step->code == "configure" || step->code == "settings" || step->code == "plugins" ||
+                   step->code == "enable") {
             expect_configured(facts, cluster, *step, new_cookie);
         } else { // what a node that does not run is and holds shows once it does
             return steps;

@@ -19,6 +19,7 @@ struct FormFacts {
     std::map<std::string, std::set<std::string>> plugins; ///< that are enabled; of nodes that serve
     /// What nodes hold that are no members of a larger cluster; asked for when they run.
     std::map<std::string, Holdings> holdings;
+    std::map<std::string, runner::Autostart> autostarts{}; ///< of nodes that a systemd unit starts
 };
 
 /// The node that the others join: the first member of a larger cluster, else the first of all. Pure.
@@ -29,8 +30,8 @@ recover::Node const& first_member(FormFacts const& facts, Blueprint const& clust
 std::optional<procedure::Step> urgent_step(FormFacts const& facts, Blueprint const& cluster);
 
 /// What to do next before nodes can join: "configure" a node that is by itself, which restarts it; write the "settings"
-/// of a member, and enable "plugins", which restarts none; start what does not run. They share one Erlang cookie then:
-/// that of a cluster that exists, or of all of them, else `new_cookie`. Pure.
+/// of a member, enable "plugins" and "enable" its service, which restarts none; start what does not run. They share one
+/// Erlang cookie then: that of a cluster that exists, or of all of them, else `new_cookie`. Pure.
 procedure::Decision prepare_step(FormFacts const& facts, Blueprint const& cluster, std::string const& new_cookie,
                                  recover::Tried const& tried);
 

@@ -5,6 +5,7 @@
 #include "membership/host_file.hpp"
 #include "runner/tool.hpp"
 
+#include <algorithm>
 #include <future>
 #include <iterator>
 #include <sstream>
@@ -24,10 +25,18 @@ struct Host {
     std::optional<std::string> settings;
     std::optional<std::set<std::string>> plugins;
     std::optional<Holdings> holdings;
+    std::optional<runner::Autostart> autostart;
 };
 
-std::set<std::string> words_in(std::string const& text)
+// Packages let only root run rabbitmq-plugins.
+constexpr auto* k_enabled_plugins =
+    "{ok, File} = application:get_env(rabbit, enabled_plugins_file), rabbit_plugins:read_enabled(File).";
+
+/// The atoms of an Erlang list.
+std::set<std::string> atoms_in(std::string text)
 {
+    std::ranges::replace_if(
+        text, [](char c) { return c == '[' || c == ']' || c == ',' || c == '\''; }, ' ');
     std::istringstream stream(text);
     return {std::istream_iterator<std::string>(stream), {}};
 }
@@ -56,11 +65,12 @@ public:
         Host host{.version = m_node.version,
                   .settings = read_host_file(m_world.runner, name, m_node.places.settings, m_deadline, m_world.stop),
                   .plugins = {},
-                  .holdings = {}};
+                  .holdings = {},
+                  .autostart = m_world.runner.autostart(name, m_deadline, m_world.stop)};
         if (plugins != old.plugins.end()) {
             host.plugins = plugins->second;
-        } else if (m_node.serves) { // else RabbitMQ 4.0 of Debian 13 does not find them
-            host.plugins = words_in(ask({"rabbitmq-plugins", "list", "-E", "-m", "-q"}));
+        } else if (m_node.serves) {
+            host.plugins = atoms_in(ask({"rabbitmqctl", "eval", k_enabled_plugins}));
         }
         if (auto const known = old.versions.find(name); host.version.empty() && known != old.versions.end()) {
             host.version = known->second;
@@ -105,6 +115,7 @@ void ask_hosts(FormFacts& facts, std::string const& only, recover::Lookout const
         note(facts.plugins, name, host.plugins);
         note(facts.settings, name, host.settings);
         note(facts.holdings, name, host.holdings);
+        note(facts.autostarts, name, host.autostart);
     }
 }
 
@@ -142,7 +153,9 @@ public:
 
     std::optional<procedure::Stuck> take(Step const& step) override
     {
-        m_facts.plugins.erase(step.node);
+        if (step.code != "enable") {
+            m_facts.plugins.erase(step.node);
+        }
         return m_joining ? m_joining->take(step) : MemberWork::take(step);
     }
 

@@ -43,6 +43,12 @@ public:
         return m_service->state(node, deadline, stop);
     }
 
+    std::optional<Autostart> autostart(std::string const& node, base::TimePoint deadline,
+                                       base::Stop const& stop) override
+    {
+        return m_service->autostart(node, deadline, stop);
+    }
+
     std::string startup_output(std::string const& node, base::TimePoint deadline, base::Stop const& stop) override
     {
         return read_startup_output(m_access, m_settings, node, deadline, stop);

@@ -65,6 +65,20 @@ public:
                               : m_processes.state_of(node, *pid, deadline, stop);
     }
 
+    std::optional<Autostart> autostart(std::string const& node, base::TimePoint deadline,
+                                       base::Stop const& stop) const override
+    {
+        Job const job{.argv = {"systemctl", "is-enabled", m_settings.service}, .input = {}, .deadline = deadline};
+        try {
+            auto const state = last_line(m_access.run(node, job, stop).output);
+            if (state == "enabled" || state == "disabled" || state == "enabled-runtime") {
+                return Autostart{.enabled = state == "enabled", .enable = {"systemctl", "enable", m_settings.service}};
+            }
+        } catch (NoProgram const&) {
+        }
+        return std::nullopt; // no such unit, or one that is not meant to be enabled
+    }
+
     std::string describe(std::string const& node, Act act) const override
     {
         return m_access.typed(node, systemctl(act));

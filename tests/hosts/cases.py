@@ -2,7 +2,7 @@
 import subprocess
 from pathlib import Path
 
-from hosts import wait_until
+from hosts import OPERATOR, wait_until
 from scenes import PASSWORD
 from site_under_test import ctl, disabled_flags, start_and_wait
 
@@ -13,6 +13,15 @@ SLOW_SHUTDOWN = """spawn(fun Poll() ->
         _ -> erlang:suspend_process(whereis(rabbit_sup)), timer:sleep(8000)
     end
 end)."""
+
+CLUSTER_FILE = """node = ["rabbit1", "rabbit2"]
+[runner]
+user = "admin"
+sudo = true
+[cluster]
+name = "prod"
+plugins = ["rabbitmq_management"]
+"""
 
 
 def installs(version):
@@ -85,3 +94,35 @@ def test_new_node_joins_a_cluster_on_mnesia(site):
     assert disabled_flags(new) == {"khepri_db"}
     site.rmqha("cluster enable-flags khepri_db --yes")
     assert disabled_flags(new) == set()
+
+
+def test_hosts_that_never_ran_rabbitmq_become_a_secure_cluster(site):
+    servers = [site.network.add_server(host, "4.1") for host in ("rabbit1", "rabbit2")]
+    site.operator.write("prod.toml", CLUSTER_FILE, OPERATOR)
+
+    site.rmqha("cluster form prod.toml")
+    assert len(ctl(servers[0], "cluster_status")["disk_nodes"]) == 2
+    for server in servers:
+        assert server.run("systemctl is-enabled rabbitmq-server") == "enabled\n"
+        assert "Server startup complete" in server.run("sed /SIGTERM/q /var/log/rabbitmq/rabbit@*.log"), "first boot cut short"
+
+    site.rmqha("context use prod")
+    site.rmqha("cluster secure --dry-run")
+    assert [user["user"] for user in ctl(servers[1], "list_users")] == ["guest"]
+    site.rmqha("cluster secure --yes")
+    assert {user["user"]: user["tags"] for user in ctl(servers[1], "list_users")} == {"admin": ["administrator"],
+                                                                                      "monitor": ["monitoring"]}
+    site.rmqha("connect")
+    site.rmqha("cluster secure --node rabbit1 --runner-user admin --runner-sudo --admin other --yes", exits=77)
+
+    site.rmqha("cluster tls init rabbit1 rabbit2")
+    assert "PRIVATE KEY" not in site.rmqha("cluster tls install --dry-run -v")
+    site.rmqha("cluster tls install")
+    assert "already" in site.rmqha("cluster tls install")
+    assert servers[1].run("stat -c '%a %U' /etc/rabbitmq/tls/key.pem") == "600 rabbitmq\n"
+    servers[1].run("systemctl stop rabbitmq-server")
+    start_and_wait(servers[1])
+    site.as_operator("openssl s_client -connect rabbit2:5671 -CAfile tls/ca.pem -verify_hostname rabbit2 -verify_return_error")
+
+    servers[1].run("rm /etc/systemd/system/*.wants/rabbitmq-server.service")
+    assert "1 difference" in site.rmqha("cluster status prod.toml", exits=1)

@@ -71,6 +71,29 @@ TEST_CASE("fresh hosts are configured, and then join one after the other", "[mem
     CHECK(planned(formed()).empty());
 }
 
+TEST_CASE("a service that does not start at boot is enabled, once", "[members]")
+{
+    auto facts = formed();
+    facts.autostarts[k_a] = {.enabled = true, .enable = {"enable"}};
+    facts.autostarts[k_b] = {.enabled = false, .enable = {"enable"}};
+    CHECK(planned(facts) == Lines{"enable rabbit@b"});
+    recover::Tried tried;
+    tried.add("enable", k_b, {});
+    CHECK(std::holds_alternative<Stuck>(membership::prepare_step(facts, k_blueprint, "NEW", tried)));
+}
+
+TEST_CASE("the first boot of a node is waited for, before and after it has made its cookie", "[members]")
+{
+    auto facts = fresh_hosts();
+    auto& node = facts.nodes.node(k_a);
+    node.serves = false;
+    node.life = {};
+    node.cookie = GENERATE("", "MADE");
+    recover::Tried tried;
+    tried.add("start", k_a, {});
+    CHECK(std::holds_alternative<procedure::Wait>(membership::prepare_step(facts, k_blueprint, "NEW", tried)));
+}
+
 TEST_CASE("a half-done join is undone before anything else", "[members]")
 {
     auto facts = fresh_hosts();
