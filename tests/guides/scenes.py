@@ -3,9 +3,9 @@
 A guide's <!-- test: rabbit2 crashes --> calls the method rabbit2_crashes() of its scene.
 """
 import json
-import time
+import subprocess
 
-from hosts import OPERATOR, Server, broker_prefix, wait_until
+from hosts import HERE, OPERATOR, Server, broker_prefix, wait_until
 
 PASSWORD = "guides-secret"
 CURRENT = "4.2"
@@ -119,8 +119,9 @@ class ClusterLifecycle(Scene):
 
     def install(self, *hosts):
         """As Debian's package leaves a host: a node runs, alone and without plugins."""
-        servers = [self.network.add_server(host, "3.12", upgrades=["3.13"]) for host in hosts]
+        servers = [self.network.add_server(host, CURRENT) for host in hosts]
         for server in servers:
+            server.run("systemctl enable rabbitmq-server")
             server.start_broker()
         for server in servers:
             wait_until(f"{server.name} listens", lambda server=server: server.run("ss -Hltn sport = 5672"))
@@ -132,10 +133,53 @@ class ClusterLifecycle(Scene):
         self.expect_messages("rabbit4", {"jobs": 100})
 
     def all_nodes_have_the_new_setting(self):
-        for host in ("rabbit1", "rabbit2", "rabbit4"):
+        for host in ("rabbit1", "rabbit2", "rabbit3"):
             value = self.network.hosts[host].run("rabbitmqctl eval 'vm_memory_monitor:get_vm_memory_high_watermark().'")
             if "0.5" not in value:
                 raise RuntimeError(f"the memory high watermark of {host} is {value}")
+
+
+class Upgrading(Scene):
+    HOSTS = ["rabbit1", "rabbit2", "rabbit3"]
+
+    def __init__(self, network, program):
+        super().__init__(network, program)
+        for host in self.HOSTS:
+            network.add_server(host, "3.12", upgrades=["3.13", "4.2", "4.3"])
+        self.application = None
+
+    def numbers(self, role):
+        return {int(line) for line in self.as_operator(f"touch {role}.log; cat {role}.log").splitlines()}
+
+    def rest(self, role):
+        self.as_operator(f"touch no-{role}")
+        wait_until(f"the {role} rests", lambda: self.as_operator(f"find . -maxdepth 1 -name {role}-rests"))
+
+    def the_application_starts(self):
+        self.as_operator("touch no-archive")
+        self.application = subprocess.Popen(self.operator.argv(
+            ["/usr/bin/python3", "-c", (HERE / "application.py").read_text(), "admin", ".config/rmqha/passwords/admin.password",
+             *self.HOSTS], OPERATOR), stderr=subprocess.DEVNULL)
+        self.the_application_is_served()
+
+    def the_application_is_served(self):
+        last = max(self.numbers("publisher"), default=0)
+        wait_until("a new message is consumed", lambda: max(self.numbers("orders"), default=0) > last + 10, timeout=180)
+
+    def the_consumers_stop(self):
+        self.rest("orders")
+
+    def the_consumers_start(self):
+        self.as_operator("rm no-orders")
+        self.the_application_is_served()
+
+    def no_message_is_lost(self):
+        self.rest("publisher")
+        self.as_operator("rm no-archive")
+        confirmed = self.numbers("publisher")
+        for queue in ("orders", "archive"):
+            wait_until(f"all confirmed messages have come from {queue}", lambda queue=queue: confirmed <= self.numbers(queue))
+        print(f"all {len(confirmed)} confirmed messages have come from both queues", flush=True)
 
 
 class MigrateToQuorumQueues(Scene):
@@ -163,4 +207,4 @@ class MigrateToQuorumQueues(Scene):
 
 
 SCENES = {"getting-started": GettingStarted, "monitoring": Monitoring, "incidents": Incidents,
-          "cluster-lifecycle": ClusterLifecycle, "migrate-to-quorum-queues": MigrateToQuorumQueues}
+          "cluster-lifecycle": ClusterLifecycle, "upgrading": Upgrading, "migrate-to-quorum-queues": MigrateToQuorumQueues}
