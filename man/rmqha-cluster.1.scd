@@ -421,8 +421,8 @@ Each refusal says what to do. These checks matter: a newer node changes the meta
 which cannot be undone.
 
 After the node has joined, rmqha checks that the cluster still accepts metadata changes. If it does not, or if the
-join fails half-way, the node is removed again. After a successful join, each quorum queue with fewer than three
-members gets a member on the new node, and the command waits until that member has caught up. If you interrupt the
+join fails half-way, the node is removed again. After a successful join, each quorum queue and stream with fewer than
+three members gets one on the new node, and the command waits until that member has caught up. If you interrupt the
 command, it finishes the current step first.
 
 With Khepri, if the second node of a cluster dies while joining, the first loses its majority, and no queue can be
@@ -455,12 +455,13 @@ and the settings written by *form* are removed, because they would make the node
 
 You can also remove a node that is down, or whose host no longer exists; such a node must not be started again with
 its old data. If queues still list a node that was removed or reset earlier, this command removes it from their
-members. To replace the members that quorum queues lose, run *rmqha queue repair --all* afterwards.
+members. To replace the members that queues and streams lose, run *rmqha queue repair --all* afterwards.
 
 The command refuses if a queue would lose its majority or its only replica, or if that cannot be checked: see *rmqha
 failover can-stop*. Replicas on a node that is down count too, because the node could come back with them. If a Khepri
 cluster has too few members left for a majority, the command always refuses and says how to continue, because the
-broker would report success without changing anything.
+broker would report success without changing anything. If a majority is lost for good, use
+*rmqha failover recover --lost*.
 
 _NODE_
 	Node to remove: rabbit@rabbit4, or its host. In a local cluster, its number is enough.

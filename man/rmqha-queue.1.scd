@@ -234,19 +234,22 @@ it lacks: run *sync* first.
 
 ## repair
 
-Adds missing members to quorum queues, and removes those on nodes that left the cluster; asks first. It adds members
-before it removes any, one at a time, and waits until each new member has caught up. A member has caught up when it is
-a voter and has all entries that were committed when it came online. Up to RabbitMQ 3.13.6, or while another member's
-node is down, progress is not reported, so rmqha only waits until the member is online. If the command is interrupted,
-run it again to continue. If one queue fails, the command continues with the next.
+Adds missing members to quorum queues and streams, and removes those on nodes that left the cluster; asks first. It adds
+members before it removes any, one at a time, and waits until each new member has caught up. A member has caught up when
+it is a voter and has all entries that were committed when it came online. Up to RabbitMQ 3.13.6, or while another
+member's node is down, progress is not reported, so rmqha only waits until the member is online. If the command is
+interrupted, run it again to continue. If one queue fails, the command continues with the next.
 
 A member on a node that is merely down is not removed, and still counts as a member. A node that was reset and has not
 rejoined counts as having left the cluster. Nodes in maintenance get no new members (RabbitMQ 3.13 and later). A queue
 is changed only if it has a leader and a majority of its members is online. A member that has stopped although its
 node runs is reported; it comes back when that node restarts.
 
-Before RabbitMQ 3.13, only RabbitMQ's own tools can change members. rmqha runs them on the leader's host (see *NODE
-HOSTS* in *rmqha*(1)). If it cannot, it prints the commands for you to run.
+A new replica of a stream has caught up when it has all messages that the leader had when it came online. RabbitMQ
+restarts a stream whenever its replicas change, which interrupts its clients briefly.
+
+Only RabbitMQ's own tools can change the members of a stream, and before RabbitMQ 3.13 those of a quorum queue. rmqha
+runs them on the leader's host (see *NODE HOSTS* in *rmqha*(1)). If it cannot, it prints the commands for you to run.
 
 *--all*
 	@help.

@@ -37,7 +37,8 @@ queues::View queues_of(Context& context, std::string const& peer)
     constexpr auto* k_without = "To join without giving queues members on the new node: --no-replicas";
     try {
         auto view =
-            queues::view_of(health::Snapshots(context, {.traffic = false}).take(context.clock.now() + k_queues_time),
+            queues::view_of(health::Snapshots(context, {.traffic = false, .stream_members = queues::is_replicated})
+                                .take(context.clock.now() + k_queues_time),
                             health::rules_of(context.settings()));
         check_all_visible(view);
         if (!members_of(view).contains(peer)) {
@@ -143,7 +144,8 @@ void add_cluster_join(Command cluster)
     sub.add_text("--to", options->to, "NODE", "Running member of the cluster").required();
     sub.add_flag("--discard-data", options->discard_data,
                  "Delete the queues, users and vhosts of that node; asks first");
-    sub.add_flag("--no-replicas", options->no_replicas, "Do not add members of quorum queues on the new node");
+    sub.add_flag("--no-replicas", options->no_replicas,
+                 "Do not add members of quorum queues and streams on the new node");
     add_emit(sub, options->emit);
     add_resume(sub, options->resume);
     sub.set_examples({{"rmqha cluster join rabbit4 --to rabbit1 --dry-run", "check both, and show the commands"},

@@ -1,10 +1,10 @@
 #include "cmd/cli/options.hpp"
 #include "cmd/cli/runner.hpp"
 #include "cmd/queue/commands.hpp"
-#include "queues/repairer.hpp"
 
 #include "base/units.hpp"
 #include "output/json.hpp"
+#include "queues/repairer.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -18,7 +18,7 @@ namespace {
 
 using queues::RepairStep;
 
-constexpr char const* k_complete = "whole";                            ///< the JSON's outcome when nothing is missing
+constexpr char const* k_complete = "whole"; ///< the JSON's outcome when nothing is missing
 
 struct RepairOptions {
     queues::Choice choice;
@@ -26,18 +26,22 @@ struct RepairOptions {
 };
 
 void tell(Context& context, management::Queue const& queue, std::string const& outcome,
-          std::vector<RepairStep> const& steps)
+          queues::Repair const& repair)
 {
     if (context.wants_table()) {
-        context.console.answer_line(fmt::format("{}: {}", health::queue_label(queue),
-                                                outcome == k_complete ? "no members are missing" : outcome));
+        auto const down = repair.down.empty() ? "" : fmt::format("; down: {}", fmt::join(repair.down, ", "));
+        context.console.answer_line(fmt::format("{}: {}{}", health::queue_label(queue),
+                                                outcome == k_complete ? "no members are missing" : outcome, down));
         return;
     }
     auto json = output::document({{"vhost", queue.vhost},
                                   {"name", queue.name},
                                   {"outcome", outcome},
                                   {"steps", nlohmann::ordered_json::array()}});
-    for (auto const& step : steps) {
+    if (!repair.down.empty()) {
+        json["down"] = repair.down;
+    }
+    for (auto const& step : repair.steps) {
         json["steps"].push_back({{"kind", step.kind == RepairStep::Kind::add ? "add" : "remove"}, {"node", step.node}});
     }
     context.console.answer(output::to_text(json, false));
@@ -56,7 +60,7 @@ base::ExitCode repair(Context& context, RepairOptions const& options)
     auto const jobs = queues::plan_repairs(context, options.choice, options.target);
     auto& console = context.console;
     if (jobs.empty()) {
-        console.note("no quorum queue matches, or none that this user may see: nothing to do");
+        console.note("no quorum queue or stream matches, or none that this user may see: nothing to do");
     }
     std::size_t to_do = 0;
     std::size_t not_done = 0; // queues that are not as wanted in the end
@@ -66,7 +70,7 @@ base::ExitCode repair(Context& context, RepairOptions const& options)
             ++not_done;
             console.error(fmt::format("{}: {}", label, job.repair.refusal), job.repair.remedy);
         } else if (job.repair.steps.empty() && job.repair.short_of == 0) {
-            tell(context, job.listed.queue, k_complete, {});
+            tell(context, job.listed.queue, k_complete, job.repair);
         } else if (!job.repair.steps.empty()) {
             ++to_do;
         }
@@ -80,7 +84,7 @@ base::ExitCode repair(Context& context, RepairOptions const& options)
     }
     for (auto const& job : jobs) {
         if (!job.repair.steps.empty() && context.dry_run()) {
-            tell(context, job.listed.queue, "would " + steps_text(job.repair.steps), job.repair.steps);
+            tell(context, job.listed.queue, "would " + steps_text(job.repair.steps), job.repair);
         } else if (!job.repair.steps.empty()) {
             console.note(
                 fmt::format("{}: about to {}", health::queue_label(job.listed.queue), steps_text(job.repair.steps)));
@@ -101,7 +105,7 @@ base::ExitCode repair(Context& context, RepairOptions const& options)
                 if (!job.repair.steps.empty()) {
                     bool const repaired = repairer.apply(job);
                     if (repaired) {
-                        tell(context, job.listed.queue, "repaired", job.repair.steps);
+                        tell(context, job.listed.queue, "repaired", job.repair);
                     }
                     done += repaired ? 1U : 0U;
                     // One that is short of nodes is counted already.
@@ -126,8 +130,8 @@ void add_queue_repair(Command queue)
 {
     auto const options = std::make_shared<RepairOptions>();
     auto const sub = queue.add_command(
-        "repair", "Add missing members to quorum queues, and remove those on nodes that left the cluster; asks first");
-    add_queue_choice(sub, options->choice, "all quorum queues of the vhost");
+        "repair", "Add missing members to quorum queues and streams, and remove those on former nodes; asks first");
+    add_queue_choice(sub, options->choice, "all quorum queues and streams of the vhost");
     sub.add_number("--target", options->target, {.low = 1, .high = 99}, "number of members (default 3)");
     sub.set_examples({{"rmqha queue repair orders --dry-run", "show which members are missing"},
                       {"rmqha queue repair --all --target 3 --yes", "after replacing a node"}});

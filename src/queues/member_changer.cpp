@@ -1,9 +1,8 @@
 #include "queues/member_changer.hpp"
 
-#include "runner/tool.hpp"
-
 #include "base/json.hpp"
 #include "health/findings.hpp"
+#include "runner/tool.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -11,9 +10,40 @@ namespace rmqha::queues {
 
 std::vector<std::string> command_of(management::Queue const& queue, RepairStep const& step)
 {
+    if (queue.type == "stream" && step.kind == RepairStep::Kind::add) {
+        return {"rabbitmq-streams", "add_replica", "--vhost", queue.vhost, "--", queue.name, step.node};
+    }
+    if (queue.type == "stream") { // on RabbitMQ 3.10, `delete_replica` refuses a node that does not run
+        return {"rabbitmqctl",
+                "eval",
+                "{ok, Q} = rabbit_amqqueue:lookup(rabbit_misc:r(_1, queue, _2)), {ok, ok, _} = "
+                "rabbit_stream_coordinator:delete_replica(maps:get(name, amqqueue:get_type_state(Q)), "
+                "binary_to_atom(_3, utf8)), ok.",
+                "--",
+                queue.vhost,
+                queue.name,
+                step.node};
+    }
     return {"rabbitmq-queues", step.kind == RepairStep::Kind::add ? "add_member" : "delete_member",
             "--vhost",         queue.vhost,
             queue.name,        step.node};
+}
+
+std::vector<StreamReplica> stream_replicas_in(std::string_view status)
+{
+    std::vector<StreamReplica> replicas;
+    auto const rows = base::parsed_json<nlohmann::json>(status);
+    for (auto const& row : rows.is_array() ? rows : nlohmann::json::array()) {
+        if (!row.is_object() || !row.value("node", nlohmann::json()).is_string()) {
+            return {};
+        }
+        auto const offset = row.value("offset", nlohmann::json());
+        replicas.push_back(
+            {.node = row.at("node").get<std::string>(),
+             .writes = row.value("role", nlohmann::json()) == "writer",
+             .offset = offset.is_number_integer() ? std::optional(offset.get<std::int64_t>()) : std::nullopt});
+    }
+    return replicas;
 }
 
 MemberChanger::MemberChanger(session::Session& session, session::Management& api, runner::Runner& runner)
@@ -23,6 +53,9 @@ MemberChanger::MemberChanger(session::Session& session, session::Management& api
 
 std::optional<base::Error> MemberChanger::take(management::Queue const& queue, RepairStep const& step)
 {
+    if (queue.type == "stream") {
+        return run_tool(queue, command_of(queue, step));
+    }
     bool const adding = step.kind == RepairStep::Kind::add;
     auto const written = m_api.write({.method = adding ? "POST" : "DELETE",
                                       .path = members_path_of(queue) + (adding ? "/replicas/add" : "/replicas/delete"),
@@ -42,6 +75,17 @@ std::optional<base::Error> MemberChanger::take(management::Queue const& queue, R
         m_api.fail(*problem, health::queue_label(queue));
     }
     return run_tool(queue, command_of(queue, step));
+}
+
+std::vector<StreamReplica> MemberChanger::replicas_of(management::Queue const& stream)
+{
+    auto const finished = m_runner.run(stream.leader,
+                                       {.argv = {"rabbitmq-streams", "stream_status", "--formatter", "json", "--vhost",
+                                                 stream.vhost, "--", stream.name},
+                                        .input = {},
+                                        .deadline = m_api.deadline()},
+                                       m_session.stop);
+    return stream_replicas_in(finished.output);
 }
 
 std::optional<base::Error> MemberChanger::run_tool(management::Queue const& queue, std::vector<std::string> const& argv)

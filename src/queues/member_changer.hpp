@@ -1,14 +1,15 @@
 #pragma once
 
+#include "base/error.hpp"
 #include "queues/repair.hpp"
 #include "runner/runner.hpp"
 #include "session/management.hpp"
 #include "session/session.hpp"
 
-#include "base/error.hpp"
-
+#include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace rmqha::queues {
@@ -16,7 +17,17 @@ namespace rmqha::queues {
 /// The tool that takes a step, as a person would run it on one of the nodes.
 std::vector<std::string> command_of(management::Queue const& queue, RepairStep const& step);
 
-/// Changes members of quorum queues: over HTTP from RabbitMQ 3.13 on; before, with the tools on the leader's host.
+struct StreamReplica {
+    std::string node;
+    bool writes = false;
+    std::optional<std::int64_t> offset; ///< of its last message, -1 if it has none; nothing: it does not run
+};
+
+/// Reads the JSON of `rabbitmq-streams stream_status`; none if it is something else. Pure.
+std::vector<StreamReplica> stream_replicas_in(std::string_view status);
+
+/// Changes members of quorum queues over HTTP from RabbitMQ 3.13 on. Before, and for streams, it uses the tools on the
+/// leader's host.
 class MemberChanger {
 public:
     /// `runner` must outlive it.
@@ -31,6 +42,9 @@ public:
     {
         return run_tool(queue, {"rabbitmq-queues", "quorum_status", "--vhost", queue.vhost, queue.name});
     }
+
+    /// Asks the tools; none while the stream does not answer. Throws Error when they cannot be run.
+    std::vector<StreamReplica> replicas_of(management::Queue const& stream);
 
 private:
     std::optional<base::Error> run_tool(management::Queue const& queue, std::vector<std::string> const& argv);

@@ -8,16 +8,24 @@
 
 namespace rmqha::queues {
 
+bool is_replicated(management::Queue const& queue)
+{
+    return queue.type == "quorum" || queue.type == "stream";
+}
+
 Repair repair_of(health::Queue const& queue, RepairWorld const& world)
 {
     Repair repair;
-    if (queue.type != "quorum") {
-        repair.refusal = queue.type == "stream"      ? "a stream's members are changed by rabbitmq-streams alone"
-                         : queue.mirrors.has_value() ? "a mirrored queue's replicas follow its policy"
-                                                     : "a classic queue has one replica";
-        repair.remedy = queue.type == "stream"      ? "rabbitmq-streams add_replica, delete_replica"
-                        : queue.mirrors.has_value() ? "rmqha policy set-ha"
-                                                    : "declare a quorum queue and move its messages there";
+    if (!is_replicated(queue)) {
+        repair.refusal = queue.mirrors.has_value() ? "a mirrored queue's replicas follow its policy"
+                                                   : "a classic queue has one replica";
+        repair.remedy =
+            queue.mirrors.has_value() ? "rmqha policy set-ha" : "declare a quorum queue and move its messages there";
+        return repair;
+    }
+    if (queue.members.empty()) {
+        repair.refusal = "its members were not reported";
+        repair.remedy = "Try again in a few seconds.";
         return repair;
     }
     auto const& told = health::taking_part(queue);
@@ -34,6 +42,8 @@ Repair repair_of(health::Queue const& queue, RepairWorld const& world)
     std::vector<std::string> gone;
     std::ranges::copy_if(queue.members, std::back_inserter(gone),
                          [&](auto const& node) { return !world.members.contains(node); });
+    std::ranges::copy_if(queue.members, std::back_inserter(repair.down),
+                         [&](auto const& node) { return world.members.contains(node) && !runs(node); });
     std::size_t kept = queue.members.size() - gone.size();
     for (auto const& node : world.running) {
         bool const has = std::ranges::find(queue.members, node) != queue.members.end();

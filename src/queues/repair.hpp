@@ -8,19 +8,23 @@
 
 namespace rmqha::queues {
 
-/// One change of a quorum queue's members.
+/// Whether it is a quorum queue or a stream.
+bool is_replicated(management::Queue const& queue);
+
+/// One change of the members of a quorum queue or stream.
 struct RepairStep {
     enum class Kind { add, remove };
     Kind kind = Kind::add;
     std::string node;
 };
 
-/// What makes a quorum queue whole, or why nothing is done about it.
+/// What makes it whole, or why nothing is done about it.
 struct Repair {
     std::vector<RepairStep> steps; ///< in this order, each after the one before has taken effect
     std::string refusal;           ///< empty: the steps can be taken
     std::string remedy;            ///< of the refusal
     std::size_t short_of = 0;      ///< members that cannot be added, as no node is left for them
+    std::vector<std::string> down; ///< its members on nodes of the cluster that do not run: they stay
 };
 
 struct RepairWorld {

@@ -69,10 +69,40 @@ void await_log(session::Session& session, session::Management& api, management::
     }
 }
 
-/// A queue that was just declared, or changed, takes no other change until all its members know.
+/// Waits until the stream's replicas are as the step wants them; one added has all that the writer had when this began.
+/// The management API reports neither offsets nor, for minutes on RabbitMQ 3.10, that a replica is gone.
+void await_stream(session::Session& session, session::Management const& api, MemberChanger& changer,
+                  management::Queue const& stream, RepairStep const& step)
+{
+    std::optional<std::int64_t> goal;
+    for (;;) {
+        auto const replicas = changer.replicas_of(stream);
+        auto const writer = std::ranges::find_if(replicas, [](auto const& one) { return one.writes && one.offset; });
+        auto const changed = std::ranges::find(replicas, step.node, &StreamReplica::node);
+        if (writer != replicas.end() && step.kind == RepairStep::Kind::remove && changed == replicas.end()) {
+            return;
+        }
+        if (writer != replicas.end() && step.kind == RepairStep::Kind::add && changed != replicas.end() &&
+            changed->offset) {
+            goal = goal.value_or(*writer->offset);
+            if (*changed->offset >= *goal) {
+                return;
+            }
+            session.console.progress(
+                fmt::format("{}: {}: {} messages to go", health::queue_label(stream), step_text(step),
+                            base::format_count(static_cast<std::uint64_t>(*goal - *changed->offset))));
+        }
+        pause_repair(session, api, stream, step);
+    }
+}
+
+/// A queue that was just declared, or changed, takes no other change until all its members know; a stream gets no
+/// replica while another is catching up.
 bool is_yet_to_settle(base::Error const& problem)
 {
-    return std::string_view(problem.what()).find("cluster_change_not_permitted") != std::string_view::npos;
+    std::string_view const text = problem.what();
+    return text.find("cluster_change_not_permitted") != std::string_view::npos ||
+           text.find("out_of_sync_replica") != std::string_view::npos;
 }
 
 } // namespace
@@ -84,13 +114,13 @@ std::string step_text(RepairStep const& step)
 
 std::vector<RepairJob> plan_repairs(session::Session& session, Choice const& choice, std::size_t target)
 {
-    auto const view = read_view(session, k_repair_time);
+    auto const view = read_view(session, k_repair_time, is_replicated);
     auto const& members = members_of(view);
     std::vector<RepairJob> jobs;
     for (auto const& one : chosen_queues(session, view, choice)) {
         auto repair = repair_of(
             one.queue, {.running = view.running, .members = members, .target = target, .drained = view.drained});
-        if (choice.names.empty() && one.queue.type != "quorum") {
+        if (choice.names.empty() && !is_replicated(one.queue)) {
             continue; // all, or by pattern: those it is about
         }
         jobs.push_back({.listed = one, .repair = std::move(repair)});
@@ -112,7 +142,7 @@ std::vector<RepairJob> plan_replicas_on(View const& view, std::string const& nod
         }
         auto repair = repair_of(one.queue, world);
         std::erase_if(repair.steps, [](RepairStep const& step) { return step.kind != RepairStep::Kind::add; });
-        if (one.queue.type == "quorum" && repair.refusal.empty() && !repair.steps.empty()) {
+        if (repair.refusal.empty() && !repair.steps.empty()) {
             jobs.push_back({.listed = one, .repair = std::move(repair)});
         }
     }
@@ -144,12 +174,18 @@ bool Repairer::take_steps(RepairJob const& job)
             }
             m_session.console.error(
                 fmt::format("{}: {}", health::queue_label(queue), problem->what()),
-                "RabbitMQ before 3.13 can change members only with its own tools. Run this on one of "
-                "its nodes, and wait after each command:" +
-                    commands);
+                fmt::format("RabbitMQ {} only with its own tools. Run this on one of its nodes, and wait after each "
+                            "command:{}",
+                            queue.type == "stream" ? "can change the replicas of a stream"
+                                                   : "before 3.13 can change members",
+                            commands));
             return false;
         }
         m_changed = true;
+        if (queue.type == "stream") {
+            await_stream(m_session, m_api, m_changer, queue, step);
+            continue;
+        }
         await_step(m_session, m_api, queue, step);
         if (reports_raft && step.kind == RepairStep::Kind::add) {
             await_log(m_session, m_api, queue, step);

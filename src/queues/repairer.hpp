@@ -19,11 +19,11 @@ struct RepairJob {
 /// "add a member on rabbit@b". Pure.
 std::string step_text(RepairStep const& step);
 
-/// Plans `target` members for each chosen queue; queues of other types are included only if named. Throws Error.
+/// Plans `target` members for each chosen queue; classic queues are included only if named. Throws Error.
 std::vector<RepairJob> plan_repairs(session::Session& session, Choice const& choice, std::size_t target);
 
-/// Plans a member on `node` for the quorum queues of all vhosts that have fewer than three, and none there. The node is
-/// in the cluster, or about to join it.
+/// Plans a member on `node` for the quorum queues and streams of all vhosts that have fewer than three, and none there.
+/// The node is in the cluster, or about to join it.
 std::vector<RepairJob> plan_replicas_on(View const& view, std::string const& node);
 
 /// Applies repairs step by step, and waits until each new member has caught up. Not thread-safe.

@@ -176,6 +176,38 @@ TEST_CASE("a node that lost its disk is recovered so that another can fail", "[o
     CHECK(cluster.messages("stream.a", 3) == 10);
 }
 
+TEST_CASE("streams get replicas from queue repair and cluster join, and lose them with cluster forget", "[own]")
+{
+    if (test::server_under_test().version.starts_with("3.8.")) {
+        test::skip("RabbitMQ 3.8 has no streams");
+        return;
+    }
+    ReplicatedCluster const cluster(3);
+    auto const replicas = [&] {
+        return std::stoi(cluster.evaluate(1,
+                                          R"({ok, Q} = rabbit_amqqueue:lookup(rabbit_misc:r(<<"/">>, queue, )"
+                                          R"(<<"stream.a">>)), length(maps:get(nodes, amqqueue:get_type_state(Q))).)"));
+    };
+    cluster.fill("stream.a", 1, R"(, {<<"x-initial-cluster-size">>, long, 1})");
+    Arguments const plan{"--context", cluster.own().name(), "queue", "repair", "--all", "--dry-run"};
+    REQUIRE(
+        test::wait_until(1min, [&] { return test::run_rmqha(plan).output.find("would add") != std::string::npos; }));
+    cluster.rmqha({"queue", "repair", "--all", "--yes"});
+    CHECK(replicas() == 3);
+    CHECK(cluster.messages("stream.a", 2) == 10); // consumers need a replica on their own node
+
+    cluster.own().isolate(node_called(3));
+    Arguments const leave{"--context", cluster.own().name(), "cluster", "forget", "rabbit3", "--dry-run"};
+    REQUIRE(test::wait_until(2min, [&] { return test::run_rmqha(leave).status == 0; }));
+    cluster.rmqha({"cluster", "forget", "rabbit3", "--yes"});
+    CHECK(replicas() == 2);
+    cluster.local("stop", {"3"});
+    cluster.own().start_alone(node_called(3));
+    cluster.rmqha({"cluster", "join", "rabbit3", "--to", "rabbit1", "--yes"});
+    CHECK(replicas() == 3);
+    CHECK(cluster.messages("stream.a", 3) == 10);
+}
+
 TEST_CASE("a cluster goes on without two of its three nodes, and grows again", "[own]")
 {
     if (is_older_than_3_13()) {

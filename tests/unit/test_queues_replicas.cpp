@@ -1,5 +1,6 @@
 #include "queues/arguments.hpp"
 #include "queues/balance.hpp"
+#include "queues/member_changer.hpp"
 #include "queues/members.hpp"
 #include "queues/repair.hpp"
 
@@ -129,11 +130,36 @@ TEST_CASE("a queue with a member that takes no part, though its node runs, is no
     CHECK(look({"c"}).refusal.empty()); // in maintenance they do not
 }
 
-TEST_CASE("other queues are no matter of repair")
+TEST_CASE("a stream is repaired as a quorum queue is, once its members are known")
 {
     health::Queue stream = quorum({"a"});
     stream.type = "stream";
+    auto const steps = queues::repair_of(stream, {.running = k_abc, .members = k_abc, .target = 3}).steps;
+    REQUIRE(steps.size() == 2);
+    CHECK(queues::command_of(stream, steps.front()).at(1) == "add_replica");
+    stream.members.clear();
     CHECK_FALSE(queues::repair_of(stream, {.running = k_abc, .members = k_abc, .target = 3}).refusal.empty());
+}
+
+TEST_CASE("a stream's replica that does not run has no offset")
+{
+    auto const replicas = queues::stream_replicas_in(
+        R"([{"role":"writer","node":"a","offset":-1},{"role":"replica","node":"b","offset":"undefined"}])");
+    REQUIRE(replicas.size() == 2);
+    CHECK((replicas[0].writes && replicas[0].offset == -1));
+    CHECK_FALSE(replicas[1].offset);
+    CHECK(queues::stream_replicas_in("Error: timeout").empty());
+}
+
+TEST_CASE("members on nodes that are down stay, and are named")
+{
+    auto const repair = queues::repair_of(quorum({"a", "b", "c"}), {.running = {"a", "b"}, .members = k_abc});
+    CHECK(repair.steps.empty());
+    CHECK(repair.down == std::vector<std::string>{"c"});
+}
+
+TEST_CASE("other queues are no matter of repair")
+{
     CHECK_THAT(queues::repair_of(mirrored("a", {"b"}, {}), {.running = k_abc, .members = k_abc, .target = 3}).remedy,
                Catch::Contains("set-ha"));
 }
