@@ -1,4 +1,5 @@
 #include "cmd/cli/options.hpp"
+#include "cmd/cli/own_nodes.hpp"
 #include "cmd/cli/runner.hpp"
 #include "cmd/queue/commands.hpp"
 
@@ -99,6 +100,7 @@ base::ExitCode repair(Context& context, RepairOptions const& options)
         }
         auto const runner = make_runner(context);
         queues::Repairer repairer(context, *runner);
+        repairer.before_tools([&] { require_own_nodes(context, *runner); });
         std::size_t done = 0;
         try {
             for (auto const& job : jobs) {

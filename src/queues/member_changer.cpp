@@ -6,6 +6,8 @@
 
 #include <nlohmann/json.hpp>
 
+#include <utility>
+
 namespace rmqha::queues {
 
 std::vector<std::string> command_of(management::Queue const& queue, RepairStep const& step)
@@ -90,6 +92,9 @@ std::vector<StreamReplica> MemberChanger::replicas_of(management::Queue const& s
 
 std::optional<base::Error> MemberChanger::run_tool(management::Queue const& queue, std::vector<std::string> const& argv)
 {
+    if (m_check) {
+        std::exchange(m_check, nullptr)();
+    }
     try {
         runner::run_well(m_runner, queue.leader, {.argv = argv, .input = {}, .deadline = m_api.deadline()},
                          m_session.stop);

@@ -6,7 +6,10 @@
 #include "session/management.hpp"
 #include "session/session.hpp"
 
+#include "base/error.hpp"
+
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -33,6 +36,9 @@ public:
     /// `runner` must outlive it.
     MemberChanger(session::Session& session, session::Management& api, runner::Runner& runner);
 
+    /// `check` is called once, before the first tool is run on a host. What it throws ends the work.
+    void before_tools(std::function<void()> check) { m_check = std::move(check); }
+
     /// Why the tools could not be run, and it has to be done by hand; nothing when it is done. Throws what the broker
     /// says against it.
     std::optional<base::Error> take(management::Queue const& queue, RepairStep const& step);
@@ -52,6 +58,7 @@ private:
     session::Session& m_session;
     session::Management& m_api;
     runner::Runner& m_runner;
+    std::function<void()> m_check;
 };
 
 } // namespace rmqha::queues

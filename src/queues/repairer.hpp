@@ -32,6 +32,9 @@ public:
     /// Both must outlive it.
     Repairer(session::Session& session, runner::Runner& runner);
 
+    /// See MemberChanger::before_tools().
+    void before_tools(std::function<void()> check) { m_changer.before_tools(std::move(check)); }
+
     /// Returns whether all steps were taken. A problem of this queue alone is reported on the console. Throws Error for
     /// what affects other queues too: access denied, the deadline, no node reachable.
     bool apply(RepairJob const& job);
