@@ -1,8 +1,10 @@
 #include "base/shell.hpp"
+#include "base/units.hpp"
 #include "health/findings.hpp"
 #include "health/gap_reasons.hpp"
 #include "health/members.hpp"
 #include "health/permissions.hpp"
+#include "health/queues.hpp"
 
 #include <fmt/format.h>
 
@@ -23,6 +25,20 @@ void add_policy_gaps(Snapshot const& snapshot, Answers const& answers, std::vect
                         "number of replicas set by policies not known: " + reason_of(policies),
                         remedy_for(policies, answers)});
     }
+}
+
+/// Quorum queues with online followers of which no lag is known. Before RabbitMQ 3.13 that is usual for idle queues.
+std::uint64_t count_unknown_lags(Snapshot const& snapshot, Answers const& answers)
+{
+    auto const lacks_lags = [](Queue const& queue) {
+        return queue.type == "quorum" && !queue.leader.empty() && taking_part(queue).size() > 1 && queue.lags.empty();
+    };
+    bool const all_answered = std::ranges::all_of(
+        answers.nodes, [](NodeAnswers const& node) { return node.raft && value_of(*node.raft) != nullptr; });
+    if (!all_answered || answers.nodes.size() < snapshot.nodes.size() || !may_list_the_dead(answers)) {
+        return 0; // other gaps cover nodes that did not answer
+    }
+    return static_cast<std::uint64_t>(std::ranges::count_if(*snapshot.queues, lacks_lags));
 }
 
 /// How far a member is only its own node tells.
@@ -50,6 +66,11 @@ void add_lag_gaps(Snapshot const& snapshot, Answers const& answers, std::vector<
     if (asked && snapshot.queues && std::ranges::any_of(*snapshot.queues, replicated) &&
         std::ranges::all_of(*snapshot.queues, [](Queue const& queue) { return queue.lags.empty(); })) {
         gaps.push_back({"REPLICA-LAGGING", "queues", "no node reported how far members lag", {}});
+    } else if (auto const count = asked && snapshot.queues ? count_unknown_lags(snapshot, answers) : 0; count > 0) {
+        gaps.push_back({"REPLICA-LAGGING", "queues",
+                        fmt::format("lag not known for {} without Raft metrics", base::counted(count, "quorum queue")),
+                        "rabbitmq-queues quorum_status NAME"});
+        gaps.back().partial = true;
     }
 }
 

@@ -2,9 +2,9 @@
 
 #include "health/members.hpp"
 #include "health/queues.hpp"
+#include "health/raft_status.hpp"
 
 #include <algorithm>
-#include <iterator>
 #include <set>
 #include <string>
 #include <utility>
@@ -16,7 +16,6 @@ using management::Queue;
 using management::QueueCheck;
 using management::QueueKey;
 
-constexpr std::size_t k_one_by_one = 200; ///< queues asked for their members; more are left to what leaders counted
 /// The checks are about the loss of one node: a queue that survives two may have a dead member without a word from
 /// them.
 constexpr std::size_t k_most_checked = 4;
@@ -99,21 +98,17 @@ void take_leader(Queue& queue, std::string const& leader)
 }
 
 /// Asks the members of each. Returns those that could not say.
-std::vector<Queue*> ask_one_by_one(std::vector<Queue*> const& queues, Asker& asker)
+std::vector<Queue*> ask_one_by_one(std::vector<Queue*> const& queues, RaftMetrics& metrics, Asker& asker)
 {
-    std::vector<std::string> paths;
-    std::ranges::transform(queues, std::back_inserter(paths), [](auto const* queue) {
-        return management::path_of("/api/queues/quorum", queue->vhost, queue->name) + "/status";
-    });
-    auto const results = asker.ask(paths);
+    auto const statuses = ask_for_raft_status(queues, asker);
     std::vector<Queue*> open;
     for (std::size_t i = 0; i < queues.size(); ++i) {
-        auto const raft = management::read_raft(results[i]);
-        auto const* const members = value_of(raft);
+        auto const* const members = value_of(statuses[i]);
         auto const quorum = members != nullptr ? management::quorum_of(*members) : std::nullopt;
         if (quorum) {
             queues[i]->online = quorum->online;
             take_leader(*queues[i], quorum->leader);
+            metrics.complete(*queues[i], *members);
         } else {
             open.push_back(queues[i]);
         }
@@ -143,9 +138,11 @@ struct Doubts {
     std::vector<Queue*> askable; ///< all of their members' nodes run
     std::vector<Queue*> others;
     std::set<Queue*> leaderless; ///< of both, those that also lack a leader
+    /// The checks find no fault with these, but a member has no Raft metrics. Only the queue knows how far it is.
+    std::vector<Queue*> without_metrics;
 };
 
-Doubts doubts_about(std::vector<Queue>& queues, Checks const& checks)
+Doubts doubts_about(std::vector<Queue>& queues, Checks const& checks, RaftMetrics const& metrics)
 {
     Doubts doubts;
     for (auto& queue : queues) {
@@ -159,6 +156,8 @@ Doubts doubts_about(std::vector<Queue>& queues, Checks const& checks)
         if (leaderless || checks.critical(queue) || !checks.cover(queue) || queue.members.size() > k_most_checked) {
             bool const all_run = taking_part(queue).size() == queue.members.size();
             (all_run ? doubts.askable : doubts.others).push_back(&queue);
+        } else if (metrics.lack_member_of(queue) && doubts.without_metrics.size() < k_most_raft_statuses) {
+            doubts.without_metrics.push_back(&queue);
         }
     }
     return doubts;
@@ -174,13 +173,14 @@ void hear_members(Answers& answers, std::vector<NodeChecks> const& node_checks, 
         return;
     }
     Checks const checks(answers, node_checks);
-    auto doubts = doubts_about(*queues, checks);
-    auto open = doubts.askable.size() <= k_one_by_one ? ask_one_by_one(doubts.askable, asker) : doubts.askable;
+    RaftMetrics metrics(answers);
+    auto doubts = doubts_about(*queues, checks, metrics);
+    bool const few = doubts.askable.size() <= k_most_raft_statuses;
+    auto open = few ? ask_one_by_one(doubts.askable, metrics, asker) : doubts.askable;
     open.insert(open.end(), doubts.others.begin(), doubts.others.end());
-    if (open.empty()) {
-        return;
+    if (!open.empty()) {
+        count_members(open, asker);
     }
-    count_members(open, asker);
     for (management::Queue* const queue : open) {
         if (doubts.leaderless.contains(queue)) {
             take_leader(*queue, {});
@@ -189,6 +189,7 @@ void hear_members(Answers& answers, std::vector<NodeChecks> const& node_checks, 
             queue->online.reset(); // the checks know better, and not who it is
         }
     }
+    ask_one_by_one(doubts.without_metrics, metrics, asker); // without an answer, the checks' word stands
 }
 
 } // namespace rmqha::health

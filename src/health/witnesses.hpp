@@ -19,7 +19,8 @@ struct NodeChecks {
 
 /// Corrects the quorum queues of `answers`, whose nodes' `checks` are in the same order: `online` has members that take
 /// part and have a vote, and is not told where nobody but the list has it; one without an elected leader is down, and
-/// has none. Asks nothing while all is well, and no more than some hundred queues one by one. Throws Interrupted.
+/// has none. Also completes the nodes' Raft metrics, where these were asked for. Asks nothing else while all is well,
+/// and no more than some hundred queues one by one. Throws Interrupted.
 void hear_members(Answers& answers, std::vector<NodeChecks> const& checks, Asker& asker);
 
 } // namespace rmqha::health

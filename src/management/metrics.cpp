@@ -216,7 +216,7 @@ Answer<RaftLogs> read_raft_logs(http::Result const& result)
     if (auto problem = problem_in(result)) {
         return *problem;
     }
-    // With "log_" up to RabbitMQ 4.2, without it and with "last_applied" from 4.3 on.
+    // With "log_" up to RabbitMQ 4.1, without it and with "last_applied" from 4.2 on.
     constexpr std::string_view k_prefix = "rabbitmq_detailed_raft_";
     auto const what = [&](std::string_view name) {
         name.remove_prefix(std::min(name.size(), k_prefix.size()));

@@ -4,8 +4,10 @@
 #include "health/answers.hpp"
 #include "health/questions.hpp"
 #include "health/queues.hpp"
+#include "health/raft_status.hpp"
 
 #include <algorithm>
+#include <iterator>
 #include <map>
 #include <utility>
 #include <vector>
@@ -22,7 +24,9 @@ constexpr auto k_time_to_move = 7s; ///< RabbitMQ 3.x reports these figures ever
 struct Suspect {
     health::Queue* queue;
     std::size_t node; ///< its place in the snapshot
+    std::string name; ///< of that node
     std::uint64_t applied;
+    base::Told<std::uint64_t> applied_now{};
 };
 
 std::vector<Suspect> members_behind(health::Snapshot& snapshot, health::Answers const& answers)
@@ -33,11 +37,27 @@ std::vector<Suspect> members_behind(health::Snapshot& snapshot, health::Answers 
             auto const lag = queue.lags.find(snapshot.nodes[i].name);
             if (lag != queue.lags.end() && lag->second >= k_suspicious_lag) {
                 auto const& logs = *value_of(*answers.nodes[i].raft); // else there is no lag
-                suspects.push_back({&queue, i, logs.at({queue.vhost, queue.name}).applied});
+                suspects.push_back({&queue, i, lag->first, logs.at({queue.vhost, queue.name}).applied});
             }
         }
     }
     return suspects;
+}
+
+/// For members that are missing from the Raft metrics of their nodes.
+void ask_queues(std::vector<Suspect*> const& suspects, health::Asker& asker)
+{
+    std::vector<management::Queue*> queues;
+    std::ranges::transform(suspects, std::back_inserter(queues), &Suspect::queue);
+    auto const statuses = health::ask_for_raft_status(queues, asker);
+    for (std::size_t i = 0; i < suspects.size(); ++i) {
+        if (auto const* const members = value_of(statuses[i])) {
+            auto const member = std::ranges::find(*members, suspects[i]->name, &management::RaftMember::node);
+            if (member != members->end()) {
+                suspects[i]->applied_now = member->last_applied;
+            }
+        }
+    }
 }
 
 /// Clears those that have moved, and those of which nothing is known any more.
@@ -53,14 +73,20 @@ void ask_again(std::vector<Suspect>& suspects, health::Answers const& answers, h
         }
     }
     questions.perform(transport, options.deadline, stop);
-    std::erase_if(suspects, [&](Suspect const& suspect) {
-        auto const* const logs = value_of(told.at(suspect.node));
-        if (logs == nullptr) {
-            return true;
+    std::vector<Suspect*> without_metrics;
+    for (auto& suspect : suspects) {
+        suspect.applied_now.reset();
+        if (auto const* const logs = value_of(told.at(suspect.node))) {
+            if (auto const now = logs->find({suspect.queue->vhost, suspect.queue->name}); now != logs->end()) {
+                suspect.applied_now = now->second.applied;
+            } else {
+                without_metrics.push_back(&suspect);
+            }
         }
-        auto const now = logs->find({suspect.queue->vhost, suspect.queue->name});
-        return now == logs->end() || now->second.applied != suspect.applied;
-    });
+    }
+    health::Asker asker(answers, options, transport, stop);
+    ask_queues(without_metrics, asker);
+    std::erase_if(suspects, [](Suspect const& suspect) { return suspect.applied_now != suspect.applied; });
 }
 
 } // namespace
@@ -80,7 +106,7 @@ void leave_out_stalled_members(health::Snapshot& snapshot, health::Answers const
     }
     for (auto const& suspect : suspects) {
         auto online = health::taking_part(*suspect.queue);
-        std::erase(online, snapshot.nodes[suspect.node].name);
+        std::erase(online, suspect.name);
         suspect.queue->online = std::move(online);
     }
 }

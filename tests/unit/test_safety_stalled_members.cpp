@@ -72,6 +72,15 @@ TEST_CASE("a member that is behind and applies nothing does not take part")
         behind.answer(400);
         CHECK(behind.online() == std::vector<std::string>{"r1@a"});
     }
+    SECTION("it has no metrics, and its queue reports how far it is")
+    {
+        behind.answers.nodes[0].whoami = management::Whoami{};
+        behind.transport.answer(management::path::k_raft_indexes, 200, "");
+        int const applied = GENERATE(400, 401);
+        behind.transport.answer("/api/queues/quorum/%2F/q/status", 200,
+                                R"([{"Node Name":"r2@b","Last Applied":)" + std::to_string(applied) + "}]");
+        CHECK(behind.online().size() == (applied == 400 ? 1 : 2));
+    }
     SECTION("its node tells nothing any more")
     {
         CHECK(behind.online() == std::vector<std::string>{"r1@a", "r2@b"});

@@ -98,45 +98,54 @@ TEST_CASE("the broker's own tool says where a stream's replicas are, and which r
     }
 }
 
-TEST_CASE("members that the metrics of their nodes do not have are dead, whatever the list says")
+TEST_CASE("a member without Raft metrics is not dead: its queue is asked")
 {
     test::FakeTransport transport;
     answer_all(transport, R"("administrator")");
     transport.answer(path::k_nodes, 200, R"([{"name":"r1@a","running":true},{"name":"r2@b","running":true}])");
     transport.answer(path::k_queues, 200, R"([{"vhost":"/","name":"q","type":"quorum","leader":"r1@a",
         "members":["r1@a","r2@b"],"online":["r1@a","r2@b"]}])");
-    std::string version = "4.0.5";
     auto const answer_metrics = [&](std::string const& node, std::string const& queue) {
         auto const address = "http://" + node.substr(3) + ":15692";
         transport.answer(address + path::k_figures_and_depths, 200,
-                         "rabbitmq_identity_info{rabbitmq_node=\"" + node + "\"} 1\n" +
-                             "rabbitmq_build_info{rabbitmq_version=\"" + version + "\"} 1\n");
+                         "rabbitmq_identity_info{rabbitmq_node=\"" + node + "\"} 1\n");
         transport.answer(address + path::k_raft_indexes, 200,
                          "rabbitmq_detailed_raft_log_commit_index{vhost=\"/\",queue=\"" + queue + "\"} 5\n");
     };
+    auto const answer_status = [&](std::string const& second) {
+        transport.answer("/api/queues/quorum/%2F/q/status", 200,
+                         R"([{"Node Name":"r1@a","Raft State":"leader","Last Applied":20,"Commit Index":20},
+                             {"Node Name":"r2@b",)" +
+                             second + "}]");
+    };
     base::Stop const stop;
     auto const queue = [&] {
-        return safety::collect_stop_facts(test::two_nodes_asked(version), transport, stop).snapshot.queues->front();
+        return safety::collect_stop_facts(test::two_nodes_asked("4.2.5"), transport, stop).snapshot.queues->front();
     };
     using Names = std::vector<std::string>;
     answer_metrics("r1@a", "q");
-    answer_metrics("r2@b", "q");
-    CHECK(queue().online == Names{"r1@a", "r2@b"});
     answer_metrics("r2@b", "other");
-    CHECK(queue().online == Names{"r1@a"});
-    CHECK(queue().leader == "r1@a");
-    version = "3.10.8"; // whose list is right
-    answer_metrics("r2@b", "other");
-    CHECK(queue().online == Names{"r1@a", "r2@b"});
-    version = "4.0.5";
-    answer_metrics("r2@b", "other");
-    answer_metrics("r1@a", "other"); // in neither: made just now
-    CHECK(queue().online == Names{"r1@a", "r2@b"});
-    answer_metrics("r2@b", "q");
-    CHECK(queue().online == Names{"r2@b"});
-    CHECK(queue().leader.empty());
-    transport.answer(std::string("http://a:15692") + path::k_raft_indexes, 404, "");
-    CHECK(queue().online == Names{"r1@a", "r2@b"}); // it does not tell
+    SECTION("it follows, and its lag is known")
+    {
+        answer_status(R"("Raft State":"follower","Last Applied":13,"Commit Index":13)");
+        CHECK(queue().online == Names{"r1@a", "r2@b"});
+        CHECK(queue().lags == std::map<std::string, std::uint64_t>{{"r2@b", 7}});
+    }
+    SECTION("it has stopped")
+    {
+        answer_status(R"("Raft State":"noproc")");
+        CHECK(queue().online == Names{"r1@a"});
+    }
+    SECTION("the queue does not answer, and no node's check objects to it")
+    {
+        CHECK(queue().online == Names{"r1@a", "r2@b"});
+    }
+    SECTION("queues whose members all have metrics are not asked")
+    {
+        answer_metrics("r2@b", "q");
+        CHECK(queue().online == Names{"r1@a", "r2@b"});
+        CHECK_FALSE(asked_for(transport, "/status"));
+    }
 }
 
 TEST_CASE("when no node answers everything is a problem, and nothing hangs")
