@@ -2,14 +2,15 @@
 #include "cmd/cli/runner.hpp"
 #include "cmd/failover/commands.hpp"
 #include "cmd/failover/diagnose_page.hpp"
-#include "logs/diagnosis.hpp"
 
 #include "base/units.hpp"
 #include "health/snapshots.hpp"
+#include "logs/diagnosis.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 #include <memory>
 #include <optional>
 #include <set>
@@ -21,6 +22,7 @@ using base::Error;
 using base::ExitCode;
 
 constexpr std::size_t k_default_rows = 50;
+constexpr base::milliseconds k_inspect_time = std::chrono::seconds(30);
 
 struct DiagnoseOptions {
     std::vector<std::string> logs;
@@ -46,10 +48,41 @@ std::optional<logs::Time> time_of(char const* option, std::string const& text, C
     return std::chrono::floor<std::chrono::microseconds>(*time);
 }
 
+using Containers = std::map<std::string, runner::Container>;
+
+/// Of the nodes that run in one. One that cannot be inspected is left out: reading its log reports the problem.
+Containers containers_of(Context& context, runner::Runner& runner, std::vector<std::string> const& names)
+{
+    auto const deadline = std::min(context.deadline(base::milliseconds::max()), context.clock.now() + k_inspect_time);
+    Containers containers;
+    for (auto const& node : names) {
+        try {
+            if (auto container = runner.container(node, deadline, context.stop)) {
+                containers.emplace(node, std::move(*container));
+            }
+        } catch (Error const&) {
+            continue;
+        }
+    }
+    return containers;
+}
+
+/// Kubernetes keeps the logs of a pod's current and previous container only.
+void warn_of_restarts(Context& context, runner::Runner& runner, Containers const& containers)
+{
+    for (auto const& [node, container] : containers) {
+        if (container.restarts > 1 && runner.places(node).platform == runner::Platform::kubernetes) {
+            context.console.warn(
+                fmt::format("{}: restarted {} times; Kubernetes keeps the logs of the last two runs only", node,
+                            container.restarts));
+        }
+    }
+}
+
 /// The logs of the context's nodes, from where these are. All are asked for at once. `rotated`: what the names of
 /// older ones have in addition, which are read too where they are there.
 std::vector<logs::LogInput> fetched_logs(runner::Runner& runner, std::vector<std::string> const& names,
-                                         std::vector<std::string> const& rotated)
+                                         Containers const& containers, std::vector<std::string> const& rotated)
 {
     std::vector<logs::LogInput> inputs;
     auto const add = [&](std::string const& node, std::string const& path, bool extra) {
@@ -62,6 +95,13 @@ std::vector<logs::LogInput> fetched_logs(runner::Runner& runner, std::vector<std
     for (auto const& node : names) {
         auto const places = runner.places(node);
         add(node, places.log, false);
+        if (places.log_is_output) {
+            auto const container = containers.find(node);
+            inputs.back().container = {.status_command = places.status_command,
+                                       .out_of_memory =
+                                           container != containers.end() && container->second.out_of_memory};
+            continue;
+        }
         for (auto const& ending : rotated) {
             add(node, places.log + ending, true);
         }
@@ -116,6 +156,12 @@ void tell_problems(Context& context, logs::Diagnosis const& diagnosis)
 void tell_begun_late(Context& context, logs::Diagnosis const& diagnosis, logs::Time since)
 {
     for (auto const& log : logs::begun_after(diagnosis.logs, since)) {
+        if (log.container) {
+            context.console.warn(fmt::format("{}: its log begins at {}, after --since; the logs of earlier containers "
+                                             "are not kept",
+                                             log.node, base::format_time(*log.first)));
+            continue;
+        }
         auto const older = log.path.ends_with(".log") ? fmt::format(", such as {}.1,", log.path) : std::string();
         context.console.warn(fmt::format("{}: begins at {}, after --since; older logs{} were not read",
                                          log.path == "-" ? "standard input" : log.path, base::format_time(*log.first),
@@ -131,7 +177,9 @@ bool is_empty(logs::LogReport const& log)
 /// Whether rotated logs may tell of the time from `since` on, too: right after a rotation the log itself is empty.
 bool lacks_older(logs::Diagnosis const& diagnosis, logs::Time since)
 {
-    return std::ranges::any_of(diagnosis.logs, is_empty) || !logs::begun_after(diagnosis.logs, since).empty();
+    auto const is_file = [](logs::LogReport const& log) { return !log.container; };
+    return std::ranges::any_of(diagnosis.logs, is_empty) ||
+           std::ranges::any_of(logs::begun_after(diagnosis.logs, since), is_file);
 }
 
 /// Logs that told nothing where another of the node did.
@@ -149,8 +197,9 @@ void drop_empty(logs::Diagnosis& diagnosis)
 
 ExitCode diagnose(Context& context, DiagnoseOptions const& options)
 {
-    logs::DiagnoseOptions const wanted{time_of("--since", options.since, context),
-                                       time_of("--until", options.until, context)};
+    logs::DiagnoseOptions const wanted{.since = time_of("--since", options.since, context),
+                                       .until = time_of("--until", options.until, context),
+                                       .current = options.logs.empty()};
     if (wanted.since && wanted.until && *wanted.since > *wanted.until) {
         throw Error(ExitCode::usage, "--until: earlier than --since", "Swap the two times.");
     }
@@ -160,13 +209,16 @@ ExitCode diagnose(Context& context, DiagnoseOptions const& options)
         return logs::diagnose(inputs, wanted,
                               {.deadline = context.deadline(base::milliseconds::max()), .stop = context.stop});
     };
-    auto diagnosis = diagnose(runner ? fetched_logs(*runner, names, {}) : named_logs(options));
+    auto const containers = runner ? containers_of(context, *runner, names) : Containers();
+    auto diagnosis = diagnose(runner ? fetched_logs(*runner, names, containers, {}) : named_logs(options));
     if (runner && wanted.since && lacks_older(diagnosis, *wanted.since)) {
-        diagnosis = diagnose(fetched_logs(*runner, names, {".1", ".0"})); // by logrotate, and by RabbitMQ itself
+        // Rotated by logrotate, and by RabbitMQ itself.
+        diagnosis = diagnose(fetched_logs(*runner, names, containers, {".1", ".0"}));
         drop_empty(diagnosis);
     }
     if (runner) {
         health::make_typed(diagnosis.causes, health::reach_of(context));
+        warn_of_restarts(context, *runner, containers);
     }
     tell_problems(context, diagnosis);
     if (wanted.since) {

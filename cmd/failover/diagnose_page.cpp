@@ -103,6 +103,10 @@ std::string summary(logs::Diagnosis const& diagnosis)
     if (first && last) {
         text += fmt::format(", {} to {}", base::format_time(*first), base::format_time(*last));
     }
+    if (diagnosis.begun_late > 0) {
+        text +=
+            fmt::format("; the logs of {} do not reach back to --since", base::counted(diagnosis.begun_late, "node"));
+    }
     if (diagnosis.not_read() > 0) {
         text += fmt::format("; {} not read", diagnosis.not_read());
     }

@@ -89,6 +89,28 @@ std::string forced_boot(Case const& the_case, std::string const& node)
                         "waiting to boot)";
 }
 
+/// Downgrades after which the node did not serve with that older release.
+std::vector<Episode const*> failed_downgrades(Case const& the_case)
+{
+    auto downgrades = the_case.of({Kind::downgraded});
+    std::erase_if(downgrades, [&](Episode const* downgrade) {
+        auto const* const ready = served_after(the_case, the_case.facts.node_of(*downgrade), downgrade->last);
+        // Starts within a minute are one episode, so its end may be a later start.
+        return ready != nullptr && std::ranges::none_of(the_case.of({Kind::start}), [&](Episode const* start) {
+                   return start->node == downgrade->node && start->last > downgrade->last &&
+                          start->last < ready->last;
+               });
+    });
+    return downgrades;
+}
+
+/// Whether the failure belongs to the boot that began with the downgrade. A node waits five minutes for its data.
+bool follows(Episode const& failed, Episode const& downgrade)
+{
+    return failed.node == downgrade.node && failed.last >= downgrade.first &&
+           failed.first <= downgrade.last + std::chrono::minutes(6);
+}
+
 /// When others removed the node from the cluster, before `time`; nothing when they did not.
 Episode const* removed_before(Case const& the_case, std::string const& node, Time time)
 {
@@ -216,6 +238,33 @@ Causes feature_flag_missing(Case const& the_case)
         });
 }
 
+Causes release_downgraded(Case const& the_case)
+{
+    std::map<std::string, std::vector<Episode const*>> nodes;
+    for (auto const* const downgrade : failed_downgrades(the_case)) {
+        nodes[the_case.facts.node_of(*downgrade)].push_back(downgrade);
+    }
+    Causes causes;
+    for (auto const& [node, episodes] : nodes) {
+        auto cause = cause_of(the_case, "RELEASE-DOWNGRADED", Certainty::probable, episodes);
+        auto const newer = listed(subjects({episodes.back()}));
+        cause.summary = fmt::format("{} did not finish starting RabbitMQ {} on data that the newer {} had written: "
+                                    "RabbitMQ cannot be downgraded",
+                                    node, episodes.back()->detail, newer);
+        for (auto const* const failed : the_case.of({Kind::boot_failed})) {
+            if (follows(*failed, *episodes.back())) {
+                add_evidence(cause, evidence_of(the_case, *failed));
+            }
+        }
+        cause.remedy = fmt::format("install RabbitMQ {1} on {0} again, and start it. If it still does not boot and the "
+                                   "other nodes are healthy: rmqha failover recover {0}",
+                                   node, newer);
+        add_outcome(the_case, cause, node);
+        causes.push_back(std::move(cause));
+    }
+    return causes;
+}
+
 /// A container that got another host name: a node's name follows it, and so does the folder of its data.
 Causes node_renamed(Case const& the_case)
 {
@@ -317,9 +366,11 @@ Causes boot_failed(Case const& the_case)
                    reason->last >= failed.first - k_same_boot;
         });
     };
+    auto const downgrades = failed_downgrades(the_case);
     std::map<std::string, std::vector<Episode const*>> nodes;
     for (auto const* const episode : the_case.of({Kind::boot_failed})) {
-        if (!explained(*episode)) {
+        if (!explained(*episode) &&
+            std::ranges::none_of(downgrades, [&](auto const* downgrade) { return follows(*episode, *downgrade); })) {
             nodes[the_case.facts.node_of(*episode)].push_back(episode);
         }
     }

@@ -18,13 +18,14 @@ namespace {
 
 using Rule = Causes (*)(Case const&);
 
-constexpr std::array<Rule, 34> k_rules{database_corrupt,
+constexpr std::array<Rule, 36> k_rules{database_corrupt,
                                        disk_full,
                                        port_taken,
                                        name_taken,
                                        host_unknown,
                                        cookie_mismatch,
                                        feature_flag_missing,
+                                       release_downgraded,
                                        node_renamed,
                                        cluster_disagrees,
                                        peers_missing,
@@ -51,6 +52,7 @@ constexpr std::array<Rule, 34> k_rules{database_corrupt,
                                        clients_vanish,
                                        handshakes_unfinished,
                                        logins_refused,
+                                       negotiation_refused,
                                        tool_cookie};
 
 } // namespace
@@ -108,6 +110,19 @@ bool Case::unrest(Time first, Time last) const
     return std::any_of(losses.begin(), losses.end(), [&](Loss const& loss) { return around(loss.first, loss.last); }) ||
            std::any_of(stirs.begin(), stirs.end(),
                        [&](Episode const* episode) { return around(episode->first, episode->last); });
+}
+
+bool Case::unrest_throughout(Episode const& episode) const
+{
+    std::array const moments{episode.first, episode.first + (episode.last - episode.first) / 2, episode.last};
+    return std::ranges::all_of(moments, [this](Time moment) { return unrest(moment, moment); });
+}
+
+ContainerInfo const* Case::container_of(std::string const& node) const
+{
+    auto const log =
+        std::ranges::find_if(facts.logs, [&](auto const& one) { return one.node == node && one.container; });
+    return log == facts.logs.end() ? nullptr : &*log->container;
 }
 
 std::string Case::version_of(std::string const& node) const

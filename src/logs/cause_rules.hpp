@@ -26,6 +26,10 @@ struct Case {
     /// A node was lost, began to run, died or was parted from others around these times: what happened then may be its
     /// consequence.
     bool unrest(Time first, Time last) const;
+    /// There was unrest all through the episode, not only at its beginning or its end.
+    bool unrest_throughout(Episode const& episode) const;
+    /// The container whose output the node's log is; null on a host, and when the logs are files.
+    ContainerInfo const* container_of(std::string const& node) const;
     /// The version that the node started last; if its log does not say, that of another node; else empty. Remedies
     /// depend on it.
     std::string version_of(std::string const& node) const;
@@ -61,6 +65,7 @@ Causes name_taken(Case const& the_case);
 Causes host_unknown(Case const& the_case);
 Causes cookie_mismatch(Case const& the_case);
 Causes feature_flag_missing(Case const& the_case);
+Causes release_downgraded(Case const& the_case);
 Causes node_renamed(Case const& the_case);
 Causes cluster_disagrees(Case const& the_case);
 Causes peers_missing(Case const& the_case);
@@ -92,6 +97,7 @@ Causes heartbeats_missed(Case const& the_case);
 Causes clients_vanish(Case const& the_case);
 Causes handshakes_unfinished(Case const& the_case);
 Causes logins_refused(Case const& the_case);
+Causes negotiation_refused(Case const& the_case);
 Causes tool_cookie(Case const& the_case);
 
 } // namespace rmqha::logs

@@ -20,6 +20,13 @@ bool take_login(Message const& message, Event& event)
     return message.line.find("user '") != std::string_view::npos;
 }
 
+/// "failed to negotiate connection parameters: negotiated frame_max = 4096 is lower than the minimum allowed value ..."
+bool take_negotiation(Message const& message, Event& event)
+{
+    event.detail = first_words(between(message.line, ": negotiated ", "\n"));
+    return take_client(message, event) && !event.detail.empty();
+}
+
 constexpr std::array k_client_patterns{
     Pattern{"client unexpectedly closed TCP connection", "", Kind::client_vanished, take_client},
     Pattern{"missed heartbeats from client", "", Kind::heartbeat_missed, take_client},
@@ -27,6 +34,7 @@ constexpr std::array k_client_patterns{
     Pattern{"PLAIN login refused: ", "", Kind::login_refused, take_login},
     Pattern{"AMQPLAIN login refused: ", "", Kind::login_refused, take_login},
     Pattern{"EXTERNAL login refused: ", "", Kind::login_refused, take_login},
+    Pattern{"failed to negotiate connection parameters: ", "", Kind::negotiation_refused, take_negotiation},
 };
 
 } // namespace

@@ -48,7 +48,8 @@ std::vector<Episode const*> sieved(std::vector<Episode const*> episodes,
 Causes many(Case const& the_case, Kind kind, char const* code, std::string const& summary, std::string remedy)
 {
     auto const episodes = sieved(the_case.of({kind}), [&](Episode const& episode) {
-        return episode.times >= k_many && !the_case.unrest(episode.first, episode.last);
+        // Nodes that start or fail cut connections, but make no password wrong.
+        return episode.times >= k_many && (kind == Kind::login_refused || !the_case.unrest_throughout(episode));
     });
     if (episodes.empty()) {
         return {};
@@ -86,7 +87,7 @@ Causes heartbeats_missed(Case const& the_case)
     auto const storm = [](Episode const& episode) {
         return episode.times >= k_many && episode.objects.size() >= k_several_hosts;
     };
-    auto const calm = [&](Episode const& episode) { return !the_case.unrest(episode.first, episode.last); };
+    auto const calm = [&](Episode const& episode) { return !the_case.unrest_throughout(episode); };
     auto const all = sieved(the_case.of({Kind::heartbeat_missed}), calm); // what goes with lost nodes, they explain
     Causes causes;
     if (auto const storms = sieved(all, storm); !storms.empty()) {
@@ -130,6 +131,23 @@ Causes logins_refused(Case const& the_case)
 {
     return many(the_case, Kind::login_refused, "LOGINS-REFUSED", "a login was refused: wrong password or deleted user",
                 "check which client still uses an old password, and whether users were imported or a node was reset");
+}
+
+Causes negotiation_refused(Case const& the_case)
+{
+    auto const episodes = the_case.of({Kind::negotiation_refused});
+    if (episodes.empty()) {
+        return {};
+    }
+    auto cause = cause_of(the_case, "NEGOTIATION-REFUSED", Certainty::certain, episodes);
+    auto const& detail = episodes.front()->detail;
+    cause.summary = fmt::format("{} could not connect, {}: {}", distinct_text(episodes, "client host"),
+                                times_text(total(episodes)), detail);
+    cause.remedy = detail.starts_with("frame_max") && detail.find("lower") != std::string::npos
+                       ? "set frame_max to 131072 in these clients, or upgrade their library (amqplib for Node.js "
+                         "needs 0.10.7 or later)"
+                       : "change this setting in these clients, or the limit of the same name in rabbitmq.conf";
+    return {cause};
 }
 
 Causes tool_cookie(Case const& the_case)

@@ -1,5 +1,6 @@
 #include "logs/diagnosis.hpp"
 
+#include "logs/downgrades.hpp"
 #include "logs/lives.hpp"
 #include "logs/merge.hpp"
 #include "logs/nodes.hpp"
@@ -47,6 +48,7 @@ Diagnosis diagnose(std::vector<LogInput> const& inputs, DiagnoseOptions const& o
     }
     Merge merge(std::move(sources));
     Lives lives;
+    Downgrades downgrades;
     Timeline timeline;
     auto const put = [&](Event const& event) {
         if ((!options.since || event.until >= *options.since) && (!options.until || event.time <= *options.until)) {
@@ -58,6 +60,9 @@ Diagnosis diagnose(std::vector<LogInput> const& inputs, DiagnoseOptions const& o
             put(*death);
         }
         put(*event);
+        if (auto const downgrade = downgrades.see(*event)) {
+            put(*downgrade);
+        }
     }
     Diagnosis diagnosis;
     std::vector<std::size_t> numbers;
@@ -77,7 +82,11 @@ Diagnosis diagnose(std::vector<LogInput> const& inputs, DiagnoseOptions const& o
     for (auto const& log : diagnosis.logs) {
         last = std::max(last, log.last);
     }
-    for (auto const& event : last ? lives.end(*last) : std::vector<Event>()) {
+    auto const now = std::min(options.now, options.until.value_or(options.now));
+    for (auto event : last ? lives.end(*last, now) : std::vector<Event>()) {
+        if (!options.current) { // a file may be a copy, made long ago
+            event.until = std::min(event.until, *last);
+        }
         put(event);
     }
     diagnosis.timeline = timeline.episodes();
@@ -91,6 +100,7 @@ Diagnosis diagnose(std::vector<LogInput> const& inputs, DiagnoseOptions const& o
                                         .hint = "Use the log file that this output names after \"Logs:\"."};
         }
     }
+    diagnosis.begun_late = options.since ? begun_after(diagnosis.logs, *options.since).size() : 0;
     diagnosis.gap = timeline.gap();
     diagnosis.causes = causes_of({diagnosis.timeline, diagnosis.nodes, diagnosis.logs});
     return diagnosis;
@@ -109,7 +119,7 @@ std::vector<LogReport> begun_after(std::vector<LogReport> const& logs, Time sinc
     }
     std::vector<LogReport> late;
     for (auto const& [node, log] : earliest) {
-        if (*log.first > since && !log.from_start) {
+        if (*log.first > since && (!log.from_start || log.container)) {
             late.push_back(log);
         }
     }

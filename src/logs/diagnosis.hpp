@@ -16,6 +16,7 @@ struct DiagnoseOptions {
     std::optional<Time> until; ///< and after
     /// Tells the year of times that have none, as syslog writes them.
     Time now = std::chrono::floor<std::chrono::microseconds>(std::chrono::system_clock::now());
+    bool current = false; ///< the logs are read from the nodes, so they reach up to `now`
 };
 
 /// What the logs tell, and what is made of it.
@@ -25,6 +26,7 @@ struct Diagnosis {
     std::vector<Episode> timeline;  ///< by their beginning
     std::chrono::seconds gap{0};    ///< like events with no more between them are one row
     std::vector<Cause> causes;      ///< the likeliest root first
+    std::size_t begun_late = 0;     ///< nodes whose logs do not reach back to `since`, see begun_after()
 
     /// Something went wrong: a cause was found, or a row is worse than informative.
     bool incident() const;
@@ -37,7 +39,7 @@ struct Diagnosis {
 Diagnosis diagnose(std::vector<LogInput> const& inputs, DiagnoseOptions const& options, LogReader::Patience patience);
 
 /// The earliest log of each node whose logs begin after `since`, though it ran before: what it told then is in older
-/// ones. Pure.
+/// ones. A container's log counts even if it begins with a start: earlier containers took theirs along. Pure.
 std::vector<LogReport> begun_after(std::vector<LogReport> const& logs, Time since);
 
 } // namespace rmqha::logs

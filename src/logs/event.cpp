@@ -43,7 +43,9 @@ constexpr std::array k_rows{
     Row{Kind::link_busy, {"link-busy", warning, nothing}, "connection to another node overloaded"},
     Row{Kind::identity, {"identity", info, nothing}, "node name is {0}"},
     Row{Kind::boot, {"boot", info, nothing}, "starts logging"},
+    Row{Kind::raft_start, {"raft-start", info, nothing}, "starts Raft"},
     Row{Kind::start, {"start", info, nothing}, "starts RabbitMQ {1}"},
+    Row{Kind::downgraded, {"downgraded", info, object}, "downgraded from RabbitMQ {0} to {1}"},
     Row{Kind::ready, {"ready", info, nothing}, "serves"},
     Row{Kind::stop_asked, {"stop-asked", info, nothing}, "asked to stop{1}"},
     Row{Kind::stopped, {"stopped", info, nothing}, "stopped"},
@@ -95,6 +97,7 @@ constexpr std::array k_rows{
         {"handshake-timeout", info, object},
         "client connected but did not log in in time: {0}"},
     Row{Kind::login_refused, {"login-refused", info, object}, "login refused: {0}"},
+    Row{Kind::negotiation_refused, {"negotiation-refused", warning, object}, "client {0} refused: {1}"},
 };
 static_assert(k_rows.size() == static_cast<std::size_t>(Kind::count_));
 static_assert([] {

@@ -36,7 +36,9 @@ enum class Kind {
     // this node's life
     identity, ///< tells its own name; no row of a timeline
     boot,     ///< its process has begun to log; no row of a timeline, see Lives
+    raft_start, ///< a step of its boot, before it waits for Khepri; no row of a timeline
     start,
+    downgraded, ///< it starts an older series than the one that it last served with
     ready,
     stop_asked,
     stopped,
@@ -79,6 +81,7 @@ enum class Kind {
     heartbeat_missed,
     handshake_timeout,
     login_refused,
+    negotiation_refused, ///< its frame_max, channel_max or heartbeat is outside the node's limits
     count_ ///< how many there are
 };
 

@@ -185,6 +185,7 @@ constexpr std::array k_life_patterns{
     Pattern{"Using the old format config file: ", "", Kind::boot, take_early},
     Pattern{"Logging: configured log handlers are now ACTIVE", "", Kind::boot},
     Pattern{"Lager installed handler error_logger_lager_h into error_logger", "", Kind::boot}, // 3.8
+    Pattern{"ra: starting system coordination", "", Kind::raft_start},
     Pattern{" Starting RabbitMQ ", "", Kind::start, take_version},
     Pattern{"Starting RabbitMQ ", "", Kind::start, take_version},
     Pattern{"Server startup complete", "", Kind::ready},

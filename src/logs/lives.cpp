@@ -52,6 +52,10 @@ std::optional<Event> Lives::see(Event const& event)
         }
         return Event{event.time, event.time, Kind::renamed, event.node, event.subject, before, std::nullopt};
     }
+    case Kind::raft_start:
+        life.raft_started = true;
+        life.logged = true;
+        return std::nullopt;
     default:
         // What is told while it stops or starts does not make it run.
         life.state = was == State::unknown ? State::runs : was;
@@ -72,6 +76,7 @@ std::optional<Event> Lives::boot(Life& life, Event const& event)
     life.state = State::boots;
     life.early = !event.detail.empty();
     life.logged = false;
+    life.raft_started = false;
     return life.early ? std::nullopt : death(life, event);
 }
 
@@ -88,15 +93,14 @@ std::optional<Event> Lives::death(Life& life, Event const& event)
     return Event{*last, life.booted, Kind::died, event.node, {}, {}, last};
 }
 
-std::vector<Event> Lives::end(Time last) const
+std::vector<Event> Lives::end(Time last, std::optional<Time> now) const
 {
     std::vector<Event> events;
-    if (!m_starts_told) { // logs of warnings alone
-        return events;
-    }
     for (auto const& [node, life] : m_nodes) {
-        if (life.state == State::boots && !life.early && last >= life.booted + k_long_boot) {
-            events.push_back(waited(node, life.booted, last));
+        bool const logs_starts = m_starts_told || life.raft_started; // else the logs may have warnings alone
+        auto const until = life.raft_started ? std::max(last, now.value_or(last)) : last;
+        if (life.state == State::boots && !life.early && logs_starts && until >= life.booted + k_long_boot) {
+            events.push_back(waited(node, life.booted, until));
         }
     }
     return events;

@@ -131,6 +131,7 @@ private:
     {
         bool missed_ticks = false;
         bool spoke = false;
+        bool spoke_before = false; // while the others were missing its ticks
         for (auto const& told : m_told) {
             if (told.by == loss.node && told.connection && loss.by.contains(told.lost) &&
                 told.time >= loss.first - k_before && told.time <= loss.first + k_longest_hang) {
@@ -138,11 +139,26 @@ private:
                 loss.woke = std::min(loss.woke.value_or(told.time), told.time);
                 missed_ticks = missed_ticks || told.reason.empty() || told.reason == k_tick_timeout;
                 spoke = spoke || (told.before && *told.before > loss.first && *told.before < told.time - 2s);
+                spoke_before = spoke_before || (told.before && *told.before > loss.first - k_stood_still &&
+                                                *told.before < told.time - 2s);
             }
         }
-        return loss.woke && !spoke &&
-               (*loss.woke > loss.first + k_stood_still ||
-                (*loss.woke > loss.first + k_skew && loss.reasons.contains(k_tick_timeout) && !missed_ticks));
+        if (!loss.woke || spoke) {
+            return false;
+        }
+        bool const one_sided = loss.reasons.contains(k_tick_timeout) && !missed_ticks;
+        bool const woke_at_once = *loss.woke >= loss.first && !spoke_before && timed_out_alone(loss);
+        return *loss.woke > loss.first + k_stood_still ||
+               (one_sided && (*loss.woke > loss.first + k_skew || woke_at_once));
+    }
+
+    /// Whether no other node timed out at that time. A node that the network cuts off misses the ticks of all peers.
+    bool timed_out_alone(Loss const& loss) const
+    {
+        return std::ranges::none_of(m_told, [&](Told const& told) {
+            return told.reason == k_tick_timeout && told.lost != loss.node && told.time >= loss.first - k_after &&
+                   told.time <= loss.first + k_after;
+        });
     }
 
     /// Whether its logs end when it was lost, while another's goes on. Of a connection that is closed both ends hear at

@@ -12,6 +12,26 @@ namespace rmqha::logs {
 
 using namespace std::chrono_literals;
 
+namespace {
+
+/// Where to look for the reason why the node's process ended.
+std::string exit_reason_hint(Case const& the_case, std::string const& node)
+{
+    if (auto const* const container = the_case.container_of(node)) {
+        return container->out_of_memory
+                   ? fmt::format("raise the memory limit of its container, or lower vm_memory_high_watermark; to see "
+                                 "the limit: {}",
+                                 container->status_command)
+                   : fmt::format("check the last exit code and the events of its container: {}",
+                                 container->status_command);
+    }
+    return fmt::format("on the host of {}, check: journalctl -k | grep -i -E 'oom|killed'; the log of its service or "
+                       "container; erl_crash.dump in the log directory; last -x for a restart of the host",
+                       node);
+}
+
+} // namespace
+
 Causes node_died(Case const& the_case)
 {
     auto const all = the_case.of({Kind::died});
@@ -60,10 +80,12 @@ Causes node_died(Case const& the_case)
         bool const alarmed = std::any_of(alarms.begin(), alarms.end(), [&](Episode const* alarm) {
             return alarm->subject == node && alarm->first <= cause.last && alarm->last >= cause.first - 15min;
         });
+        auto const* const container = the_case.container_of(node);
+        if (container != nullptr && container->out_of_memory) {
+            add_evidence(cause, "its container last exited because it ran out of memory (OOMKilled)");
+        }
         cause.remedy =
-            fmt::format("on the host of {}, check: journalctl -k | grep -i -E 'oom|killed'; journalctl -u "
-                        "rabbitmq-server; erl_crash.dump in the log directory; last -x for a restart of the host{}",
-                        node, alarmed ? ". Check memory first: it had a memory alarm" : "");
+            exit_reason_hint(the_case, node) + (alarmed ? ". Check memory first: it had a memory alarm" : "");
         causes.push_back(std::move(cause));
     }
     return causes;
@@ -84,8 +106,11 @@ Causes node_silent(Case const& the_case)
                              fmt::format("{} {}: last message in {}", moment_text(*log.last), log.node, log.path));
             }
         }
-        cause.remedy = fmt::format("check on its host whether it is running (systemctl status rabbitmq-server) and, if "
-                                   "not, why (journalctl -k, \"Killed process\"); then: rmqha failover recover {}",
+        auto const* const container = the_case.container_of(loss->node);
+        cause.remedy = fmt::format("check whether it is running and, if not, why ({}); then: rmqha failover recover {}",
+                                   container != nullptr ? container->status_command
+                                                        : "the status of its service or container; journalctl -k, "
+                                                          "\"Killed process\"",
                                    loss->node);
         causes.push_back(std::move(cause));
     }

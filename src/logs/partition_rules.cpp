@@ -68,9 +68,11 @@ Causes node_hung(Case const& the_case)
     for (auto const* const loss : the_case.lost(Fate::hung)) {
         Cause cause{.code = "NODE-HUNG", .certainty = Certainty::probable, .first = loss->first, .last = *loss->woke};
         cause.nodes = {loss->node};
-        cause.summary = fmt::format(
-            "{} froze for at least {}: the other nodes lost contact with it at {}, and it noticed at {}", loss->node,
-            span_text(loss->first, *loss->woke), moment_text(loss->first), moment_text(*loss->woke));
+        // Peers give a node up after 45 to 75 s without a tick, by default. A few seconds more would understate that.
+        auto const length = *loss->woke < loss->first + 10s ? std::string("about a minute (net_ticktime)")
+                                                            : "at least " + span_text(loss->first, *loss->woke);
+        cause.summary = fmt::format("{} froze for {}: the other nodes lost contact with it at {}, and it noticed at {}",
+                                    loss->node, length, moment_text(loss->first), moment_text(*loss->woke));
         cause.evidence = {loss_text(*loss), fmt::format("{} {}: noticed the loss of {}", moment_text(*loss->woke),
                                                         loss->node, fmt::join(loss->mutual, ", "))};
         for (auto const& separation : the_case.separations) {

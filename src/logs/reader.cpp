@@ -202,6 +202,7 @@ std::vector<LogReport> LogReader::reports()
         auto& scanner = stream.scanner;
         LogReport report{m_input.path, m_input.node, stream.bytes, scanner.lines(),
                          {},           {},           problem,      m_from_start.contains(reports.size())};
+        report.container = m_input.container;
         if (scanner.prefixed() > 0) {
             report.first = scanner.first();
             report.last = scanner.last();

@@ -25,12 +25,19 @@ namespace rmqha::logs {
 /// Interrupted.
 using Fetch = std::function<std::string(base::TimePoint deadline, base::Stop const& stop)>;
 
+/// The container or pod whose output a log is.
+struct ContainerInfo {
+    std::string status_command; ///< "kubectl describe pod mq-0"
+    bool out_of_memory = false; ///< why it exited the last time, which no log shows
+};
+
 /// A log to read.
 struct LogInput {
     std::string path;   ///< "-": standard input
     std::string node;   ///< whose it is; empty: its file's name or the log itself tells
     bool extra = false; ///< may be missing, empty or no log, which is no problem then
     Fetch fetch{};      ///< what is at `path`; null: it is a file here
+    std::optional<ContainerInfo> container{};
 };
 
 /// Why a log told nothing, or not all.
@@ -51,6 +58,7 @@ struct LogReport {
     std::optional<Time> last;
     std::optional<LogProblem> problem;
     bool from_start = false; ///< it begins with the start of its node: there was no message before
+    std::optional<ContainerInfo> container{};
 };
 
 /// Reads a log from its beginning to its end, in blocks; it may be compressed, and have lines of several nodes, see

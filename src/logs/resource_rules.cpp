@@ -143,7 +143,7 @@ Causes elections(Case const& the_case)
     std::vector<Episode const*> restless;
     for (auto const* const episode :
          the_case.of({Kind::queue_elected, Kind::coordinator_elected, Kind::store_elected})) {
-        if (episode->times >= k_many && !the_case.unrest(episode->first, episode->last)) {
+        if (episode->times >= k_many && !the_case.unrest_throughout(*episode)) {
             restless.push_back(episode);
         }
     }

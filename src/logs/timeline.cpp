@@ -41,7 +41,7 @@ std::vector<std::string> Episode::subjects() const
 
 void Timeline::add(Event const& event)
 {
-    if (event.kind == Kind::identity || event.kind == Kind::boot) {
+    if (event.kind == Kind::identity || event.kind == Kind::boot || event.kind == Kind::raft_start) {
         return;
     }
     Episode episode{event.time, event.until, 1, event.kind, event.node, {}, event.detail, event.before, {}, false};

@@ -103,6 +103,11 @@ std::vector<Sample> const k_samples{
      Kind::link_busy, "", ""},
     {"info", " node           : rabbit@a", Kind::identity, "rabbit@a", ""},
     {"notice", "Logging: configured log handlers are now ACTIVE", Kind::boot, "", ""},
+    {"info", "ra: starting system coordination", Kind::raft_start, "", ""},
+    {"error",
+     "closing AMQP connection <0.202307.0> (127.0.0.1:39514 -> 127.0.0.1:23001):\nfailed to negotiate connection "
+     "parameters: negotiated frame_max = 4096 is lower than the minimum allowed value (8192)",
+     Kind::negotiation_refused, "127.0.0.1", "frame_max = 4096 is lower than the minimum allowed value (8192)"},
     {"notice", "Application syslog exited with reason: stopped", Kind::boot, "", "early"},
     {"notice", "Logging: switching to configured handler(s); following messages may not be visible in this log output",
      Kind::boot, "", "early"},
@@ -261,7 +266,7 @@ TEST_CASE("messages whose lines are joined are recognised, too")
 
 TEST_CASE("there is a sample of every kind that logs tell")
 {
-    std::set<Kind> kinds{Kind::died, Kind::renamed}; // are concluded
+    std::set<Kind> kinds{Kind::died, Kind::renamed, Kind::downgraded}; // are concluded
     for (auto const* const text :                    // of systemd and the kernel
          {"rabbitmq-server.service: Main process exited, code=killed, status=9/KILL",
           "rabbitmq-server.service: A process of this unit has been killed by the OOM killer.",
