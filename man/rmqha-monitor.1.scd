@@ -52,8 +52,13 @@ become critical at the second level.
 *NODE-RESTARTED* (nodes)
 	The node was restarted since the last run; reported once; needs *--state-file*.
 
+*METADATA-NO-MAJORITY* (nodes)
+	Critical: the metadata store is Khepri, and no majority of the nodes is connected. Queues cannot be declared, and
+	users, permissions and policies cannot be changed.
+
 *PARTITION* (partitions)
-	Critical: the node is partitioned from others.
+	Critical: the node is partitioned from others. A partition of Mnesia outlasts the network failure. Quorum queues
+	and streams work again as soon as the network does, and are reported accordingly.
 
 *VIEWS-DISAGREE* (views)
 	Critical: nodes disagree about who is running, or belong to different clusters.
@@ -72,10 +77,9 @@ become critical at the second level.
 
 *QUEUE-DOWN* (queues)
 	Critical: the queue is unavailable: its majority, leader or node is missing. A stream is also unavailable if all
-	its replicas are on nodes in maintenance mode, or if the stream coordinator has lost its majority. The coordinator
-	normally has a member on every node. Only the metrics of RabbitMQ 4.0 to 4.2 show whether a running node lacks its
-	member. Without those metrics, streams are UNKNOWN when one more missing member would cost the coordinator its
-	majority.
+	its replicas are on nodes in maintenance mode, or if the stream coordinator has lost its majority. Before
+	RabbitMQ 3.12, nodes do not report whether they run a member of the coordinator. Streams are then UNKNOWN when one
+	more missing member would cost the coordinator its majority.
 
 *QUEUE-CRITICAL* (queues)
 	The queue would be unavailable after the loss of one more node.
@@ -89,8 +93,14 @@ become critical at the second level.
 *STREAM-ONE-REPLICA* (replicas)
 	A stream has a single replica left, although it was declared with more.
 
+*STREAM-COORDINATOR-MISSING* (replicas)
+	There are streams, and a running node has no member of their coordinator, as after the loss of its data. A node
+	that has just joined gets its member within a minute. Asking costs a node time for each of its Erlang processes, so
+	one with more than 20,000 is asked only if a node's quorum check names the coordinator, or gives no answer.
+
 *REPLICA-LAGGING* (replicas)
-	A member is too far behind its leader; needs *--replica-lag-max*.
+	A member is too far behind its leader; needs *--replica-lag-max*. RabbitMQ 4.2 and later have no Raft metrics for
+	queues that an older version declared. Up to 200 of these are asked one by one; the lag of the rest is UNKNOWN.
 
 *CLIENT-CONNECTIONS*, *CLIENT-CHANNELS* (clients)
 	A client has too many connections, or too many channels on one connection: it probably leaks them.

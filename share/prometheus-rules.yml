@@ -166,6 +166,13 @@ groups:
           description: >-
             Each side may accept messages that the other does not have. Run "rmqha monitor views" to compare the nodes, repair
             the network, then restart one side with "rmqha failover recover --cluster".
+      - alert: RabbitmqMetadataNoMajority
+        expr: rmqha_findings{code="METADATA-NO-MAJORITY",severity=~"WARNING|CRITICAL"} > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The metadata store of {{ $labels.cluster }} has no majority"
+          description: Clients cannot declare queues. Run "rmqha failover detect" to find the missing nodes, and start them.
       - alert: RabbitmqVhostDown
         expr: rmqha_findings{code="VHOST-DOWN",severity=~"WARNING|CRITICAL"} > 0
         for: 1m
@@ -232,6 +239,13 @@ groups:
         annotations:
           summary: "Queues of {{ $labels.cluster }} have fewer current copies than they should"
           description: Run "rmqha queue list --under-replicated" to list them, and "rmqha queue repair" to add members.
+      - alert: RabbitmqStreamCoordinatorMissing
+        expr: last_over_time(rmqha_findings{code="STREAM-COORDINATOR-MISSING",severity=~"WARNING|CRITICAL"}[5m:]) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "A node of {{ $labels.cluster }} runs no member of the stream coordinator"
+          description: The loss of another node may stop all streams. Run "rmqha failover recover --cluster" to restore it.
       - alert: RabbitmqMirrorsUnsynchronised
         expr: last_over_time(sum by (cluster, code) (rmqha_findings{code="MIRROR-UNSYNCED",severity=~"WARNING|CRITICAL"})[5m:]) > 0
         for: 15m

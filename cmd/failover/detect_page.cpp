@@ -207,7 +207,7 @@ std::string detect_page(DetectReport const& report, PageOptions const& options)
         }
     }
     if (!report.detection.minority.empty()) {
-        page += entry("NO MAJORITY", Style::bad, report.detection.minority, "start more nodes", options);
+        page += entry("NO MAJORITY", Style::bad, report.detection.minority, report.detection.minority_remedy, options);
     }
     for (health::Gap const& gap : report.detection.unknown) {
         page += entry("UNKNOWN", Style::warning, fmt::format("{} {}: {}", gap.code, gap.object.text(), gap.reason),

@@ -63,7 +63,7 @@ Findings partition_ignored(Facts const& facts)
     if (members != nullptr && *members == 1) {
         return {}; // nothing to be parted
     }
-    if (auto const* const khepri = value_of(facts.khepri); khepri != nullptr && *khepri) {
+    if (auto const* const khepri = value_of(facts.snapshot.khepri); khepri != nullptr && *khepri) {
         return {}; // whoever has the majority goes on
     }
     Seen ignoring;

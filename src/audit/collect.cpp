@@ -137,7 +137,6 @@ Facts collect(health::CollectOptions options, http::Transport& transport, base::
     facts.user = answers.user;
     facts.snapshot = health::assemble(answers);
     facts.members = members_of(answers);
-    facts.khepri = health::khepri_of(answers);
     for (auto const& node : facts.snapshot.nodes) {
         facts.version = facts.version.empty() ? node.version : facts.version;
     }

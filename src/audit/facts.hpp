@@ -35,7 +35,6 @@ struct Facts {
     Answer<std::vector<management::Policy>> policies; ///< of both kinds
     Answer<policy::Targets> targets;                  ///< where dead letters can go; empty when no queue has any
     Answer<bool> mirroring;                           ///< whether classic queues can be mirrored
-    Answer<bool> khepri;                              ///< whether definitions are kept there
     Answer<std::vector<management::Listener>> listeners;
     Answer<std::vector<Machine>> machines;
     Answer<std::vector<management::User>> users;

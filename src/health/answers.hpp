@@ -40,8 +40,6 @@ struct NodeAnswers {
     management::Answer<management::QueueDepths> depths;
     std::optional<management::Answer<management::RaftLogs>> raft; ///< nothing when the user did not want to know
     bool streams_need_it = false; ///< their coordinator would have no majority without it, as it says itself
-    /// Whether the coordinator of streams runs on it; a Problem unless there are streams.
-    management::Answer<bool> coordinates_streams{management::Problem{management::Problem::Kind::silent, "not asked"}};
 };
 
 /// What any node tells of the whole cluster: each the answer of the first that gave one, else of the last.
@@ -58,6 +56,8 @@ struct ClusterAnswers {
     std::map<std::pair<std::string, std::string>, management::Answer<management::DeadLetters>> dead_letters{};
     std::optional<management::Answer<management::ClientTotals>> client_totals{};
     std::vector<Client> clients{};
+    /// By node name: whether it runs a member of the stream coordinator. Only of the nodes that reported it.
+    std::map<std::string, bool> stream_coordinator{};
     /// Whose queues `queues` does not have, for want of permissions.
     management::Answer<std::set<std::string>> hidden_vhosts{};
 };

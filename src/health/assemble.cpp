@@ -161,6 +161,7 @@ void take_own_word(Node& node, NodeAnswers const& answers)
     if (auto const* nodes = value_of(answers.nodes)) {
         node.view = View{{}, "management"};
         for (auto const& member : *nodes) {
+            node.view->members.insert(member.name);
             if (member.running) {
                 node.view->running.insert(member.name);
             }
@@ -314,9 +315,7 @@ Snapshot assemble(Answers answers)
 {
     Snapshot snapshot;
     snapshot.received = answers.received;
-    if (auto const khepri = khepri_of(answers); value_of(khepri) != nullptr) {
-        snapshot.khepri = *value_of(khepri);
-    }
+    snapshot.khepri = khepri_of(answers);
     auto members = members_told(answers);
     auto const names = names_of(answers, members);
     if (auto const told = cluster_nodes(answers, teller_of_queues(answers, names)); value_of(told) != nullptr) {
@@ -358,7 +357,7 @@ Snapshot assemble(Answers answers)
         }
     }
     leave_out_cut_off(snapshot);
-    snapshot.lacking_stream_coordinator = lacking_stream_coordinator(snapshot, answers);
+    snapshot.stream_coordinator = stream_coordinator_of(snapshot, answers);
     add_queues(snapshot, answers, static_cast<int>(std::max(members.size(), snapshot.nodes.size())));
     if (auto const* const hidden = value_of(answers.cluster.hidden_vhosts)) {
         snapshot.hidden_vhosts = *hidden;

@@ -72,7 +72,7 @@ void add_uncounted_queues(Snapshot const& snapshot, std::set<std::string> const&
         return;
     }
     auto const count = std::ranges::count_if(*snapshot.queues, [&](Queue const& queue) {
-        return !queue.messages && !queue.leader.empty() && !snapshot.running.contains(queue.leader);
+        return !queue.messages && !queue.leader.empty() && !queue.reaches(queue.leader, snapshot.running);
     });
     if (count > 0) {
         out.push_back({unknown.front(), Severity::unknown, "queues",
@@ -116,7 +116,9 @@ Finding const* why_told_nothing(Check const& check, std::vector<Finding> const& 
 std::vector<Check> const& checks()
 {
     static std::vector<Check> const all{
-        {"nodes", {"NODE-DOWN", "NODE-SILENT", "NODE-UNREACHABLE", "NODE-MAINTENANCE", "NODE-RESTARTED"}},
+        {"nodes",
+         {"NODE-DOWN", "NODE-SILENT", "NODE-UNREACHABLE", "NODE-MAINTENANCE", "NODE-RESTARTED",
+          "METADATA-NO-MAJORITY"}},
         {"partitions", {"PARTITION"}},
         {"views", {"VIEWS-DISAGREE"}},
         {"alarms", {"ALARM-MEMORY", "ALARM-DISK"}},
@@ -124,7 +126,9 @@ std::vector<Check> const& checks()
         {"certificates", {"CERTIFICATE-EXPIRES"}},
         {"vhosts", {"VHOST-DOWN"}},
         {"queues", {"QUEUE-DOWN", "QUEUE-CRITICAL"}},
-        {"replicas", {"QUEUE-UNDER-REPLICATED", "MIRROR-UNSYNCED", "REPLICA-LAGGING", "STREAM-ONE-REPLICA"}},
+        {"replicas",
+         {"QUEUE-UNDER-REPLICATED", "MIRROR-UNSYNCED", "REPLICA-LAGGING", "STREAM-ONE-REPLICA",
+          "STREAM-COORDINATOR-MISSING"}},
         {"memory", {"MEMORY-HIGH", "ALARM-MEMORY"}},
         {"disk", {"DISK-LOW", "ALARM-DISK"}},
         {"descriptors", {"FDS-HIGH", "SOCKETS-HIGH"}},
@@ -185,7 +189,7 @@ std::set<std::string> codes_of(std::vector<Check> const& chosen)
 bool about_queues(std::string const& code)
 {
     return code.starts_with("QUEUE-") || code.starts_with("MIRROR-") || code.starts_with("LEADERS-") ||
-           code.starts_with("REPLICA-") || code == k_score_low;
+           code.starts_with("REPLICA-") || code.starts_with("STREAM-") || code == k_score_low;
 }
 
 bool needs_queues(std::vector<Check> const& chosen)

@@ -1,3 +1,4 @@
+#include "health/detection.hpp"
 #include "health/findings.hpp"
 
 #include <fmt/format.h>
@@ -13,17 +14,32 @@ std::string joined(std::set<std::string> const& names)
     return names.empty() ? "no node" : fmt::format("{}", fmt::join(names, ", "));
 }
 
-/// Nodes that answered the same way must believe the same. Views over management and over metrics mean different
-/// things (RabbitMQ runs; Erlang is connected), so only views of one kind are compared.
+using NodesByName = std::map<std::string, std::set<std::string>>;
+
+NodesByName nodes_by(std::string Node::*name, Snapshot const& snapshot)
+{
+    NodesByName nodes;
+    for (Node const& node : snapshot.nodes) {
+        if (!(node.*name).empty()) {
+            nodes[node.*name].insert(node.label());
+        }
+    }
+    return nodes;
+}
+
+/// Nodes of one cluster that answered the same way must believe the same. Views over management and over metrics mean
+/// different things (RabbitMQ runs; Erlang is connected), so only views of one kind are compared.
 void add_disagreement(Snapshot const& snapshot, std::vector<Finding>& out)
 {
-    for (std::string const source : {"management", "metrics"}) {
-        std::map<std::set<std::string>, std::set<std::string>> believers;
-        for (Node const& node : snapshot.nodes) {
-            if (node.view && node.view->source == source) {
-                believers[node.view->running].insert(node.label());
-            }
+    bool const several = nodes_by(&Node::cluster_id, snapshot).size() > 1;
+    using Believers = std::map<std::set<std::string>, std::set<std::string>>;
+    std::map<std::pair<std::string, std::string>, Believers> groups; // by source and cluster
+    for (Node const& node : snapshot.nodes) {
+        if (node.view && !is_cluster_of_its_own(node, snapshot)) {
+            groups[{node.view->source, several ? node.cluster_id : ""}][node.view->running].insert(node.label());
         }
+    }
+    for (auto const& [group, believers] : groups) {
         if (believers.size() > 1) {
             std::vector<std::string> parts;
             for (auto const& [running, who] : believers) {
@@ -35,27 +51,58 @@ void add_disagreement(Snapshot const& snapshot, std::vector<Finding>& out)
                            "partition"});
         }
     }
-    std::map<std::string, std::set<std::string>> names;
-    std::map<std::string, std::set<std::string>> ids;
+}
+
+void add_different_clusters(Snapshot const& snapshot, std::vector<Finding>& out)
+{
+    auto const names = nodes_by(&Node::cluster_name, snapshot);
+    auto const different = names.size() > 1 ? names : nodes_by(&Node::cluster_id, snapshot);
+    std::set<std::string> separate;
     for (Node const& node : snapshot.nodes) {
-        if (!node.cluster_name.empty()) {
-            names[node.cluster_name].insert(node.label());
-        }
-        if (!node.cluster_id.empty()) {
-            ids[node.cluster_id].insert(node.label());
+        if (is_cluster_of_its_own(node, snapshot)) {
+            separate.insert(node.label());
         }
     }
-    auto const& different = names.size() > 1 ? names : ids;
+    std::vector<std::string> parts;
     if (different.size() > 1) {
-        std::vector<std::string> parts;
         for (auto const& [name, who] : different) {
             parts.push_back(fmt::format("{} belongs to \"{}\"", joined(who), name));
         }
-        out.push_back({"VIEWS-DISAGREE", Severity::critical, "cluster",
-                       fmt::format("nodes belong to different clusters: {}", fmt::join(parts, "; ")),
-                       "leave out the nodes of other clusters, or join them to this one with rabbitmqctl join_cluster",
-                       "different clusters"});
+    } else if (!separate.empty()) {
+        parts.push_back(fmt::format("no other member is known to {}", joined(separate)));
+    } else {
+        return;
     }
+    out.push_back(
+        {"VIEWS-DISAGREE", Severity::critical, "cluster",
+         fmt::format("nodes belong to different clusters: {}", fmt::join(parts, "; ")),
+         separate.size() == 1
+             ? fmt::format("leave {} out if it belongs elsewhere, or let it join again, which deletes its own "
+                           "data: rmqha failover recover {}",
+                           *separate.begin(), shell_word(*separate.begin()))
+             : "leave out the nodes of other clusters, or join them to this one with rabbitmqctl join_cluster",
+         "different clusters"});
+}
+
+void add_metadata_minority(Snapshot const& snapshot, std::vector<Finding>& out)
+{
+    auto const* const khepri = value_of(snapshot.khepri);
+    auto const minority = minority_of(snapshot);
+    if (khepri == nullptr || !*khepri || !minority) {
+        return;
+    }
+    auto const needed = minority->all / 2 + 1;
+    out.push_back({.code = k_metadata_no_majority,
+                   .severity = Severity::critical,
+                   .object = "cluster",
+                   .evidence = fmt::format("only {} of {} nodes are connected, and the metadata store needs {}: "
+                                           "declaring queues and changing users, permissions or policies times out",
+                                           minority->connected, minority->all, needed),
+                   .remedy = "bring back the other nodes" + if_lost_for_good(snapshot),
+                   .cause = "metadata store",
+                   .value = static_cast<double>(minority->connected),
+                   .limit = static_cast<double>(needed),
+                   .unit = "members"});
 }
 
 void add_mixed_versions(Snapshot const& snapshot, std::vector<Finding>& out)
@@ -101,9 +148,25 @@ void add_disabled_flags(Snapshot const& snapshot, std::vector<Finding>& out)
 
 } // namespace
 
+std::string if_lost_for_good(Snapshot const& snapshot)
+{
+    auto down = snapshot.members.known();
+    std::erase_if(down, [&](std::string const& name) {
+        auto const node = std::ranges::find(snapshot.nodes, name, &Node::name);
+        return snapshot.running.contains(name) || (node != snapshot.nodes.end() && node->state != NodeState::down);
+    });
+    if (down.empty() || 2 * down.size() < snapshot.members->size()) {
+        return {};
+    }
+    return fmt::format("; if {} lost for good: rmqha failover recover --lost {}",
+                       down.size() == 1 ? "it is" : "they are", fmt::join(down, " "));
+}
+
 void add_cluster_findings(Snapshot const& snapshot, std::vector<Finding>& findings)
 {
     add_disagreement(snapshot, findings);
+    add_different_clusters(snapshot, findings);
+    add_metadata_minority(snapshot, findings);
     add_mixed_versions(snapshot, findings);
     add_disabled_flags(snapshot, findings);
 }

@@ -74,13 +74,6 @@ void ask_node(NodeAnswers& answers, NodeChecks& checks, CollectOptions const& op
     }
 }
 
-/// From RabbitMQ 4.0 on the check about quorums names the coordinator of streams, too.
-bool needs_for_streams(NodeChecks const& checks)
-{
-    auto const* const critical = checks.critical ? value_of(*checks.critical) : nullptr;
-    return critical != nullptr && std::ranges::count(critical->components, "rabbit_stream_coordinator") > 0;
-}
-
 /// Whether only all of its metrics tell what there is to know: those of a broker that does not divide them, and the
 /// peers of a node whose management API is kept waiting by one of them.
 bool needs_all_metrics(NodeAnswers const& answers)
@@ -191,6 +184,24 @@ void ask_for_stream_members(Answers& answers, CollectOptions const& options, htt
     add_stream_members(meant, asker);
 }
 
+/// While most nodes hang it matters whether the store is Khepri. RabbitMQ 4.2 then reports its feature flags at once,
+/// and older versions wait for the peers: so this is a short try.
+void ask_for_metadata_store(Answers& answers, CollectOptions options, http::Transport& transport,
+                            base::Stop const& stop)
+{
+    auto const khepri = khepri_of(answers);
+    bool const minority = 2 * speakers_of(answers.nodes).size() <= answers.nodes.size();
+    if (!minority || !one_hangs(answers.nodes) || value_of(khepri) != nullptr) {
+        return;
+    }
+    options.deadline = std::min(options.deadline, std::chrono::steady_clock::now() + std::chrono::seconds(1));
+    Asker asker(answers, options, transport, stop);
+    auto flags = management::read_feature_flags(asker.ask({path::k_feature_flags}).front());
+    if (value_of(flags) != nullptr) {
+        answers.cluster.flags = std::move(flags);
+    }
+}
+
 base::TimePoint half_way_to(base::TimePoint deadline)
 {
     auto const now = std::chrono::steady_clock::now();
@@ -220,7 +231,7 @@ Answers collect(CollectOptions options, http::Transport& transport, base::Stop c
     Questions more(options.access);
     for (std::size_t i = 0; i < answers.nodes.size(); ++i) {
         answers.nodes[i].login = logins[i].get();
-        answers.nodes[i].streams_need_it = needs_for_streams(checks[i]);
+        answers.nodes[i].streams_need_it = is_coordinator_critical(checks[i]);
         if (!options.traffic && needs_all_metrics(answers.nodes[i])) {
             ask_all_metrics(answers.nodes[i], more);
         }
@@ -240,9 +251,10 @@ Answers collect(CollectOptions options, http::Transport& transport, base::Stop c
     ask_cluster(answers, options, transport, stop);
     ask_for_hidden_vhosts(answers, options, transport, stop);
     ask_for_stream_members(answers, options, transport, stop);
-    ask_for_stream_coordinator(answers, options, transport, stop);
     Asker asker(answers, options, transport, stop);
     hear_members(answers, checks, asker);
+    ask_for_stream_coordinator(answers, checks, asker);
+    ask_for_metadata_store(answers, options, transport, stop);
     ask_for_dead_letters(answers, asker);
     if (options.clients) {
         answers.cluster.clients = ask_for_clients(answers.cluster, *options.clients, asker);

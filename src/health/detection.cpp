@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <array>
+#include <iterator>
 #include <utility>
 
 namespace rmqha::health {
@@ -101,17 +102,9 @@ bool is_on_smallest_side(Node const& node, std::vector<std::string> const& apart
     });
 }
 
-/// Whether most of the nodes that tell a cluster ID have another than this one: it was reset, or never joined.
-bool is_cluster_of_its_own(Node const& node, Snapshot const& snapshot)
+bool knows_no_member(Node const& node)
 {
-    if (node.cluster_id.empty()) {
-        return false;
-    }
-    auto const same = std::ranges::count(snapshot.nodes, node.cluster_id, &Node::cluster_id);
-    return std::ranges::any_of(snapshot.nodes, [&](Node const& peer) {
-        return !peer.cluster_id.empty() && peer.cluster_id != node.cluster_id &&
-               std::ranges::count(snapshot.nodes, peer.cluster_id, &Node::cluster_id) > same;
-    });
+    return node.view && node.view->members.size() == 1;
 }
 
 bool any_connected(std::vector<PeerWord> const& peers)
@@ -197,14 +190,22 @@ public:
         return found;
     }
 
+    /// The first critical finding of this code; null when there is none.
+    Finding const* critical(std::string_view code) const
+    {
+        auto const finding = std::ranges::find_if(
+            m_findings, [&](Finding const& one) { return one.code == code && one.severity == Severity::critical; });
+        return finding == m_findings.end() ? nullptr : &*finding;
+    }
+
 private:
     void judge_partitioned(Detected& found) const
     {
         found.condition = Condition::partitioned;
         auto const& name = found.node.label();
         if (is_cluster_of_its_own(found.node, m_snapshot)) {
-            found.why =
-                fmt::format("runs as a separate cluster from {}: different cluster ID", fmt::join(found.apart, ", "));
+            found.why = fmt::format("runs as a separate cluster from {}: {}", fmt::join(found.apart, ", "),
+                                    knows_no_member(found.node) ? "it knows no other member" : "different cluster ID");
             found.remedy =
                 fmt::format("rmqha failover recover {} (joins the cluster again, and loses its own data)", name);
             return;
@@ -262,23 +263,6 @@ CutOff cut_off_of(std::vector<Detected> const& nodes)
     return cut_off;
 }
 
-std::string minority_of(Snapshot const& snapshot)
-{
-    auto const all = snapshot.members ? snapshot.members->size() : snapshot.nodes.size();
-    std::size_t most = 0;
-    for (Node const& node : snapshot.nodes) {
-        if (node.up()) {
-            most = std::max(most, side_of(node, snapshot));
-        }
-    }
-    if (most > all / 2 || most == 0 || snapshot.khepri != true) {
-        return {};
-    }
-    return fmt::format("only {} of {} nodes are connected, and the metadata store needs {}: declaring queues and "
-                       "changing users, permissions or policies times out",
-                       most, all, all / 2 + 1);
-}
-
 std::vector<Gap> unknown_of(Snapshot const& snapshot)
 {
     std::vector<Gap> unknown;
@@ -288,6 +272,8 @@ std::vector<Gap> unknown_of(Snapshot const& snapshot)
         }
     }
     bool const some_told = unknown.empty();
+    std::ranges::copy_if(snapshot.gaps, std::back_inserter(unknown),
+                         [](Gap const& gap) { return gap.code == k_metadata_no_majority; });
     for (Node const& node : snapshot.nodes) {
         if (node.state == NodeState::unreachable) {
             unknown.push_back({"NODE-UNREACHABLE", node.object(), "only its peers report it as running", {}});
@@ -341,6 +327,30 @@ bool may_be_draining(Node const& node, Snapshot const& snapshot)
     return node.state == NodeState::unreachable && all_closed(node) && !tells_of_maintenance(snapshot);
 }
 
+bool is_cluster_of_its_own(Node const& node, Snapshot const& snapshot)
+{
+    auto const with_id = [&](std::string const& id) {
+        return std::ranges::count(snapshot.nodes, id, &Node::cluster_id);
+    };
+    return std::ranges::any_of(snapshot.nodes, [&](Node const& peer) {
+        bool const outnumbers =
+            !node.cluster_id.empty() && !peer.cluster_id.empty() && with_id(peer.cluster_id) > with_id(node.cluster_id);
+        return outnumbers || (knows_no_member(node) && peer.view && peer.view->members.size() > 1);
+    });
+}
+
+std::optional<Minority> minority_of(Snapshot const& snapshot)
+{
+    Minority minority{.connected = snapshot.running.size(),
+                      .all = snapshot.members ? snapshot.members->size() : snapshot.nodes.size()};
+    for (Node const& node : snapshot.nodes) {
+        if (node.up()) {
+            minority.connected = std::max(minority.connected, side_of(node, snapshot));
+        }
+    }
+    return minority.connected > minority.all / 2 || minority.connected == 0 ? std::nullopt : std::optional(minority);
+}
+
 Detection detect(Snapshot const& snapshot)
 {
     Detection detection;
@@ -350,7 +360,10 @@ Detection detect(Snapshot const& snapshot)
     }
     detection.unknown = unknown_of(snapshot);
     detection.cut_off = cut_off_of(detection.nodes);
-    detection.minority = minority_of(snapshot);
+    if (auto const* const finding = detector.critical(k_metadata_no_majority)) {
+        detection.minority = finding->evidence;
+        detection.minority_remedy = finding->remedy;
+    }
     make_typed(detection.nodes, snapshot.reach);
     return detection;
 }

@@ -59,11 +59,24 @@ struct Detection {
     std::vector<Gap> unknown; ///< what keeps "all run" from being known
     CutOff cut_off;
     std::string minority; ///< that Khepri has no majority of the nodes, in words; empty when it has, or is not known
+    std::string minority_remedy{};
 };
 
 /// Whether the node refuses the login that another one takes: its clients are turned away, too. Not so one that has as
 /// many connections as it may, nor for a user that may log in on the node's own host only. Pure.
 bool refuses_login(Node const& node, Snapshot const& snapshot);
+
+/// Whether the node was reset, or never joined: most nodes have another cluster ID, or it knows no other member
+/// although another node does. Pure.
+bool is_cluster_of_its_own(Node const& node, Snapshot const& snapshot);
+
+/// The most nodes that run and see each other, where they are no majority of the cluster.
+struct Minority {
+    std::size_t connected = 0;
+    std::size_t all = 0;
+};
+/// Nothing when there is a majority, or no node runs. Pure.
+std::optional<Minority> minority_of(Snapshot const& snapshot);
 
 /// Pure.
 Detection detect(Snapshot const& snapshot);

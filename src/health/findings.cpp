@@ -27,8 +27,8 @@ std::string host_of(Node const& node)
 /// Gathers the findings that are about one node.
 class NodeRules {
 public:
-    NodeRules(Node const& node, Rules const& rules, std::vector<Finding>& out)
-        : m_node(node), m_rules(rules), m_out(out)
+    NodeRules(Node const& node, Snapshot const& snapshot, Rules const& rules, std::vector<Finding>& out)
+        : m_node(node), m_snapshot(snapshot), m_rules(rules), m_out(out)
     {
     }
 
@@ -59,12 +59,23 @@ private:
 
     std::string own_cause() const { return "node " + m_node.label(); }
 
+    void down()
+    {
+        auto const recover = "rmqha failover recover " + shell_word(m_node.label());
+        if (m_node.name.empty() || !m_snapshot.members || m_snapshot.members->contains(m_node.name)) {
+            add("NODE-DOWN", Severity::critical, m_node.why, recover, own_cause());
+            return;
+        }
+        add("NODE-DOWN", Severity::critical, m_node.why + "; it is not a member of the cluster",
+            "never start it with its old data; remove it from the context, or bring it back empty: " + recover,
+            own_cause());
+    }
+
     void state()
     {
         switch (m_node.state) {
         case NodeState::down:
-            add("NODE-DOWN", Severity::critical, m_node.why, "rmqha failover recover " + shell_word(m_node.label()),
-                own_cause());
+            down();
             break;
         case NodeState::silent:
             add("NODE-SILENT", Severity::critical, m_node.why,
@@ -234,7 +245,7 @@ private:
                 measured({.code = "FDS-HIGH", .cause = "descriptors ", .value = used, .broken = *broken},
                          fmt::format("{} of {} file descriptors in use ({:.0f} %, limit {} %)", *m_node.fds_used,
                                      *m_node.fds_total, used, broken->limit),
-                         "raise LimitNOFILE of the service, or close connections");
+                         "raise the limit of open files (LimitNOFILE with systemd), or close connections");
             }
         }
         if (m_node.sockets_used && m_node.sockets_total > 0U) {
@@ -243,7 +254,7 @@ private:
                 measured({.code = "SOCKETS-HIGH", .cause = "descriptors ", .value = used, .broken = *broken},
                          fmt::format("{} of {} sockets in use ({:.0f} %, limit {} %)", *m_node.sockets_used,
                                      *m_node.sockets_total, used, broken->limit),
-                         "raise LimitNOFILE of the service, or close connections");
+                         "raise the limit of open files (LimitNOFILE with systemd), or close connections");
             }
         }
     }
@@ -266,6 +277,7 @@ private:
     }
 
     Node const& m_node;
+    Snapshot const& m_snapshot;
     Rules const& m_rules;
     std::vector<Finding>& m_out;
 };
@@ -293,11 +305,12 @@ std::vector<Finding> findings_of(Snapshot const& snapshot, Rules const& rules)
 {
     std::vector<Finding> findings;
     for (Node const& node : snapshot.nodes) {
-        NodeRules(node, rules, findings).apply();
+        NodeRules(node, snapshot, rules, findings).apply();
     }
     add_cluster_findings(snapshot, findings);
     auto queues = queue_findings_of(snapshot, rules);
     std::move(queues.begin(), queues.end(), std::back_inserter(findings));
+    add_coordinator_findings(snapshot, findings);
     add_client_findings(snapshot, rules, findings);
     for (Gap const& gap : snapshot.gaps) {
         findings.push_back({gap.code, gap.skipped ? Severity::skipped : Severity::unknown, gap.object, gap.reason,

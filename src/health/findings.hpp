@@ -15,6 +15,8 @@ namespace rmqha::health {
 inline constexpr char const* k_mirror_unsynced = "MIRROR-UNSYNCED";
 inline constexpr char const* k_dead_letters = "QUEUE-DEAD-LETTERS";
 inline constexpr char const* k_stream_one_replica = "STREAM-ONE-REPLICA";
+inline constexpr char const* k_coordinator_missing = "STREAM-COORDINATOR-MISSING";
+inline constexpr char const* k_metadata_no_majority = "METADATA-NO-MAJORITY";
 
 /// From good to bad. A cluster is as bad as its worst finding.
 enum class Severity { ok, skipped, unknown, warning, critical };
@@ -72,6 +74,12 @@ std::optional<Finding> unusable_stream(Queue const& stream, Snapshot const& snap
 
 /// A stream that would be lost with one node, though it was not declared so. Appends.
 void add_stream_findings(Queue const& stream, Snapshot const& snapshot, std::vector<Finding>& out);
+
+/// Running nodes without a member of the stream coordinator. Appends.
+void add_coordinator_findings(Snapshot const& snapshot, std::vector<Finding>& out);
+
+/// The end of a remedy, with the way out for nodes that never return. Empty unless the cluster's majority is down.
+std::string if_lost_for_good(Snapshot const& snapshot);
 
 /// Messages that pile up in a queue, or that nobody consumes. Appends.
 void add_backlog_findings(Queue const& queue, Rules const& rules, std::vector<Finding>& out);

@@ -1,6 +1,7 @@
 #include "health/gaps.hpp"
 
 #include "health/clients.hpp"
+#include "health/detection.hpp"
 #include "health/findings.hpp"
 #include "health/gap_reasons.hpp"
 #include "health/permissions.hpp"
@@ -133,6 +134,18 @@ void add_flag_gaps(Snapshot const& snapshot, Answers const& answers, std::vector
     }
 }
 
+void add_metadata_gap(Snapshot const& snapshot, std::vector<Gap>& gaps)
+{
+    auto const* const problem = problem_of(snapshot.khepri);
+    if (auto const minority = minority_of(snapshot); minority && problem != nullptr) {
+        gaps.push_back({k_metadata_no_majority, "cluster",
+                        fmt::format("only {} of {} nodes are connected, too few if the metadata store is Khepri; that "
+                                    "is not known: {}",
+                                    minority->connected, minority->all, problem->reason),
+                        "bring back the other nodes"});
+    }
+}
+
 /// Rates are only there when the broker collects statistics, and not everybody may see them.
 void add_client_gap(Answers const& answers, std::vector<Gap>& gaps)
 {
@@ -198,7 +211,7 @@ std::vector<std::string> from_the_same_question(std::string const& code)
         {"ALARM-MEMORY", {"ALARM-DISK"}},
         {"QUEUE-DOWN",
          {"QUEUE-CRITICAL", "QUEUE-UNDER-REPLICATED", "MIRROR-UNSYNCED", "QUEUE-BACKLOG", "QUEUE-NO-CONSUMER",
-          "LEADERS-SKEWED", "REPLICA-LAGGING", k_stream_one_replica, k_dead_letters}},
+          "LEADERS-SKEWED", "REPLICA-LAGGING", k_stream_one_replica, k_coordinator_missing, k_dead_letters}},
         {"QUEUE-CRITICAL", {k_stream_one_replica}}, // where streams do not report their members
         {"QUEUE-BACKLOG", {"QUEUE-NO-CONSUMER", k_dead_letters}},
     };
@@ -217,6 +230,7 @@ std::vector<Gap> gaps_of(Snapshot const& snapshot, Answers const& answers)
     add_view_gaps(snapshot, answers, gaps);
     add_queue_gaps(snapshot, answers, gaps);
     add_flag_gaps(snapshot, answers, gaps);
+    add_metadata_gap(snapshot, gaps);
     add_client_gap(answers, gaps);
     add_certificate_gap(snapshot, gaps);
     for (Gap& gap : gaps) {

@@ -129,6 +129,23 @@ management::Answer<std::set<std::string>> cluster_nodes(Answers const& answers, 
     return told;
 }
 
+std::set<std::string> mnesia_partitioned(Snapshot const& snapshot)
+{
+    std::set<std::string> names;
+    for (Node const& node : snapshot.nodes) {
+        if (!node.partitions.known().empty()) {
+            names.insert(node.name);
+            names.insert(node.partitions->begin(), node.partitions->end());
+        }
+    }
+    for (Node const& node : snapshot.nodes) {
+        if (node.state == NodeState::silent) {
+            names.erase(node.name);
+        }
+    }
+    return names;
+}
+
 management::Answer<bool> khepri_of(Answers const& answers)
 {
     if (auto const* const flags = value_of(answers.cluster.flags)) {

@@ -34,6 +34,9 @@ std::vector<std::string> names_of(Answers const& answers, std::set<std::string> 
 /// those count that have it among theirs: a node that was reset and not joined again is a cluster of its own.
 management::Answer<std::set<std::string>> cluster_nodes(Answers const& answers, std::string const& peer = {});
 
+/// Names of the nodes in a partition of Mnesia, without those that hang. It is reported once they have met again.
+std::set<std::string> mnesia_partitioned(Snapshot const& snapshot);
+
 /// Whether the cluster keeps its definitions in Khepri, else in Mnesia: a feature flag of RabbitMQ 3.13 to 4.2. Before,
 /// where monitoring users may not see flags, there was no Khepri; from 4.3 on there is nothing else.
 management::Answer<bool> khepri_of(Answers const& answers);

@@ -64,7 +64,7 @@ public:
     }
 
 private:
-    bool runs(std::string const& node) const { return m_snapshot.running.count(node) > 0; }
+    bool runs(std::string const& node) const { return m_queue.reaches(node, m_snapshot.running); }
 
     bool wants_more_mirrors() const
     {
@@ -83,11 +83,10 @@ private:
                                         : command("rabbitmq-queues", "quorum_status");
     }
 
-    /// Gives it as many members as that, a stream one on `node`.
-    std::string add_members(std::size_t wanted, std::string const& node) const
+    /// Gives it as many members as that.
+    std::string add_members(std::size_t wanted) const
     {
-        return m_queue.type == "stream" ? command("rabbitmq-streams", "add_replica") + " " + node
-                                        : command("rmqha queue", "repair") + fmt::format(" --target {}", wanted);
+        return command("rmqha queue", "repair") + fmt::format(" --target {}", wanted);
     }
 
     /// A missing node explains what is wrong with all queues that had a copy there; without one the queues with the
@@ -112,7 +111,7 @@ private:
     /// The same where members are of no use though their nodes run: in maintenance, without a vote, or dead.
     std::string bring_back_members(std::string otherwise) const
     {
-        if (m_queue.type == "quorum" && m_missing.empty() && !m_useless.empty()) {
+        if (m_missing.empty() && !m_useless.empty()) {
             return fmt::format("check its members on {}: {}; a stopped member starts again with its node",
                                fmt::join(m_useless, ", "), show_members());
         }
@@ -149,7 +148,7 @@ private:
         if (members > 0 && online() < majority) {
             measure(add("QUEUE-DOWN", Severity::critical,
                         fmt::format("{} of {} members online, majority is {}", online(), members, majority),
-                        bring_back_members(show_members())),
+                        bring_back_members(show_members()) + (m_missing.empty() ? "" : if_lost_for_good(m_snapshot))),
                     online(), majority, "members");
             return true;
         }
@@ -192,7 +191,7 @@ private:
         if (members > 1 && online() == majority) {
             measure(add("QUEUE-CRITICAL", Severity::warning,
                         fmt::format("{} of {} members online: losing one more stops the queue", online(), members),
-                        bring_back_members("add a member: " + add_members(members + 1, "NODE"))),
+                        bring_back_members("add a member: " + add_members(members + 1))),
                     online(), majority, "members");
         }
         auto const& synchronised = m_queue.synchronised_mirrors;
@@ -217,23 +216,13 @@ private:
         }
         std::string remedy = "replace it with a quorum queue, which is replicated";
         if (has_members(m_queue)) {
-            remedy = add_members(static_cast<std::size_t>(wanted), node_without_copy());
+            remedy = add_members(static_cast<std::size_t>(wanted));
         } else if (m_queue.mirrors) {
             remedy = bring_back("add a node; RabbitMQ then adds the mirror itself");
         }
         measure(add("QUEUE-UNDER-REPLICATED", Severity::warning, fmt::format("{} of {} replicas", have, wanted),
                     std::move(remedy)),
                 have, static_cast<std::size_t>(wanted), "replicas");
-    }
-
-    std::string node_without_copy() const
-    {
-        for (std::string const& node : m_snapshot.running) {
-            if (std::find(m_queue.members.begin(), m_queue.members.end(), node) == m_queue.members.end()) {
-                return node;
-            }
-        }
-        return "NODE";
     }
 
     void unsynced()

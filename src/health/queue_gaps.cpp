@@ -140,10 +140,24 @@ void add_dead_letter_gap(Snapshot const& snapshot, Answers const& answers, std::
     }
 }
 
+void add_stream_replica_gap(Snapshot const& snapshot, std::vector<Gap>& gaps)
+{
+    auto const count = std::ranges::count_if(*snapshot.queues, [](Queue const& queue) {
+        return queue.type == "stream" && !queue.members.empty() && !queue.online;
+    });
+    if (count > 0) {
+        gaps.push_back({"QUEUE-CRITICAL", "queues",
+                        fmt::format("{}: the broker reports that replicas are offline, but not which",
+                                    base::counted(static_cast<std::uint64_t>(count), "stream")),
+                        "rabbitmq-streams stream_status NAME"});
+        gaps.back().partial = true;
+    }
+}
+
 void add_coordinator_gap(Snapshot const& snapshot, std::vector<Gap>& gaps)
 {
     auto const is_stream = [](Queue const& queue) { return queue.type == "stream"; };
-    if (!snapshot.lacking_stream_coordinator && std::ranges::any_of(*snapshot.queues, is_stream)) {
+    if (!snapshot.stream_coordinator.has_majority && std::ranges::any_of(*snapshot.queues, is_stream)) {
         gaps.push_back({"QUEUE-DOWN", "queues",
                         "the nodes did not report whether the stream coordinator still has a majority",
                         "bring back the nodes that are down"});
@@ -208,6 +222,7 @@ void add_list_gaps(Snapshot const& snapshot, Answers const& answers, std::vector
                         "rabbitmq-queues quorum_status NAME"});
         gaps.back().partial = true;
     }
+    add_stream_replica_gap(snapshot, gaps);
     add_coordinator_gap(snapshot, gaps);
     add_depth_gap(snapshot, answers, gaps);
     add_dead_letter_gap(snapshot, answers, gaps);

@@ -6,6 +6,7 @@
 #include "release/features.hpp"
 
 #include <algorithm>
+#include <iterator>
 #include <map>
 #include <utility>
 
@@ -144,6 +145,16 @@ void add_lags(std::vector<Queue>& queues, Snapshot const& snapshot, Answers cons
     }
 }
 
+/// The node that listed the queues calls members online only if it reaches their nodes, whatever Mnesia says.
+void add_members_across_partition(Snapshot& snapshot)
+{
+    auto const partitioned = mnesia_partitioned(snapshot);
+    for (Queue& queue : *snapshot.queues) {
+        std::ranges::copy_if(taking_part(queue), std::back_inserter(queue.across_partition),
+                             [&](auto const& node) { return partitioned.contains(node); });
+    }
+}
+
 /// Whether queues live on nodes of which nobody said whether they run: they would all look down.
 bool lacks_word_on_nodes(Snapshot const& snapshot)
 {
@@ -199,6 +210,7 @@ void add_queues(Snapshot& snapshot, Answers& answers, int members)
         return;
     }
     snapshot.queues_source = "management at " + cluster.queues_asked;
+    add_members_across_partition(snapshot);
     add_depths(*snapshot.queues, snapshot, answers);
     add_lags(*snapshot.queues, snapshot, answers);
     snapshot.depths_source = cluster.statistics ? "management at " + cluster.queues_asked : "metrics";

@@ -38,6 +38,8 @@ int points_of(std::string_view code)
         {"REPLICA-LAGGING", 3},
         {"END-TO-END", 15},
         {k_stream_one_replica, 5},
+        {k_coordinator_missing, 5},
+        {k_metadata_no_majority, 20},
         {k_client_connections, 3},
         {k_client_channels, 3},
         {k_client_churn, 3},

@@ -7,6 +7,7 @@
 #include "health/object.hpp"
 #include "management/answer.hpp"
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -55,6 +56,7 @@ enum class NodeState {
 struct View {
     std::set<std::string> running; ///< itself too
     std::string source;            ///< "management" or "metrics"
+    std::set<std::string> members{}; ///< running or not; only the management API reports them
 };
 
 struct Node {
@@ -124,6 +126,15 @@ struct Queue : management::Queue {
     std::map<std::string, std::uint64_t>
         lags{}; ///< by node: log entries its member is behind the leader, where asked and told
     std::optional<management::Answer<management::DeadLetters>> dead_letters{}; ///< nothing: it holds none back
+    /// Nodes of online members that a Mnesia partition keeps out of Snapshot::running. Such a partition outlasts the
+    /// network failure, and quorum queues and streams do not depend on Mnesia.
+    std::vector<std::string> across_partition{};
+
+    /// Whether its replica on `node` can be of use, given the nodes that are `running`.
+    bool reaches(std::string const& node, std::set<std::string> const& running) const
+    {
+        return running.contains(node) || std::ranges::find(across_partition, node) != across_partition.end();
+    }
 };
 
 /// A user's connections from one address.
@@ -159,6 +170,14 @@ struct Gap {
     std::vector<std::string> nodes{};
 };
 
+/// See health/stream_coordinator.hpp.
+struct StreamCoordinator {
+    std::set<std::string> missing{}; ///< running nodes that have no member of it
+    std::set<std::string> down{};    ///< nodes of the cluster that do not run, or are cut off
+    /// No value: it depends on nodes that did not report whether they have a member.
+    base::Told<bool> has_majority{true};
+};
+
 struct Snapshot {
     std::chrono::system_clock::time_point taken{};
     base::Duration took{};
@@ -170,14 +189,13 @@ struct Snapshot {
     /// Of the cluster whose queues these are, should the configured nodes be of several.
     /// `nodes` may lack names: of nodes that are down and were given by an address that is in no name.
     base::Told<std::set<std::string>> members;
-    std::optional<bool> khepri;               ///< whether that is the metadata store; nothing when it is not known
+    /// Whether that is the metadata store, or why this is not known.
+    management::Answer<bool> khepri{management::Problem{management::Problem::Kind::silent, "not asked"}};
     std::optional<std::vector<Queue>> queues; ///< nothing when no node told
     std::string queues_source;                ///< who told, or why nobody did
     bool queues_denied = false;               ///< nobody did for want of a permission of this user
     std::set<std::string> hidden_vhosts;      ///< whose queues this user may not see, as far as that was told
-    /// Nodes that do not run the stream coordinator, if it has lost its majority by that; empty: there is no sign that
-    /// it has. No value: a majority depends on nodes of which RabbitMQ does not report whether they run it.
-    base::Told<std::set<std::string>> lacking_stream_coordinator{std::set<std::string>{}};
+    StreamCoordinator stream_coordinator{};
     std::string depths_source;                           ///< who told messages and consumers, or why nobody did
     std::optional<Clients> clients;                      ///< nothing when not told, or not asked for
     base::Told<std::vector<std::string>> disabled_flags; ///< stable feature flags that are off; nothing when not told

@@ -1,23 +1,26 @@
 #pragma once
 
 #include "health/answers.hpp"
-#include "health/collect.hpp"
+#include "health/witnesses.hpp"
 
-#include <set>
-#include <string>
+#include <vector>
 
 /// Streams take publishers and consumers only while their coordinator has a majority, whatever becomes of their own
 /// replicas. It has a member on every node of the cluster, some of which come up to a minute after the node has joined;
 /// one that was lost with its node's data stays lost.
+///
+/// Where it runs shows in the nodes' memory breakdown. Raft metrics do not help: those of RabbitMQ 3 do not name it,
+/// and from 4.2 on there are none for a member that an older version created.
 namespace rmqha::health {
 
-/// Asks each node whether it runs there, where there are streams. Only RabbitMQ 4.0 to 4.2 tell.
-/// Throws Interrupted.
-void ask_for_stream_coordinator(Answers& answers, CollectOptions const& options, http::Transport& transport,
-                                base::Stop const& stop);
+/// Where there are streams, asks which nodes run a member. Nodes with many processes, for which that is expensive, are
+/// asked only if the nodes' `checks` leave a doubt. Throws Interrupted.
+void ask_for_stream_coordinator(Answers& answers, std::vector<NodeChecks> const& checks, Asker& asker);
 
-/// What Snapshot::lacking_stream_coordinator holds. Only the metrics of RabbitMQ 4.0 to 4.2 report where it runs.
-/// Without them it is unknown once every node that is left is needed for its majority. Pure.
-base::Told<std::set<std::string>> lacking_stream_coordinator(Snapshot const& snapshot, Answers const& answers);
+/// The snapshot's nodes are known already. Pure.
+StreamCoordinator stream_coordinator_of(Snapshot const& snapshot, Answers const& answers);
+
+/// Whether the node's check says that the coordinator would lose its majority with one more member.
+bool is_coordinator_critical(NodeChecks const& checks);
 
 } // namespace rmqha::health

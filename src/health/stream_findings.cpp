@@ -13,6 +13,8 @@ namespace rmqha::health {
 
 namespace {
 
+constexpr auto* k_restore_coordinator = "restore the missing members: rmqha failover recover --cluster";
+
 /// Where replicas are known to take part. Up to RabbitMQ 3.10 the list does not tell, and only one declared alone is
 /// known to have no other.
 std::vector<std::string> replicas_online(Queue const& stream)
@@ -51,35 +53,24 @@ std::optional<Finding> unreadable(Queue const& stream, Snapshot const& snapshot)
         .cause = "node " + replicas.front()};
 }
 
-/// How the coordinator of streams gets its majority back.
-std::string bring_back_coordinator(std::set<std::string> const& lacking, Snapshot const& snapshot)
-{
-    auto const runs = [&](auto const& name) { return snapshot.running.contains(name); };
-    if (!std::ranges::all_of(lacking, runs)) {
-        auto down = lacking;
-        std::erase_if(down, runs);
-        return fmt::format("bring back {}", fmt::join(down, ", "));
-    }
-    auto const left = std::ranges::find_if(snapshot.running, [&](auto const& name) { return !lacking.contains(name); });
-    return fmt::format("restart {}; if they were reset, continue with the member that is left: rabbitmqctl -n "
-                       "{} eval 'ra_server_proc:force_shrink_members_to_current_member({{rabbit_stream_coordinator, "
-                       "node()}}).'",
-                       fmt::join(lacking, ", "), left == snapshot.running.end() ? "NODE" : *left);
-}
-
 std::optional<Finding> uncoordinated(Queue const& stream, Snapshot const& snapshot)
 {
-    auto const& lacking = snapshot.lacking_stream_coordinator.known();
-    if (stream.type != "stream" || lacking.empty()) {
+    auto const& coordinator = snapshot.stream_coordinator;
+    if (stream.type != "stream" || coordinator.has_majority != false) {
         return std::nullopt;
     }
-    return Finding{.code = "QUEUE-DOWN",
-                   .severity = Severity::critical,
-                   .object = queue_object(stream),
-                   .evidence = fmt::format("the stream coordinator has no majority: it does not run on {}",
-                                           fmt::join(lacking, ", ")),
-                   .remedy = bring_back_coordinator(lacking, snapshot),
-                   .cause = "node " + *lacking.begin()};
+    auto lacking = coordinator.down;
+    lacking.insert(coordinator.missing.begin(), coordinator.missing.end());
+    return Finding{
+        .code = "QUEUE-DOWN",
+        .severity = Severity::critical,
+        .object = queue_object(stream),
+        .evidence =
+            fmt::format("the stream coordinator has no majority: it does not run on {}", fmt::join(lacking, ", ")),
+        .remedy = coordinator.down.empty()
+                      ? k_restore_coordinator
+                      : fmt::format("bring back {}{}", fmt::join(coordinator.down, ", "), if_lost_for_good(snapshot)),
+        .cause = "node " + *lacking.begin()};
 }
 
 } // namespace
@@ -97,21 +88,32 @@ void add_stream_findings(Queue const& stream, Snapshot const& snapshot, std::vec
         return; // as declared, or down, which is a finding of its own
     }
     auto const& node = stream.members.front();
-    auto const other = std::ranges::find_if(snapshot.running, [&](std::string const& one) { return one != node; });
     auto const nodes = std::max(snapshot.members ? snapshot.members->size() : 0, snapshot.nodes.size());
     if (nodes < 2) {
         return; // there is nowhere to put another
     }
-    out.push_back({.code = k_stream_one_replica,
-                   .severity = Severity::warning,
-                   .object = queue_object(stream),
-                   .evidence = fmt::format("its only replica is on {}, in a cluster of {} nodes", node, nodes),
-                   .remedy = fmt::format("rabbitmq-streams add_replica --vhost {} {} {}", shell_word(stream.vhost),
-                                         shell_word(stream.name), other == snapshot.running.end() ? "NODE" : *other),
-                   .cause = k_stream_one_replica,
-                   .value = 1,
-                   .limit = 2,
-                   .unit = "replicas"});
+    out.push_back(
+        {.code = k_stream_one_replica,
+         .severity = Severity::warning,
+         .object = queue_object(stream),
+         .evidence = fmt::format("its only replica is on {}, in a cluster of {} nodes", node, nodes),
+         .remedy = fmt::format("rmqha queue repair --vhost {} {}", shell_word(stream.vhost), shell_word(stream.name)),
+         .cause = k_stream_one_replica,
+         .value = 1,
+         .limit = 2,
+         .unit = "replicas"});
+}
+
+void add_coordinator_findings(Snapshot const& snapshot, std::vector<Finding>& out)
+{
+    for (auto const& node : snapshot.stream_coordinator.missing) {
+        out.push_back({.code = k_coordinator_missing,
+                       .severity = Severity::warning,
+                       .object = Object::of_node(node),
+                       .evidence = "runs no member of the stream coordinator, so streams survive fewer node failures",
+                       .remedy = k_restore_coordinator,
+                       .cause = "node " + node});
+    }
 }
 
 } // namespace rmqha::health

@@ -35,6 +35,11 @@ bool has_majority(Queue const& queue)
     return taking_part(queue).size() > queue.members.size() / 2;
 }
 
+bool has_spare_member(Queue const& queue)
+{
+    return taking_part(queue).size() > queue.members.size() / 2 + 1;
+}
+
 bool objects(QueueCheck const* check, Queue const& queue)
 {
     return check != nullptr && !check->queues.empty() && check->queues.contains(key_of(queue));
@@ -48,6 +53,10 @@ public:
         auto const names = names_of(answers, members_told(answers));
         for (std::size_t i = 0; i < checks.size(); ++i) {
             auto const& [critical, without_leader] = checks[i];
+            auto const* const members = value_of(answers.nodes[i].nodes);
+            m_partitioned = m_partitioned || (members != nullptr && std::ranges::any_of(*members, [](auto const& one) {
+                                                  return !one.partitions.known().empty();
+                                              }));
             m_nodes.push_back({.name = names[i],
                                .critical = critical ? value_of(*critical) : nullptr,
                                .without_leader = without_leader ? value_of(*without_leader) : nullptr});
@@ -73,11 +82,12 @@ public:
         }
         return asked;
     }
-    /// Whether any would have reported that the queue needs it.
+    /// Whether any would have reported that the queue needs it. In a partition of Mnesia, nodes go by stale records.
     bool cover(Queue const& queue) const
     {
-        return std::ranges::any_of(
-            m_nodes, [&](Node const& node) { return node.critical != nullptr && contains(queue.members, node.name); });
+        return !m_partitioned && std::ranges::any_of(m_nodes, [&](Node const& node) {
+            return node.critical != nullptr && contains(queue.members, node.name);
+        });
     }
 
 private:
@@ -87,6 +97,7 @@ private:
         QueueCheck const* without_leader;
     };
     std::vector<Node> m_nodes;
+    bool m_partitioned = false;
 };
 
 void take_leader(Queue& queue, std::string const& leader)
@@ -146,6 +157,9 @@ Doubts doubts_about(std::vector<Queue>& queues, Checks const& checks, RaftMetric
 {
     Doubts doubts;
     for (auto& queue : queues) {
+        if (queue.type == "stream" && has_spare_member(queue) && checks.critical(queue)) {
+            doubts.others.push_back(&queue);
+        }
         if (queue.type != "quorum" || !has_majority(queue)) {
             continue;
         }
@@ -185,7 +199,7 @@ void hear_members(Answers& answers, std::vector<NodeChecks> const& node_checks, 
         if (doubts.leaderless.contains(queue)) {
             take_leader(*queue, {});
         }
-        if (checks.critical(*queue) && taking_part(*queue).size() > queue->members.size() / 2 + 1) {
+        if (checks.critical(*queue) && has_spare_member(*queue)) {
             queue->online.reset(); // the checks know better, and not who it is
         }
     }

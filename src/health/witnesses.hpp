@@ -6,9 +6,9 @@
 #include <optional>
 #include <vector>
 
-/// Who takes part in quorum queues. From RabbitMQ 3.13 on, lists of queues have all members online whose nodes run,
-/// also those that have died there or have no vote. So the broker's own checks are asked too, and where they object to
-/// a queue that the list has well, its members themselves.
+/// Who takes part in quorum queues and streams. From RabbitMQ 3.13 on, lists of queues have all members online whose
+/// nodes run, also those that have died there or have no vote. So the broker's own checks are asked too, and where they
+/// object to a queue that the list has well, its members themselves.
 namespace rmqha::health {
 
 /// What a node's own checks object to.

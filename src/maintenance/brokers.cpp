@@ -30,7 +30,7 @@ safety::StopFacts Brokers::ask()
     m_options.deadline = m_world.clock.now() + k_broker_time;
     auto facts = safety::collect_stop_facts(m_options, m_world.transport, m_world.stop);
     facts.snapshot.taken = m_world.clock.wall();
-    auto const* const khepri = value_of(facts.khepri);
+    auto const* const khepri = value_of(facts.snapshot.khepri);
     auto const& running = facts.snapshot.running;
     if (!m_asked && !(khepri != nullptr && *khepri) && !running.empty()) {
         m_asked = true;

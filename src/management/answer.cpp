@@ -160,7 +160,7 @@ Answer<NodeMemory> read_node_memory(http::Result const& result)
         if (!used) { // the node is down, or just starting
             return unreadable("a node's memory breakdown");
         }
-        NodeMemory node{.total = *used};
+        NodeMemory node{.total = *used, .stream_coordinator = number(*memory, "stream_queue_coordinator_procs")};
         for (char const* const part :
              {"connection_readers", "connection_writers", "connection_channels", "connection_other"}) {
             if (auto const bytes = number(*memory, part)) {

@@ -96,7 +96,5 @@ Answer<Metrics> read_metrics(http::Result const& result);
 Answer<QueueDepths> read_queue_depths(http::Result const& result);
 /// Reads Prometheus text: /metrics/detailed with the family of path::k_raft_indexes (up to 5 s old on RabbitMQ 3.x).
 Answer<RaftLogs> read_raft_logs(http::Result const& result);
-/// Reads Prometheus text: whether a member of the streams' coordinator runs on the node, by path::k_raft_clusters.
-Answer<bool> read_coordinates_streams(http::Result const& result);
 
 } // namespace rmqha::management

@@ -147,6 +147,8 @@ void take(Metrics& metrics, Sample& sample)
         metrics.uptime = base::milliseconds(static_cast<std::int64_t>(sample.value * 1000));
     } else if (name == "connections") {
         metrics.connections = whole(sample.value);
+    } else if (name == "erlang_processes_used") {
+        metrics.processes = whole(sample.value);
     } else if (name == "queues") {
         metrics.queues = whole(sample.value);
     }
@@ -237,19 +239,6 @@ Answer<RaftLogs> read_raft_logs(http::Result const& result)
         (is_applied(sample.name) ? indexes.applied : indexes.committed) = whole(sample.value);
     });
     return logs;
-}
-
-Answer<bool> read_coordinates_streams(http::Result const& result)
-{
-    if (auto problem = problem_in(result)) {
-        return *problem;
-    }
-    bool runs = false;
-    auto const wanted = [](std::string_view name) { return name.starts_with("rabbitmq_detailed_raft_"); };
-    for_each_sample(std::get<http::Response>(result).body, wanted, [&](Sample& sample) {
-        runs = runs || sample.labels["raft_cluster"] == "rabbit_stream_coordinator";
-    });
-    return runs;
 }
 
 } // namespace rmqha::management

@@ -64,6 +64,11 @@ std::string members_path_of(Queue const& queue)
     return path_of("/api/queues/quorum", queue.vhost, queue.name);
 }
 
+std::string memory_path(std::string_view node)
+{
+    return fmt::format("/api/nodes/{}/memory", base::percent_encoded(node));
+}
+
 std::string names_path(std::string_view kind, std::string_view vhost, std::string_view prefix)
 {
     constexpr int k_most_names = 200;

@@ -26,6 +26,9 @@ std::string path_of(Queue const& queue);
 /// "/api/queues/quorum/%2F/orders": where RabbitMQ from 3.13 on has what concerns its members.
 std::string members_path_of(Queue const& queue);
 
+/// For read_node_memory(). The node inspects each of its Erlang processes for the answer.
+std::string memory_path(std::string_view node);
+
 /// Path of a list for read_names(); `kind` is "vhosts", "nodes", "queues", "exchanges" or "policies". Queues and
 /// exchanges can be many, so the broker is asked only for the first 200 whose names begin with `prefix`.
 std::string names_path(std::string_view kind, std::string_view vhost, std::string_view prefix);
@@ -68,8 +71,6 @@ inline constexpr char const* k_operator_policies = "/api/operator-policies";
 inline constexpr char const* k_deprecated_features = "/api/deprecated-features";
 inline constexpr char const* k_metrics = "/metrics"; ///< all of a node's: 90 KB
 inline constexpr char const* k_raft_indexes = "/metrics/detailed?family=ra_metrics";
-/// The same without those of queues, since nobody has such a vhost: 2 KB.
-inline constexpr char const* k_raft_clusters = "/metrics/detailed?family=ra_metrics&vhost=rmqha.none";
 /// A node's own figures: 4 KB; not before RabbitMQ 3.10.
 inline constexpr char const* k_figures = "/metrics/detailed?family=node_coarse_metrics&family=node_metrics";
 /// The same with messages and consumers of the queues it leads.

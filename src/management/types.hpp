@@ -57,6 +57,7 @@ struct Node {
 struct NodeMemory {
     std::uint64_t total = 0;       ///< bytes: what its high watermark is compared with
     std::uint64_t connections = 0; ///< bytes: processes of its client connections and their channels
+    base::Told<std::uint64_t> stream_coordinator{}; ///< bytes; 0: the node runs no member of it
 };
 
 /// Whether a node listens on a port, and if not, on which it does.
@@ -206,6 +207,7 @@ struct Metrics {
     base::Told<base::milliseconds> uptime;
     base::Told<std::uint64_t> connections;
     base::Told<std::uint64_t> queues;     ///< that live on this node, of all vhosts
+    base::Told<std::uint64_t> processes;  ///< of Erlang
     base::Told<MessageCounters> counters; ///< not told before RabbitMQ 3.9
 };
 

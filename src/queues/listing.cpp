@@ -126,7 +126,7 @@ std::vector<Listed> listed(health::Snapshot&& snapshot, health::Rules const& rul
     }
     auto findings = health::queue_findings_of(snapshot, rules);
     bool const all_up = std::ranges::all_of(snapshot.nodes, &health::Node::up);
-    bool const coordinator_unknown = !snapshot.lacking_stream_coordinator;
+    bool const coordinator_unknown = !snapshot.stream_coordinator.has_majority;
     auto list = listed(std::move(*snapshot.queues), std::move(findings));
     for (auto& one : list) {
         if (one.at_risk()) {
@@ -248,7 +248,7 @@ Copies copies_of(health::Queue const& queue, std::set<std::string> const& runnin
 {
     auto const on_running = [&](std::vector<std::string> const& nodes) {
         return static_cast<std::size_t>(
-            std::ranges::count_if(nodes, [&](auto const& node) { return running.contains(node); }));
+            std::ranges::count_if(nodes, [&](auto const& node) { return queue.reaches(node, running); }));
     };
     if (!queue.members.empty()) {
         return {.online = on_running(health::taking_part(queue)), .all = queue.members.size()};

@@ -67,7 +67,7 @@ std::vector<Copy> copies(health::Queue const& queue, std::set<std::string> const
         bool const leads = node == queue.leader;
         bool const alone = nodes.size() == 1 && !has_members && queue.type != "stream";
         copy.role = leads && alone ? "only copy" : leads ? "leader" : has_members ? "member" : "mirror";
-        if (!running.contains(node)) {
+        if (!queue.reaches(node, running)) {
             copy.state = "node down";
         } else if (has_members) {
             copy.state = !queue.online || names_contain(*queue.online, node) ? "online" : "offline";

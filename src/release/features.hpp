@@ -10,7 +10,7 @@ namespace rmqha::release {
 enum class Feature {
     // Clusters
     mnesia,                     ///< metadata can be kept in Mnesia, which needs cluster_partition_handling
-    khepri,                     ///< or in Khepri. Between the two, ask the broker: health::khepri_of()
+    khepri,                     ///< or in Khepri. Between the two, ask the broker: health::Snapshot::khepri
     supported_khepri,           ///< no longer experimental: later releases can read its data
     parallel_first_boot,        ///< the nodes of a new cluster can start together
     cluster_size_hint,          ///< cluster_formation.target_cluster_size_hint
@@ -50,9 +50,9 @@ enum class Feature {
     vhost_metadata_updates, ///< the description and tags of a vhost can be changed
     vhost_default_queue_type,
     vhost_deletion_protection,
-    complete_bindings_export,   ///< definitions have all bindings
-    lists_dead_members,         ///< a member of a quorum queue is "online" while its node runs, even if it has died
-    stream_coordinator_metrics, ///< metrics show whether a node runs the stream coordinator
+    complete_bindings_export,  ///< definitions have all bindings
+    lists_dead_members,        ///< a member of a quorum queue is "online" while its node runs, even if it has died
+    stream_coordinator_memory, ///< a node's memory breakdown shows whether it runs the stream coordinator
 };
 
 inline constexpr int k_default_delivery_limit = 20;

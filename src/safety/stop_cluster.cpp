@@ -66,18 +66,26 @@ void add_alarms(Node const& node, bool stops, std::vector<Objection>& out)
 
 /// Nodes may all run while the coordinator of streams lacks a member: one killed soon after the first stream was
 /// declared comes back without.
-void add_stream_coordinator(StopFacts const& facts, StopQuestion const& question, std::vector<Objection>& out)
+void add_stream_coordinator(StopFacts const& facts, StopQuestion const& question, std::size_t majority,
+                            std::vector<Objection>& out)
 {
+    auto const& missing = facts.snapshot.stream_coordinator.missing;
+    auto const left = std::ranges::count_if(staying(facts.snapshot, question),
+                                            [&](std::string const& node) { return !missing.contains(node); });
     for (std::string const& node : question.nodes) {
-        if (facts.needed_by_streams.contains(node) && has_streams(facts.snapshot)) {
-            out.push_back({.code = "STOP-STREAM-COORDINATOR",
-                           .severity = Severity::critical,
-                           .object = k_cluster,
-                           .reason = fmt::format("without {} the stream coordinator would lose its majority: streams "
-                                                 "could not elect leaders",
-                                                 node),
-                           .remedy = "first restart the node whose member is missing; to find it: rabbitmq-streams "
-                                     "coordinator_status"});
+        bool const is_needed = facts.needed_by_streams.contains(node) || static_cast<std::size_t>(left) < majority;
+        if (is_needed && !missing.contains(node) && has_streams(facts.snapshot)) {
+            out.push_back(
+                {.code = "STOP-STREAM-COORDINATOR",
+                 .severity = Severity::critical,
+                 .object = k_cluster,
+                 .reason = fmt::format("without {} the stream coordinator would lose its majority: streams "
+                                       "could not elect leaders",
+                                       node),
+                 .remedy = missing.empty()
+                               ? "first restore its missing member: rmqha failover recover --cluster"
+                               : fmt::format("first restore its member on {}: rmqha failover recover --cluster",
+                                             fmt::join(missing, ", "))});
             return;
         }
     }
@@ -127,7 +135,7 @@ void add_cluster_objections(StopFacts const& facts, StopQuestion const& question
     auto const all = members != nullptr ? members->size() : snapshot.nodes.size();
     auto const needed = all / 2 + 1;
     if (stays.size() >= needed) {
-        add_stream_coordinator(facts, question, out);
+        add_stream_coordinator(facts, question, needed, out);
         return;
     }
     auto const how_many = fmt::format("{} of {} nodes would be left, majority is {}", stays.size(), all, needed);
@@ -140,11 +148,11 @@ void add_cluster_objections(StopFacts const& facts, StopQuestion const& question
                        .left = stays.size(),
                        .needed = needed});
     };
-    auto const* const khepri = value_of(facts.khepri);
+    auto const* const khepri = value_of(facts.snapshot.khepri);
     if (khepri == nullptr) {
         add("STOP-METADATA-MAJORITY", Severity::unknown,
             ", which the metadata store needs if it is Khepri, and that is not known: " +
-                problem_of(facts.khepri)->reason);
+                problem_of(facts.snapshot.khepri)->reason);
     } else if (*khepri) {
         add("STOP-METADATA-MAJORITY", Severity::critical,
             ": without a majority, Khepri accepts no changes: no queue, user or policy can be created");

@@ -48,7 +48,6 @@ StopFacts collect_stop_facts(health::CollectOptions options, http::Transport& tr
     facts.user = answers.user;
     facts.snapshot = health::assemble(answers);
     facts.members = health::cluster_nodes(answers);
-    facts.khepri = health::khepri_of(answers);
     for (std::size_t i = 0; i < answers.nodes.size(); ++i) {
         if (answers.nodes[i].streams_need_it) {
             facts.needed_by_streams.insert(facts.snapshot.nodes[i].name);

@@ -16,7 +16,6 @@ struct StopFacts {
     std::string user; ///< who asked: named in remedies
     health::Snapshot snapshot;
     management::Answer<std::set<std::string>> members;       ///< all nodes of the cluster, running or not
-    management::Answer<bool> khepri;                         ///< definitions are kept there, not in Mnesia
     management::Answer<std::set<std::string>> hidden_vhosts; ///< whose queues the user may not see
     std::set<std::string> needed_by_streams{}; ///< nodes without which their coordinator would have no majority
     /// What nodes of a Mnesia cluster do when they see only a minority: "ignore", "pause_minority", "autoheal", ...

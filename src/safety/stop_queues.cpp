@@ -116,7 +116,7 @@ private:
                                "ask again in a few seconds; what its members say: " + command("status")));
             return;
         }
-        if (m_queue.type == "quorum" && !m_queue.online) {
+        if (!m_queue.online) {
             out.push_back(make("STOP-NOT-KNOWN", Severity::unknown,
                                "the broker reported which nodes are running, but not which members are online",
                                "on each node to be stopped: rabbitmq-diagnostics check_if_node_is_quorum_critical"));
@@ -155,11 +155,7 @@ private:
         if (!m_draining.empty()) {
             return fmt::format("wait until the maintenance of {} is over", fmt::join(m_draining, ", "));
         }
-        return m_queue.type == "stream"
-                   ? fmt::format("add a replica: rabbitmq-streams add_replica --vhost {} {} "
-                                 "NODE",
-                                 health::shell_word(m_queue.vhost), health::shell_word(m_queue.name))
-                   : "give it more members: " + command("repair");
+        return "give it more members: " + command("repair");
     }
 
     void mirrors(std::vector<Objection>& out) const

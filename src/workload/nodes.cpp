@@ -37,7 +37,7 @@ Nodes ask_nodes(session::Session& session, base::Stop const& stop, base::TimePoi
             if (!node.running) {
                 continue;
             }
-            auto const path = fmt::format("/api/nodes/{}/memory", base::percent_encoded(node.name));
+            auto const path = management::memory_path(node.name);
             auto const memory = management::read_node_memory(client.get(path, deadline));
             if (auto const* const known = management::value_of(memory)) {
                 result.nodes[node.name] = {.memory = *known, .free_files = free_files_of(node)};

@@ -1,5 +1,6 @@
 // failover can-stop: each reason for a no, caused and seen gone.
 #include "base/file.hpp"
+#include "release/features.hpp"
 #include "support/brokers.hpp"
 #include "support/catch.hpp"
 #include "support/skip.hpp"
@@ -178,8 +179,8 @@ TEST_CASE("failover can-stop: a node down already makes the next one too many, u
 TEST_CASE("failover can-stop: streams need the nodes that are left to their coordinator", "[cluster]")
 {
     Stopping stopping;
-    if (stopping.cluster.version().starts_with("3.")) {
-        test::skip("RabbitMQ 3 does not report the stream coordinator");
+    if (!release::has(stopping.cluster.version(), release::Feature::stream_coordinator_memory)) {
+        test::skip("this RabbitMQ does not report the stream coordinator");
         return;
     }
     stopping.declare(1, "log", k_stream);

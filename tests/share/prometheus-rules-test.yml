@@ -163,6 +163,8 @@ tests:
       - {series: 'rmqha_findings{cluster="a",code="VIEWS-DISAGREE",severity="CRITICAL"}', values: 1x400}
       - {series: 'rmqha_findings{cluster="a",code="PARTITION",severity="CRITICAL"}', values: 2x400}
       - {series: 'rmqha_findings{cluster="a",code="VHOST-DOWN",severity="CRITICAL"}', values: 1x400}
+      - {series: 'rmqha_findings{cluster="a",code="METADATA-NO-MAJORITY",severity="CRITICAL"}', values: 1x400}
+      - {series: 'rmqha_findings{cluster="a",code="STREAM-COORDINATOR-MISSING",severity="WARNING"}', values: 1x400}
       - {series: 'rmqha_findings{cluster="a",code="END-TO-END",severity="CRITICAL"}', values: 3x400}
       - {series: 'rmqha_findings{cluster="a",code="SCORE-LOW",severity="CRITICAL"}', values: 1x400}
       - {series: 'rmqha_findings{cluster="a",code="LEADERS-SKEWED",severity="WARNING"}', values: 1x400}
@@ -188,6 +190,8 @@ tests:
           - {labels: '{alertname="RabbitmqListenerMissing"}', value: 1}
           - {labels: '{alertname="RabbitmqPartition"}', value: 2}
           - {labels: '{alertname="RabbitmqVhostDown"}', value: 1}
+          - {labels: '{alertname="RabbitmqMetadataNoMajority"}', value: 1}
+          - {labels: '{alertname="RabbitmqStreamCoordinatorMissing"}', value: 1}
           - {labels: '{alertname="RabbitmqEndToEnd"}', value: 1}
           - {labels: '{alertname="RabbitmqScoreLow"}', value: 1}
           - {labels: '{alertname="RabbitmqLeadersSkewed"}', value: 1}

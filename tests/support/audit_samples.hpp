@@ -67,7 +67,7 @@ inline audit::Facts clean_facts()
     facts.queues = std::vector{audited_queue("orders", "quorum")};
     facts.policies = std::vector<management::Policy>{};
     facts.mirroring = false;
-    facts.khepri = false;
+    facts.snapshot.khepri = false;
     facts.listeners = std::vector<management::Listener>{{"r1@h1", "amqp/ssl", 5671, "::"},
                                                         {"r1@h1", "https", 15671, "::"},
                                                         {"r1@h1", "amqp", 5672, "127.0.0.1"},

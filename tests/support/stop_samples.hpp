@@ -16,7 +16,7 @@ inline safety::StopFacts stop_facts()
     facts.user = "ops";
     facts.snapshot = healthy_snapshot();
     facts.members = std::set<std::string>{"r1@h1", "r2@h2", "r3@h3"};
-    facts.khepri = false;
+    facts.snapshot.khepri = false;
     facts.hidden_vhosts = std::set<std::string>{};
     facts.partition_handling = "ignore";
     return facts;

@@ -52,9 +52,9 @@ TEST_CASE("partition handling: ignore is critical, what is not told is SKIPPED, 
     CHECK(verdict(facts, "AUDIT-PARTITION-IGNORE") == Severity::skipped);
     facts.environments.push_back({.origin = "r1.json"});
     CHECK(verdict(facts, "AUDIT-PARTITION-IGNORE") == Severity::skipped);
-    facts.khepri = true;
+    facts.snapshot.khepri = true;
     CHECK(verdict(facts, "AUDIT-PARTITION-IGNORE") == Severity::ok);
-    facts.khepri = test::not_permitted();
+    facts.snapshot.khepri = test::not_permitted();
     CHECK(verdict(facts, "AUDIT-PARTITION-IGNORE") == Severity::skipped);
     facts.members = std::size_t{1};
     CHECK(verdict(facts, "AUDIT-PARTITION-IGNORE") == Severity::ok);

@@ -54,9 +54,9 @@ TEST_CASE("an administrator is told everything, and no vhost is hidden from it")
     CHECK(value_of(facts.policies)->size() == 2);
     CHECK(value_of(facts.policies)->back().kind == management::PolicyKind::operator_policy);
     CHECK(*value_of(facts.mirroring)); // 404 of /api/deprecated-features: a broker before 3.13
-    CHECK_FALSE(*value_of(facts.khepri));
+    CHECK_FALSE(*value_of(facts.snapshot.khepri));
     transport.answer(path::k_feature_flags, 200, R"([{"name":"khepri_db","state":"enabled"}])");
-    CHECK(*value_of(audit::collect(test::two_nodes_asked("4.0.5"), transport, stop).khepri));
+    CHECK(*value_of(audit::collect(test::two_nodes_asked("4.0.5"), transport, stop).snapshot.khepri));
     CHECK(value_of(facts.listeners)->front().address == "127.0.0.1");
     CHECK(value_of(facts.users)->size() == 1);
     CHECK(value_of(facts.connections)->size() == 1);
@@ -150,7 +150,7 @@ TEST_CASE("when no node answers everything is a problem")
         CHECK(finding.severity <= audit::Severity::unknown);
     }
     CHECK(problem_of(facts.members) != nullptr);
-    CHECK(problem_of(facts.khepri) != nullptr);
+    CHECK(problem_of(facts.snapshot.khepri) != nullptr);
     CHECK(problem_of(facts.users) != nullptr);
     CHECK(problem_of(facts.hidden_vhosts) != nullptr);
     // The user may have every tag: nobody was there to say so.

@@ -3,7 +3,6 @@
 #include "health/members.hpp"
 #include "health/permissions.hpp"
 #include "health/report.hpp"
-#include "health/stream_coordinator.hpp"
 #include "support/catch.hpp"
 #include "support/health_samples.hpp"
 #include "support/recorded.hpp"
@@ -396,6 +395,8 @@ TEST_CASE("streams whose members the broker does not tell are open while a node 
     }
     CHECK(gap(assemble(answers), "QUEUE-CRITICAL") != nullptr);
     stream.members = {name(1), name(2), name(3)};
+    CHECK(gap(assemble(answers), "QUEUE-CRITICAL") != nullptr); // which of them are online is still not known
+    stream.online = std::vector{name(1), name(3)};
     CHECK(gap(assemble(answers), "QUEUE-CRITICAL") == nullptr);
 }
 
@@ -697,59 +698,6 @@ TEST_CASE("a queue whose only node runs cut off from the others is down, whoever
     answers.nodes[2] = refusing(3);
     unsee(answers, 3);
     CHECK(assemble(answers).running.empty());
-}
-
-TEST_CASE("streams are down while fewer than a majority of nodes run their coordinator")
-{
-    auto answers = three();
-    auto& stream = std::get<std::vector<management::Queue>>(*answers.cluster.queues).front();
-    stream.type = "stream";
-    stream.online = stream.members = {name(1)};
-    stream.group_size = 1;
-    auto const down = [&] { return queue_findings_of(assemble(answers), {}); };
-    for (NodeAnswers& node : answers.nodes) {
-        node.coordinates_streams = false;
-    }
-    CHECK(down().empty()); // the next client starts it
-    answers.nodes[0].coordinates_streams = true;
-    REQUIRE(down().size() == 1);
-    CHECK(down().front().code == "QUEUE-DOWN");
-    CHECK(down().front().evidence == "the stream coordinator has no majority: it does not run on r2@h, r3@h");
-    CHECK_THAT(down().front().remedy, Catch::StartsWith("restart r2@h, r3@h;") && Catch::Contains("-n r1@h eval"));
-    answers.nodes[2].coordinates_streams = true;
-    CHECK(down().empty());
-
-    answers.nodes[1] = refusing(2); // from here on no broker tells: what counts is how many nodes run
-    unsee(answers, 2);
-    answers.nodes[0].coordinates_streams = answers.nodes[2].coordinates_streams = false;
-    CHECK(down().empty());
-    answers.nodes[2] = refusing(3);
-    unsee(answers, 3);
-    REQUIRE(down().size() == 1);
-    CHECK(down().front().remedy == "bring back r2@h, r3@h");
-}
-
-TEST_CASE("a stream coordinator that needs every node that is left is known to work only if each reports it")
-{
-    auto snapshot = test::healthy_snapshot();
-    auto answers = three();
-    auto const is_known = [&] { return lacking_stream_coordinator(snapshot, answers).has_value(); };
-    snapshot.members = snapshot.running;
-    for (auto& node : snapshot.nodes) {
-        node.version = "4.0.5"; // which reports it in its metrics only
-    }
-    CHECK(is_known());
-    test::take_down(snapshot, 3);
-    CHECK_FALSE(is_known());
-    answers.nodes[0].coordinates_streams = true;
-    CHECK_FALSE(is_known());
-    answers.nodes[1].coordinates_streams = true;
-    CHECK(is_known());
-
-    answers = three();
-    snapshot.members = std::set<std::string>{"r1@h1", "r2@h2", "r3@h3", "r4@h4", "r5@h5"};
-    snapshot.running = {"r1@h1", "r2@h2", "r4@h4", "r5@h5"};
-    CHECK(is_known());
 }
 
 TEST_CASE("the check of queues is unknown while nobody knows whether streams have their coordinator")

@@ -66,7 +66,8 @@ TEST_CASE("every code that costs points belongs to a check")
                              "MIRROR-UNSYNCED",   "QUEUE-BACKLOG",    "QUEUE-NO-CONSUMER", "VERSIONS-MIXED",
                              "LEADERS-SKEWED",    "LISTENER-MISSING", "VHOST-DOWN",        "SOCKETS-HIGH",
                              "STREAM-ONE-REPLICA", "QUEUE-DEAD-LETTERS", "CLIENT-CONNECTIONS",
-                             "CLIENT-CHANNELS", "CLIENT-CHURN", "CLIENT-REDELIVERIES", "CLIENT-UNROUTABLE"}) {
+                             "CLIENT-CHANNELS", "CLIENT-CHURN", "CLIENT-REDELIVERIES", "CLIENT-UNROUTABLE",
+                             "STREAM-COORDINATOR-MISSING", "METADATA-NO-MAJORITY"}) {
         CAPTURE(code);
         CHECK(points_of(code) > 0);
         CHECK(known.contains(code));

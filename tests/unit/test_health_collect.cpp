@@ -103,7 +103,7 @@ TEST_CASE("every node is asked for itself in one go, one for the cluster in a se
     base::Stop const stop;
     auto const answers = collect(options(), transport, stop);
     CHECK(transport.calls() == 3);
-    CHECK(times_asked(transport, management::path::k_raft_clusters) == 3);
+    CHECK(times_asked(transport, "/memory") == 3);
     REQUIRE(answers.nodes.size() == 3);
     for (NodeAnswers const& node : answers.nodes) {
         CHECK(node.login.version == "4.0.5");

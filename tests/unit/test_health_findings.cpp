@@ -411,8 +411,7 @@ TEST_CASE("what to do about a stream's members is told for its own tools")
     queue_of(snapshot).online = std::vector<std::string>{"r1@h1"};
     CHECK(the("QUEUE-DOWN", snapshot).remedy == "rabbitmq-streams stream_status --vhost / orders");
     queue_of(snapshot).online = queue_of(snapshot).members = {"r1@h1", "r2@h2"};
-    CHECK(the("QUEUE-CRITICAL", snapshot).remedy ==
-          "add a member: rabbitmq-streams add_replica --vhost / orders NODE");
+    CHECK(the("QUEUE-CRITICAL", snapshot).remedy == "add a member: rmqha queue repair --vhost / orders --target 3");
 }
 
 TEST_CASE("QUEUE-CRITICAL: no synchronised mirror on a running node")
@@ -496,7 +495,7 @@ TEST_CASE("STREAM-ONE-REPLICA: a stream whose other replicas are gone; not one t
     auto const finding = the("STREAM-ONE-REPLICA", snapshot);
     CHECK(finding.severity == Severity::warning);
     CHECK(finding.evidence == "its only replica is on r1@h1, in a cluster of 3 nodes");
-    CHECK(finding.remedy == "rabbitmq-streams add_replica --vhost / orders r2@h2");
+    CHECK(finding.remedy == "rmqha queue repair --vhost / orders");
     stream.group_size = 1;
     CHECK(none("STREAM-ONE-REPLICA", snapshot));
     stream.group_size.reset();

@@ -111,15 +111,6 @@ TEST_CASE("how far members of quorum queues are is read by vhost and name; the m
     CHECK(value_of(answer)->at({"/", "q"}).committed == 9);
 }
 
-TEST_CASE("metrics tell whether the coordinator of streams runs on a node")
-{
-    std::string const metadata = "rabbitmq_detailed_raft_term_total{raft_cluster=\"rabbitmq_metadata\"} 1\n";
-    CHECK(*value_of(read_coordinates_streams(answered(metadata))) == false);
-    auto const both = metadata + "rabbitmq_detailed_raft_term_total{raft_cluster=\"rabbit_stream_coordinator\"} 0\n";
-    CHECK(*value_of(read_coordinates_streams(answered(both))) == true);
-    CHECK(problem_of(read_coordinates_streams(http::Fault{})) != nullptr);
-}
-
 TEST_CASE("messages are counted over all protocols and types of queue, where the broker counts them")
 {
     std::string const identity = "rabbitmq_identity_info{rabbitmq_node=\"r1@h\"} 1\n";

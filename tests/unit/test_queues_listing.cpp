@@ -54,7 +54,7 @@ TEST_CASE("a stream is not known to be healthy while nobody knows whether its co
     stream.group_size = 1;
     auto const findings = [&] { return queues::listed(health::Snapshot(snapshot), {}).front().findings; };
     CHECK(findings().empty());
-    snapshot.lacking_stream_coordinator.reset();
+    snapshot.stream_coordinator.has_majority.reset();
     REQUIRE(findings().size() == 1);
     CHECK(findings().front().severity == health::Severity::unknown);
 }

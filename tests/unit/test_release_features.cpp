@@ -9,10 +9,8 @@ using release::Feature;
 
 TEST_CASE("a feature lasts from the release that adds it to the one that removes it")
 {
-    CHECK_FALSE(release::has("3.13.7", Feature::stream_coordinator_metrics));
-    CHECK(release::has("4.0.0", Feature::stream_coordinator_metrics));
-    CHECK(release::has("4.2.5", Feature::stream_coordinator_metrics));
-    CHECK_FALSE(release::has("4.3.0-rc.1", Feature::stream_coordinator_metrics));
+    CHECK_FALSE(release::has("3.10.8", Feature::stream_coordinator_memory));
+    CHECK(release::has("3.12.13", Feature::stream_coordinator_memory));
 }
 
 TEST_CASE("a feature can begin with a patch")

@@ -42,7 +42,7 @@ TEST_CASE("one no is a no, something unknown is no yes, and warnings are neither
 TEST_CASE("of one severity the cluster's objections come before the queues'")
 {
     auto facts = test::stop_facts();
-    facts.khepri = true;
+    facts.snapshot.khepri = true;
     auto const answer = answer_of(facts, {.nodes = {"r1@h1", "r2@h2"}});
     REQUIRE(answer.objections.size() == 2);
     CHECK(answer.objections[0].code == "STOP-METADATA-MAJORITY");
@@ -134,7 +134,7 @@ TEST_CASE("whether it survives is not known while queues are not, unless somethi
     auto survival = survival_of(facts, {});
     CHECK(survival.verdict == Verdict::unknown);
     CHECK(survival.because == "queues: location of the queues not known: silent");
-    facts.khepri = true;
+    facts.snapshot.khepri = true;
     test::take_down(facts.snapshot, 3);
     survival = survival_of(facts, {});
     CHECK(survival.verdict == Verdict::no);

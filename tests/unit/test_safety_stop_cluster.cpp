@@ -83,9 +83,9 @@ TEST_CASE("one of three nodes may go whatever the metadata store is")
 {
     auto facts = test::stop_facts();
     CHECK(of_cluster(facts, k_r1).empty());
-    facts.khepri = true;
+    facts.snapshot.khepri = true;
     CHECK(of_cluster(facts, k_r1).empty());
-    facts.khepri = k_denied;
+    facts.snapshot.khepri = k_denied;
     facts.partition_handling.reset();
     CHECK(of_cluster(facts, k_r1).empty());
 }
@@ -108,14 +108,14 @@ TEST_CASE("nodes that would be left and cannot be reached from here leave the an
 TEST_CASE("Khepri needs a majority of all nodes, running or not")
 {
     auto facts = test::stop_facts();
-    facts.khepri = true;
+    facts.snapshot.khepri = true;
     auto const one = the("STOP-METADATA-MAJORITY", of_cluster(facts, k_two));
     CHECK(one.severity == Severity::critical);
     CHECK(one.left == 1U);
     CHECK(one.needed == 2U);
     facts.members = std::set<std::string>{"r1@h1", "r2@h2", "r3@h3", "r4@h4"}; // the fourth is down
     CHECK(the("STOP-METADATA-MAJORITY", of_cluster(facts, k_r1)).needed == 3U);
-    facts.khepri = k_denied;
+    facts.snapshot.khepri = k_denied;
     CHECK(the("STOP-METADATA-MAJORITY", of_cluster(facts, k_r1)).severity == Severity::unknown);
 }
 
@@ -161,7 +161,7 @@ TEST_CASE("a node that the coordinator of streams needs must stay, though the ot
 TEST_CASE("how many nodes there are is guessed from those known while nobody tells, and told to be unknown")
 {
     auto facts = test::stop_facts();
-    facts.khepri = true;
+    facts.snapshot.khepri = true;
     facts.members = k_denied;
     CHECK(the("STOP-METADATA-MAJORITY", of_cluster(facts, k_two)).needed == 2U);
     CHECK(the("STOP-NOT-KNOWN", unknown(facts)).severity == Severity::unknown);

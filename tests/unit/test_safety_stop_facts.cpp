@@ -52,7 +52,7 @@ TEST_CASE("members of streams are asked for where the list lacks them, and all n
     CHECK(facts.snapshot.queues->at(1).online == std::vector<std::string>{"r1@a"});
     CHECK_FALSE(asked_for(transport, "/api/queues/%2F/q")); // whose members are known
     CHECK(*value_of(facts.members) == std::set<std::string>{"r1@a", "r2@b"});
-    CHECK_FALSE(*value_of(facts.khepri)); // there is none in 3.10, though flags are of administrators only
+    CHECK_FALSE(*value_of(facts.snapshot.khepri)); // there is none in 3.10, though flags are of administrators only
     CHECK(*value_of(facts.hidden_vhosts) == std::set<std::string>{"v w"});
     CHECK(asked_for(transport, "family=ra_metrics"));
     CHECK_FALSE(facts.partition_handling);
@@ -159,7 +159,7 @@ TEST_CASE("when no node answers everything is a problem, and nothing hangs")
     asking.log_in = [](config::Node const&, base::TimePoint) { return health::Login{}; };
     auto const facts = safety::collect_stop_facts(asking, transport, stop);
     CHECK(problem_of(facts.members) != nullptr);
-    CHECK(problem_of(facts.khepri) != nullptr);
+    CHECK(problem_of(facts.snapshot.khepri) != nullptr);
     REQUIRE(problem_of(facts.hidden_vhosts) != nullptr);
     CHECK(problem_of(facts.hidden_vhosts)->reason == "no management API answered: refused");
 }

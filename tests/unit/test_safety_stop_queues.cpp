@@ -141,7 +141,7 @@ TEST_CASE("a quorum queue with too few members is to be given more")
     CHECK(one.remedy == "give it more members: rmqha queue repair --vhost / orders");
     queue_of(facts).type = "stream";
     one = the("STOP-QUEUE-MAJORITY", facts, k_first);
-    CHECK(one.remedy == "add a replica: rabbitmq-streams add_replica --vhost / orders NODE");
+    CHECK(one.remedy == "give it more members: rmqha queue repair --vhost / orders");
 }
 
 TEST_CASE("a stream is judged like a quorum queue, and is not known while its members are not")

@@ -193,7 +193,7 @@ std::vector<std::string> queue_lines(std::vector<WatchQueue const*> const& queue
     std::vector<std::vector<Cell>> rows;
     for (auto const* one : queues) {
         auto const& queue = one->listed.queue;
-        bool const dead = !queue.leader.empty() && !data.status.snapshot.running.contains(queue.leader);
+        bool const dead = !queue.leader.empty() && !queue.reaches(queue.leader, data.status.snapshot.running);
         rows.push_back({queue_name(queue),
                         queue.type,
                         {queue.leader, dead ? Style::bad : Style::plain},
