@@ -73,6 +73,12 @@ std::string OwnCluster::install_command(local::Server const& next) const
                        (m_cluster.folder / "manifest.json").string());
 }
 
+void OwnCluster::install(local::Server const& next) const
+{
+    base::Stop const never;
+    REQUIRE(base::run({.argv = {"sh", "-c", install_command(next)}}, base::k_never, never).status == 0);
+}
+
 void OwnCluster::wipe(std::string const& node) const
 {
     std::filesystem::remove_all(m_cluster.folder / "data" / node);

@@ -33,6 +33,8 @@ public:
     void isolate(std::string const& node) const;
     /// What a package's upgrade does on a host: from now on nodes start as `next`.
     std::string install_command(local::Server const& next) const;
+    /// Runs that command.
+    void install(local::Server const& next) const;
     /// Deletes what a stopped node has stored.
     void wipe(std::string const& node) const;
     /// Starts a node, and waits until it serves, with or without the others.
