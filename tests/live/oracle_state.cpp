@@ -1,10 +1,13 @@
 #include "oracle_state.hpp"
 
+#include "local/manifest.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <array>
 #include <exception>
+#include <filesystem>
 #include <utility>
 
 namespace rmqha::test {
@@ -17,21 +20,33 @@ std::string node_name(int number)
 
 } // namespace
 
-OracleState::OracleState(LiveCluster& cluster, unsigned seed) : m_cluster(cluster), m_random(seed), m_vhost(cluster)
+OracleState::OracleState(LiveCluster& cluster, unsigned seed, std::function<void()> const& install)
+    : m_cluster(cluster), m_random(seed), m_vhost(cluster)
 {
+    m_coordinator.exists = at_least(3, 9);
     declare_queues();
     make_watcher();
-    std::array damages{&OracleState::kill_members, &OracleState::kill_members,    &OracleState::kill_node,
-                       &OracleState::pause_node,   &OracleState::drain_node,      &OracleState::raise_alarm,
-                       &OracleState::cut_off_node, &OracleState::empty_node,      &OracleState::stop_statistics,
-                       &OracleState::stop_plugin,  &OracleState::stop_statistics, &OracleState::kill_members};
+    if (install) {
+        upgrade(install);
+    }
+    if (chance(25) && !m_mixed && at_least(3, 12) && !at_least(4, 3)) { // on 4.3, see empty_node()
+        wipe_and_recover();
+    }
+    std::array damages{&OracleState::kill_members,      &OracleState::kill_members,       &OracleState::kill_node,
+                       &OracleState::pause_node,        &OracleState::drain_node,         &OracleState::raise_alarm,
+                       &OracleState::cut_off_node,      &OracleState::empty_node,         &OracleState::stop_statistics,
+                       &OracleState::stop_plugin,       &OracleState::stop_statistics,    &OracleState::kill_members,
+                       &OracleState::stop_coordinators, &OracleState::split_and_reconnect};
     std::ranges::shuffle(damages, m_random);
     int left = std::uniform_int_distribution(0, 3)(m_random);
     for (auto const damage : damages) {
         if (left == 0) {
             break;
         }
-        left -= (this->*damage)() ? 1 : 0;
+        if ((this->*damage)()) {
+            --left;
+            m_intact = false;
+        }
     }
 }
 
@@ -55,7 +70,7 @@ OracleState::~OracleState()
 
 OracleState::Coordinator::~Coordinator()
 {
-    for (int node = 1; broken && node <= 3; ++node) {
+    for (int node = 1; exists && node <= 3; ++node) {
         try {
             cluster.tool(node, {"rabbitmqctl", "eval",
                                 "ra:force_delete_server(coordination, {rabbit_stream_coordinator, node()})."});
@@ -125,7 +140,7 @@ void OracleState::declare(std::string const& name, std::string const& type, std:
     if (made.status != 201) {
         throw std::runtime_error("cannot declare " + name + ": " + made.body);
     }
-    m_queues.push_back({name, type});
+    m_queues.push_back({name, type, type != "classic" && arguments.empty()});
     tell(fmt::format("{}: {} queue declared at node {}{}", name, type, node, arguments));
 }
 
@@ -163,6 +178,72 @@ void OracleState::make_watcher()
         }
     }
     tell(sees ? "the watcher may see the vhost" : "the watcher may not see the vhost");
+}
+
+void OracleState::upgrade(std::function<void()> const& install)
+{
+    m_cluster.tool(1, {"rabbitmqctl", "enable_feature_flag", "all"});
+    install();
+    int const upgraded = chance(70) ? 3 : std::uniform_int_distribution(1, 2)(m_random);
+    for (int node = 1; node <= upgraded; ++node) {
+        m_cluster.restart(node);
+    }
+    m_mixed = upgraded < 3;
+    tell(fmt::format("{} of 3 nodes upgraded to {}", upgraded, m_cluster.version()));
+    if (!m_mixed && chance(50)) {
+        m_cluster.tool(1, {"rabbitmqctl", "enable_feature_flag", "all"});
+        tell("all feature flags enabled");
+    }
+}
+
+void OracleState::wipe_and_recover()
+{
+    int const node = any_node();
+    m_cluster.kill(node);
+    auto const data = local::require_manifest(m_cluster.name()).folder / "data";
+    std::filesystem::remove_all(data / node_name(node));
+    std::filesystem::remove(data / (node_name(node) + "-feature_flags"));
+    auto const done = run_rmqha({"--context", m_cluster.name(), "failover", "recover", node_name(node), "--yes"});
+    m_intact = done.status == 0;
+    m_cluster.restore();
+    drop_deleted_queues(node % 3 + 1);
+    tell(fmt::format("node {} wiped; failover recover ended with {}", node, done.status));
+}
+
+/// Unreplicated queues that were on an emptied node are no more: nobody need tell of them.
+void OracleState::drop_deleted_queues(int witness)
+{
+    std::erase_if(m_queues, [&](OracleQueue const& queue) {
+        return m_cluster.manage(witness, "GET", "/api/queues/" + vhost() + "/" + queue.name).status == 404;
+    });
+}
+
+bool OracleState::stop_coordinators()
+{
+    if (!at_least(3, 12)) {
+        return false; // no command can know of it
+    }
+    static constexpr auto* k_act = "ra:{}(coordination, {{rabbit_stream_coordinator, node()}}).";
+    for (int count = std::uniform_int_distribution(1, 2)(m_random); count > 0; --count) {
+        int const node = any_serving_node();
+        evaluate(node, fmt::format(k_act, "stop_server"), fmt::format(k_act, "restart_server"));
+        tell(fmt::format("the stream coordinator stopped on node {}", node));
+    }
+    return true;
+}
+
+bool OracleState::split_and_reconnect()
+{
+    if (!m_out.empty()) {
+        return false;
+    }
+    int const node = any_node();
+    auto const isolated = std::make_shared<Isolated>(m_cluster, node);
+    isolated->reconnect();
+    m_split = true;
+    m_undo.push_back({0, [isolated] { isolated->heal(); }});
+    tell(fmt::format("node {} cut off from the others, and reconnected", node));
+    return true;
 }
 
 bool OracleState::kill_members()
@@ -220,7 +301,7 @@ bool OracleState::raise_alarm()
 
 bool OracleState::cut_off_node()
 {
-    if (!m_out.empty()) {
+    if (!m_out.empty() || m_split) {
         return false; // one at a time
     }
     int const node = any_node();
@@ -240,11 +321,10 @@ bool OracleState::cut_off_node()
 bool OracleState::empty_node()
 {
     // It has to join the others again. That takes minutes on a busy machine, five at the least on RabbitMQ 4.3.
-    if (!m_out.empty() || at_least(4, 3) || !chance(20)) {
+    if (!m_out.empty() || m_split || m_mixed || at_least(4, 3) || !chance(20)) {
         return false;
     }
     int const node = any_node();
-    m_coordinator.broken = at_least(3, 9);
     using Words = std::vector<std::string>;
     for (Words const& words :
          {Words{"stop_app"}, {"reset"}, {"join_cluster", node_name(node % 3 + 1)}, {"start_app"}}) {
@@ -252,10 +332,7 @@ bool OracleState::empty_node()
         command.insert(command.end(), words.begin(), words.end());
         m_cluster.tool(node, command);
     }
-    // Unreplicated queues that were there are no more: nobody need tell of them.
-    std::erase_if(m_queues, [&](OracleQueue const& queue) {
-        return m_cluster.manage(node % 3 + 1, "GET", "/api/queues/" + vhost() + "/" + queue.name).status == 404;
-    });
+    drop_deleted_queues(node % 3 + 1);
     tell(fmt::format("node {} emptied, and joined again", node));
     return true;
 }

@@ -1,11 +1,14 @@
 // Random states of a cluster, every command that judges asked about them, and then the truth found out by experiment: a
-// queue that does not serve must not be called healthy, and a node that may be stopped must not be missed.
+// queue that does not serve must not be called healthy, and a node that may be stopped must not be missed. In an intact
+// cluster, also after an upgrade or a recovery, no node may be needed by a queue that was replicated on all of them.
 //
-// RMQHA_ORACLE_SEEDS=100-199 chooses the states; each is repeated by its seed.
+// RMQHA_ORACLE_SEEDS=100-199 chooses the states; each is repeated by its seed. With RMQHA_ORACLE_UPGRADE=3.13-4.2 each
+// seed gets a cluster of its own, which is upgraded after its queues have been declared.
 #include "oracle_state.hpp"
 
 #include "base/file.hpp"
 #include "support/catch.hpp"
+#include "support/own_cluster.hpp"
 
 #include <fmt/chrono.h>
 #include <fmt/format.h>
@@ -40,7 +43,10 @@ struct Question {
 
 class Oracle {
 public:
-    Oracle(test::LiveCluster& cluster, unsigned seed) : m_cluster(cluster), m_state(cluster, seed) {}
+    Oracle(test::LiveCluster& cluster, unsigned seed, std::function<void()> const& install)
+        : m_cluster(cluster), m_state(cluster, seed, install)
+    {
+    }
 
     std::string story() const { return m_state.story(); }
 
@@ -71,6 +77,9 @@ public:
         auto lies = false_answers(questions);
         if (!lies.empty() && !dead.empty() && serving(dead, 30s).size() == dead.size()) {
             lies.clear(); // they only took long
+        }
+        if (m_state.intact()) {
+            std::ranges::move(needless_objections(), std::back_inserter(lies));
         }
         auto more = stop_what_may_be_stopped(served);
         std::ranges::move(more, std::back_inserter(lies));
@@ -187,6 +196,29 @@ private:
         return names;
     }
 
+    /// What can-stop keeps saying against the queues with three members, or against the cluster as a whole.
+    std::vector<std::string> needless_objections() const
+    {
+        auto const is_needless = [&](json const& objection) {
+            bool const counts = objection.at("severity") == "CRITICAL" || objection.at("severity") == "UNKNOWN";
+            return counts &&
+                   (!objection.at("queue").is_string() || std::ranges::any_of(m_state.queues(), [&](auto const& queue) {
+                       return queue.on_all_nodes && objection.at("queue") == queue.name;
+                   }));
+        };
+        base::Finished answer;
+        bool const content = test::wait_until(90s, [&] { // the stream coordinator looks for new nodes once a minute
+            answer = ask({"failover", "can-stop", "--format", "json"});
+            auto const report = json::parse(answer.output, nullptr, false);
+            return report.is_object() && std::ranges::none_of(report.at("answers"), [&](json const& one) {
+                       return std::ranges::any_of(one.at("objections"), is_needless);
+                   });
+        });
+        return content ? std::vector<std::string>()
+                       : std::vector{"LIE: nothing is broken, or it has recovered, and a node may not stop:\n" +
+                                     answer.output + answer.errors};
+    }
+
     /// Takes a node at its word: what served goes on without it, unless it was named as what does not.
     std::vector<std::string> stop_what_may_be_stopped(std::set<std::string> const& served)
     {
@@ -242,25 +274,46 @@ private:
     test::OracleState m_state;
 };
 
+void question_seed(test::LiveCluster& cluster, unsigned seed, std::function<void()> const& install = {})
+{
+    auto const begun = std::chrono::steady_clock::now();
+    auto const version = cluster.version();
+    std::vector<std::string> lies;
+    std::string story;
+    {
+        Oracle oracle(cluster, seed, install);
+        lies = oracle.lies();
+        story = oracle.story();
+    }
+    INFO("RMQHA_ORACLE_SEEDS=" << seed << "-" << seed << " on RabbitMQ " << version << "\n"
+                               << story << "\n\n"
+                               << fmt::format("{}", fmt::join(lies, "\n")));
+    CHECK(lies.empty());
+    std::ranges::replace(story, '\n', ';');
+    fmt::print(stderr, "seed {}: {} false, {:.0f} s, {}\n", seed, lies.size(),
+               std::chrono::duration<double>(std::chrono::steady_clock::now() - begun).count(), story);
+}
+
 void question(unsigned first, unsigned last)
 {
     test::LiveCluster cluster;
     for (unsigned seed = first; seed <= last; ++seed) {
-        auto const begun = std::chrono::steady_clock::now();
-        std::vector<std::string> lies;
-        std::string story;
-        {
-            Oracle oracle(cluster, seed);
-            lies = oracle.lies();
-            story = oracle.story();
-        }
-        INFO("RMQHA_ORACLE_SEEDS=" << seed << "-" << seed << " on RabbitMQ " << cluster.version() << "\n"
-                                   << story << "\n\n"
-                                   << fmt::format("{}", fmt::join(lies, "\n")));
-        CHECK(lies.empty());
-        std::ranges::replace(story, '\n', ';');
-        fmt::print(stderr, "seed {}: {} false, {:.0f} s, {}\n", seed, lies.size(),
-                   std::chrono::duration<double>(std::chrono::steady_clock::now() - begun).count(), story);
+        question_seed(cluster, seed);
+    }
+}
+
+/// `versions`: "3.13-4.2"
+void question_upgraded(unsigned first, unsigned last, std::string const& versions)
+{
+    auto const dash = versions.find('-');
+    INFO("RMQHA_ORACLE_UPGRADE takes two versions, such as 3.13-4.2");
+    REQUIRE(dash != std::string::npos);
+    auto const before = test::server_of(versions.substr(0, dash));
+    auto const after = test::server_of(versions.substr(dash + 1));
+    for (unsigned seed = first; seed <= last; ++seed) {
+        test::OwnCluster const own(before, {"--nodes", "3"});
+        test::LiveCluster cluster(own.name());
+        question_seed(cluster, seed, [&] { own.install(after); });
     }
 }
 
@@ -276,5 +329,10 @@ TEST_CASE("the oracle: nothing is called healthy in the states of RMQHA_ORACLE_S
     auto const seeds = base::environment("RMQHA_ORACLE_SEEDS").value_or("1-100");
     auto const dash = seeds.find('-');
     auto const first = static_cast<unsigned>(std::stoul(seeds));
-    question(first, dash == std::string::npos ? first : static_cast<unsigned>(std::stoul(seeds.substr(dash + 1))));
+    auto const last = dash == std::string::npos ? first : static_cast<unsigned>(std::stoul(seeds.substr(dash + 1)));
+    if (auto const versions = base::environment("RMQHA_ORACLE_UPGRADE")) {
+        question_upgraded(first, last, *versions);
+    } else {
+        question(first, last);
+    }
 }
