@@ -150,6 +150,9 @@ become critical at the second level.
 *SCORE-LOW* (score)
 	Critical: the score is below _cluster\_health\_min_.
 
+*UNREACHABLE*, *NOT-CHECKED*
+	Reported by *check* for any topic: no node answered, or the check itself could not run.
+
 The *score* goes from 0 to 100. It starts from the weighted share of nodes that are up, and loses points for each
 cause. With a critical finding it is at most 79. *status --explain* shows the calculation.
 

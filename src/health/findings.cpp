@@ -91,7 +91,7 @@ private:
             break;
         case NodeState::draining:
             add("NODE-MAINTENANCE", Severity::warning, "in maintenance mode: accepts no client connections",
-                fmt::format("when maintenance is finished: rmqha failover recover {}", shell_word(m_node.label())),
+                fmt::format("when maintenance is finished: rmqha cluster revive {}", shell_word(m_node.label())),
                 own_cause());
             break;
         case NodeState::running:

@@ -8,6 +8,10 @@ std::vector<base::NodeIdentity> identities_of(Snapshot const& snapshot)
     identities.reserve(snapshot.nodes.size());
     for (Node const& node : snapshot.nodes) {
         identities.push_back({.name = node.name, .address = node.address});
+        auto const digit = node.name.find_first_of("123456789");
+        if (!snapshot.reach.local.empty() && digit != std::string::npos) { // its nodes are rabbit1 to rabbit9
+            identities.back().number = node.name[digit] - '0';
+        }
     }
     return identities;
 }

@@ -111,6 +111,12 @@ private:
     /// The same where members are of no use though their nodes run: in maintenance, without a vote, or dead.
     std::string bring_back_members(std::string otherwise) const
     {
+        auto const drained = std::ranges::find_if(m_snapshot.nodes, [&](Node const& node) {
+            return node.state == NodeState::draining && std::ranges::count(m_useless, node.name) > 0;
+        });
+        if (m_missing.empty() && drained != m_snapshot.nodes.end()) {
+            return "when maintenance is finished: rmqha cluster revive " + shell_word(drained->name);
+        }
         if (m_missing.empty() && !m_useless.empty()) {
             return fmt::format("check its members on {}: {}; a stopped member starts again with its node",
                                fmt::join(m_useless, ", "), show_members());

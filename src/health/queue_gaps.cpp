@@ -217,9 +217,10 @@ void add_list_gaps(Snapshot const& snapshot, Answers const& answers, std::vector
     });
     if (unheard > 0) {
         gaps.push_back({"QUEUE-DOWN", "queues",
-                        fmt::format("{} quorum {}: the broker reports running nodes, but not which members are online",
-                                    unheard, unheard == 1 ? "queue" : "queues"),
-                        "rabbitmq-queues quorum_status NAME"});
+                        fmt::format("cannot confirm that {} quorum {} a majority: the broker has no current "
+                                    "statistics of the members",
+                                    unheard, unheard == 1 ? "queue has" : "queues have"),
+                        "check again in a few seconds, or ask the members: rabbitmq-queues quorum_status NAME"});
         gaps.back().partial = true;
     }
     add_stream_replica_gap(snapshot, gaps);

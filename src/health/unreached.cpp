@@ -59,7 +59,8 @@ std::optional<base::Error> why_not_reached(Snapshot const& snapshot)
                                           : base::ExitCode::unavailable;
     auto const whom = snapshot.nodes.size() == 1 ? "the node" : fmt::format("any of {} nodes", snapshot.nodes.size());
     return base::Error(code, fmt::format("cannot reach {}: {}", whom, why),
-                       hint.empty() ? "Check the addresses given with --node, and that the brokers are running."
+                       hint.empty() ? "Check the addresses in --node or the context. If all nodes are down, start them: "
+                                      "rmqha failover recover --cluster"
                                     : hint);
 }
 

@@ -154,7 +154,7 @@ TEST_CASE("a node in maintenance runs, and nothing about it is unknown though it
     auto const detection = health::detect(snapshot);
     CHECK(detection.nodes[1].condition == Condition::draining);
     CHECK_THAT(detection.nodes[1].why, Contains("maintenance"));
-    CHECK_THAT(detection.nodes[1].remedy, Contains("rmqha failover recover"));
+    CHECK_THAT(detection.nodes[1].remedy, Contains("rmqha cluster revive"));
     CHECK_FALSE(failed(detection.nodes[1].condition));
     CHECK(detection.unknown.empty());
 }

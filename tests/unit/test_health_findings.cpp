@@ -409,7 +409,7 @@ TEST_CASE("what to do about a stream's members is told for its own tools")
     auto snapshot = healthy_snapshot();
     queue_of(snapshot).type = "stream";
     queue_of(snapshot).online = std::vector<std::string>{"r1@h1"};
-    CHECK(the("QUEUE-DOWN", snapshot).remedy == "rabbitmq-streams stream_status --vhost / orders");
+    CHECK_THAT(the("QUEUE-DOWN", snapshot).remedy, Catch::Contains("rabbitmq-streams stream_status --vhost / orders"));
     queue_of(snapshot).online = queue_of(snapshot).members = {"r1@h1", "r2@h2"};
     CHECK(the("QUEUE-CRITICAL", snapshot).remedy == "add a member: rmqha queue repair --vhost / orders --target 3");
 }

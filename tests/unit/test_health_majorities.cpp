@@ -294,6 +294,18 @@ TEST_CASE("a node that runs as a cluster of its own is not blamed on the network
     }
 }
 
+TEST_CASE("a drained node, and the members that it has stopped, are brought back with revive")
+{
+    auto snapshot = test::healthy_snapshot();
+    snapshot.nodes[2].state = health::NodeState::draining;
+    snapshot.queues->front().online = std::vector<std::string>{"r1@h1", "r2@h2"};
+    auto const findings = health::findings_of(snapshot, {});
+    REQUIRE(findings.size() == 2);
+    for (auto const& finding : findings) {
+        CHECK_THAT(finding.remedy, Catch::EndsWith("rmqha cluster revive r3@h3"));
+    }
+}
+
 TEST_CASE("a node that is down and no longer a member must not be started with its old data")
 {
     ThreeBrokers brokers("quorum");

@@ -109,3 +109,11 @@ TEST_CASE("allowing unknown nodes does not allow ambiguous names, and exact matc
     CHECK_FALSE(base::resolve_node(nodes, "rabbit2", {.allow_unknown = true, .exact = true}));
     CHECK(base::resolve_node(nodes, "rabbit2@localhost", {.exact = true}) == std::size_t{2});
 }
+
+TEST_CASE("a node of a local cluster is meant by its number too")
+{
+    auto snapshot = of_one_host();
+    CHECK_THROWS(named_node(snapshot, "2"));
+    snapshot.reach.local = "local";
+    CHECK(named_node(snapshot, "2").name == "rabbit2@localhost");
+}

@@ -137,7 +137,7 @@ TEST_CASE("where members cannot say it, what their leader counted does, and else
     auto const snapshot = broker.snapshot();
     CHECK_FALSE(snapshot.queues->front().online);
     CHECK(std::ranges::any_of(snapshot.gaps, [](auto const& gap) {
-        return gap.code == "QUEUE-DOWN" && gap.reason.find("which members are online") != std::string::npos;
+        return gap.code == "QUEUE-DOWN" && gap.reason.find("cannot confirm") != std::string::npos;
     }));
 }
 
