@@ -481,20 +481,37 @@ Checks whether the cluster can be upgraded now, and what to do first.
 
 RabbitMQ is upgraded from one release series to the next. Some series cannot be skipped, and downgrades are not
 possible. Nodes do not always refuse an unsupported upgrade, and some refuse it only after the old version is gone.
-This command shows all steps to the target version. For each step, it shows the required Erlang version and the
-feature flags that must be enabled first. It also lists, with a remedy, everything this cluster uses that the new
-version no longer accepts: mirrored queues, policy keys, queue arguments, deprecated features, and settings in
-rabbitmq.conf.
+This command shows all steps to the target version, and the Erlang version that each requires. For each step, it lists
+what stands in the way, with a remedy:
 
-The verdict applies to the next step only. Anything that could not be checked is "not known", never "ready". To read
-each node's rabbitmq.conf, rmqha runs *rabbitmqctl* on its host. Two things cannot be checked, because no broker
-reports them: which AMQP 1.0 clients use version 1 addresses, and what advanced.config contains.
+- feature flags that are required, but disabled;
+- settings in rabbitmq.conf and conf.d that the new version does not start with;
+- mirrored queues, policy keys, queue arguments, transient queues that are not exclusive, and other deprecated features
+  in use. A feature that every node's rabbitmq.conf permits is no obstacle;
+- the same in a definitions file that the nodes import at boot;
+- connected clients whose frame_max is too small.
+
+It warns of defaults that change: the delivery limit of quorum queues, the largest message, and global prefetch.
+
+The verdict applies to the next step only. Anything that could not be checked is "not known", never "ready": a plugin
+that does not come with RabbitMQ and its settings, advanced.config, definitions from a URL, and a release that is newer
+than this rmqha. Check these yourself, then name them with *--accept*. To read each node's files, rmqha runs
+*rabbitmqctl* on its host.
+
+rmqha knows the settings, plugins, feature flags and deprecated features of each patch release from RabbitMQ's own
+files. A version without a patch number means the latest patch release that rmqha knows. It cannot see clients that are
+not connected now, their temporary queues, or which AMQP 1.0 clients use version 1 addresses. Of a setting's value, it
+checks only whether that choice was removed, not its range or the file that it names. Debian's build of 4.3 permits
+transient queues by default; rmqha goes by RabbitMQ's own builds.
 
 *--to* _VERSION_
 	Version to upgrade to: 4.2, or 4.2.1 for a specific release.
 
 *--conf* _FILE_
 	@help.
+
+*--accept* _KEY_
+	@help. The finding names the key. What is known to fail cannot be accepted.
 
 ## drain
 
@@ -597,6 +614,12 @@ StatefulSet or RabbitmqCluster, wait until Kubernetes has replaced all pods, and
 *--hook* _COMMAND_
 	Shell command that installs the new version. It runs on this host while a node is stopped. _RMQHA\_NODE\_NAME_ is
 	the node, such as rabbit@rabbit2, and _RMQHA\_NODE\_HOST_ the part after the "@".
+
+*--conf* _FILE_
+	@help.
+
+*--accept* _KEY_
+	@help. See *upgrade-check*.
 
 *--hook-timeout* _DURATION_
 	@help.

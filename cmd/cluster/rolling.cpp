@@ -44,6 +44,7 @@ struct RollingOptions {
     bool no_rebalance = false;
     bool anew = false;
     std::string to; ///< of an upgrade, and so is what follows
+    UpgradeQuestion check;
     std::string hook;
     base::milliseconds hook_time = std::chrono::minutes(30);
     std::string emit;
@@ -83,9 +84,12 @@ void require_all_members(safety::StopFacts const& facts, std::vector<std::string
 }
 
 /// `stopped`: by an upgrade that is gone on with.
-void require_upgradable(Context& context, release::Version const& to, std::set<std::string> const& stopped)
+void require_upgradable(Context& context, UpgradeQuestion question, release::Version const& to,
+                        std::set<std::string> const& stopped)
 {
-    auto const report = ask_for_upgrade(context, {.to = to, .without = stopped});
+    question.to = to;
+    question.without = stopped;
+    auto const report = ask_for_upgrade(context, question);
     if (report.upgrade.verdict != maintenance::Verdict::yes) {
         context.console.note(output::escaped_lines(upgrade_page(report, {.width = context.console.width()})));
         bool const refused = report.upgrade.verdict == maintenance::Verdict::no;
@@ -95,7 +99,7 @@ void require_upgradable(Context& context, release::Version const& to, std::set<s
             fmt::format("See what to do first: rmqha cluster upgrade-check --to {}", to_string(to)));
     }
     if (report.upgrade.steps.size() > 1) {
-        auto const& next = *report.upgrade.steps.front().release;
+        auto const& next = report.upgrade.steps.front();
         throw Error(ExitCode::no,
                     fmt::format("cannot upgrade directly from {} to {}", report.upgrade.from, to_string(to)),
                     fmt::format("Upgrade to {} first.", to_string(next.series)));
@@ -268,7 +272,7 @@ ExitCode roll(Context& context, RollingOptions const& options)
     BrokerAccess access(context, names, make_runner(context, names));
     if (wanted.to) {
         refuse_upgrade_of_pods(access.runner(), names.front(), options.to);
-        require_upgradable(context, *wanted.to, before.stopped);
+        require_upgradable(context, options.check, *wanted.to, before.stopped);
     }
     wanted.nodes = nodes_to_restart(context, access, options);
     auto& console = context.console;
@@ -332,9 +336,9 @@ ExitCode roll(Context& context, RollingOptions const& options)
     }
     for (auto const& node : wanted.nodes) {
         if (std::ranges::count(report.restarted, node) == 0) {
-            note(options.upgrades() ? fmt::format("{} was skipped: it already runs {}", node, options.to)
-                                    : fmt::format("{} was skipped: it has restarted since {}", node,
-                                                  base::format_time(wanted.since)));
+            note(options.upgrades()
+                     ? fmt::format("{} was skipped: it already runs {}", node, options.to)
+                     : fmt::format("{} was skipped: it has restarted since {}", node, base::format_time(wanted.since)));
         }
     }
     if (options.upgrades()) {
@@ -382,6 +386,7 @@ void add_cluster_rolling(Command cluster)
         .required();
     upgrade.add_duration("--hook-timeout", upgrades->hook_time,
                          "Time limit for this command on each node (default 30m)");
+    add_upgrade_options(upgrade, upgrades->check);
     add_rolling_options(upgrade, *upgrades);
     add_resume(upgrade, upgrades->resume);
     upgrade.set_examples({{"rmqha cluster rolling-upgrade --to 4.2.1 --hook 'ssh $RMQHA_NODE_HOST apt-get install -y "

@@ -12,12 +12,14 @@ using maintenance::Verdict;
 
 struct UpgradeCheckOptions {
     std::string to;
-    std::string conf;
+    UpgradeQuestion question;
 };
 
 ExitCode check_upgrade(Context& context, UpgradeCheckOptions const& options)
 {
-    auto const report = ask_for_upgrade(context, {.to = version_wanted(options.to), .conf = options.conf});
+    auto question = options.question;
+    question.to = version_wanted(options.to);
+    auto const report = ask_for_upgrade(context, question);
     auto& console = context.console;
     console.answer(context.wants_table() ? upgrade_page(report, console.layout())
                                          : upgrade_json(report, context.format() == output::Format::json));
@@ -33,8 +35,7 @@ void add_cluster_upgrade_check(Command cluster)
     auto const command =
         cluster.add_command("upgrade-check", "Check whether the cluster can be upgraded now, and what to do first");
     command.add_text("--to", options->to, "VERSION", "Version to upgrade to: 4.2, or 4.2.1").required();
-    command.add_text("--conf", options->conf, "FILE",
-                     "A node's rabbitmq.conf to check, if the nodes' hosts cannot be reached");
+    add_upgrade_options(command, options->question);
     command.set_examples({{"rmqha cluster upgrade-check --to 4.3",
                            "exits 0 if the next step can be taken now, 1 if not, 3 if not everything is known"}});
     command.set_action(Effect::reads, check_upgrade, options);

@@ -32,7 +32,7 @@ std::string upgrade_headline(Upgrade const& upgrade)
     if (upgrade.done) {
         return fmt::format("all nodes run RabbitMQ {} already", upgrade.from);
     }
-    auto const next = upgrade.steps.empty() ? to : to_string(upgrade.steps.front().release->series);
+    auto const next = upgrade.steps.empty() ? to : to_string(upgrade.steps.front().series);
     auto const from = upgrade.from.empty() ? "" : fmt::format(" from {}", upgrade.from);
     switch (upgrade.verdict) {
     case Verdict::yes:
@@ -61,7 +61,7 @@ std::string steps_table(Upgrade const& upgrade, output::Layout layout)
     for (auto const& step : upgrade.steps) {
         bool const next = &step == &upgrade.steps.front();
         bool const clear = count_of(step, Severity::critical) + count_of(step, Severity::unknown) == 0;
-        table.add({to_string(step.release->series), std::string(step.release->erlang),
+        table.add({to_string(step.series), step.erlang.empty() ? "not known" : step.erlang,
                    !next && clear ? output::Cell("later") : todo_cell(step)});
     }
     return table.render(layout);
@@ -126,11 +126,10 @@ std::string upgrade_page(UpgradeReport const& report, output::Layout layout)
         text += "\n" + steps_table(upgrade, layout);
     }
     for (auto const& step : upgrade.steps) {
-        text += findings_text(fmt::format("Before {}:\n", to_string(step.release->series)), step.findings, layout);
+        text += findings_text(fmt::format("Before {}:\n", to_string(step.series)), step.findings, layout);
     }
     if (upgrade.verdict == Verdict::yes && !upgrade.done) {
-        auto const next =
-            upgrade.steps.size() < 2 ? to_string(upgrade.to) : to_string(upgrade.steps.front().release->series);
+        auto const next = upgrade.steps.size() < 2 ? to_string(upgrade.to) : to_string(upgrade.steps.front().series);
         text += "\n" +
                 wrapped(fmt::format("→ next: back up the definitions, as there is no way back; then upgrade one node "
                                     "after the other to {}",
@@ -146,9 +145,9 @@ std::string upgrade_json(UpgradeReport const& report, bool indented)
     auto const& upgrade = report.upgrade;
     Json steps = Json::array();
     for (auto const& step : upgrade.steps) {
-        steps.push_back({{"to", to_string(step.release->series)},
-                         {"erlang", step.release->erlang},
-                         {"required_flags", step.release->flags},
+        steps.push_back({{"to", to_string(step.series)},
+                         {"erlang", step.erlang.empty() ? Json(nullptr) : Json(step.erlang)},
+                         {"required_flags", step.erlang.empty() ? Json(nullptr) : Json(step.required_flags)},
                          {"findings", upgrade_findings_json(step.findings)}});
     }
     return output::to_text(output::document({{"time", base::format_time(report.taken)},

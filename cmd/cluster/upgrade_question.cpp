@@ -1,10 +1,12 @@
 #include "cmd/cluster/upgrade_question.hpp"
 
 #include "cmd/cli/command.hpp"
+#include "cmd/cli/options.hpp"
 #include "cmd/cli/runner.hpp"
 
 #include "base/error.hpp"
 #include "base/file.hpp"
+#include "base/saved_text.hpp"
 #include "health/snapshots.hpp"
 #include "health/unreached.hpp"
 #include "maintenance/upgrade_facts.hpp"
@@ -23,10 +25,10 @@ using maintenance::Upgrade;
 
 constexpr base::milliseconds k_upgrade_time = std::chrono::minutes(1); ///< tools on the nodes' hosts take seconds
 
-bool depends_on_settings(Upgrade const& upgrade)
+bool has_upgrade_finding(Upgrade const& upgrade, std::string_view code)
 {
-    return std::ranges::any_of(upgrade.steps, [](auto const& step) {
-        return std::ranges::count(step.findings, "UPGRADE-SETTING", &audit::Finding::code) > 0;
+    return std::ranges::any_of(upgrade.steps, [code](auto const& step) {
+        return std::ranges::count(step.findings, code, &audit::Finding::code) > 0;
     });
 }
 
@@ -40,14 +42,16 @@ std::vector<std::string> names_of_nodes(maintenance::UpgradeFacts const& facts)
 }
 
 /// The runner names nodes by the settings, which may have fewer of them than the cluster.
-management::Answer<std::vector<maintenance::Setting>>
-settings_of_nodes(Context& context, std::vector<std::string> const& nodes, base::TimePoint deadline)
+void ask_hosts(Context& context, Upgrade const& so_far, maintenance::UpgradeFacts& facts, base::TimePoint deadline)
 {
     try {
         auto const runner = make_runner(context, known_names(context));
-        return maintenance::read_settings(*runner, nodes, deadline, context.stop);
+        facts.configs = maintenance::read_node_configs(*runner, names_of_nodes(facts), deadline, context.stop);
+        if (value_of(facts.configs) != nullptr && has_upgrade_finding(so_far, "UPGRADE-GLOBAL-PREFETCH")) {
+            maintenance::add_channels_from_host(facts, *runner, deadline, context.stop);
+        }
     } catch (Error const& error) {
-        return management::Problem{management::Problem::Kind::unreachable, error.what()};
+        facts.configs = management::Problem{management::Problem::Kind::unreachable, error.what()};
     }
 }
 
@@ -60,12 +64,21 @@ release::Version version_wanted(std::string const& text)
         throw Error(ExitCode::usage, fmt::format("--to: \"{}\" is not a version", text),
                     "Write it as 4.2, or 4.2.1 for one release.");
     }
-    if (release::find_release(version->series) == nullptr) {
-        auto const known = release::releases();
+    auto const known = release::releases();
+    if (release::find_release(version->series) == nullptr && version->series < known.back().series) {
         throw Error(ExitCode::usage, fmt::format("--to: RabbitMQ {} is not known to this rmqha", text),
-                    fmt::format("It knows upgrades up to {}.", to_string(known.back().series)));
+                    fmt::format("It knows the releases from {} to {}.", to_string(known.front().series),
+                                to_string(known.back().series)));
     }
     return *version;
+}
+
+void add_upgrade_options(Command command, UpgradeQuestion& question)
+{
+    command.add_text("--conf", question.conf, "FILE",
+                     "A node's rabbitmq.conf to check, if the nodes' hosts cannot be reached");
+    command.add_text("--accept", question.accepted, "KEY",
+                     "Vouch for a plugin, file or release that rmqha cannot check; repeat for more");
 }
 
 UpgradeReport ask_for_upgrade(Context& context, UpgradeQuestion const& question)
@@ -88,12 +101,13 @@ UpgradeReport ask_for_upgrade(Context& context, UpgradeQuestion const& question)
         std::erase_if(*nodes, [&](auto const& node) { return !node.running && question.without.contains(node.name); });
     }
     if (conf) {
-        facts.settings = maintenance::removed_settings(question.conf, *conf);
+        facts.configs = std::vector{maintenance::config_in(question.conf, base::saved_text(*conf))};
     }
-    auto upgrade = maintenance::upgrade_of(facts, question.to);
-    if (!conf && depends_on_settings(upgrade)) {
-        facts.settings = settings_of_nodes(context, names_of_nodes(facts), deadline);
-        upgrade = maintenance::upgrade_of(facts, question.to);
+    maintenance::Accepted const accepted(question.accepted.begin(), question.accepted.end());
+    auto upgrade = maintenance::upgrade_of(facts, question.to, accepted);
+    if (!conf && has_upgrade_finding(upgrade, "UPGRADE-SETTING")) {
+        ask_hosts(context, upgrade, facts, deadline);
+        upgrade = maintenance::upgrade_of(facts, question.to, accepted);
     }
     return {.cluster = snapshot.cluster_name.empty() ? context.settings().context : snapshot.cluster_name,
             .taken = context.clock.wall(),

@@ -1,181 +1,242 @@
-#include "audit/judging.hpp"
-#include "maintenance/upgrade.hpp"
-#include "policy/rules.hpp"
+#include "base/json.hpp"
+#include "base/shell.hpp"
+#include "maintenance/upgrade_rules.hpp"
+#include "policy/effective.hpp"
 
 #include <fmt/format.h>
+#include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <array>
 #include <map>
 
 namespace rmqha::maintenance {
 namespace {
 
-using audit::Finding;
+using audit::Findings;
 using audit::Seen;
 using health::Severity;
+using management::Policy;
+using management::PolicyQueue;
 
-/// How policies are judged by a release: as by its latest patch.
-policy::Rules rules_of(release::Release const& release)
+constexpr auto* k_transient_queues = "transient_nonexcl_queues";
+constexpr auto* k_master_locator = "queue_master_locator";
+
+bool is_mirroring_key(std::string_view key)
 {
-    return policy::rules_of(to_string(release.series) + ".99");
+    return key.starts_with("ha-");
 }
 
-/// Whether `release` is the first that `series` holds for, on the way from `before`.
-bool begins(release::Series series, release::Release const& before, release::Release const& release)
+/// The keys of a policy that the new release refuses, and the old one accepted.
+std::vector<std::string> refused_keys_of(Policy const& policy, Crossing const& step, policy::Rules const& before,
+                                         policy::Rules const& after)
 {
-    return before.series < series && series <= release.series;
-}
-
-void add_mirrors(std::vector<management::Policy> const& policies, std::vector<Finding>& out)
-{
-    Seen mirrored;
-    for (auto const& policy : policies) {
-        if (policy.definition.contains("ha-mode")) {
-            mirrored.add(audit::policy_label(policy));
+    std::vector<std::string> keys;
+    for (auto const& [key, value] : policy.definition) {
+        if (after.unknown.contains(key) && !before.unknown.contains(key) &&
+            (key != "queue-master-locator" || step.denies_here(k_master_locator))) {
+            keys.push_back(key);
         }
     }
-    if (!mirrored.empty()) {
-        out.push_back(mirrored.finding("UPGRADE-MIRRORS", Severity::critical,
-                                       "classic queues are no longer mirrored: each would be left with one replica",
-                                       "move these queues to quorum queues, then delete the ha- keys or the policy: "
-                                       "rmqha policy delete"));
-    }
+    return keys;
 }
 
-void add_policy_keys(UpgradeFacts const& facts, release::Release const& before, release::Release const& release,
-                     std::vector<Finding>& out)
+/// The command that leaves the policy as it is, but for these keys.
+std::string command_without(Policy const& policy, std::vector<std::string> const& keys)
 {
-    auto const now = rules_of(before);
-    auto const then = rules_of(release);
-    std::map<std::string, Seen> refused;
-    for (auto const& policy : *value_of(facts.policies)) {
-        for (auto const& [key, value] : policy.definition) {
-            if (!key.starts_with("ha-") && then.unknown.contains(key) && !now.unknown.contains(key)) {
-                refused[key].add(audit::policy_label(policy));
+    std::vector<std::string> members;
+    for (auto const& [key, value] : policy.definition) {
+        if (std::ranges::count(keys, key) == 0) {
+            members.push_back(fmt::format("{}:{}", base::json_text(nlohmann::json(key)), value));
+        }
+    }
+    auto const target = fmt::format("{}{}", policy.kind == management::PolicyKind::policy ? "" : "--operator ",
+                                    audit::queue_words(policy.vhost, policy.name));
+    if (members.empty()) {
+        return "rmqha policy delete " + target;
+    }
+    return fmt::format("rmqha policy set {} {} --apply-to {} --priority {} --definition {}", target,
+                       base::shell_word(policy.pattern), base::shell_word(policy.apply_to), policy.priority,
+                       base::shell_word(fmt::format("{{{}}}", fmt::join(members, ","))));
+}
+
+/// Policies with the same objection, and the command for the first of them.
+struct RefusedPolicies {
+    Seen policies;
+    std::string command;
+
+    void add(Policy const& policy, std::vector<std::string> const& keys)
+    {
+        if (policies.empty()) {
+            command = command_without(policy, keys);
+        }
+        policies.add(audit::policy_label(policy));
+    }
+    std::string remedy(std::string_view advice) const
+    {
+        return fmt::format("{}{}: {}", advice, policies.count() > 1 ? "; for the first policy" : "", command);
+    }
+};
+
+/// Whether a policy with ha-mode is in force at a queue that it can mirror, or may be.
+bool mirrors_a_queue(Policy const& policy, policy::Evaluator const& evaluator, UpgradeFacts const& facts)
+{
+    auto const* const queues = value_of(facts.queues);
+    return queues == nullptr || std::ranges::any_of(*queues, [&](PolicyQueue const& queue) {
+               return queue.vhost == policy.vhost && queue.type == "classic" && !queue.exclusive &&
+                      std::ranges::count(evaluator.best(queue, policy.kind), policy.name, &Policy::name) > 0;
+           });
+}
+
+void add_policies(Crossing const& step, std::vector<Policy> const& policies, Findings& out)
+{
+    policy::Evaluator const evaluator(policies, policy::rules_of(to_string(step.before.version())));
+    auto const after = policy::rules_of(to_string(step.after.version()));
+    RefusedPolicies mirroring;
+    RefusedPolicies idle;
+    std::map<std::string, RefusedPolicies> refused;
+    for (auto const& policy : policies) {
+        auto const keys = refused_keys_of(policy, step, evaluator.rules(), after);
+        if (std::ranges::count(keys, "ha-mode") > 0) {
+            (mirrors_a_queue(policy, evaluator, step.facts) ? mirroring : idle).add(policy, keys);
+        }
+        for (auto const& key : keys) {
+            if (!is_mirroring_key(key)) {
+                refused[key].add(policy, keys);
             }
         }
     }
-    for (auto const& [key, policies] : refused) {
-        out.push_back(policies.finding("UPGRADE-POLICY-KEY", Severity::critical,
-                                       fmt::format("{} does not know the key {}", to_string(release.series), key),
-                                       key == "queue-master-locator"
-                                           ? "set the policy without it, or with queue-leader-locator: rmqha policy set"
-                                           : "set the policy without it: rmqha policy set"));
+    if (!mirroring.policies.empty()) {
+        out.push_back(mirroring.policies.finding(
+            "UPGRADE-MIRRORS", Severity::critical,
+            "classic queues are no longer mirrored: each would be left with one replica",
+            mirroring.remedy("move these queues to quorum queues (rmqha queue migrate --plan), then end mirroring")));
+    }
+    if (!idle.policies.empty()) {
+        out.push_back(idle.policies.finding(
+            "UPGRADE-MIRRORS", Severity::warning,
+            fmt::format("it mirrors no queue, and {} ignores its ha- keys", step.name()), idle.remedy("remove them")));
+    }
+    for (auto const& [key, found] : refused) {
+        out.push_back(found.policies.finding("UPGRADE-POLICY-KEY", Severity::critical,
+                                             fmt::format("{} does not know the key {}", step.name(), key),
+                                             found.remedy("remove it")));
     }
 }
 
-void add_queue_arguments(UpgradeFacts const& facts, std::vector<Finding>& out)
+/// A way to declare a classic queue that the new release refuses.
+struct RefusedDeclaration {
+    char const* code = "";
+    char const* what = "";
+    std::string remedy;
+};
+
+std::vector<RefusedDeclaration> refused_declarations(PolicyQueue const& queue, Crossing const& step, bool transient,
+                                                     bool locator)
 {
-    Seen located;
-    Seen old_storage;
-    for (auto const& queue : *value_of(facts.queues)) {
-        auto const version = queue.arguments.find("x-queue-version");
-        if (queue.arguments.contains("x-queue-master-locator")) {
-            located.add(audit::queue_label(queue));
+    constexpr auto* k_code = "UPGRADE-QUEUE-ARGUMENT";
+    std::vector<RefusedDeclaration> refused;
+    if (queue.type != "classic") {
+        return refused;
+    }
+    if (transient && queue.durable != true && !queue.exclusive) {
+        refused.push_back({"UPGRADE-TRANSIENT-QUEUE", "as transient but not exclusive",
+                           "declare it as durable or exclusive, " + permitted_by(k_transient_queues)});
+    }
+    if (locator && queue.arguments.contains("x-queue-master-locator")) {
+        refused.push_back({k_code, "with x-queue-master-locator",
+                           "declare it with x-queue-leader-locator instead, " + permitted_by(k_master_locator)});
+    }
+    if (step.changes(release::Feature::strict_classic_arguments)) {
+        if (auto const version = queue.arguments.find("x-queue-version");
+            version != queue.arguments.end() && version->second == "1") {
+            refused.push_back({k_code, "with x-queue-version 1", "declare it without x-queue-version"});
         }
-        if (version != queue.arguments.end() && version->second == "1") {
-            old_storage.add(audit::queue_label(queue));
+        if (queue.arguments.contains("x-consumer-timeout")) {
+            refused.push_back({k_code, "with x-consumer-timeout", "declare it without x-consumer-timeout"});
         }
     }
-    auto const add = [&](Seen const& queues, char const* argument, char const* instead) {
-        if (!queues.empty()) {
-            out.push_back(queues.finding("UPGRADE-QUEUE-ARGUMENT", Severity::critical,
-                                         fmt::format("clients that declare it with {} are refused", argument),
-                                         fmt::format("have its clients {}, and declare the queue again", instead)));
+    return refused;
+}
+
+/// The queues for each way of declaring that is refused.
+std::vector<std::pair<RefusedDeclaration, Seen>> refused_queues(std::vector<PolicyQueue> const& queues,
+                                                                Crossing const& step)
+{
+    bool const transient = step.denies_here(k_transient_queues);
+    bool const locator = step.denies_here(k_master_locator);
+    std::vector<std::pair<RefusedDeclaration, Seen>> found;
+    for (auto const& queue : queues) {
+        for (auto const& refused : refused_declarations(queue, step, transient, locator)) {
+            auto same =
+                std::ranges::find_if(found, [&](auto const& one) { return one.first.remedy == refused.remedy; });
+            if (same == found.end()) {
+                same = found.insert(same, {refused, {}});
+            }
+            same->second.add(audit::queue_label(queue));
+        }
+    }
+    return found;
+}
+
+void add_boot_definition_findings(Crossing const& step, BootDefinitions const& definitions, Findings& out)
+{
+    auto const add = [&](Seen const& objects, std::string_view how, std::string_view remedy) {
+        auto finding = objects.finding("UPGRADE-DEFINITIONS", Severity::critical,
+                                       fmt::format("{} defines it {}; {} imports that file at boot, and fails",
+                                                   definitions.file, how, step.name()),
+                                       fmt::format("in that file, {}", remedy));
+        auto const same = [&](auto const& other) {
+            return other.evidence == finding.evidence && other.objects == finding.objects;
+        };
+        if (std::ranges::none_of(out, same)) { // nodes usually have the same file
+            out.push_back(std::move(finding));
         }
     };
-    add(located, "x-queue-master-locator", "use x-queue-leader-locator instead");
-    add(old_storage, "x-queue-version 1", "leave x-queue-version out");
+    auto const before = policy::rules_of(to_string(step.before.version()));
+    auto const after = policy::rules_of(to_string(step.after.version()));
+    std::map<std::string, Seen> policies;
+    for (auto const& policy : definitions.policies) {
+        if (auto const keys = refused_keys_of(policy, step, before, after); !keys.empty()) {
+            policies[fmt::format("{}", fmt::join(keys, ", "))].add(audit::policy_label(policy));
+        }
+    }
+    for (auto const& [keys, found] : policies) {
+        add(found, "with " + keys, fmt::format("remove {}, or the policy if it has no other keys", keys));
+    }
+    for (auto const& [refused, queues] : refused_queues(definitions.queues, step)) {
+        add(queues, refused.what, refused.remedy);
+    }
 }
 
-std::string permitted_by(char const* feature)
+/// The broker's own list also counts what no other rule looks for, or can see.
+void add_features_in_use(Crossing const& step, Findings& out)
 {
-    return fmt::format("or permit it for now in rabbitmq.conf of every node: deprecated_features.permit.{} = true",
-                       feature);
-}
-
-void add_global_prefetch(UpgradeFacts const& facts, std::vector<Finding>& out)
-{
-    auto const* const channels = value_of(facts.channels);
-    if (channels == nullptr) {
-        out.push_back(
-            audit::not_told("UPGRADE-GLOBAL-PREFETCH", "what channels prefetch", *problem_of(facts.channels)));
+    constexpr auto* k_code = "UPGRADE-DEPRECATED";
+    auto const* const used = value_of(step.facts.deprecated_in_use);
+    if (used == nullptr) {
+        if (step.is_next) {
+            out.push_back(
+                audit::not_told(k_code, "the deprecated features in use", *problem_of(step.facts.deprecated_in_use)));
+        }
         return;
     }
-    Seen global;
-    for (auto const& channel : *channels) {
-        if (channel.global > 0U) {
-            global.add("channel " + channel.name);
-        }
-    }
-    if (!global.empty()) {
-        out.push_back(
-            global.finding("UPGRADE-GLOBAL-PREFETCH", Severity::critical, "basic.qos with global=true is refused",
-                           "have these clients set a prefetch for each consumer, " + permitted_by("global_qos")));
-    }
-}
-
-/// Which addresses these clients use, no broker reports.
-void add_amqp_1_0(UpgradeFacts const& facts, std::vector<Finding>& out)
-{
-    auto const* const connections = value_of(facts.connections);
-    if (connections == nullptr) {
-        return; // as the channels, which say so
-    }
-    Seen clients;
-    for (auto const& connection : *connections) {
-        if (connection.protocol.starts_with("AMQP 1")) {
-            clients.add("connection " + connection.name);
-        }
-    }
-    if (!clients.empty()) {
-        out.push_back(clients.finding(
-            "UPGRADE-AMQP-1.0", Severity::warning, "AMQP 1.0 clients with addresses of version 1 are refused",
-            "make sure that they use version 2 (/queues/NAME), " + permitted_by("amqp_address_v1")));
-    }
-}
-
-bool is_removed(Setting const& setting, release::RemovedSetting const& removed)
-{
-    bool const same =
-        removed.key.starts_with('*') ? setting.key.ends_with(removed.key.substr(1)) : setting.key == removed.key;
-    return same && (removed.value.empty() || setting.value == removed.value);
-}
-
-void add_settings(UpgradeFacts const& facts, release::Release const& before, release::Release const& release,
-                  std::vector<Finding>& out)
-{
-    auto const* const settings = value_of(facts.settings);
-    for (auto const& one : release::releases()) {
-        if (one.settings.empty() || !begins(one.series, before, release)) {
+    bool const names_queues = std::ranges::count(out, "UPGRADE-TRANSIENT-QUEUE", &audit::Finding::code) > 0;
+    for (auto const& feature : *used) {
+        if (!step.denies_here(feature) || feature == "classic_queue_mirroring" || feature == "global_qos" ||
+            (feature == k_transient_queues && names_queues)) {
             continue;
         }
-        if (settings == nullptr) {
-            auto finding = audit::not_told("UPGRADE-SETTING", "the nodes' rabbitmq.conf", *problem_of(facts.settings));
-            finding.remedy = "give a node's file: --conf FILE";
-            out.push_back(std::move(finding));
-            return;
-        }
-        for (auto const& removed : one.settings) {
-            Seen nodes;
-            for (auto const& setting : *settings) {
-                if (is_removed(setting, removed)) {
-                    nodes.add(setting.node);
-                }
-            }
-            if (!nodes.empty()) {
-                out.push_back(nodes.finding("UPGRADE-SETTING", Severity::critical,
-                                            fmt::format("its rabbitmq.conf has {}{}{}, and {} does not start with that",
-                                                        removed.key, removed.value.empty() ? "" : " = ", removed.value,
-                                                        to_string(release.series)),
-                                            std::string(removed.instead)));
-            }
-        }
+        bool const removed = step.after.has(release::Item::removed, feature);
+        out.push_back(about_cluster(k_code, Severity::critical,
+                                    fmt::format("the broker reports the deprecated feature {} as in use, and {} {} it",
+                                                feature, step.name(), removed ? "no longer has" : "denies"),
+                                    "stop using it" + (removed ? "" : ", " + permitted_by(feature))));
     }
 }
 
 /// What nobody reported of policies and queues, or only in part.
-void add_not_seen(UpgradeFacts const& facts, std::vector<Finding>& out)
+void add_not_seen(UpgradeFacts const& facts, Findings& out)
 {
     if (auto const* const problem = problem_of(facts.policies)) {
         out.push_back(audit::not_told("UPGRADE-POLICY-KEY", "the policies", *problem));
@@ -195,31 +256,32 @@ void add_not_seen(UpgradeFacts const& facts, std::vector<Finding>& out)
 
 } // namespace
 
-void add_removed_features(UpgradeFacts const& facts, release::Release const& before, release::Release const& release,
-                          std::vector<Finding>& out)
+void add_removed_features(Crossing const& step, Findings& out)
 {
-    add_settings(facts, before, release, out);
-    auto const changes = [&](release::Feature feature) {
-        return has(release::Version{before.series}, feature) != has(release::Version{release.series}, feature);
-    };
-    bool const drops_mirrors = changes(release::Feature::mirroring);
-    bool const denies = changes(release::Feature::denies_deprecated_features);
-    if (!drops_mirrors && !denies) {
+    bool const ends_a_feature =
+        std::ranges::any_of(std::array{release::Item::denied, release::Item::removed},
+                            [&](auto item) { return step.before.all(item) != step.after.all(item); });
+    if (!ends_a_feature) {
         return;
     }
-    add_not_seen(facts, out);
-    if (value_of(facts.policies) != nullptr) {
-        if (drops_mirrors) {
-            add_mirrors(*value_of(facts.policies), out);
-        }
-        add_policy_keys(facts, before, release, out);
+    add_not_seen(step.facts, out);
+    if (auto const* const policies = value_of(step.facts.policies)) {
+        add_policies(step, *policies, out);
     }
-    if (denies) {
-        if (value_of(facts.queues) != nullptr) {
-            add_queue_arguments(facts, out);
+    if (auto const* const queues = value_of(step.facts.queues)) {
+        for (auto const& [refused, found] : refused_queues(*queues, step)) {
+            out.push_back(found.finding(refused.code, Severity::critical,
+                                        fmt::format("{} refuses clients that declare it {}", step.name(), refused.what),
+                                        "have its clients " + refused.remedy));
         }
-        add_global_prefetch(facts, out);
-        add_amqp_1_0(facts, out);
+    }
+    add_features_in_use(step, out);
+    if (auto const* const configs = value_of(step.facts.configs)) {
+        for (auto const& config : *configs) {
+            for (auto const& definitions : config.definitions) {
+                add_boot_definition_findings(step, definitions, out);
+            }
+        }
     }
 }
 

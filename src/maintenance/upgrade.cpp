@@ -1,7 +1,7 @@
 #include "maintenance/upgrade.hpp"
 
-#include "audit/judging.hpp"
 #include "base/units.hpp"
+#include "maintenance/upgrade_rules.hpp"
 
 #include <fmt/format.h>
 
@@ -12,8 +12,6 @@ namespace {
 
 using audit::Finding;
 using health::Severity;
-
-constexpr auto* k_whole_cluster = "cluster";
 
 /// The versions of the nodes that run, the oldest and the newest.
 struct Range {
@@ -52,16 +50,6 @@ std::optional<Range> versions_of(UpgradeFacts const& facts, std::vector<Finding>
     return out.empty() ? range : std::nullopt;
 }
 
-Finding about_cluster(std::string code, Severity severity, std::string evidence, std::string remedy)
-{
-    return {.code = std::move(code),
-            .severity = severity,
-            .objects = {k_whole_cluster},
-            .count = 1,
-            .evidence = std::move(evidence),
-            .remedy = std::move(remedy)};
-}
-
 /// What keeps the upgrade from having any next step.
 void add_obstacles(Range const& range, release::Version const& to, std::vector<Finding>& out)
 {
@@ -92,122 +80,109 @@ void add_patch(release::Version const& oldest, release::Release const& release, 
     }
 }
 
-/// `name` is "enabled", or what else the broker says; empty when it does not know it.
-std::string state_of(std::vector<management::FeatureFlag> const& flags, std::string_view name)
+/// Later patch releases may need a newer Erlang than the first of their series.
+struct ErlangRange {
+    int first = 0;
+    int last = 0;
+    std::string text;
+};
+
+ErlangRange erlang_for(release::Release const& release, release::Catalog const& catalog)
 {
-    auto const flag = std::ranges::find(flags, name, &management::FeatureFlag::name);
-    return flag == flags.end() ? "" : flag->state;
+    ErlangRange range{release.erlang_first, release.erlang_last, std::string(release.erlang)};
+    for (auto const oldest : catalog.all(release::Item::erlang)) {
+        if (auto const major = base::parse_integer(oldest, range.first + 1, range.last)) {
+            range.first = static_cast<int>(*major);
+            range.text = range.first == range.last ? std::string(oldest) : fmt::format("{} to {}", oldest, range.last);
+        }
+    }
+    return range;
 }
 
-/// Flags that must be on before nodes of this release start, this release's and those of the ones before.
-void add_flags(UpgradeFacts const& facts, release::Release const& release, std::vector<Finding>& out)
-{
-    std::vector<std::string> off;
-    std::vector<std::string> unheard;
-    auto const* const flags = value_of(facts.flags);
-    for (auto const& one : release::releases()) {
-        if (one.series > release.series) {
-            break;
-        }
-        for (auto const& name : one.flags) {
-            auto const state = flags == nullptr ? "" : state_of(*flags, name);
-            if (state != "enabled") {
-                (state.empty() ? unheard : off).emplace_back(name);
-            }
-        }
-        for (auto const& name : one.plugin_flags) {
-            auto const state = flags == nullptr ? "" : state_of(*flags, name);
-            if (!state.empty() && state != "enabled") {
-                off.emplace_back(name);
-            }
-        }
-    }
-    if (flags == nullptr) {
-        if (!unheard.empty()) {
-            out.push_back(audit::not_told("UPGRADE-FLAGS", "the feature flags", *problem_of(facts.flags)));
-        }
-        return;
-    }
-    auto const add = [&](std::vector<std::string>& names, std::string const& evidence, std::string const& remedy) {
-        if (!names.empty()) {
-            auto const count = names.size();
-            out.push_back({.code = "UPGRADE-FLAGS",
-                           .severity = Severity::critical,
-                           .objects = std::move(names),
-                           .count = count,
-                           .evidence = evidence,
-                           .remedy = remedy});
-        }
-    };
-    // "all" leaves out Khepri before RabbitMQ 4.3.
-    bool const khepri = std::ranges::find(off, "khepri_db") != off.end();
-    add(off, fmt::format("disabled, but required by {}", to_string(release.series)),
-        khepri ? "rabbitmqctl enable_feature_flag all && rabbitmqctl enable_feature_flag khepri_db"
-               : "rabbitmqctl enable_feature_flag all");
-    add(unheard, fmt::format("required by {}, but not available in the running version", to_string(release.series)),
-        "upgrade to the latest patch release of the running series first");
-}
-
-/// Of a later step: flags that the running version may not even have.
-void add_flags_to_come(UpgradeFacts const& facts, release::Release const& release, std::vector<Finding>& out)
-{
-    audit::Seen missing;
-    auto const* const flags = value_of(facts.flags);
-    for (auto const& name : release.flags) {
-        if (flags == nullptr || state_of(*flags, name) != "enabled") {
-            missing.add(std::string(name));
-        }
-    }
-    if (!missing.empty()) {
-        out.push_back(missing.finding("UPGRADE-FLAGS", Severity::warning,
-                                      fmt::format("must be on before {} starts", to_string(release.series)),
-                                      "enable all feature flags after each step"));
-    }
-}
-
-void add_khepri(UpgradeFacts const& facts, release::Release const& before, std::vector<Finding>& out)
-{
-    auto const* const flags = value_of(facts.flags);
-    if (!release::has(release::Version{before.series}, release::Feature::supported_khepri) && flags != nullptr &&
-        state_of(*flags, "khepri_db") == "enabled") {
-        out.push_back(about_cluster("UPGRADE-KHEPRI", Severity::critical,
-                                    "it runs on the Khepri of 3.13, which no later release can read",
-                                    "set up a new cluster and move queues and clients there (blue-green deployment)"));
-    }
-}
-
-void add_erlang(UpgradeFacts const& facts, release::Release const& release, std::vector<Finding>& out)
+void add_erlang(UpgradeFacts const& facts, ErlangRange const& range, release::Version const& version,
+                std::vector<Finding>& out)
 {
     auto const major = base::parse_integer(facts.erlang.substr(0, facts.erlang.find('.')), 0, 1000);
-    if (major && (*major < release.erlang_first || *major > release.erlang_last)) {
-        out.push_back(about_cluster(
-            "UPGRADE-ERLANG", Severity::warning,
-            fmt::format("{} needs Erlang {}, nodes run {}", to_string(release.series), release.erlang, facts.erlang),
-            "install Erlang together with RabbitMQ, while the node is stopped"));
+    if (major && (*major < range.first || *major > range.last)) {
+        out.push_back(
+            about_cluster("UPGRADE-ERLANG", Severity::warning,
+                          fmt::format("{} needs Erlang {}, nodes run {}", to_string(version), range.text, facts.erlang),
+                          "install Erlang together with RabbitMQ, while the node is stopped"));
     }
 }
 
-std::vector<UpgradeStep> steps_of(UpgradeFacts const& facts, release::Version const& oldest, release::Series to)
+UpgradeStep known_step(Crossing const& crossing, release::Release const& release, release::Version const& from)
+{
+    auto const erlang = erlang_for(release, crossing.after);
+    UpgradeStep step{.series = release.series, .erlang = erlang.text, .required_flags = {}, .findings = {}};
+    std::ranges::set_difference(crossing.after.all(release::Item::required_flag),
+                                crossing.before.all(release::Item::required_flag),
+                                std::back_inserter(step.required_flags));
+    if (crossing.is_next) {
+        add_patch(from, release, step.findings);
+        add_erlang(crossing.facts, erlang, crossing.after.version(), step.findings);
+    }
+    add_required_flags(crossing, step.findings);
+    add_config_findings(crossing, step.findings);
+    add_removed_features(crossing, step.findings);
+    add_client_findings(crossing, step.findings);
+    add_changed_defaults(crossing, step.findings);
+    return step;
+}
+
+/// What holds for any later release.
+UpgradeStep unknown_step(UpgradeFacts const& facts, release::Series series, Accepted const& accepted, bool is_next)
+{
+    UpgradeStep step{.series = series, .erlang = {}, .required_flags = {}, .findings = {}};
+    step.findings.push_back(finding_of(
+        {.code = "UPGRADE-VERSION",
+         .object = "RabbitMQ " + to_string(series),
+         .key = to_string(series),
+         .evidence = "this rmqha does not know which versions, settings, plugins and features that release accepts",
+         .advice = "install a newer rmqha, or check these in the release notes"},
+        accepted));
+    if (is_next) {
+        add_disabled_flags(facts, step.findings);
+    }
+    if (auto const* const used = value_of(facts.deprecated_in_use); used != nullptr && !used->empty()) {
+        step.findings.push_back({"UPGRADE-DEPRECATED", Severity::warning, *used, used->size(),
+                                 "deprecated and in use; a later release may deny or remove it",
+                                 "look for it in the release notes"});
+    }
+    return step;
+}
+
+std::vector<UpgradeStep> steps_of(UpgradeFacts const& facts, release::Version const& oldest, release::Version const& to,
+                                  Accepted const& accepted)
 {
     std::vector<UpgradeStep> steps;
-    auto const* before = release::find_release(oldest.series);
-    for (auto const& series : release::path_of_upgrade(oldest.series, to)) {
-        auto const* const release = release::find_release(series);
-        UpgradeStep step{.release = release, .findings = {}};
-        if (steps.empty()) {
-            add_patch(oldest, *release, step.findings);
-            add_flags(facts, *release, step.findings);
-            add_erlang(facts, *release, step.findings);
-        } else {
-            add_flags_to_come(facts, *release, step.findings);
-        }
-        add_khepri(facts, *before, step.findings);
-        add_removed_features(facts, *before, *release, step.findings);
+    auto const last_known = std::min(to.series, release::releases().back().series);
+    auto from = oldest;
+    for (auto const& series : release::path_of_upgrade(oldest.series, last_known)) {
+        auto const target = series == to.series ? to : release::Version{series};
+        auto const before = release::Catalog::of(from);
+        auto const after = release::Catalog::of(target);
+        steps.push_back(before && after ? known_step({facts, accepted, *before, *after, target, steps.empty()},
+                                                     *release::find_release(series), from)
+                                        : unknown_step(facts, series, accepted, steps.empty()));
+        from = target;
+    }
+    if (from.series < to.series) {
+        steps.push_back(unknown_step(facts, to.series, accepted, steps.empty()));
+    }
+    for (auto& step : steps) {
         std::ranges::stable_sort(step.findings, std::greater(), &Finding::severity);
-        steps.push_back(std::move(step));
-        before = release;
     }
     return steps;
+}
+
+/// Within a series, only the Erlang that it needs may change.
+void add_patch_upgrade(UpgradeFacts const& facts, release::Version const& to, std::vector<Finding>& out)
+{
+    auto const* const release = release::find_release(to.series);
+    if (auto const catalog = release::Catalog::of(to); catalog && release != nullptr) {
+        add_erlang(facts, erlang_for(*release, *catalog), to, out);
+    }
 }
 
 Verdict verdict_on(Upgrade const& upgrade)
@@ -223,7 +198,7 @@ Verdict verdict_on(Upgrade const& upgrade)
 
 } // namespace
 
-Upgrade upgrade_of(UpgradeFacts const& facts, release::Version const& to)
+Upgrade upgrade_of(UpgradeFacts const& facts, release::Version const& to, Accepted const& accepted)
 {
     Upgrade upgrade{.from = {}, .to = to, .steps = {}, .findings = {}};
     auto const range = versions_of(facts, upgrade.findings);
@@ -233,13 +208,16 @@ Upgrade upgrade_of(UpgradeFacts const& facts, release::Version const& to)
     upgrade.from = to_string(range->oldest);
     upgrade.done = to.includes(range->oldest) && to.includes(range->newest);
     add_obstacles(*range, to, upgrade.findings);
-    if (release::find_release(range->oldest.series) == nullptr) {
+    if (range->oldest.series < release::releases().front().series) {
         upgrade.findings.push_back(
             about_cluster("UPGRADE-VERSION", Severity::unknown,
                           fmt::format("this release of rmqha knows no upgrade path from {}", upgrade.from),
                           "see the upgrade guide on rabbitmq.com"));
     } else if (upgrade.findings.empty()) {
-        upgrade.steps = steps_of(facts, range->oldest, to.series);
+        upgrade.steps = steps_of(facts, range->oldest, to, accepted);
+        if (upgrade.steps.empty() && !upgrade.done) {
+            add_patch_upgrade(facts, to, upgrade.findings);
+        }
     }
     upgrade.verdict = verdict_on(upgrade);
     return upgrade;

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "audit/rules.hpp"
+#include "maintenance/node_config.hpp"
 #include "management/answer.hpp"
 #include "management/users.hpp"
 #include "release/releases.hpp"
@@ -16,19 +17,13 @@ namespace rmqha::maintenance {
 using management::Answer;
 using safety::Verdict;
 
-/// A line of a node's rabbitmq.conf that some release no longer takes.
-struct Setting {
-    std::string node;
-    std::string key;
-    std::string value;
-};
-
 /// What it takes to know whether a cluster can be upgraded. What could not be asked is a Problem.
 struct UpgradeFacts {
     struct Node {
         std::string name;
         std::string version; ///< "4.2.1"; empty: not known
         bool running = true;
+        base::Told<std::vector<std::string>> plugins{}; ///< explicitly enabled
     };
     Answer<std::vector<Node>> nodes; ///< all of the cluster
     std::string erlang;              ///< of a node that reported it: "26.2.5"; else empty
@@ -37,13 +32,16 @@ struct UpgradeFacts {
     Answer<std::vector<management::PolicyQueue>> queues;
     Answer<std::vector<management::ChannelPrefetch>> channels;
     Answer<std::vector<management::ClientConnection>> connections;
-    Answer<std::set<std::string>> hidden_vhosts; ///< whose policies and queues the user may not see
-    Answer<std::vector<Setting>> settings;
+    Answer<std::set<std::string>> hidden_vhosts;        ///< whose policies and queues the user may not see
+    Answer<std::vector<std::string>> deprecated_in_use; ///< as the broker lists them
+    Answer<std::vector<NodeConfig>> configs;
 };
 
 /// One release series on the way, and what has to be done before it.
 struct UpgradeStep {
-    release::Release const* release = nullptr;
+    release::Series series;
+    std::string erlang;                           ///< "26.2 to 27"; empty for a release that rmqha does not know
+    std::vector<std::string_view> required_flags; ///< that the release before did not require
     /// CRITICAL: must be done first. UNKNOWN: could not be asked. WARNING: to be known.
     std::vector<audit::Finding> findings;
 };
@@ -58,11 +56,10 @@ struct Upgrade {
     bool done = false; ///< all nodes run that version
 };
 
-/// Pure.
-Upgrade upgrade_of(UpgradeFacts const& facts, release::Version const& to);
+/// Keys of what rmqha cannot judge and the user vouches for: a plugin, a file, a release.
+using Accepted = std::set<std::string>;
 
-/// What the release no longer takes and this cluster uses. Appends.
-void add_removed_features(UpgradeFacts const& facts, release::Release const& before, release::Release const& release,
-                          std::vector<audit::Finding>& out);
+/// Pure.
+Upgrade upgrade_of(UpgradeFacts const& facts, release::Version const& to, Accepted const& accepted = {});
 
 } // namespace rmqha::maintenance

@@ -10,6 +10,7 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <sstream>
 
 namespace rmqha::maintenance {
 namespace {
@@ -17,16 +18,18 @@ namespace {
 namespace path = management::path;
 using management::Problem;
 
-constexpr char const* k_versions = "/api/nodes?columns=name,running,applications";
+constexpr char const* k_versions = "/api/nodes?columns=name,running,applications,enabled_plugins";
+constexpr char const* k_deprecated_in_use = "/api/deprecated-features/used";
 
-/// Has the node print its own files, which others may not read. It runs in the node, whose Erlang may be old.
-constexpr char const* k_print_settings = "lists:foreach(fun(F) -> {ok, B} = file:read_file(F), io:format(\"~ts~n\", "
-                                         "[B]) end, rabbit_config:config_files()).";
+/// Prints "COUNT NAME" for each channel.
+constexpr char const* k_print_global_prefetch =
+    R"([io:format("~b ~ts~n", [G, N]) || [{_, G}, {_, N}] <- rabbit_channel:info_all([global_prefetch_count, name])], ok.)";
 
 UpgradeFacts::Node node_of(nlohmann::json const& item)
 {
     UpgradeFacts::Node node{
         .name = management::text(item, "name"), .version = {}, .running = management::truth(item, "running") == true};
+    node.plugins = management::texts(item, "enabled_plugins");
     auto const* const applications = management::member(item, "applications");
     if (node.running && applications != nullptr && applications->is_array()) {
         for (auto const& application : *applications) {
@@ -64,22 +67,6 @@ Answer<std::vector<management::Policy>> both_kinds(health::ClusterAnswers const&
     return all;
 }
 
-std::string_view trimmed(std::string_view text)
-{
-    constexpr auto* k_blanks = " \t\r";
-    auto const first = std::min(text.find_first_not_of(k_blanks), text.size());
-    return text.substr(first, text.find_last_not_of(k_blanks) + 1 - first);
-}
-
-bool is_removed_somewhere(std::string_view key)
-{
-    return std::ranges::any_of(release::releases(), [key](release::Release const& release) {
-        return std::ranges::any_of(release.settings, [key](release::RemovedSetting const& removed) {
-            return removed.key.starts_with('*') ? key.ends_with(removed.key.substr(1)) : key == removed.key;
-        });
-    });
-}
-
 } // namespace
 
 UpgradeFacts collect_upgrade_facts(health::CollectOptions options, http::Transport& transport, base::Stop const& stop,
@@ -90,8 +77,8 @@ UpgradeFacts collect_upgrade_facts(health::CollectOptions options, http::Transpo
     options.operator_policies = true;
     auto const answers = health::collect_first(options, transport, stop);
     health::Asker asker(answers, options, transport, stop);
-    auto const results = asker.ask(
-        {k_versions, path::k_overview, path::k_queues, path::k_channels, path::k_connections, path::k_vhosts});
+    auto const results = asker.ask({k_versions, path::k_overview, path::k_queues, path::k_channels, path::k_connections,
+                                    path::k_vhosts, k_deprecated_in_use});
 
     UpgradeFacts facts;
     facts.nodes = management::named_list_of<UpgradeFacts::Node>(results[0], node_of);
@@ -111,52 +98,33 @@ UpgradeFacts collect_upgrade_facts(health::CollectOptions options, http::Transpo
     }
     facts.hidden_vhosts = asker.has_tag("administrator") ? Answer<std::set<std::string>>(std::set<std::string>{})
                                                          : health::hidden_vhosts(asker, results[5]);
-    facts.settings = Problem{Problem::Kind::unreachable, "the nodes' hosts were not asked"};
+    facts.deprecated_in_use = management::read_names(results[6]);
+    facts.configs = Problem{Problem::Kind::unreachable, "the nodes' hosts were not asked"};
     snapshot = health::assemble(answers);
     add_versions(facts.nodes, snapshot);
     return facts;
 }
 
-std::vector<Setting> settings_in(std::string const& node, std::string_view conf)
+void add_channels_from_host(UpgradeFacts& facts, runner::Runner& runner, base::TimePoint deadline,
+                            base::Stop const& stop)
 {
-    std::vector<Setting> settings;
-    while (!conf.empty()) {
-        auto const end = std::min(conf.find('\n'), conf.size());
-        auto const line = trimmed(conf.substr(0, end));
-        conf.remove_prefix(std::min(end + 1, conf.size()));
-        auto const equals = line.find('=');
-        if (line.starts_with('#') || equals == std::string_view::npos) {
-            continue;
-        }
-        auto const key = trimmed(line.substr(0, equals));
-        settings.push_back({node, std::string(key), std::string(trimmed(line.substr(equals + 1)))});
+    auto const* const nodes = value_of(facts.nodes);
+    auto const* const reported = value_of(facts.channels);
+    auto const is_reported = [](auto const& channel) { return static_cast<bool>(channel.global); };
+    if (nodes == nullptr || nodes->empty() || (reported != nullptr && std::ranges::all_of(*reported, is_reported))) {
+        return;
     }
-    return settings;
-}
-
-std::vector<Setting> removed_settings(std::string const& node, std::string_view conf)
-{
-    auto settings = settings_in(node, conf);
-    std::erase_if(settings, [](Setting const& setting) { return !is_removed_somewhere(setting.key); });
-    return settings;
-}
-
-Answer<std::vector<Setting>> read_settings(runner::Runner& runner, std::vector<std::string> const& nodes,
-                                           base::TimePoint deadline, base::Stop const& stop)
-{
-    std::vector<Setting> settings;
-    for (auto const& node : nodes) {
-        try {
-            auto const text = runner::run_well(
-                runner, node, {.argv = {"rabbitmqctl", "eval", k_print_settings}, .input = {}, .deadline = deadline},
-                stop);
-            auto const found = removed_settings(node, text);
-            settings.insert(settings.end(), found.begin(), found.end());
-        } catch (base::Error const& error) {
-            return Problem{Problem::Kind::unreachable, error.what()};
+    try {
+        runner::Job const job{{"rabbitmqctl", "eval", k_print_global_prefetch}, {}, deadline};
+        std::istringstream lines(runner::run_well(runner, nodes->front().name, job, stop));
+        std::vector<management::ChannelPrefetch> channels;
+        std::uint64_t count = 0;
+        for (std::string name; std::getline(lines >> count >> std::ws, name);) {
+            channels.push_back({name, count});
         }
+        facts.channels = std::move(channels);
+    } catch (base::Error const&) { // the finding says that they are not known
     }
-    return settings;
 }
 
 } // namespace rmqha::maintenance

@@ -1,7 +1,7 @@
 #include "membership/comparison.hpp"
 
 #include "config/uri.hpp"
-#include "maintenance/upgrade_facts.hpp"
+#include "maintenance/node_config.hpp"
 
 #include <algorithm>
 #include <map>

@@ -56,6 +56,7 @@ enum class Feature {
 };
 
 inline constexpr int k_default_delivery_limit = 20;
+inline constexpr unsigned k_large_minimum_frame = 8192; ///< bytes
 
 /// Versions before the first in the table count as that one, those after the last as the last.
 bool has(Version const& version, Feature feature);

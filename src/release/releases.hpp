@@ -12,11 +12,12 @@
 /// RabbitMQ's releases: their versions, and what each can do.
 namespace rmqha::release {
 
-/// A setting of rabbitmq.conf that a release no longer starts with.
+/// What the catalog cannot say about a setting that a release no longer starts with.
 struct RemovedSetting {
-    std::string_view key;     ///< "*.cacerts" is any that ends so
-    std::string_view value{}; ///< only this one; empty: all
-    std::string_view instead; ///< what to do about it
+    std::string_view key; ///< ".cacerts." is any key that contains it
+    std::string_view
+        value{}; ///< a value that the release refuses although its schema allows it; empty: the key is gone
+    std::string_view instead; ///< what takes its place
 };
 
 struct AddedFeature {
@@ -34,14 +35,11 @@ struct Release {
     std::string_view erlang;   ///< "26.2 to 27"
     int erlang_first = 0;      ///< the same as major versions
     int erlang_last = 0;
-    /// Feature flags that it requires and the series before did not. A plugin's only exist where that is enabled.
-    std::vector<std::string_view> flags;
-    std::vector<std::string_view> plugin_flags;
     std::vector<RemovedSetting> settings;
 };
 
 /// The oldest first. Source: the upgrade guide, the table of Erlang versions and the release notes
-/// on rabbitmq.com, and the feature flags that the releases themselves declare; endoflife.date for the support.
+/// on rabbitmq.com; endoflife.date for the support. Settings, plugins and feature flags are in the Catalog.
 std::span<Release const> releases();
 /// Null for a series that is not among them.
 Release const* find_release(Series series);

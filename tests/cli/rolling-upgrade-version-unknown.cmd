@@ -1,2 +1,2 @@
 64
-cluster rolling-upgrade --to 4.9 --hook true
+cluster rolling-upgrade --to 3.14 --hook true

@@ -1,2 +1,2 @@
 64
-cluster upgrade-check --to 4.9
+cluster upgrade-check --to 3.14

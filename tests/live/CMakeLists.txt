@@ -73,6 +73,11 @@ foreach(version IN LISTS RMQHA_LIVE_VERSIONS)
         FIXTURES_REQUIRED cluster-${version}-live RESOURCE_LOCK cluster-${version}-live)
 endforeach()
 
+foreach(version IN LISTS RMQHA_LIVE_VERSIONS)
+    add_test(NAME ${version}/catalog COMMAND ${PROJECT_SOURCE_DIR}/tests/upgrade/compare_catalog ${version})
+    set_tests_properties(${version}/catalog PROPERTIES LABELS live TIMEOUT 600)
+endforeach()
+
 # Each guide makes its own hosts, with the RabbitMQ versions that it shows.
 if(RMQHA_LIVE_CHOICE STREQUAL "all")
     file(GLOB guides CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/docs/*.md)

@@ -1,9 +1,10 @@
 #include "maintenance/upgrade.hpp"
-#include "maintenance/upgrade_facts.hpp"
+#include "release/catalog.hpp"
 #include "support/audit_samples.hpp"
 #include "support/catch.hpp"
 
 #include <algorithm>
+#include <tuple>
 
 using namespace rmqha;
 using namespace rmqha::maintenance;
@@ -17,23 +18,24 @@ namespace {
 UpgradeFacts upgrade_facts(std::string const& version, Series flags)
 {
     UpgradeFacts facts;
-    facts.nodes = std::vector<UpgradeFacts::Node>{{"r1@h1", version}, {"r2@h2", version}, {"r3@h3", version}};
+    std::vector<std::string> const plugins{"rabbitmq_management"};
+    facts.nodes = std::vector<UpgradeFacts::Node>{
+        {"r1@h1", version, true, plugins}, {"r2@h2", version, true, plugins}, {"r3@h3", version, true, plugins}};
     facts.erlang = "26.2.5";
     std::vector<management::FeatureFlag> on;
-    for (auto const& release : releases()) {
-        for (auto const& name : release.flags) {
-            if (release.series <= flags) {
-                on.push_back({std::string(name), "enabled", "stable"});
-            }
-        }
+    for (auto const name : Catalog::of({flags}).value().all(Item::required_flag)) {
+        on.push_back({std::string(name), "enabled", "stable"});
     }
     facts.flags = on;
     facts.policies = std::vector<management::Policy>{};
     facts.queues = std::vector<management::PolicyQueue>{test::audited_queue("orders", "quorum")};
     facts.channels = std::vector<management::ChannelPrefetch>{{"c1", 0U}};
-    facts.connections = std::vector<management::ClientConnection>{test::audited_connection(1, "r1@h1")};
+    auto connection = test::audited_connection(1, "r1@h1");
+    connection.frame_max = 131072U;
+    facts.connections = std::vector{connection};
+    facts.deprecated_in_use = std::vector<std::string>{};
     facts.hidden_vhosts = std::set<std::string>{};
-    facts.settings = std::vector<Setting>{};
+    facts.configs = std::vector<NodeConfig>{{"r1@h1"}, {"r2@h2"}, {"r3@h3"}};
     return facts;
 }
 
@@ -90,19 +92,20 @@ TEST_CASE("a cluster is ready for the next release when all that it requires is 
 
     SECTION("a feature flag is off")
     {
-        std::get<std::vector<management::FeatureFlag>>(facts.flags).at(3).state = "disabled";
+        auto& flags = std::get<std::vector<management::FeatureFlag>>(facts.flags);
+        std::ranges::find(flags, "maintenance_mode_status", &management::FeatureFlag::name)->state = "disabled";
         auto const upgrade = upgrade_of(facts, version("4.3"));
         CHECK(upgrade.verdict == Verdict::no);
         auto const& off = finding(upgrade.steps.at(0).findings, "UPGRADE-FLAGS");
         CHECK(off.objects == std::vector<std::string>{"maintenance_mode_status"});
-        CHECK(off.remedy == "rabbitmqctl enable_feature_flag all");
+        CHECK(off.remedy == "rmqha cluster enable-flags");
     }
     SECTION("Khepri is off, which \"all\" would leave so")
     {
         auto& flags = std::get<std::vector<management::FeatureFlag>>(facts.flags);
         std::ranges::find(flags, "khepri_db", &management::FeatureFlag::name)->state = "disabled";
         CHECK_THAT(finding(upgrade_of(facts, version("4.3")).steps.at(0).findings, "UPGRADE-FLAGS").remedy,
-                   Contains("enable_feature_flag khepri_db"));
+                   Contains("enable-flags khepri_db"));
     }
     SECTION("flags could not be asked for")
     {
@@ -170,6 +173,7 @@ TEST_CASE("what the next release no longer takes is in the way, what a later one
         std::vector{test::audited_policy("mirrors", {{"ha-mode", "\"all\""}, {"queue-master-locator", "\"random\""}})};
     auto queue = test::audited_queue("old", "classic");
     queue.arguments["x-queue-version"] = "1";
+    queue.durable = true;
     facts.queues = std::vector{queue};
     facts.channels = std::vector<management::ChannelPrefetch>{{"c1", 10U}};
     auto const upgrade = upgrade_of(facts, version("4.3"));
@@ -190,28 +194,170 @@ TEST_CASE("what the next release no longer takes is in the way, what a later one
     CHECK(upgrade_of(facts, version("4.3")).verdict == Verdict::unknown);
 }
 
-TEST_CASE("settings that a release does not start with are found in rabbitmq.conf, and nothing else of it",
-          "[maintenance]")
+TEST_CASE("a setting that the new version does not know is never ready", "[maintenance]")
 {
-    auto const settings = removed_settings("r1@h1", "default_pass = secret\r\n"
-                                                    "# mqtt.default_user = no\n"
-                                                    "  classic_queue.default_version=1\r\n"
-                                                    "management.ssl.cacerts = x\n"
-                                                    "no setting\n"
-                                                    "mqtt.default_user = me");
-    REQUIRE(settings.size() == 3);
-    CHECK(settings[0].key == "classic_queue.default_version");
-    CHECK(settings[0].value == "1");
-    CHECK(settings[1].key == "management.ssl.cacerts");
-
     auto facts = upgrade_facts("3.13.7", {4, 0});
-    facts.settings = settings;
-    auto const to_4_0 = upgrade_of(facts, version("4.0"));
-    CHECK(to_4_0.verdict == Verdict::no);
-    CHECK(std::ranges::count(to_4_0.steps.at(0).findings, "UPGRADE-SETTING", &audit::Finding::code) == 2);
-    // All of the releases that are skipped count, too.
-    auto const to_4_2 = upgrade_of(facts, version("4.2"));
-    CHECK(std::ranges::count(to_4_2.steps.at(0).findings, "UPGRADE-SETTING", &audit::Finding::code) == 3);
-    facts.settings = management::Problem{management::Problem::Kind::unreachable, "no ssh"};
+    auto const with = [&](std::string const& conf, char const* to, Accepted const& accepted = {}) {
+        facts.configs = std::vector{config_in("rabbitmq.conf", conf)};
+        return upgrade_of(facts, version(to), accepted);
+    };
+    CHECK(with("default_pass = secret\r\n# mqtt.default_user = no\nchannel_max=9\nlisteners.tcp.a\\.b = 1\n"
+               "classic_queue.default_version = 2\ndefault_user = '''\nx=\n'''\n",
+               "4.2")
+              .verdict == Verdict::yes);
+    for (std::string const key : {"mqtt.default_pass", "amqp1_0.protocol_strict_mode", "ssl_options.cacerts.1"}) {
+        CAPTURE(key);
+        auto const upgrade = with(key + " = secret", "4.2");
+        CHECK(upgrade.verdict == Verdict::no);
+        CHECK_THAT(finding(upgrade.steps.at(0).findings, "UPGRADE-SETTING").evidence,
+                   Contains(key) && !Contains("secret"));
+    }
+    CHECK(with("ssl_options.cacerts.1 = x", "4.1").verdict == Verdict::yes);
+    CHECK(with("  classic_queue.default_version=1 # old\r\n", "4.0").verdict == Verdict::no);
+    CHECK(with("frame_max = 4096", "4.2").verdict == Verdict::no);
+    CHECK(with("frame_max = 4096", "4.0").verdict == Verdict::yes);
+    CHECK(with("acme.level = 3", "4.2").verdict == Verdict::unknown);
+    CHECK(with("acme.level = 3", "4.2", {"acme"}).verdict == Verdict::yes);
+    CHECK(with("mqtt.default_pass = x", "4.2", {"mqtt"}).verdict == Verdict::no);
+    CHECK(with("include more/*.conf", "4.2").verdict == Verdict::unknown);
+    CHECK(with("load_definitions = /etc/rabbitmq/boot.json", "4.2").verdict == Verdict::unknown);
+    CHECK(with("load_definitions = /etc/rabbitmq/boot.json", "4.2", {"boot.json"}).verdict == Verdict::yes);
+
+    facts = upgrade_facts("4.2.5", {4, 3});
+    CHECK(with("cluster_formation.node_type = ram", "4.3").verdict == Verdict::no);
+    CHECK(with("cluster_formation.node_type = disc", "4.3").verdict == Verdict::yes);
+}
+
+TEST_CASE("a setting that came with a patch release needs one of the new series, too", "[maintenance]")
+{
+    auto facts = upgrade_facts("4.1.8", {4, 1});
+    facts.configs = std::vector{config_in("rabbitmq.conf", "mqtt.disconnect_on_unauthorized = false")};
+    CHECK(upgrade_of(facts, version("4.2.2")).verdict == Verdict::no);
+    CHECK(upgrade_of(facts, version("4.2.3")).verdict == Verdict::yes);
+    auto const any_patch = upgrade_of(facts, version("4.2"));
+    CHECK(any_patch.verdict == Verdict::yes);
+    CHECK(finding(any_patch.steps.at(0).findings, "UPGRADE-SETTING").remedy == "install 4.2.3 or later");
+}
+
+TEST_CASE("settings that cannot be read matter where the new release removes some", "[maintenance]")
+{
+    for (auto const& [from, to, verdict] :
+         {std::tuple("3.13.7", "4.2", Verdict::unknown), std::tuple("4.2.5", "4.3", Verdict::unknown),
+          std::tuple("3.12.13", "3.13", Verdict::yes)}) {
+        CAPTURE(from);
+        auto facts = upgrade_facts(from, version(to).series);
+        facts.configs = management::Problem{management::Problem::Kind::unreachable, "no ssh"};
+        CHECK(upgrade_of(facts, version(to)).verdict == verdict);
+    }
+}
+
+TEST_CASE("definitions that are imported at boot must suit the new version", "[maintenance]")
+{
+    auto const with = [](char const* from, char const* to, std::string const& text) {
+        auto facts = upgrade_facts(from, version(to).series);
+        add_boot_definitions(std::get<std::vector<NodeConfig>>(facts.configs).at(1), "boot.json", text);
+        return upgrade_of(facts, version(to)).verdict;
+    };
+    auto const policy = [](std::string const& definition) {
+        return R"({"policies": [{"vhost": "/", "name": "p", "pattern": "^none", "definition": )" + definition + "}]}";
+    };
+    CHECK(with("3.13.7", "4.2", policy(R"({"max-length": 1})")) == Verdict::yes);
+    CHECK(with("3.13.7", "4.2", policy(R"({"ha-mode": "all"})")) == Verdict::no);
+    CHECK(with("3.13.7", "4.2",
+               R"({"parameters": [{"component": "operator_policy", "vhost": "/", "name": "p",)"
+               R"( "value": {"pattern": "", "definition": {"ha-mode": "all"}}}]})") == Verdict::no);
+    CHECK(with("4.2.5", "4.3", R"({"queues": [{"vhost": "/", "name": "q", "durable": true}]})") == Verdict::yes);
+    CHECK(with("4.2.5", "4.3", R"({"queues": [{"vhost": "/", "name": "q", "durable": false}]})") == Verdict::no);
+    CHECK(with("4.2.5", "4.3", "not JSON") == Verdict::unknown);
+}
+
+TEST_CASE("transient shared queues keep a cluster from 4.3 unless every node permits them", "[maintenance]")
+{
+    auto facts = upgrade_facts("4.2.5", {4, 3});
+    auto queue = test::audited_queue("replies", "classic");
+    queue.durable = false;
+    SECTION("the list of queues shows one")
+    {
+        facts.queues = std::vector{queue};
+    }
+    SECTION("only the broker's list of deprecated features shows it")
+    {
+        facts.deprecated_in_use = std::vector<std::string>{"transient_nonexcl_queues"};
+    }
+    for (auto& config : std::get<std::vector<NodeConfig>>(facts.configs)) {
+        CHECK(upgrade_of(facts, version("4.3")).verdict == Verdict::no);
+        config.settings = settings_in("rabbitmq.conf", "deprecated_features.permit.transient_nonexcl_queues = true");
+    }
+    CHECK(upgrade_of(facts, version("4.3")).verdict == Verdict::yes);
+
+    facts = upgrade_facts("4.2.5", {4, 3});
+    queue.exclusive = true;
+    facts.queues = std::vector{queue};
+    CHECK(upgrade_of(facts, version("4.3")).verdict == Verdict::yes);
+}
+
+TEST_CASE("clients with small frames are named before 4.1 locks them out", "[maintenance]")
+{
+    auto facts = upgrade_facts("3.13.7", {4, 0});
+    auto& client = std::get<std::vector<management::ClientConnection>>(facts.connections).at(0);
+    client.given_name = "billing";
+    client.frame_max = 4096U;
+    CHECK(upgrade_of(facts, version("4.0")).verdict == Verdict::yes);
+    auto const upgrade = upgrade_of(facts, version("4.2"));
+    CHECK(upgrade.verdict == Verdict::no);
+    CHECK_THAT(finding(upgrade.steps.at(0).findings, "UPGRADE-FRAME-MAX").objects.at(0), Contains("billing"));
+    client.frame_max.reset();
     CHECK(upgrade_of(facts, version("4.2")).verdict == Verdict::unknown);
+    client.protocol = "MQTT 3.1.1";
+    CHECK(upgrade_of(facts, version("4.2")).verdict == Verdict::yes);
+}
+
+TEST_CASE("a plugin from elsewhere is not known to work until the user vouches for it", "[maintenance]")
+{
+    auto facts = upgrade_facts("3.12.13", {3, 13});
+    auto& node = std::get<std::vector<UpgradeFacts::Node>>(facts.nodes).at(2);
+    node.plugins = std::vector<std::string>{"rabbitmq_shovel", "rabbitmq_delayed_message_exchange"};
+    auto const upgrade = upgrade_of(facts, version("3.13"));
+    CHECK(upgrade.verdict == Verdict::unknown);
+    CHECK(finding(upgrade.steps.at(0).findings, "UPGRADE-PLUGIN").objects == std::vector<std::string>{"r3@h3"});
+    CHECK(upgrade_of(facts, version("3.13"), {"rabbitmq_delayed_message_exchange"}).verdict == Verdict::yes);
+    node.plugins.reset();
+    CHECK(upgrade_of(facts, version("3.13")).verdict == Verdict::unknown);
+}
+
+TEST_CASE("what changes without being in the way is a warning", "[maintenance]")
+{
+    auto facts = upgrade_facts("3.13.7", {4, 0});
+    std::get<std::vector<management::PolicyQueue>>(facts.queues).at(0).arguments.clear();
+    facts.policies = std::vector{test::audited_policy("mirrors", {{"ha-mode", "\"all\""}, {"max-length", "5"}})};
+    auto const upgrade = upgrade_of(facts, version("4.2"));
+    CHECK(upgrade.verdict == Verdict::yes);
+    auto const& found = upgrade.steps.at(0).findings;
+    CHECK_THAT(finding(found, "UPGRADE-MIRRORS").remedy, Contains(R"(--definition '{"max-length":5}')"));
+    CHECK_THAT(finding(found, "UPGRADE-DELIVERY-LIMIT").objects.at(0), Contains("orders"));
+    CHECK_THAT(finding(found, "UPGRADE-MESSAGE-SIZE").evidence, Contains("16 MiB"));
+    CHECK_THAT(finding(found, "UPGRADE-ERLANG").evidence, Contains("needs Erlang 27,"));
+    CHECK(std::ranges::count(upgrade_of(facts, version("4.2.8")).steps.at(0).findings, "UPGRADE-ERLANG",
+                             &audit::Finding::code) == 0);
+
+    facts = upgrade_facts("4.2.5", {4, 3});
+    facts.channels = std::vector<management::ChannelPrefetch>{{"c1", 10U}};
+    auto const prefetch = upgrade_of(facts, version("4.3"));
+    CHECK(prefetch.verdict == Verdict::yes);
+    CHECK(finding(prefetch.steps.at(0).findings, "UPGRADE-GLOBAL-PREFETCH").objects.at(0) == "channel c1");
+    CHECK(finding(upgrade_of(facts, version("4.2.9")).findings, "UPGRADE-ERLANG").severity == Severity::warning);
+}
+
+TEST_CASE("a release that rmqha does not know is not known to be safe", "[maintenance]")
+{
+    auto facts = upgrade_facts("4.3.6", {4, 3});
+    CHECK(upgrade_of(facts, version("9.4")).verdict == Verdict::unknown);
+    CHECK(upgrade_of(facts, version("9.4"), {"9.4"}).verdict == Verdict::yes);
+    std::get<std::vector<management::FeatureFlag>>(facts.flags).push_back({"rabbitmq_4.3.0", "disabled", "stable"});
+    CHECK(upgrade_of(facts, version("9.4"), {"9.4"}).verdict == Verdict::no);
+
+    CHECK(upgrade_of(upgrade_facts("4.2.5", {4, 3}), version("9.4")).steps.size() == 2);
+    CHECK(upgrade_of(upgrade_facts("9.4.0", {4, 3}), version("9.4")).done);
+    CHECK(upgrade_of(upgrade_facts("9.4.0", {4, 3}), version("9.4.1")).verdict == Verdict::yes);
+    CHECK(upgrade_of(upgrade_facts("9.4.0", {4, 3}), version("9.5")).verdict == Verdict::unknown);
 }
