@@ -80,7 +80,7 @@ bool counts(health::Finding const& finding)
 std::string alert_object(health::Object const& object, std::string const& cause)
 {
     constexpr std::string_view k_node = "node ";
-    if (cause.empty() || object.kind() != health::Object::Kind::queue) {
+    if (cause.empty() || object.queue().empty()) {
         return object.text();
     }
     return cause.starts_with(k_node) ? cause.substr(k_node.size()) : "queues";

@@ -74,7 +74,7 @@ Finding const& foremost(std::vector<Finding const*> const& worst)
 /// As short as it is still known by: the line is for pagers.
 std::string short_name(Object const& object)
 {
-    if (object.kind() != Object::Kind::queue) {
+    if (object.queue().empty()) {
         return object.text();
     }
     return object.vhost() == "/" ? object.queue() : object.vhost() + "/" + object.queue();

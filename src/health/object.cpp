@@ -20,7 +20,6 @@ Object Object::described_as(std::string text)
 Object Object::of_node(std::string label)
 {
     auto object = described_as(label);
-    object.m_kind = Kind::node;
     object.m_node = std::move(label);
     return object;
 }
@@ -28,7 +27,6 @@ Object Object::of_node(std::string label)
 Object Object::of_vhost(std::string vhost, std::string node)
 {
     auto object = described_as(fmt::format(R"(vhost "{}" on {})", vhost, node));
-    object.m_kind = Kind::vhost;
     object.m_vhost = std::move(vhost);
     object.m_node = std::move(node);
     return object;
@@ -37,7 +35,6 @@ Object Object::of_vhost(std::string vhost, std::string node)
 Object Object::of_queue(std::string vhost, std::string name)
 {
     auto object = described_as(fmt::format(R"(queue "{}" in vhost "{}")", name, vhost));
-    object.m_kind = Kind::queue;
     object.m_vhost = std::move(vhost);
     object.m_queue = std::move(name);
     return object;

@@ -9,8 +9,6 @@ namespace rmqha::health {
 /// identifies it: two objects with the same text are equal.
 class Object {
 public:
-    enum class Kind { other, node, vhost, queue };
-
     Object() = default;
     /// One that has no parts: "cluster", "queues", "clients".
     Object(char const* text) : m_text(text) {} // NOLINT(google-explicit-constructor): a literal names no node or queue
@@ -26,9 +24,8 @@ public:
     /// For recordings and older state files, which hold only the text.
     static Object from_stored_text(std::string const& text);
 
-    Kind kind() const noexcept { return m_kind; }
     std::string const& text() const noexcept { return m_text; }
-    /// The parts are empty where the kind has none.
+    /// The parts are empty where the object has none.
     std::string const& vhost() const noexcept { return m_vhost; }
     std::string const& queue() const noexcept { return m_queue; }
     std::string const& node() const noexcept { return m_node; }
@@ -40,7 +37,6 @@ public:
     std::strong_ordering operator<=>(Object const& other) const noexcept { return m_text <=> other.m_text; }
 
 private:
-    Kind m_kind = Kind::other;
     std::string m_text;
     std::string m_vhost;
     std::string m_queue;

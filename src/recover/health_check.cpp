@@ -24,7 +24,7 @@ std::optional<Stuck> objection_among(std::vector<health::Finding> const& finding
         return std::ranges::any_of(facts.serving(), [&](Node const* node) { return contains(node->members, name); });
     };
     for (auto const& finding : findings) {
-        bool const of_node = finding.object.kind() == health::Object::Kind::node;
+        bool const of_node = finding.object.node() == finding.object.text();
         if (finding.severity == health::Severity::critical && codes.contains(finding.code) &&
             (!of_node || is_member(finding.object.node()))) {
             return Stuck{of_node ? finding.object.node() : facts.serving().front()->name,

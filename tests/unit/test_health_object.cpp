@@ -56,7 +56,6 @@ TEST_CASE("the state file keeps the parts of an object, whatever its names conta
                                  Object::of_node("broker"), Object("cluster"));
     CAPTURE(object.text());
     auto const read = only_object_in(state_file_with(object));
-    CHECK(read.kind() == object.kind());
     CHECK(parts_of(read) == parts_of(object));
 }
 
