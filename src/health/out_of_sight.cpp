@@ -19,6 +19,11 @@ bool lacks_a_lag(Queue const& queue)
 
 } // namespace
 
+bool needs_counts(std::string const& code)
+{
+    return code == k_backlog || code == "QUEUE-NO-CONSUMER" || code == k_dead_letters;
+}
+
 OutOfSight::OutOfSight(Snapshot const& snapshot)
 {
     for (Node const& node : snapshot.nodes) {
@@ -46,7 +51,7 @@ bool OutOfSight::contains(std::string const& code, Object const& object) const
     auto const in = [&](std::set<std::string> const& objects) {
         return objects.contains(base::valid_utf8(object.text()));
     };
-    if (code == k_backlog || code == "QUEUE-NO-CONSUMER" || code == k_dead_letters) {
+    if (needs_counts(code)) {
         return in(m_uncounted);
     }
     if (code == "REPLICA-LAGGING") {

@@ -7,6 +7,9 @@
 
 namespace rmqha::health {
 
+/// Whether the finding `code` rests on the number of a queue's messages or consumers. Pure.
+bool needs_counts(std::string const& code);
+
 /// What a snapshot is silent about because the object is down, or was not counted in time: messages and consumers of a
 /// queue without a leader, how far behind a member on a dead node is, the disk and the certificate of such a node. Such
 /// problems are neither found nor over.

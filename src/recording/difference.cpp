@@ -1,6 +1,7 @@
 #include "recording/difference.hpp"
 
 #include "health/checks.hpp"
+#include "health/out_of_sight.hpp"
 
 #include <fmt/format.h>
 
@@ -158,7 +159,7 @@ private:
         bool const silent = std::ranges::any_of(moment.nodes, [&](Node const& node) {
             return node.state == "silent" && object.node() == name_of(node.name);
         });
-        bool const needs_counts = finding.code == "QUEUE-BACKLOG" || finding.code == "QUEUE-NO-CONSUMER";
+        bool const needs_counts = health::needs_counts(finding.code);
         return (silent && !finding.code.starts_with("NODE-")) ||
                std::ranges::any_of(moment.findings, [&](Finding const& other) {
                    return (needs_counts && other.code == "QUEUE-DOWN" && other.object == finding.object) ||

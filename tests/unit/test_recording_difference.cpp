@@ -189,7 +189,8 @@ TEST_CASE("a finding that nobody could look for has neither gone nor come")
     SECTION("as the queue is down")
     {
         std::string const queue = R"(queue "q" in vhost "/")";
-        before.findings = {{"QUEUE-NO-CONSUMER", "WARNING", queue, "5 messages"}};
+        auto const* const code = GENERATE("QUEUE-NO-CONSUMER", "QUEUE-DEAD-LETTERS");
+        before.findings = {{code, "WARNING", queue, "5 messages"}};
         after.findings = {{"QUEUE-DOWN", "CRITICAL", queue, "its node is down"}};
         CHECK_THAT(only_change(before, after), Catch::StartsWith("finding QUEUE-DOWN"));
         CHECK(open().size() == 2);
