@@ -40,7 +40,6 @@ struct DrainOptions {
 
 base::TimePoint drain_deadline(Context& context, DrainOptions const& options)
 {
-    deadline_after_login(context, options.wait); // a person may take long to log in
     return context.clock.now() + context.configuration().given_deadline().value_or(options.wait);
 }
 
@@ -125,7 +124,7 @@ ExitCode show_step(Context& context, BrokerAccess& access, MaintenanceStep const
 
 ExitCode drain_node(Context& context, DrainOptions const& options)
 {
-    auto const deadline = drain_deadline(context, options);
+    deadline_after_login(context, options.wait); // a person may take long to log in
     auto const names = known_names(context);
     BrokerAccess access(context, names, make_runner(context, names));
     auto const node = known_node(context, names, options.node);
@@ -134,7 +133,8 @@ ExitCode drain_node(Context& context, DrainOptions const& options)
     if (!options.force) {
         require_stoppable(context, access, node);
     }
-    warn_of_container(context, access, node, std::max(deadline, context.clock.now() + k_settling_time));
+    warn_of_container(context, access, node,
+                      context.clock.now() + std::max<base::milliseconds>(options.wait, k_settling_time));
     if (context.dry_run()) {
         return show_step(context, access,
                          {.node = node,
@@ -144,7 +144,7 @@ ExitCode drain_node(Context& context, DrainOptions const& options)
     }
     require_own_nodes(context, access.runner());
     auto& console = context.console;
-    auto const load = maintenance::drain(node, access.drain_world(deadline));
+    auto const load = maintenance::drain(node, access.drain_world(drain_deadline(context, options)));
     console.clear_progress();
     answer(context, with_context_option(context, drained_text(node, load)),
            output::document({{"node", node},
@@ -160,7 +160,7 @@ ExitCode drain_node(Context& context, DrainOptions const& options)
 
 ExitCode revive_node(Context& context, DrainOptions const& options)
 {
-    auto const deadline = drain_deadline(context, options);
+    deadline_after_login(context, options.wait); // a person may take long to log in
     auto const names = known_names(context);
     BrokerAccess access(context, names, make_runner(context, names));
     auto const node = known_node(context, names, options.node);
@@ -173,7 +173,7 @@ ExitCode revive_node(Context& context, DrainOptions const& options)
     }
     auto const locks = lock_nodes(context);
     require_own_nodes(context, access.runner());
-    maintenance::revive(node, access.drain_world(deadline));
+    maintenance::revive(node, access.drain_world(drain_deadline(context, options)));
     context.console.clear_progress();
     if (!context.wants_table()) {
         answer_json(context, output::document({{"node", node}, {"revived", true}, {"dry_run", false}}));
