@@ -130,12 +130,10 @@ std::string upgrade_page(UpgradeReport const& report, output::Layout layout)
     }
     if (upgrade.verdict == Verdict::yes && !upgrade.done) {
         auto const next = upgrade.steps.size() < 2 ? to_string(upgrade.to) : to_string(upgrade.steps.front().series);
-        text += "\n" +
-                wrapped(fmt::format("→ next: back up the definitions, as there is no way back; then upgrade one node "
-                                    "after the other to {}",
-                                    next),
-                        layout.width, 2) +
-                "\n";
+        auto const advice = fmt::format("→ next: back up the definitions, because an upgrade cannot be undone; then: "
+                                        "rmqha cluster rolling-upgrade --to {} --hook COMMAND",
+                                        next);
+        text += "\n" + wrapped(base::as_typed(advice, report.reach), layout.width, 2) + "\n";
     }
     return text;
 }

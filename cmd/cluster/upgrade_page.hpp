@@ -2,6 +2,7 @@
 
 #include "cmd/page/status.hpp"
 
+#include "base/remedy.hpp"
 #include "maintenance/upgrade.hpp"
 #include "output/layout.hpp"
 
@@ -15,6 +16,7 @@ struct UpgradeReport {
     std::string cluster; ///< its name; may be empty
     std::chrono::system_clock::time_point taken{};
     maintenance::Upgrade upgrade;
+    base::Reach reach{};
 };
 
 /// The verdict on the next step, all steps, and what has to be done before each. Pure.

@@ -109,9 +109,15 @@ UpgradeReport ask_for_upgrade(Context& context, UpgradeQuestion const& question)
         ask_hosts(context, upgrade, facts, deadline);
         upgrade = maintenance::upgrade_of(facts, question.to, accepted);
     }
+    auto const reach = health::reach_of(context);
+    health::make_typed(upgrade.findings, reach);
+    for (auto& step : upgrade.steps) {
+        health::make_typed(step.findings, reach);
+    }
     return {.cluster = snapshot.cluster_name.empty() ? context.settings().context : snapshot.cluster_name,
             .taken = context.clock.wall(),
-            .upgrade = std::move(upgrade)};
+            .upgrade = std::move(upgrade),
+            .reach = reach};
 }
 
 } // namespace rmqha::cmd

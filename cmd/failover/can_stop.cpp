@@ -144,7 +144,8 @@ ExitCode can_stop(Context& context, CanStopOptions const& options)
                          .strict = options.question.strict,
                          .answers = {},
                          .survival = {},
-                         .limit = options.limit};
+                         .limit = options.limit,
+                         .reach = health::reach_of(context)};
     judge(report, facts, options);
     if (!facts.partition_handling && !facts.snapshot.running.empty() && runs_local_cluster(context) &&
         depends_on_partition_handling(report.survival, report.answers)) {

@@ -137,12 +137,12 @@ std::string group_text(Group const& group, std::size_t limit, output::Layout lay
     return text;
 }
 
-std::string next_step(StopAnswer const& answer, output::Layout layout)
+std::string next_step(StopAnswer const& answer, base::Reach const& reach, output::Layout layout)
 {
     std::vector<std::string> drains;
     for (Stopping const& node : answer.nodes) {
         if (node.state == health::NodeState::running) {
-            drains.push_back(fmt::format("rabbitmq-upgrade -n {} drain", node.name));
+            drains.push_back(base::as_typed("rmqha cluster drain " + node.name, reach));
         }
     }
     if (answer.verdict != Verdict::yes || drains.empty()) {
@@ -249,7 +249,7 @@ std::string can_stop_page(CanStopReport const& report, output::Layout layout)
         page += group_text(group, report.limit, layout);
     }
     if (!report.each) {
-        page += next_step(report.answers.front(), layout);
+        page += next_step(report.answers.front(), report.reach, layout);
     } else if (any_queue(report)) {
         page += "\nrun \"rmqha failover can-stop NODE\" to list the queues\n";
     }

@@ -2,6 +2,7 @@
 
 #include "cmd/page/status.hpp"
 
+#include "base/remedy.hpp"
 #include "output/layout.hpp"
 #include "safety/stop_answer.hpp"
 
@@ -22,6 +23,7 @@ struct CanStopReport {
     std::vector<safety::StopAnswer> answers; ///< one, unless `each`
     safety::Survival survival;
     std::size_t limit = 10; ///< objections of a kind that the page has room for
+    base::Reach reach{};
 };
 
 /// No when any answer is no, else unknown when any is.

@@ -141,8 +141,7 @@ void add_disabled_flags(Snapshot const& snapshot, std::vector<Finding>& out)
         {"FEATURE-FLAGS-OFF", Severity::warning, "cluster",
          fmt::format("{} stable feature flag{} disabled: {}{}", flags.size(), flags.size() == 1 ? " is" : "s are",
                      fmt::join(named, ", "), more > 0 ? fmt::format(" and {} more", more) : std::string()),
-         "once all nodes run the version you will keep: rabbitmqctl enable_feature_flag all; the next upgrade requires "
-         "it",
+         "the next upgrade may require them; once all nodes run the version you will keep: rmqha cluster enable-flags",
          "versions"});
 }
 

@@ -231,7 +231,7 @@ Causes feature_flag_missing(Case const& the_case)
                 node, listed(subjects(episodes)));
             cause.remedy =
                 fmt::format("its data is intact. Reinstall the previous release on {} and start it. When all nodes are "
-                            "running: rabbitmqctl enable_feature_flag all. Then upgrade one series at a time ({}), "
+                            "running: rmqha cluster enable-flags. Then upgrade one series at a time ({}), "
                             "and run that command after each",
                             node, upgrade_path_text());
             add_outcome(the_case, cause, node);

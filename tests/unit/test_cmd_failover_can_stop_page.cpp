@@ -53,8 +53,8 @@ TEST_CASE("a yes says what the stop does in any case, and what to do next")
 NODE   STATE    CONNECTIONS  LEADS  EXCLUSIVE QUEUES
 r2@h2  running            4      0                 0
 
-→ next: rabbitmq-upgrade -n r2@h2 drain, to move clients and leaders to other
-  nodes; then stop it
+→ next: rmqha cluster drain r2@h2, to move clients and leaders to other nodes;
+  then stop it
 
 survives the loss of any one node: yes, because a majority of nodes and
   members, or a synchronised mirror, is always left

@@ -344,7 +344,7 @@ TEST_CASE("a node that an upgrade keeps from starting is told what it lacks")
     auto const cause = cause_of(logs);
     CHECK(cause.code == "FEATURE-FLAG-MISSING");
     CHECK_THAT(cause.summary, Catch::EndsWith("mqtt_v5, stream_queue"));
-    CHECK_THAT(cause.remedy, Catch::Contains("rabbitmqctl enable_feature_flag all"));
+    CHECK_THAT(cause.remedy, Catch::Contains("rmqha cluster enable-flags"));
 }
 
 TEST_CASE("a container that comes back under another host name has lost sight of its data")
