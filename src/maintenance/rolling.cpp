@@ -43,6 +43,20 @@ std::optional<RollingDecision> halt_at_another(RollingFacts const& facts, Rollin
     return std::nullopt;
 }
 
+/// The reason is shown while the restart waits, so it names the one wait that does not end by itself.
+Stuck why_behind(health::Snapshot const& snapshot, std::string const& node, std::vector<std::string> const& behind)
+{
+    std::set<std::string> const labels(behind.begin(), behind.end());
+    bool const has_mirror = std::ranges::any_of(*snapshot.queues, [&](health::Queue const& queue) {
+        return queue.type == "classic" && labels.contains(health::queue_label(queue));
+    });
+    return {node,
+            fmt::format("{} {} behind, for example in {}{}", base::format_count(behind.size()),
+                        behind.size() == 1 ? "replica is" : "replicas are", behind.front(),
+                        has_mirror ? "; unless ha-sync-mode is automatic, run: rmqha queue sync --all" : ""),
+            "Check them with: rmqha queue list"};
+}
+
 /// The first of the nodes that were restarted and do not have everything back yet.
 std::optional<Hold> hold_for_returning(RollingFacts const& facts, RollingWanted const& wanted)
 {
@@ -58,13 +72,7 @@ std::optional<Hold> hold_for_returning(RollingFacts const& facts, RollingWanted 
         }
         auto const behind = back ? behind_on(snapshot, name, wanted.lag_max) : std::vector<std::string>{};
         if (!behind.empty()) {
-            return Hold{
-                .why = {name,
-                        fmt::format("{} {} behind, for example in {}", base::format_count(behind.size()),
-                                    behind.size() == 1 ? "replica is" : "replicas are", behind.front()),
-                        "Check them with: rmqha queue list. Mirrors may have to be synchronised by hand: rmqha queue "
-                        "sync --all"},
-                .returning = true};
+            return Hold{.why = why_behind(snapshot, name, behind), .returning = true};
         }
     }
     return std::nullopt;

@@ -75,6 +75,14 @@ TEST_CASE("no node is stopped before the last one is back with its replicas", "[
         scene.queue().online = std::vector<std::string>{k_r2, "r3@h3"};
         CHECK_THAT(scene.told(), Contains("hold r1@h1: 1 replica is behind"));
     }
+    SECTION("its mirror is not synchronised, and may never be by itself")
+    {
+        scene.queue().type = "classic";
+        scene.queue().leader = k_r2;
+        scene.queue().members.clear();
+        scene.queue().mirrors = std::vector<std::string>{k_r1};
+        CHECK_THAT(scene.told(), Contains("unless ha-sync-mode is automatic, run: rmqha queue sync --all"));
+    }
     SECTION("its member lags")
     {
         scene.queue().lags[k_r1] = 100'001;
