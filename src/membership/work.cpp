@@ -2,6 +2,7 @@
 
 #include "base/error.hpp"
 #include "recover/look.hpp"
+#include "recover/replica_decision.hpp"
 
 #include <fmt/format.h>
 
@@ -29,6 +30,9 @@ procedure::Decision Joining::next()
 {
     auto facts = look();
     auto decision = join_step(facts, m_wanted, m_lookout.tried());
+    if (std::holds_alternative<procedure::Done>(decision) && m_lookout.tried().contains("join", m_joiner)) {
+        return complete_members();
+    }
     auto const* const step = std::get_if<Step>(&decision);
     if (step == nullptr || step->code != "join") {
         return decision;
@@ -63,6 +67,24 @@ JoinFacts Joining::look()
         facts.no_holdings = error.what();
     }
     return facts;
+}
+
+/// The stream coordinator gives a new node no member while it still counts that of an earlier node with this name. No
+/// stream can be read there until it has one.
+procedure::Decision Joining::complete_members() const
+{
+    recover::Facts facts;
+    m_lookout.add_census(facts, {m_peer, m_joiner}, recover::CensusDepth::states);
+    auto const step = facts.census ? recover::restore_step(*facts.census, m_joiner) : std::nullopt;
+    if (facts.census && !step) {
+        return procedure::Done{};
+    }
+    if (step && m_lookout.tried().times(step->code, m_joiner) < k_attempts) {
+        return *step;
+    }
+    return procedure::Stuck{
+        m_joiner, "it has joined, but " + (step ? step->reason : "its replicas cannot be checked: " + facts.no_census),
+        "To complete it: rmqha failover recover " + m_joiner};
 }
 
 /// Nodes of two clusters that have met stay connected, and mix their figures: so only those that fit are to meet.

@@ -37,6 +37,7 @@ public:
 
 private:
     JoinFacts look();
+    procedure::Decision complete_members() const;
     bool reaches_peer() const;
     std::string undo() const;
     std::string try_repeatedly(procedure::Command const& command) const;

@@ -91,32 +91,6 @@ std::vector<std::string> nodes_in_service(Facts const& facts)
     return names;
 }
 
-std::optional<Step> restore_step(Census const& census, std::string const& node)
-{
-    auto const stopped = groups_where(census, [&](ReplicaGroup const& group) {
-        auto const* const member = group.on(node);
-        bool const restartable = group.kind == GroupKind::quorum || group.kind == GroupKind::coordinator;
-        return member == nullptr ? group.kind == GroupKind::coordinator
-                                 : restartable && member->state == ReplicaState::stopped;
-    });
-    if (stopped.empty()) {
-        return std::nullopt;
-    }
-    Step step{.code = "restore",
-              .node = node,
-              .reason = "runs no member of " + labels_of(stopped),
-              .loss = {},
-              .commands = {},
-              .finishing = true};
-    if (has_kind(stopped, GroupKind::quorum)) {
-        step.commands.push_back({node, eval_command(k_restore_quorum_members)});
-    }
-    if (has_kind(stopped, GroupKind::coordinator)) {
-        step.commands.push_back({node, eval_command(k_restore_coordinator_member)});
-    }
-    return step;
-}
-
 /// A regular expression for exactly these names, in ASCII: the broker matches bytes.
 std::string pattern_for(std::vector<std::string> const& names)
 {
@@ -249,6 +223,32 @@ std::optional<Decision> step_for_groups(Facts const& facts, std::vector<std::str
 
 } // namespace
 
+std::optional<Step> restore_step(Census const& census, std::string const& node)
+{
+    auto const stopped = groups_where(census, [&](ReplicaGroup const& group) {
+        auto const* const member = group.on(node);
+        bool const restartable = group.kind == GroupKind::quorum || group.kind == GroupKind::coordinator;
+        return member == nullptr ? group.kind == GroupKind::coordinator
+                                 : restartable && member->state == ReplicaState::stopped;
+    });
+    if (stopped.empty()) {
+        return std::nullopt;
+    }
+    Step step{.code = "restore",
+              .node = node,
+              .reason = "runs no member of " + labels_of(stopped),
+              .loss = {},
+              .commands = {},
+              .finishing = true};
+    if (has_kind(stopped, GroupKind::quorum)) {
+        step.commands.push_back({node, eval_command(k_restore_quorum_members)});
+    }
+    if (has_kind(stopped, GroupKind::coordinator)) {
+        step.commands.push_back({node, eval_command(k_restore_coordinator_member)});
+    }
+    return step;
+}
+
 Decision wait_or_stuck(Facts const& facts, Stuck const& stuck)
 {
     return facts.settled ? Decision{stuck}
@@ -276,7 +276,8 @@ std::optional<Decision> step_for_replicas(Facts const& facts, Wanted const& want
 {
     auto nodes = nodes_in_service(facts);
     std::erase_if(nodes, [&](std::string const& node) { return !wanted.node.empty() && node != wanted.node; });
-    std::ranges::stable_partition(nodes, [&](std::string const& node) { return has_lost_data(node, facts, tried); });
+    std::stable_partition(nodes.begin(), nodes.end(),
+                          [&](std::string const& node) { return has_lost_data(node, facts, tried); });
     return step_for_groups(facts, nodes, tried);
 }
 

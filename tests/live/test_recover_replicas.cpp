@@ -271,7 +271,8 @@ TEST_CASE("a cluster goes on without two of its three nodes, and grows again", "
         auto const losses = losses_in(cluster.recover({"--lost", "rabbit1", "rabbit3", "--yes"}));
         for (auto const& queue : replicated) {
             CHECK(losses.at(queue).at("outcome") == "forced");
-            CHECK(losses.at(queue).at("messages") == 10);
+            auto const kept = losses.at(queue).at("messages").get<int>();
+            CHECK((queue.starts_with("stream") ? kept > 10 : kept == 10)); // a stream still has the witness's end marks
             CHECK(cluster.messages(queue, 2) == 10);
         }
     }

@@ -1,3 +1,4 @@
+#include "base/encoding.hpp"
 #include "base/error.hpp"
 #include "base/stop.hpp"
 #include "membership/procedure.hpp"
@@ -5,6 +6,8 @@
 #include "support/fake_runner.hpp"
 #include "support/manual_clock.hpp"
 #include "support/recover_samples.hpp"
+
+#include <fmt/ranges.h>
 
 using namespace rmqha;
 using namespace rmqha::test;
@@ -232,6 +235,14 @@ struct JoinScene {
     {
         runner.answer(node, line, base::Finished{.status = 0, .output = output, .errors = {}});
     }
+    /// The members of the stream coordinator at the next census, as JSON.
+    void coordinator(std::string const& members)
+    {
+        auto const command = recover::census_command({k_a, k_c}, recover::CensusDepth::states);
+        auto const census =
+            R"({"has_queues":true,"can_force":true,"groups":[{"kind":"coordinator","members":[)" + members + "]}]}";
+        says(k_a, fmt::format("{}", fmt::join(command, " ")), "\ncensus:" + base::to_base64(census) + "\n");
+    }
     /// Its cluster's members at the first look, the second, ...
     void status(std::string const& node, std::vector<std::string> const& members)
     {
@@ -280,9 +291,16 @@ TEST_CASE("a join is looked at again before it counts", "[members]")
     auto const* const both = R"("rabbit@a","rabbit@c")";
     scene.status(k_a, {both});
     scene.status(k_c, {both});
+    std::string const leader = R"({"node":"rabbit@a","state":"leader"},)";
+    bool const counts_an_earlier_node = GENERATE(false, true);
+    if (counts_an_earlier_node) {
+        scene.coordinator(leader + R"({"node":"rabbit@c","state":"stopped"})");
+    }
+    scene.coordinator(leader + R"({"node":"rabbit@c","state":"follower"})");
     auto const outcome = scene.join();
     CHECK(outcome.done());
-    CHECK(outcome.taken.size() == 1);
+    REQUIRE_FALSE(outcome.taken.empty());
+    CHECK(outcome.taken.back().step.code == (counts_an_earlier_node ? "restore" : "join"));
     CHECK(scene.changes() == std::vector<std::string>{"rabbit@c: rabbitmqctl stop_app",
                                                       "rabbit@c: rabbitmqctl join_cluster rabbit@a",
                                                       "rabbit@c: rabbitmqctl start_app"});
