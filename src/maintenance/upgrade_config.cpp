@@ -23,7 +23,8 @@ release::RemovedSetting const* note_on_setting(Crossing const& step, std::string
             continue;
         }
         for (auto const& removed : release.settings) {
-            bool const same = removed.key.starts_with('.') ? key.find(removed.key) != key.npos : key == removed.key;
+            bool const same =
+                removed.key.starts_with('.') ? key.find(removed.key) != std::string_view::npos : key == removed.key;
             if (same && (removed.value.empty() || removed.value == value)) {
                 return &removed;
             }
@@ -87,9 +88,16 @@ std::optional<audit::Finding> objection_to(Setting const& setting, NodeConfig co
         (step.after.has(Item::refused_value, line) && !step.before.has(Item::refused_value, line))) {
         return refused(line, k_no_boot, instead);
     }
+    if (note != nullptr) {
+        return refused(setting.key, "may never finish booting with that", instead);
+    }
     if (setting.key == "frame_max" && step.changes(release::Feature::large_minimum_frame) &&
         base::parse_integer(value, 1, release::k_large_minimum_frame - 1)) {
         return refused(line, "refuses every AMQP 0-9-1 client with that", "then restart the node");
+    }
+    if (line == "reverse_dns_lookups = true" && step.changes(release::Feature::loopback_by_peer_host) &&
+        config.value_of("loopback_users") != "none") {
+        return refused(line, "refuses guest and other loopback users with that, even on localhost", {});
     }
     if (auto const patch = step.to.patch ? 0 : first_patch_with(step, setting.key); patch > 0) {
         auto const first = to_string(release::Version{step.to.series, patch});

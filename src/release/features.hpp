@@ -15,6 +15,7 @@ enum class Feature {
     parallel_first_boot,        ///< the nodes of a new cluster can start together
     cluster_size_hint,          ///< cluster_formation.target_cluster_size_hint
     cluster_size_check,         ///< the health check reached-target-cluster-size, which the Cluster Operator asks
+    loopback_by_peer_host,      ///< loopback users are checked by the peer's host, which reverse DNS makes a name
     default_users,              ///< default_users in rabbitmq.conf; the last patches of 3.11 have them too
     leader_locator_setting,     ///< queue_leader_locator in rabbitmq.conf
     node_default_queue_type,    ///< default_queue_type in rabbitmq.conf; a vhost without one of its own follows it

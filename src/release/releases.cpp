@@ -92,7 +92,7 @@ std::vector<Release> table_of_releases()
          .erlang_last = 27},
         {.series = {4, 2},
          .support_ends = 2026y / July / 31,
-         .adds = {{Feature::cluster_size_check, 4}},
+         .adds = {{Feature::cluster_size_check, 4}, {Feature::loopback_by_peer_host, 6}},
          .from = {{{3, 13}, {}}, {{4, 0}, {}}, {{4, 1}, {}}},
          .erlang = "26.2 to 27",
          .erlang_first = 26,
@@ -113,7 +113,9 @@ std::vector<Release> table_of_releases()
          .from = {{{4, 2}, {}}},
          .erlang = "27",
          .erlang_first = 27,
-         .erlang_last = 27},
+         .erlang_last = 27,
+         // Its boot step requires no other. On 4.3.6 it ran before the workers that it waits for, and the boot hung.
+         .settings = {{"management.load_definitions", {}, "use load_definitions instead"}}},
     };
 }
 

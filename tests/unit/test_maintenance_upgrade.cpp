@@ -226,6 +226,10 @@ TEST_CASE("a setting that the new version does not know is never ready", "[maint
     facts = upgrade_facts("4.2.5", {4, 3});
     CHECK(with("cluster_formation.node_type = ram", "4.3").verdict == Verdict::no);
     CHECK(with("cluster_formation.node_type = disc", "4.3").verdict == Verdict::yes);
+    CHECK(with("management.load_definitions = /boot.json", "4.3", {"boot.json"}).verdict == Verdict::no);
+    CHECK(with("load_definitions = /boot.json", "4.3", {"boot.json"}).verdict == Verdict::yes);
+    CHECK(with("reverse_dns_lookups = true", "4.3").verdict == Verdict::no);
+    CHECK(with("reverse_dns_lookups = true\nloopback_users = none", "4.3").verdict == Verdict::yes);
 }
 
 TEST_CASE("a setting that came with a patch release needs one of the new series, too", "[maintenance]")
