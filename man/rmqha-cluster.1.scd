@@ -63,8 +63,8 @@ Add *--resume* if the command must only continue and never start a new run, as i
 looks for the interrupted run in this user's *rmqha failover history*, which also shows what was done. If a node does
 not come back, use *rmqha failover recover*.
 
-The guide _/usr/share/doc/rmqha/cluster-lifecycle.md_ takes a cluster from new hosts through maintenance and upgrade
-to its removal, step by step.
+The guide _/usr/share/doc/rmqha/cluster-lifecycle.md_ takes a cluster from new hosts through maintenance to its
+removal, step by step. _upgrading.md_, in the same directory, takes one from RabbitMQ 3.12 to 4.3.
 
 # COMMANDS
 
@@ -421,9 +421,9 @@ Each refusal says what to do. These checks matter: a newer node changes the meta
 which cannot be undone.
 
 After the node has joined, rmqha checks that the cluster still accepts metadata changes. If it does not, or if the
-join fails half-way, the node is removed again. After a successful join, each quorum queue and stream with fewer than
-three members gets one on the new node, and the command waits until that member has caught up. If you interrupt the
-command, it finishes the current step first.
+join fails half-way, the node is removed again. After a successful join, the stream coordinator gets a member on the
+new node, and so does each quorum queue and stream with fewer than three. The command waits until these have caught up.
+If you interrupt the command, it finishes the current step first.
 
 With Khepri, if the second node of a cluster dies while joining, the first loses its majority, and no queue can be
 declared. Run *join* or *form* again. If the second node's log shows the unfinished join, rmqha lets the first node
@@ -518,8 +518,9 @@ transient queues by default; rmqha goes by RabbitMQ's own builds.
 Puts a node into maintenance mode: its clients and leaders move to the other nodes. The node closes its ports for
 clients and the management API. The command waits until no client and no leader of a quorum queue is left, or reports
 what remains. Leaders of streams and mirrored queues move only when the node stops, and clients of the stream protocol
-stay connected until then. The output counts these, and the unreplicated queues on the node. The command refuses to drain a node that *rmqha failover can-stop* says must
-not be stopped now. Maintenance mode ends with *revive*, or when the node restarts.
+stay connected until then. The output counts these, and the unreplicated queues on the node. The command refuses to
+drain a node that *rmqha failover can-stop* says must not be stopped now. Maintenance mode ends with *revive*, or when
+the node restarts.
 
 On Kubernetes, the command warns if the pod's preStop hook may never end on a drained node, or if its liveness probe
 fails in maintenance mode.
@@ -651,10 +652,10 @@ _~/.local/state/rmqha/clusters/NAME/_
 	*drain*: no client and no leader of a quorum queue is left.
 
 *1*
-	*status*: not all nodes accept clients, or some differ from _FILE_. *upgrade-check*: something has to be done
-	first. *init*: a file was changed, and *--force* was not given. *join*, *forget*, *form*, *dissolve*,
-	*enable-flags*: refused, or you declined. *drain*, *rolling-restart*, *rolling-upgrade*: the cluster cannot spare the node, or something else
-	is in doubt.
+	*status*: not all nodes accept clients, or some differ from _FILE_. *upgrade-check*: something has to be done first.
+	*init*: a file was changed, and *--force* was not given. *join*, *forget*, *form*, *dissolve*, *enable-flags*:
+	refused, or you declined. *drain*, *rolling-restart*, *rolling-upgrade*: the cluster cannot spare the node, or
+	something else is in doubt.
 
 *3*
 	*down --all*: some clusters could not be removed; the messages say why. *status* _FILE_, *upgrade-check*: not

@@ -40,7 +40,10 @@ _incidents.md_
 	A node is down: what now?
 
 _cluster-lifecycle.md_
-	Form, maintain, upgrade and dissolve a cluster.
+	Form, secure, maintain and dissolve a cluster.
+
+_upgrading.md_
+	Upgrade a cluster, from 3.12 to 4.3.
 
 _migrate-to-quorum-queues.md_
 	Replace mirrored queues by quorum queues.
@@ -502,9 +505,10 @@ The log is the standard output of the container, unless *--runner-log-folder* is
 the container, the log of the previous one is read too. The log of a deleted pod or container is lost.
 
 Before a command changes anything on the nodes, it checks that the hosts, containers or pods run the nodes that answer
-at the configured addresses, and not those of another cluster with the same names. It compares the uptime and the cluster
-ID that _rabbitmqctl_ reports there with those from the management API and the metrics. If they differ, or if no running
-node can be asked on its host, the command exits with 1. For *failover drill* and *bench stress*, every node must confirm.
+at the configured addresses, and not those of another cluster with the same names. It compares the uptime and the
+cluster ID that _rabbitmqctl_ reports there with those from the management API and the metrics. If they differ, or if no
+running node can be asked on its host, the command exits with 1. For *failover drill* and *bench stress*, every node
+must confirm.
 
 If the nodes report neither value at their addresses, there is nothing to compare. The command then continues, unless
 RabbitMQ runs in containers or pods and *--runner-context* is not set.
