@@ -203,6 +203,7 @@ ExitCode plan_first_administrator(Context& context, runner::Runner const& runner
                                   std::vector<procedure::Command> const& commands)
 {
     std::vector<std::string> lines; // without their input, the password
+    lines.reserve(commands.size());
     for (auto const& command : commands) {
         lines.push_back(runner.describe(command.node, std::get<std::vector<std::string>>(command.what)));
     }

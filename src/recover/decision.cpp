@@ -285,7 +285,8 @@ Decision step_for_all(Facts const& facts, Wanted const& wanted, Tried const& tri
             returning.push_back(&node);
         }
     }
-    std::ranges::stable_partition(returning, [&](Node const* node) { return runs_with_old_data(*node, tried); });
+    std::stable_partition(returning.begin(), returning.end(),
+                          [&](Node const* node) { return runs_with_old_data(*node, tried); });
     if (returning.empty()) {
         return Done{};
     }

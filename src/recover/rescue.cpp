@@ -25,7 +25,8 @@ void add_survivors_census(Facts& facts, RescueOptions const& options, Lookout co
     for (auto const& plan : facts.census ? plan_rescue(*facts.census, options.lost) : RescuePlan{}) {
         if (plan.group.kind == ReplicaGroup::Kind::metadata && plan.outcome == GroupPlan::Outcome::forced &&
             plan.survivors.front().node != names.front()) {
-            std::ranges::stable_partition(names, [&](auto const& name) { return name == plan.survivors.front().node; });
+            std::stable_partition(names.begin(), names.end(),
+                                  [&](auto const& name) { return name == plan.survivors.front().node; });
             lookout.add_census(facts, names, CensusDepth::positions);
         }
     }
