@@ -1,6 +1,7 @@
 #include "membership/work.hpp"
 
 #include "base/error.hpp"
+#include "recover/erlang.hpp"
 #include "recover/look.hpp"
 #include "recover/replica_decision.hpp"
 
@@ -17,6 +18,14 @@ namespace {
 
 constexpr auto k_look_time = 1min; // for all that is asked of the hosts
 constexpr int k_attempts = 3;      // a node that has just died still runs by its peers' word
+
+/// A node that has left a cluster may still run its old member of the stream coordinator, which keeps a new one from
+/// starting. Only for a node that has just joined: whatever it had before is given up.
+constexpr auto* k_delete_former_member = R"erl(
+Name = rabbit_stream_coordinator, Own = {Name, node()},
+{ok, Members, _} = ra:members([{Name, N} || N <- nodes()]),
+lists:member(Own, Members) orelse whereis(Name) == undefined orelse ra:force_delete_server(coordination, Own).
+)erl";
 
 } // namespace
 
@@ -75,11 +84,12 @@ procedure::Decision Joining::complete_members() const
 {
     recover::Facts facts;
     m_lookout.add_census(facts, {m_peer, m_joiner}, recover::CensusDepth::states);
-    auto const step = facts.census ? recover::restore_step(*facts.census, m_joiner) : std::nullopt;
+    auto step = facts.census ? recover::restore_step(*facts.census, m_joiner) : std::nullopt;
     if (facts.census && !step) {
         return procedure::Done{};
     }
     if (step && m_lookout.tried().times(step->code, m_joiner) < k_attempts) {
+        step->commands.insert(step->commands.begin(), {m_joiner, recover::eval_command(k_delete_former_member)});
         return *step;
     }
     return procedure::Stuck{
