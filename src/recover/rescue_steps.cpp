@@ -22,6 +22,13 @@ using PlanOutcome = GroupPlan::Outcome;
 
 constexpr std::size_t k_queues_in_command = 50; ///< their names fit into one argument
 
+/// With Mnesia, a stream that has had no writer since the node booted is only in the table of durable queues.
+constexpr std::string_view k_look_up_queue = R"erl(
+Lookup = fun(VHost, Queue) -> Resource = rabbit_misc:r(VHost, queue, Queue),
+    case rabbit_amqqueue:lookup(Resource) of
+        {error, not_found} -> rabbit_amqqueue:lookup_durable_queue(Resource); Found -> Found end end,
+)erl";
+
 /// Makes the first node's member the only one, and then adds the other survivors' again: they catch up with it.
 constexpr std::string_view k_force_group = R"erl(
 Atoms = fun(Names) -> [binary_to_atom(N, utf8) || N <- Names] end,
@@ -70,13 +77,13 @@ Shrink = fun Shrink(Id, Left) when Left > 0 ->
                  {N, #{current := {stopping, Index}}} <- Gone],
              timer:sleep(250), Shrink(Id, Left - 1) end end,
 lists:foreach(fun([VHost, Stream, _]) ->
-    {ok, Q} = rabbit_amqqueue:lookup(rabbit_misc:r(VHost, queue, Stream)),
+    {ok, Q} = Lookup(VHost, Stream),
     catch Shrink(maps:get(name, amqqueue:get_type_state(Q)), 120) end, rabbit_json:decode(_2)).
 )erl";
 
 constexpr std::string_view k_delete_lost_queues = R"erl(
 lists:foreach(fun([VHost, Queue, _]) ->
-    case rabbit_amqqueue:lookup(rabbit_misc:r(VHost, queue, Queue)) of
+    case Lookup(VHost, Queue) of
         {ok, Q} -> case amqqueue:get_type(Q) of
             rabbit_stream_queue -> rabbit_stream_coordinator:delete_stream(Q, <<"rmqha">>);
             _ -> rabbit_amqqueue:internal_delete(Q, <<"rmqha">>) end;
@@ -260,10 +267,11 @@ std::vector<Step> rescue_steps(Facts const& facts, RescueOptions const& options,
                (one.outcome == PlanOutcome::forced || one.outcome == PlanOutcome::kept);
     });
     if (facts.census->find(GroupKind::coordinator) != nullptr) {
-        add_batches(add("shrink-streams", "streams still count the lost replicas"), k_shrink_lost_streams, streams,
-                    {comma_list(options.lost)});
+        add_batches(add("shrink-streams", "streams still count the lost replicas"),
+                    fmt::format("{}{}", k_look_up_queue, k_shrink_lost_streams), streams, {comma_list(options.lost)});
     }
-    add_batches(add("delete-queues", "queues have no replica left"), k_delete_lost_queues,
+    add_batches(add("delete-queues", "queues have no replica left"),
+                fmt::format("{}{}", k_look_up_queue, k_delete_lost_queues),
                 plans_where(plan, [](GroupPlan const& one) { return one.outcome == PlanOutcome::deleted; }));
     bool const dropped = !plans_of(plan, GroupKind::metadata, PlanOutcome::forced).empty();
     auto& forget = add("forget", "the cluster still counts the lost nodes");
