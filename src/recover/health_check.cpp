@@ -14,8 +14,8 @@ namespace rmqha::recover {
 
 std::optional<Stuck> objection_among(std::vector<health::Finding> const& findings, Facts const& facts)
 {
-    static std::set<std::string> const topics{"nodes",     "partitions", "views",  "alarms",
-                                              "listeners", "vhosts",     "queues", "metadata"};
+    static std::set<std::string> const topics{"nodes",     "partitions", "views", "alarms",
+                                              "listeners", "vhosts",     "queues"};
     auto checks = health::checks();
     std::erase_if(checks, [](health::Check const& check) { return !topics.contains(check.name); });
     auto codes = health::codes_of(checks);
