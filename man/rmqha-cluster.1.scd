@@ -501,7 +501,8 @@ than this rmqha. Check these yourself, then name them with *--accept*. To read e
 rmqha knows the settings, plugins, feature flags and deprecated features of each patch release from RabbitMQ's own
 files. A version without a patch number means the latest patch release that rmqha knows. It cannot see clients that are
 not connected now, their temporary queues, or which AMQP 1.0 clients use version 1 addresses. Of a setting's value, it
-checks only whether that choice was removed, not its range or the file that it names. Debian's build of 4.3 permits
+checks whether that choice was removed, and the file that it names if the new version is stricter about that file (4.3
+requires certificates and keys to be in PEM format). It does not check ranges or units. Debian's build of 4.3 permits
 transient queues by default; rmqha goes by RabbitMQ's own builds.
 
 *--to* _VERSION_

@@ -4,6 +4,7 @@
 #include "base/error.hpp"
 #include "base/json.hpp"
 #include "management/fields.hpp"
+#include "release/catalog.hpp"
 #include "runner/tool.hpp"
 
 #include <fmt/format.h>
@@ -33,6 +34,11 @@ constexpr char const* k_print_config =
 constexpr char const* k_print_definitions =
     R"([Show(definitions, F) || F <- case filelib:is_dir(D) of true -> Within(D); false -> [D] end, )"
     R"(not filelib:is_dir(F)], ok.)";
+/// Follows the binding of L, pairs of a setting's key and its path, both in Base64. No content leaves the node.
+constexpr char const* k_print_named_files =
+    R"([Put(named, base64:decode(K), case file:read_file(base64:decode(P)) of {error, _} -> "unreadable"; )"
+    R"({ok, B} -> case binary:match(B, <<"-----BEGIN ">>) of nomatch -> "other"; _ -> "pem" end end) )"
+    R"(|| {K, P} <- L], ok.)";
 
 std::string_view trimmed(std::string_view text)
 {
@@ -95,6 +101,19 @@ std::vector<std::string> definition_paths(NodeConfig& config)
     return paths;
 }
 
+/// The list that k_print_named_files takes, without its brackets.
+std::string named_files_of(NodeConfig const& config)
+{
+    std::string pairs;
+    for (auto const& setting : config.settings) {
+        if (release::names_checked_file(setting.key)) {
+            pairs += fmt::format(R"({}{{"{}", "{}"}})", pairs.empty() ? "" : ", ", base::to_base64(setting.key),
+                                 base::to_base64(config.value_of(setting.key)));
+        }
+    }
+    return pairs;
+}
+
 void add_printed_files(NodeConfig& config, std::string const& output)
 {
     std::istringstream lines(output);
@@ -109,6 +128,10 @@ void add_printed_files(NodeConfig& config, std::string const& output)
             auto plugins = config.plugins ? *config.plugins : std::vector<std::string>{};
             plugins.push_back(name);
             config.plugins = std::move(plugins);
+        } else if (kind == "named" && text) {
+            config.named_files[name] = *text == "pem"     ? FileContent::pem
+                                       : *text == "other" ? FileContent::other
+                                                          : FileContent::unreadable;
         } else if (kind == "conf" && text) {
             add_config_file(config, name, *text);
         } else if (kind == "definitions" && text) {
@@ -220,6 +243,9 @@ management::Answer<std::vector<NodeConfig>> read_node_configs(runner::Runner& ru
             for (auto const& path : definition_paths(config)) {
                 add_output_of(fmt::format(R"(D = unicode:characters_to_list(base64:decode("{}")), {})",
                                           base::to_base64(path), k_print_definitions));
+            }
+            if (auto const pairs = named_files_of(config); !pairs.empty()) {
+                add_output_of(fmt::format("L = [{}], {}", pairs, k_print_named_files));
             }
         } catch (base::Error const& error) {
             return management::Problem{management::Problem::Kind::unreachable, error.what()};

@@ -4,6 +4,7 @@
 #include "management/answer.hpp"
 #include "runner/runner.hpp"
 
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -31,12 +32,16 @@ struct UncheckedFile {
     std::string reason;
 };
 
+/// What a node finds at a path that a setting names.
+enum class FileContent { unreadable, other, pem };
+
 struct NodeConfig {
     std::string node;
     std::vector<Setting> settings{};
     base::Told<std::vector<std::string>> plugins{}; ///< explicitly enabled
     std::vector<BootDefinitions> definitions{};
     std::vector<UncheckedFile> unchecked{};
+    std::map<std::string, FileContent> named_files{}; ///< by the key of the setting; missing: not checked
 
     /// The value that counts, without quotes and comment; empty when the key is not set.
     std::string value_of(std::string_view key) const;

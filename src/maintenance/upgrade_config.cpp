@@ -33,11 +33,19 @@ release::RemovedSetting const* note_on_setting(Crossing const& step, std::string
     return nullptr;
 }
 
+bool is_new_demand(Crossing const& step, Item demand, std::string_view key)
+{
+    return step.after.has_key(demand, key) && !step.before.has_key(demand, key);
+}
+
 /// Whether a rabbitmq.conf or a definitions file that works before the step can fail after it.
 bool can_refuse_config(Crossing const& step)
 {
-    auto const is_dropped = [&](std::string_view key) { return !step.after.knows_setting(key); };
-    return std::ranges::any_of(step.before.all(Item::setting), is_dropped) ||
+    auto const is_stricter = [&](std::string_view key) {
+        return !step.after.knows_setting(key) || is_new_demand(step, Item::needs_file, key) ||
+               is_new_demand(step, Item::needs_pem, key);
+    };
+    return std::ranges::any_of(step.before.all(Item::setting), is_stricter) ||
            std::ranges::any_of(std::array{Item::refused_value, Item::denied, Item::removed},
                                [&](Item item) { return step.before.all(item) != step.after.all(item); });
 }
@@ -54,6 +62,31 @@ int first_patch_with(Crossing const& step, std::string_view key)
         }
     }
     return patch;
+}
+
+/// For a setting whose file the new release checks more strictly than the old one.
+std::optional<audit::Finding> objection_to_file(Setting const& setting, NodeConfig const& config, Crossing const& step)
+{
+    bool const needs_pem = is_new_demand(step, Item::needs_pem, setting.key);
+    if (!needs_pem && !is_new_demand(step, Item::needs_file, setting.key)) {
+        return std::nullopt;
+    }
+    auto const evidence = fmt::format("{} has {}, and {} starts only if that names a readable {}file", setting.file,
+                                      setting.key, step.name(), needs_pem ? "PEM " : "");
+    auto const found = config.named_files.find(setting.key);
+    if (found == config.named_files.end()) {
+        return finding_of({.code = k_setting_code,
+                           .object = config.node,
+                           .key = "files",
+                           .evidence = evidence,
+                           .advice = "check that file on every node"},
+                          step.accepted);
+    }
+    if (found->second >= (needs_pem ? FileContent::pem : FileContent::other)) {
+        return std::nullopt;
+    }
+    return about_cluster(k_setting_code, Severity::critical, evidence + "; it does not",
+                         "remove that line, or correct the path or the file");
 }
 
 /// Nothing when the setting is known to work, or belongs to another step.
@@ -106,7 +139,7 @@ std::optional<audit::Finding> objection_to(Setting const& setting, NodeConfig co
                                          setting.key, step.name(), first),
                              fmt::format("install {} or later", first));
     }
-    return std::nullopt;
+    return objection_to_file(setting, config, step);
 }
 
 /// Nodes with the same objection share a finding.

@@ -86,10 +86,17 @@ std::vector<std::string_view> Catalog::all(Item item) const
     return names;
 }
 
-bool Catalog::knows_setting(std::string_view key) const
+bool Catalog::has_key(Item item, std::string_view key) const
 {
     return std::ranges::any_of(k_catalog, [&](CatalogEntry const& entry) {
-        return entry.item == Item::setting && key_matches(entry.name, key) && is_in_release(entry, m_version);
+        return entry.item == item && key_matches(entry.name, key) && is_in_release(entry, m_version);
+    });
+}
+
+bool names_checked_file(std::string_view key)
+{
+    return std::ranges::any_of(k_catalog, [&](CatalogEntry const& entry) {
+        return entry.item == Item::needs_file && key_matches(entry.name, key);
     });
 }
 

@@ -13,6 +13,8 @@ enum class Item {
     series,              ///< the first and the last release of a series that the catalog covers
     setting,             ///< a key of rabbitmq.conf; "*" stands for a name that the user chooses
     refused_value,       ///< "key = value", a choice that earlier releases offered
+    needs_file,          ///< a setting that must name a file which the node can read
+    needs_pem,           ///< one whose file must also be in PEM format
     plugin,              ///< shipped with the broker
     flag,                ///< a feature flag
     required_flag,       ///< must be enabled before this release starts
@@ -35,12 +37,17 @@ public:
     /// In alphabetical order.
     std::vector<std::string_view> all(Item item) const;
     /// Whether the release starts with this key in rabbitmq.conf: "listeners.tcp.default".
-    bool knows_setting(std::string_view key) const;
+    bool knows_setting(std::string_view key) const { return has_key(Item::setting, key); }
+    /// The same as has() for the items that are keys of rabbitmq.conf, in which "*" stands for any name.
+    bool has_key(Item item, std::string_view key) const;
 
 private:
     explicit Catalog(Version version) : m_version(version) {}
 
     Version m_version;
 };
+
+/// Whether any release checks the file that this setting names.
+bool names_checked_file(std::string_view key);
 
 } // namespace rmqha::release

@@ -232,6 +232,26 @@ TEST_CASE("a setting that the new version does not know is never ready", "[maint
     CHECK(with("reverse_dns_lookups = true\nloopback_users = none", "4.3").verdict == Verdict::yes);
 }
 
+TEST_CASE("a file that the new version checks at boot is checked first", "[maintenance]")
+{
+    auto const verdict = [](char const* from, char const* to, std::string const& key, std::optional<FileContent> file) {
+        auto facts = upgrade_facts(from, version(to).series);
+        auto config = config_in("rabbitmq.conf", key + " = /some/file");
+        if (file) {
+            config.named_files[key] = *file;
+        }
+        facts.configs = std::vector{config};
+        return upgrade_of(facts, version(to)).verdict;
+    };
+    auto const* const token = "cluster_formation.k8s.token_path";
+    CHECK(verdict("3.12.13", "3.13", token, FileContent::unreadable) == Verdict::no);
+    CHECK(verdict("3.12.13", "3.13", token, FileContent::other) == Verdict::yes);
+    CHECK(verdict("3.12.13", "3.13", token, {}) == Verdict::unknown);
+    CHECK(verdict("4.2.5", "4.3", "management.ssl.certfile", FileContent::other) == Verdict::no);
+    CHECK(verdict("4.2.5", "4.3", "management.ssl.certfile", FileContent::pem) == Verdict::yes);
+    CHECK(verdict("3.13.7", "4.0", token, {}) == Verdict::yes);
+}
+
 TEST_CASE("a setting that came with a patch release needs one of the new series, too", "[maintenance]")
 {
     auto facts = upgrade_facts("4.1.8", {4, 1});
@@ -247,7 +267,7 @@ TEST_CASE("settings that cannot be read matter where the new release removes som
 {
     for (auto const& [from, to, verdict] :
          {std::tuple("3.13.7", "4.2", Verdict::unknown), std::tuple("4.2.5", "4.3", Verdict::unknown),
-          std::tuple("3.12.13", "3.13", Verdict::yes)}) {
+          std::tuple("3.12.13", "3.13", Verdict::unknown), std::tuple("3.11.28", "3.12", Verdict::yes)}) {
         CAPTURE(from);
         auto facts = upgrade_facts(from, version(to).series);
         facts.configs = management::Problem{management::Problem::Kind::unreachable, "no ssh"};

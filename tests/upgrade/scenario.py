@@ -21,7 +21,9 @@ LEFT_ALONE = re.compile(
 
 
 def random_value(rng, mapping):
-    """A value that the mapping takes; None if it wants a file or something with a structure."""
+    """A value that the mapping takes; None if it wants a certain kind of file or something with a structure."""
+    if '"file_accessible"' in mapping:
+        return "/etc/passwd"
     if "file" in mapping:
         return None
     if choices := re.search(r"\{datatype,\[?\{enum,\[([^\]]*)\]", mapping):
