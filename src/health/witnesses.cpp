@@ -68,6 +68,17 @@ public:
     {
         return std::ranges::any_of(m_nodes, [&](Node const& node) { return objects(node.critical, queue); });
     }
+    /// The nodes that report that it does not need them.
+    std::vector<std::string> dispensable(Queue const& queue) const
+    {
+        std::vector<std::string> names;
+        for (Node const& node : m_nodes) {
+            if (node.critical != nullptr && contains(queue.members, node.name) && !objects(node.critical, queue)) {
+                names.push_back(node.name);
+            }
+        }
+        return names;
+    }
     /// Whether all find no leader: one whose own member has died knows of none.
     bool leaderless(Queue const& queue) const
     {
@@ -144,6 +155,22 @@ void count_members(std::vector<Queue*> const& queues, Asker& asker)
     }
 }
 
+/// RabbitMQ 3.13 calls every member a voter in a queue's status. Its checks know better: one without a vote is counted
+/// only by its own node, which is therefore the only one that does not object.
+void drop_non_voters(Queue& queue, Checks const& checks)
+{
+    if (!checks.cover(queue) || !checks.critical(queue) || !has_spare_member(queue)) {
+        return;
+    }
+    auto const non_voters = checks.dispensable(queue);
+    auto online = taking_part(queue);
+    std::erase_if(online, [&](std::string const& node) { return contains(non_voters, node); });
+    queue.online = std::move(online);
+    if (has_spare_member(queue) || !has_majority(queue) || contains(non_voters, queue.leader)) {
+        queue.online.reset();
+    }
+}
+
 /// Queues that seem to have a majority, and may have none.
 struct Doubts {
     std::vector<Queue*> askable; ///< all of their members' nodes run
@@ -191,6 +218,11 @@ void hear_members(Answers& answers, std::vector<NodeChecks> const& node_checks, 
     auto doubts = doubts_about(*queues, checks, metrics);
     bool const few = doubts.askable.size() <= k_most_raft_statuses;
     auto open = few ? ask_one_by_one(doubts.askable, metrics, asker) : doubts.askable;
+    for (management::Queue* const queue : doubts.askable) {
+        if (few && std::ranges::find(open, queue) == open.end()) {
+            drop_non_voters(*queue, checks);
+        }
+    }
     open.insert(open.end(), doubts.others.begin(), doubts.others.end());
     if (!open.empty()) {
         count_members(open, asker);

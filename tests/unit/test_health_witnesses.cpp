@@ -107,6 +107,16 @@ TEST_CASE("a member without a vote counts towards no majority")
     CHECK(broker.queue().online == Names{"r1@a", "r3@c"});
 }
 
+TEST_CASE("the checks find a member without a vote, which RabbitMQ 3.13 calls a voter")
+{
+    Witnessed broker("3.13.7");
+    broker.object(path::k_quorum_critical);
+    broker.members_say("leader", "follower", "follower");
+    CHECK_FALSE(broker.queue().online); // it may be r3, which was not asked
+    broker.transport.answer(std::string("http://b:15672") + path::k_quorum_critical, 200, R"({"status":"ok"})");
+    CHECK(broker.queue().online == Names{"r1@a", "r3@c"});
+}
+
 TEST_CASE("a queue is without a leader when all nodes of its members say so, and its members do not know better")
 {
     Witnessed broker;
