@@ -20,11 +20,12 @@ constexpr auto k_look_time = 1min; // for all that is asked of the hosts
 constexpr int k_attempts = 3;      // a node that has just died still runs by its peers' word
 
 /// A node that has left a cluster may still run its old member of the stream coordinator, which keeps a new one from
-/// starting. Only for a node that has just joined: whatever it had before is given up.
+/// starting. It is deleted only if the coordinator's leader does not count it.
 constexpr auto* k_delete_former_member = R"erl(
 Name = rabbit_stream_coordinator, Own = {Name, node()},
-{ok, Members, _} = ra:members([{Name, N} || N <- nodes()]),
-lists:member(Own, Members) orelse whereis(Name) == undefined orelse ra:force_delete_server(coordination, Own).
+case whereis(Name) /= undefined andalso ra:members([{Name, N} || N <- nodes()]) of
+    {ok, Members, _} -> lists:member(Own, Members) orelse ra:force_delete_server(coordination, Own);
+    _ -> ok end.
 )erl";
 
 } // namespace
@@ -39,7 +40,7 @@ procedure::Decision Joining::next()
 {
     auto facts = look();
     auto decision = join_step(facts, m_wanted, m_lookout.tried());
-    if (std::holds_alternative<procedure::Done>(decision) && m_lookout.tried().contains("join", m_joiner)) {
+    if (std::holds_alternative<procedure::Done>(decision) && !recover::contains(facts.peer.drained.known(), m_joiner)) {
         return complete_members();
     }
     auto const* const step = std::get_if<Step>(&decision);
@@ -93,8 +94,8 @@ procedure::Decision Joining::complete_members() const
         return *step;
     }
     return procedure::Stuck{
-        m_joiner, "it has joined, but " + (step ? step->reason : "its replicas cannot be checked: " + facts.no_census),
-        "To complete it: rmqha failover recover " + m_joiner};
+        m_joiner, "it is a member, but " + (step ? step->reason : "its replicas cannot be checked: " + facts.no_census),
+        "Check the node's log, and run the same command again."};
 }
 
 /// Nodes of two clusters that have met stay connected, and mix their figures: so only those that fit are to meet.

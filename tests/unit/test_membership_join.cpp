@@ -306,6 +306,23 @@ TEST_CASE("a join is looked at again before it counts", "[members]")
                                                       "rabbit@c: rabbitmqctl start_app"});
 }
 
+TEST_CASE("a second run completes a member that the stream coordinator lacks", "[members]")
+{
+    JoinScene scene;
+    auto const* const both = R"("rabbit@a","rabbit@c")";
+    scene.status(k_a, {both});
+    scene.status(k_c, {both});
+    std::string const leader = R"({"node":"rabbit@a","state":"leader"})";
+    scene.coordinator(leader + R"(,{"node":"rabbit@c","state":"follower"})");
+    scene.coordinator(leader);
+    scene.coordinator(leader + R"(,{"node":"rabbit@c","state":"follower"})");
+    REQUIRE(scene.join().done());
+    auto const again = scene.join();
+    CHECK(again.done());
+    REQUIRE(again.taken.size() == 1);
+    CHECK(again.taken.front().step.code == "restore");
+}
+
 TEST_CASE("a node that is refused runs again as before", "[members]")
 {
     JoinScene scene;
