@@ -1,6 +1,7 @@
 #include "cmd/cli/procedures.hpp"
 
 #include "cmd/cli/own_nodes.hpp"
+#include "cmd/cli/typed_hints.hpp"
 
 #include "output/wait_reporter.hpp"
 #include "procedure/lock.hpp"
@@ -48,6 +49,13 @@ void run_procedure(Context& context, ProcedureOptions const& options,
                            .dry_run = options.dry_run};
     work(world);
     console.clear_progress();
+}
+
+void add_context_option(Context& context, std::optional<procedure::Stuck>& stuck)
+{
+    if (stuck) {
+        stuck->remedy = with_context_option(context, stuck->remedy);
+    }
 }
 
 Option add_resume(Command command, bool& resume)

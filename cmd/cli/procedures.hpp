@@ -6,6 +6,7 @@
 #include "procedure/procedure.hpp"
 
 #include <functional>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -32,6 +33,9 @@ struct ProcedureOptions {
 /// on the console.
 void run_procedure(Context& context, ProcedureOptions const& options,
                    std::function<void(procedure::World&)> const& work);
+
+/// Puts the --context of this command into the commands that the remedy names.
+void add_context_option(Context& context, std::optional<procedure::Stuck>& stuck);
 
 /// --resume: whether only an interrupted run may be continued.
 Option add_resume(Command command, bool& resume);

@@ -7,6 +7,7 @@
 #include "cmd/cli/options.hpp"
 #include "cmd/cli/shared.hpp"
 #include "cmd/cli/tree.hpp"
+#include "cmd/cli/typed_hints.hpp"
 
 #include "base/error.hpp"
 #include "base/stop.hpp"
@@ -147,7 +148,7 @@ ExitStatus explain(output::Console& console, Failed const& own_way, Context* con
         error.code() == ExitCode::terminated) {
         console.clear_progress(); // who stopped it knows
     } else {
-        console.error(error.what(), error.hint());
+        console.error(error.what(), context != nullptr ? with_context_option(*context, error.hint()) : error.hint());
     }
     return error.code();
 }

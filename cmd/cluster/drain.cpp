@@ -2,8 +2,8 @@
 #include "cmd/cli/own_nodes.hpp"
 #include "cmd/cli/procedures.hpp"
 #include "cmd/cli/runner.hpp"
+#include "cmd/cli/typed_hints.hpp"
 #include "cmd/cluster/commands.hpp"
-#include "cmd/cluster/typed_hints.hpp"
 
 #include "base/error.hpp"
 #include "base/units.hpp"
@@ -195,13 +195,13 @@ void add_cluster_drain(Command cluster)
     drain.add_duration("--wait", options->wait, "Longest wait until clients and leaders have left (default 2m)");
     drain.add_flag("--force", options->force, "Do it even if the cluster cannot spare the node now");
     drain.set_examples({{"rmqha cluster drain rabbit2", "exits 0 when it can be stopped without affecting clients"}});
-    drain.set_action(Effect::plans, with_typed_hints(drain_node), options);
+    drain.set_action(Effect::plans, drain_node, options);
 
     auto const revive =
         cluster.add_command("revive", "End a node's maintenance mode, and wait until it accepts clients");
     revive.add_text("node", options->node, "NODE", k_node).required();
     revive.add_duration("--wait", options->wait, "Longest wait until it accepts clients (default 2m)");
-    revive.set_action(Effect::plans, with_typed_hints(revive_node), options);
+    revive.set_action(Effect::plans, revive_node, options);
 }
 
 } // namespace rmqha::cmd

@@ -40,7 +40,7 @@ std::string flags_page(FlagsReport const& report)
                            fmt::join(report.dry_run ? report.commands : outcome.enabled, "\n  "));
     }
     if (auto const& stuck = outcome.stuck) {
-        return text + fmt::format("{}: {}\n{}\n", stuck->node, stuck->reason, stuck->remedy);
+        return text + stuck_text(*stuck);
     }
     if (outcome.not_agreed) {
         return text + fmt::format("{} stays disabled\n", outcome.not_agreed->reason);
@@ -63,7 +63,7 @@ nlohmann::ordered_json flags_json(FlagsReport const& report)
                                   {"disabled", outcome.disabled},
                                   {"commands", report.commands}});
     if (auto const& stuck = outcome.stuck) {
-        json["problem"] = {{"node", stuck->node}, {"reason", stuck->reason}, {"remedy", stuck->remedy}};
+        json["problem"] = stuck_json(*stuck);
     }
     return json;
 }
@@ -88,6 +88,7 @@ base::ExitCode enable_feature_flags(Context& context, EnableFlagsOptions const& 
     for (auto const& taken : report.outcome.taken) {
         std::ranges::copy(command_lines(taken.step.commands, *runner), std::back_inserter(report.commands));
     }
+    add_context_option(context, report.outcome.stuck);
     answer(context, output::escaped_lines(flags_page(report)), flags_json(report));
     return report.outcome.done() ? base::ExitCode::ok : base::ExitCode::no;
 }

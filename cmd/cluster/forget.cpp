@@ -117,6 +117,7 @@ ExitCode forget_node(Context& context, ForgetOptions const& options)
         answer(context, script);
         return ExitCode::ok;
     }
+    add_context_option(context, outcome.stuck);
     auto report = members_report(outcome, *runner);
     report.node = leaver;
     report.member = !outcome.done();

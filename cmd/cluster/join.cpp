@@ -120,6 +120,7 @@ ExitCode join_cluster(Context& context, JoinOptions const& options)
         answer(context, script);
         return ExitCode::ok;
     }
+    add_context_option(context, outcome.stuck);
     auto report = members_report(outcome, *runner);
     report.node = joiner;
     report.member = outcome.done();

@@ -6,6 +6,7 @@
 #include "base/units.hpp"
 #include "output/json.hpp"
 #include "output/text.hpp"
+#include "runner/tool.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -56,16 +57,12 @@ std::string members_page(MembersReport const& report)
             text += fmt::format("   deletes: {}\n", step.loss);
         }
         for (auto const& line : commands) {
-            text += fmt::format("     {}\n", line);
+            text += fmt::format("     {}\n", report.dry_run ? line : runner::abridged(line));
         }
     }
     text += text.empty() ? "" : "\n";
     if (report.stuck) {
-        text += fmt::format("{}: {}\n{}\n", report.stuck->node, report.stuck->reason, report.stuck->remedy);
-        for (auto const& line : report.remedy) {
-            text += fmt::format("  {}\n", line);
-        }
-        return text;
+        return text + stuck_text(*report.stuck, report.remedy);
     }
     text += fmt::format("{} {}\n", report.node, report.end);
     return text + (report.replicas && report.replicas->wanted > 0 ? text_of(*report.replicas, report.dry_run) : "");
@@ -88,10 +85,8 @@ ordered_json members_json(MembersReport const& report)
         json["replicas"] = {{"wanted", report.replicas->wanted}, {"failed", report.replicas->failed}};
     }
     if (report.stuck) {
-        json["problem"] = {{"node", report.stuck->node},
-                           {"reason", report.stuck->reason},
-                           {"remedy", report.stuck->remedy},
-                           {"commands", report.remedy}};
+        json["problem"] = stuck_json(*report.stuck);
+        json["problem"]["commands"] = report.remedy;
     }
     return json;
 }

@@ -1,10 +1,10 @@
 #include "cmd/cli/options.hpp"
 #include "cmd/cli/procedures.hpp"
 #include "cmd/cli/runner.hpp"
+#include "cmd/cli/typed_hints.hpp"
 #include "cmd/cluster/commands.hpp"
 #include "cmd/cluster/rolling_page.hpp"
 #include "cmd/cluster/script.hpp"
-#include "cmd/cluster/typed_hints.hpp"
 #include "cmd/cluster/upgrade_question.hpp"
 
 #include "base/error.hpp"
@@ -331,7 +331,7 @@ ExitCode roll(Context& context, RollingOptions const& options)
                          .stuck = outcome.stuck};
     report.rebalance_problem = rebalance_problem;
     if (report.stuck) {
-        report.stuck->remedy = with_context_option(context, report.stuck->remedy);
+        add_context_option(context, report.stuck);
         return answer_rolling(context, report);
     }
     for (auto const& node : wanted.nodes) {
@@ -373,7 +373,7 @@ void add_cluster_rolling(Command cluster)
     restart.set_examples(
         {{"rmqha cluster rolling-restart --dry-run", "the plan, as commands to type"},
          {"rmqha cluster rolling-restart --yes", "without a question; if it stops, run it again to continue"}});
-    restart.set_action(Effect::plans, with_typed_hints(roll), restarts);
+    restart.set_action(Effect::plans, roll, restarts);
 
     auto const upgrades = std::make_shared<RollingOptions>();
     auto const upgrade = cluster.add_command("rolling-upgrade",
@@ -392,7 +392,7 @@ void add_cluster_rolling(Command cluster)
     upgrade.set_examples({{"rmqha cluster rolling-upgrade --to 4.2.1 --hook 'ssh $RMQHA_NODE_HOST apt-get install -y "
                            "rabbitmq-server=4.2.1-1'",
                            "all nodes to 4.2.1"}});
-    upgrade.set_action(Effect::plans, with_typed_hints(roll), upgrades);
+    upgrade.set_action(Effect::plans, roll, upgrades);
 }
 
 } // namespace rmqha::cmd

@@ -1,5 +1,7 @@
 #include "cmd/cluster/rolling_page.hpp"
 
+#include "cmd/page/steps.hpp"
+
 #include "base/units.hpp"
 #include "output/json.hpp"
 
@@ -71,8 +73,7 @@ std::string rolling_json(RollingReport const& report, bool indented)
         json["next_step"] = report.next_step;
     }
     if (report.stuck) {
-        json["problem"] = {
-            {"node", report.stuck->node}, {"reason", report.stuck->reason}, {"remedy", report.stuck->remedy}};
+        json["problem"] = stuck_json(*report.stuck);
     }
     return output::to_text(json, indented);
 }

@@ -1,7 +1,9 @@
 #include "cmd/cli/procedures.hpp"
 #include "cmd/cli/runner.hpp"
+#include "cmd/cli/typed_hints.hpp"
 #include "cmd/cluster/cluster_file.hpp"
 #include "cmd/cluster/commands.hpp"
+#include "cmd/page/steps.hpp"
 
 #include "base/shell.hpp"
 #include "membership/tls_files.hpp"
@@ -30,7 +32,7 @@ std::string installation_page(membership::Installation const& installation, TlsI
         text += fmt::format("{}: {} {}\n", file.node, dry_run ? "would write" : "wrote", file.path);
     }
     if (auto const& stuck = installation.outcome.stuck) {
-        return text + fmt::format("{}: {}\n{}\n", stuck->node, stuck->reason, stuck->remedy);
+        return text + stuck_text(*stuck);
     }
     if (text.empty()) {
         return "all nodes already have these files\n";
@@ -50,7 +52,7 @@ nlohmann::ordered_json installation_json(membership::Installation const& install
         json["files"].push_back({{"node", file.node}, {"path", file.path}});
     }
     if (auto const& stuck = installation.outcome.stuck) {
-        json["problem"] = {{"node", stuck->node}, {"reason", stuck->reason}, {"remedy", stuck->remedy}};
+        json["problem"] = stuck_json(*stuck);
     }
     return json;
 }
@@ -74,8 +76,9 @@ base::ExitCode install_tls(Context& context, TlsInstallOptions const& options)
     run_procedure(context,
                   {.runner = *runner, .journal = journal, .timeout = k_install_time, .dry_run = context.dry_run()},
                   [&](procedure::World const& world) { installation = membership::install_files(files, world); });
-    answer(context, output::escaped_lines(installation_page(installation, options, context.dry_run())),
-           installation_json(installation, context.dry_run()));
+    add_context_option(context, installation.outcome.stuck);
+    auto const page = with_context_option(context, installation_page(installation, options, context.dry_run()));
+    answer(context, output::escaped_lines(page), installation_json(installation, context.dry_run()));
     return installation.outcome.done() ? base::ExitCode::ok : base::ExitCode::no;
 }
 

@@ -44,6 +44,7 @@ std::string question_of(procedure::Step const& step)
 ExitCode answer(Context& context, RecoveryReport report)
 {
     report.given_up = recover::given_up_nodes(report.facts);
+    add_context_option(context, report.stuck);
     answer(context, output::escaped_lines(recovery_page(report)), recovery_json(report));
     if (report.stuck) {
         return ExitCode::no;

@@ -1,7 +1,10 @@
 #include "cmd/failover/recover_page.hpp"
 
+#include "cmd/page/steps.hpp"
+
 #include "base/units.hpp"
 #include "output/json.hpp"
+#include "runner/tool.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -32,14 +35,6 @@ ordered_json group_plan_json(recover::GroupPlan const& plan)
         }
     }
     return json;
-}
-
-/// Erlang expressions are shown in full only where they may be typed.
-std::string abridged(std::string const& line)
-{
-    constexpr std::size_t k_longest = 200;
-    auto const eval = line.find(" eval ");
-    return eval != std::string::npos && line.size() > k_longest ? line.substr(0, eval) + " eval ..." : line;
 }
 
 std::string given_up_note(std::vector<std::string> const& names)
@@ -85,7 +80,7 @@ std::string recovery_page(RecoveryReport const& report)
             text += fmt::format("   lost: {}\n", step.loss);
         }
         for (auto const& line : commands) {
-            text += fmt::format("     {}\n", report.dry_run ? line : abridged(line));
+            text += fmt::format("     {}\n", report.dry_run ? line : runner::abridged(line));
         }
         if (!problem.empty()) {
             text += fmt::format("   failed: {}\n", problem);
@@ -96,12 +91,7 @@ std::string recovery_page(RecoveryReport const& report)
     }
     text += text.empty() ? "" : "\n";
     if (report.stuck) {
-        auto const& stuck = *report.stuck;
-        text += fmt::format("{}: {}\n{}\n", stuck.node, stuck.reason, stuck.remedy);
-        for (auto const& line : report.remedy) {
-            text += fmt::format("  {}\n", line);
-        }
-        return text;
+        return text + stuck_text(*report.stuck, report.remedy);
     }
     if (!report.complete) {
         return text + "What each queue loses is known only when the survivors are running; rmqha then asks again.\n";
@@ -146,8 +136,7 @@ ordered_json recovery_json(RecoveryReport const& report)
         json["nodes"].push_back(std::move(entry));
     }
     if (report.stuck) {
-        json["problem"] = {
-            {"node", report.stuck->node}, {"reason", report.stuck->reason}, {"remedy", report.stuck->remedy}};
+        json["problem"] = stuck_json(*report.stuck);
         if (!report.remedy.empty()) {
             json["problem"]["commands"] = report.remedy;
         }

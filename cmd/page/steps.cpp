@@ -3,6 +3,7 @@
 #include "base/shell.hpp"
 
 #include <fmt/format.h>
+#include <nlohmann/json.hpp>
 
 namespace rmqha::cmd {
 
@@ -28,6 +29,20 @@ std::vector<std::string> command_lines(std::vector<procedure::Command> const& co
                                                  : runner.describe(command.node, argv)));
     }
     return lines;
+}
+
+std::string stuck_text(procedure::Stuck const& stuck, std::vector<std::string> const& commands)
+{
+    auto text = fmt::format("{}: {}\n{}\n", stuck.node, stuck.reason, stuck.remedy);
+    for (auto const& line : commands) {
+        text += fmt::format("  {}\n", line);
+    }
+    return text;
+}
+
+nlohmann::ordered_json stuck_json(procedure::Stuck const& stuck)
+{
+    return {{"node", stuck.node}, {"reason", stuck.reason}, {"remedy", stuck.remedy}};
 }
 
 } // namespace rmqha::cmd

@@ -2,6 +2,8 @@
 
 #include "recover/procedure.hpp"
 
+#include <nlohmann/json_fwd.hpp>
+
 #include <string>
 #include <vector>
 
@@ -9,5 +11,9 @@ namespace rmqha::cmd {
 
 /// The command lines, as a person would type them.
 std::vector<std::string> command_lines(std::vector<procedure::Command> const& commands, runner::Runner const& runner);
+
+/// Why a person is needed and the remedy, followed by its command lines.
+std::string stuck_text(procedure::Stuck const& stuck, std::vector<std::string> const& commands = {});
+nlohmann::ordered_json stuck_json(procedure::Stuck const& stuck);
 
 } // namespace rmqha::cmd

@@ -57,7 +57,8 @@ std::string as_typed(std::string const& remedy, Reach const& reach)
         if (own > 0) {
             next = at + own;
             typed += std::string(rest.substr(0, own));
-            typed += text.substr(next).starts_with(" --context ") ? "" : " --context " + shell_word(reach.context);
+            bool const named = rest.substr(0, rest.find_first_of("\n,;")).find(" --context ") != std::string_view::npos;
+            typed += named ? "" : " --context " + shell_word(reach.context);
         } else if (begins_word(text, at) && !reach.local.empty() && is_tool(rest) && !typed.ends_with(" -- ")) {
             auto const tool = rest.substr(0, rest.find(' '));
             next = at + tool.size();

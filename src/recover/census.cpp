@@ -184,19 +184,8 @@ Census parse_census(std::string_view output)
 Census take_census(runner::Runner& runner, std::vector<std::string> const& nodes, CensusDepth depth,
                    base::TimePoint deadline, base::Stop const& stop)
 {
-    std::vector<std::string> const shown{"rabbitmqctl", "eval"}; // messages would be buried under the expressions
-    base::Finished finished;
-    try {
-        finished =
-            runner.run(nodes.front(), {.argv = census_command(nodes, depth), .input = {}, .deadline = deadline}, stop);
-    } catch (base::Error const& error) {
-        if (error.code() != base::ExitCode::timeout) {
-            throw;
-        }
-        throw base::Error(error.code(), nodes.front() + ": rabbitmqctl eval did not end in time");
-    }
-    runner::require_success(finished, nodes.front(), shown, runner.describe(nodes.front(), {"rabbitmqctl", "status"}));
-    return parse_census(finished.output);
+    runner::Job const job{.argv = census_command(nodes, depth), .input = {}, .deadline = deadline};
+    return parse_census(runner::run_well(runner, nodes.front(), job, stop));
 }
 
 } // namespace rmqha::recover

@@ -3,6 +3,7 @@
 #include "health/checks.hpp"
 #include "health/snapshots.hpp"
 #include "health/unreached.hpp"
+#include "output/console.hpp"
 #include "session/session.hpp"
 
 #include <fmt/format.h>
@@ -44,7 +45,9 @@ HealthCheck make_health_check(session::Session& session)
                 health::Snapshots(session, {.traffic = false}).take(session.clock.now() + k_snapshot_time);
             health::fail_unless_reached(snapshot);
             return objection_among(health::findings_of(snapshot, health::rules_of(session.settings())), facts);
-        } catch (base::Error const&) {
+        } catch (base::Error const& error) {
+            session.console.warn(fmt::format(
+                "alarms, listeners and vhosts were not checked, only nodes and replicas: {}", error.what()));
             return std::nullopt;
         }
     };

@@ -18,8 +18,8 @@ namespace rmqha::recover {
 /// that are no members do not count, nor those about load, such as a backlog. Pure.
 std::optional<Stuck> objection_among(std::vector<health::Finding> const& findings, Facts const& facts);
 
-/// Looks for those as `monitor check` does. Has none where the brokers cannot be asked from here, as without a
-/// password: a recovery needs only their hosts. `session` must outlive it.
+/// Looks for those as `monitor check` does. Where the brokers cannot be asked from here, as without a password, it
+/// warns and has none: a recovery needs only their hosts. `session` must outlive it.
 HealthCheck make_health_check(session::Session& session);
 
 } // namespace rmqha::recover

@@ -96,11 +96,6 @@ Decision step_for_survivors(Facts const& survivors, Tried const& tried)
     return found;
 }
 
-bool was_forced(Tried const& tried)
-{
-    return std::ranges::any_of(tried.steps, [](auto const& step) { return step.first == "force-boot"; });
-}
-
 /// With Mnesia, a node does not boot before those that ran when it stopped.
 std::optional<Step> mnesia_boot_step(Facts const& facts, Facts const& survivors, RescueOptions const& options)
 {

@@ -4,6 +4,7 @@
 #include "recover/backup.hpp"
 #include "recover/erlang.hpp"
 #include "recover/given_up.hpp"
+#include "release/releases.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -213,8 +214,11 @@ Step give_up_step(Facts const& facts, RescueOptions const& options, RescuePlan c
               .reason = fmt::format("goes on without {}", fmt::join(options.lost, ", ")),
               .loss = loss_summary(plan, options),
               .commands = {}};
-    bool const copied = std::ranges::any_of(tried.steps, [](auto const& one) { return one.first == "force-boot"; });
-    if (!copied && std::ranges::find(plan, PlanOutcome::forced, &GroupPlan::outcome) != plan.end()) {
+    auto const version = release::parse_version(facts.node(step.node).version);
+    if (version && release::find_release(version->series) == nullptr) { // the steps call its internal functions
+        step.loss += "; possibly more, as this has not been tested with RabbitMQ " + to_string(version->series);
+    }
+    if (!was_forced(tried) && std::ranges::find(plan, PlanOutcome::forced, &GroupPlan::outcome) != plan.end()) {
         add_backups(step, facts, options);
     }
     add_fencing(step, facts, options);
@@ -222,6 +226,11 @@ Step give_up_step(Facts const& facts, RescueOptions const& options, RescuePlan c
 }
 
 } // namespace
+
+bool was_forced(Tried const& tried)
+{
+    return std::ranges::any_of(tried.steps, [](auto const& step) { return step.first == "force-boot"; });
+}
 
 Facts survivors_in(Facts const& facts, RescueOptions const& options)
 {

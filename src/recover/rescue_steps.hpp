@@ -13,6 +13,9 @@ Step force_mnesia_boot(Facts const& facts, RescueOptions const& options, Node co
 /// With Khepri, `metadata` is the plan for the metadata store.
 Step force_khepri_boot(Facts const& facts, RescueOptions const& options, GroupPlan const& metadata);
 
+/// Whether one of those two was taken; the data directories have then been copied.
+bool was_forced(Tried const& tried);
+
 /// All that is left to do once every survivor serves. Only the first, "give-up", asks.
 std::vector<Step> rescue_steps(Facts const& facts, RescueOptions const& options, Tried const& tried);
 

@@ -25,9 +25,9 @@ void require_success(base::Finished const& finished, std::string const& node, st
     if (finished.status != 0) {
         auto const said = complaint_in(finished);
         throw Error(ExitCode::unavailable,
-                    fmt::format("{}: {} ended with {}{}{}", node, base::shell_line(argv), finished.status,
+                    fmt::format("{}: {} ended with {}{}{}", node, abridged(base::shell_line(argv)), finished.status,
                                 said.empty() ? "" : ": ", said),
-                    fmt::format("Try it by hand: {}", typed));
+                    abridged(typed) == typed ? "Try it by hand: " + typed : "Check the node's log.");
     }
 }
 
@@ -37,10 +37,17 @@ base::Finished run_as(base::Command const& command, std::string const& node, Job
         return base::run(command, job.deadline, stop);
     } catch (Error const& error) {
         if (error.code() == ExitCode::timeout) {
-            throw Error(ExitCode::timeout, fmt::format("{}: {} did not end in time", node, base::shell_line(job.argv)));
+            throw Error(ExitCode::timeout, fmt::format("{}: {} did not end in time", node, abridged(base::shell_line(job.argv))));
         }
         throw;
     }
+}
+
+std::string abridged(std::string const& line)
+{
+    constexpr std::size_t k_longest = 200;
+    auto const eval = line.find(" eval ");
+    return eval != std::string::npos && line.size() > k_longest ? line.substr(0, eval) + " eval ..." : line;
 }
 
 bool is_broker_tool(std::string const& program)

@@ -18,6 +18,9 @@ void require_success(base::Finished const& finished, std::string const& node, st
 /// Runs the command that `job` came to on its way to the node; an error at the deadline names what was asked for.
 base::Finished run_as(base::Command const& command, std::string const& node, Job const& job, base::Stop const& stop);
 
+/// The command line without its Erlang expressions, if they are long: for where it is not meant to be typed. Pure.
+std::string abridged(std::string const& line);
+
 /// Whether it is one that comes with RabbitMQ and asks a node: rabbitmqctl, rabbitmq-diagnostics. Pure.
 bool is_broker_tool(std::string const& program);
 

@@ -110,7 +110,10 @@ public:
     }
     bool exists(std::string const& queue, int node) const
     {
-        return witness(queue, node, {"1"}).errors.find("UnroutableError") == std::string::npos;
+        auto const done = witness(queue, node, {"1"});
+        CAPTURE(queue, node, done.errors);
+        REQUIRE((done.status == 0 || done.errors.find("UnroutableError") != std::string::npos));
+        return done.status == 0;
     }
 
 private:
@@ -313,7 +316,7 @@ TEST_CASE("a partition is ended though its sides see each other again", "[own]")
     cluster.fill("classic.one", 1);
     cluster.fill("classic.three", 3);
     CHECK_THAT(cluster.recover({"rabbit2", "--yes"}, 1).at("problem").dump(), Contains("partitioned"));
-    cluster.recover({"--cluster", "--yes"});
+    INFO(cluster.recover({"--cluster", "--yes"}).at("steps").dump(1));
     cluster.rmqha({"monitor", "check", "partitions", "views"});
     for (int const node : {1, 2, 3}) {
         CHECK(cluster.exists("classic.one", node));

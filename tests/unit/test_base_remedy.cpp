@@ -34,4 +34,6 @@ TEST_CASE("a remedy that is ready to be typed stays as it is")
     base::Reach const reach{.context = "dev", .local = "dev"};
     auto const once = as_typed("rabbitmq-queues quorum_status q; rmqha cluster restart 2", reach);
     CHECK(as_typed(once, reach) == once);
+    std::string const elsewhere = "rmqha queue list --vhost a --context new";
+    CHECK(as_typed(elsewhere, reach) == elsewhere);
 }

@@ -93,6 +93,15 @@ TEST_CASE("nothing is forced before the question and the copy, and the result is
     rescue_does<recover::Done>(facts, k_two_lost, tried);
 }
 
+TEST_CASE("the question says so when the rescue has not been tested with the survivor's release", "[recover]")
+{
+    auto facts = lone_survivor();
+    facts.node(k_a).version = "4.3.6";
+    CHECK_THAT(rescue_does<recover::Step>(facts).loss, !Contains("possibly more"));
+    facts.node(k_a).version = "9.4.0";
+    CHECK_THAT(rescue_does<recover::Step>(facts).loss, Contains("not been tested with RabbitMQ 9.4"));
+}
+
 TEST_CASE("the data of a lost node is moved aside where its host can be reached", "[recover]")
 {
     auto facts = lone_survivor();

@@ -1,4 +1,5 @@
 #include "base/error.hpp"
+#include "runner/tool.hpp"
 #include "runner/words.hpp"
 #include "support/catch.hpp"
 #include "support/error_of.hpp"
@@ -14,6 +15,14 @@ TEST_CASE("a command's words are those that a shell would make of it", "[runner]
         {R"(a\ b "\"" '' '$HOME')", {"a b", "\"", "", "$HOME"}},
     }));
     CHECK(runner::parse_words(text, "--runner-start") == words);
+}
+
+TEST_CASE("an error does not repeat long Erlang expressions", "[runner]")
+{
+    std::string const expressions(300, 'x');
+    CHECK_THROWS_WITH(runner::require_success({.status = 70, .output = {}, .errors = "Error: badarg\n"}, "rabbit@a",
+                                              {"rabbitmqctl", "eval", expressions}, "rabbitmqctl eval " + expressions),
+                      "rabbit@a: rabbitmqctl eval ... ended with 70: badarg");
 }
 
 TEST_CASE("what only a shell could do is refused", "[runner]")
