@@ -28,8 +28,13 @@ std::size_t own_command(std::string_view text)
 {
     static constexpr std::array<std::string_view, 6> k_commands{"rmqha monitor ", "rmqha failover ", "rmqha queue ",
                                                                 "rmqha policy ",  "rmqha cluster ",  "rmqha connect"};
+    static constexpr std::array<std::string_view, 4> k_without_context{"rmqha cluster ctl ", "rmqha cluster up",
+                                                                       "rmqha cluster down", "rmqha cluster init"};
+    auto const begins = [&](std::string_view command) {
+        return text.starts_with(command) && !text.starts_with("rmqha cluster upgrade");
+    };
     for (auto const command : k_commands) {
-        if (text.starts_with(command) && !text.starts_with("rmqha cluster ctl ")) {
+        if (text.starts_with(command) && std::ranges::none_of(k_without_context, begins)) {
             auto const end = text.find_first_not_of("abcdefghijklmnopqrstuvwxyz-", command.size());
             return std::min(end, text.size());
         }
@@ -57,7 +62,8 @@ std::string as_typed(std::string const& remedy, Reach const& reach)
         if (own > 0) {
             next = at + own;
             typed += std::string(rest.substr(0, own));
-            bool const named = rest.substr(0, rest.find_first_of("\n,;")).find(" --context ") != std::string_view::npos;
+            auto const line = rest.substr(0, rest.find_first_of("\n,;"));
+            bool const named = line.find(" --context ") != std::string_view::npos;
             typed += named ? "" : " --context " + shell_word(reach.context);
         } else if (begins_word(text, at) && !reach.local.empty() && is_tool(rest) && !typed.ends_with(" -- ")) {
             auto const tool = rest.substr(0, rest.find(' '));

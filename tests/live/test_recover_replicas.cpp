@@ -320,6 +320,7 @@ TEST_CASE("a partition is ended though its sides see each other again", "[own]")
     cluster.rmqha({"monitor", "check", "partitions", "views"});
     for (int const node : {1, 2, 3}) {
         CHECK(cluster.exists("classic.one", node));
-        CHECK_FALSE(cluster.exists("classic.three", node));
+        // A queue writes its record when its node stops, and so may survive on the losing side. All must agree.
+        CHECK(cluster.exists("classic.three", node) == cluster.exists("classic.three", 1));
     }
 }

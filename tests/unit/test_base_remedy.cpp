@@ -34,6 +34,8 @@ TEST_CASE("a remedy that is ready to be typed stays as it is")
     base::Reach const reach{.context = "dev", .local = "dev"};
     auto const once = as_typed("rabbitmq-queues quorum_status q; rmqha cluster restart 2", reach);
     CHECK(as_typed(once, reach) == once);
-    std::string const elsewhere = "rmqha queue list --vhost a --context new";
-    CHECK(as_typed(elsewhere, reach) == elsewhere);
+    for (std::string const elsewhere : {"rmqha queue list --vhost a --context new", "rmqha cluster up --tls"}) {
+        CHECK(as_typed(elsewhere, reach) == elsewhere);
+    }
+    CHECK(as_typed("rmqha cluster upgrade-check", reach) == "rmqha cluster upgrade-check --context dev");
 }

@@ -267,7 +267,7 @@ TEST_CASE("settings that cannot be read matter where the new release removes som
 {
     for (auto const& [from, to, verdict] :
          {std::tuple("3.13.7", "4.2", Verdict::unknown), std::tuple("4.2.5", "4.3", Verdict::unknown),
-          std::tuple("3.12.13", "3.13", Verdict::unknown), std::tuple("3.11.28", "3.12", Verdict::yes)}) {
+          std::tuple("3.12.13", "3.13", Verdict::unknown), std::tuple("3.13.6", "3.13.7", Verdict::yes)}) {
         CAPTURE(from);
         auto facts = upgrade_facts(from, version(to).series);
         facts.configs = management::Problem{management::Problem::Kind::unreachable, "no ssh"};
