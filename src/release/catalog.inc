@@ -1004,7 +1004,7 @@
 {Item::setting, "mqtt.ssl_cert_login", "3.8.11-"},
 {Item::setting, "mqtt.ssl_cert_login_san_index", "4.0.0-"},
 {Item::setting, "mqtt.ssl_cert_login_san_type", "4.0.0-"},
-{Item::setting, "mqtt.subscription_ttl", "3.8.11-"},
+{Item::setting, "mqtt.subscription_ttl", "3.8.11-3.13.0"},
 {Item::setting, "mqtt.tcp_listen_options", "3.8.11-"},
 {Item::setting, "mqtt.tcp_listen_options.backlog", "3.8.11-"},
 {Item::setting, "mqtt.tcp_listen_options.buffer", "3.8.11-"},

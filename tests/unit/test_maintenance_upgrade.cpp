@@ -223,6 +223,9 @@ TEST_CASE("a setting that the new version does not know is never ready", "[maint
     CHECK(with("load_definitions = /etc/rabbitmq/boot.json", "4.2").verdict == Verdict::unknown);
     CHECK(with("load_definitions = /etc/rabbitmq/boot.json", "4.2", {"boot.json"}).verdict == Verdict::yes);
 
+    facts = upgrade_facts("3.12.13", {3, 13});
+    CHECK(with("mqtt.subscription_ttl = 60000", "3.13").verdict == Verdict::no); // its schema has it, only to refuse it
+
     facts = upgrade_facts("4.2.5", {4, 3});
     CHECK(with("cluster_formation.node_type = ram", "4.3").verdict == Verdict::no);
     CHECK(with("cluster_formation.node_type = disc", "4.3").verdict == Verdict::yes);
