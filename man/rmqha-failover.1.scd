@@ -501,6 +501,10 @@ All steps are recorded in the history. If a recovery was interrupted, or its *--
 run the same command again within an hour to continue. If the same user runs several recoveries on the same host, only
 one of them works on a given node at a time.
 
+A node that *recover* finds without its data, or replaces, comes back empty. Queues and streams that had their only
+replica there have lost their messages; *recover* names them (in JSON: _emptied_). With Khepri, empty nodes can join
+only a cluster that has a majority without them; if the majority has lost its data, use *--lost* first.
+
 A container that is restarted again and again counts as a node that failed to boot. With Docker, steps work on the
 files of a stopped container through a temporary one. Kubernetes cannot keep a pod stopped: instead of *replace*,
 *recover* says which volume claim to delete, and instead of *cookie*, to correct the Secret.
@@ -534,7 +538,8 @@ files of a stopped container through a temporary one. Kubernetes cannot keep a p
 
 	- With a majority left, it loses nothing.
 	- With a minority left, it goes on from the most recent surviving replica. rmqha shows how many messages that
-	  replica has. Messages that had not reached it are lost, and only the lost nodes knew how many those are. Messages
+	  replica has; after a crash, its last log entries are not counted yet, and rmqha says how many those are.
+	  Messages that had not reached it are lost, and only the lost nodes knew how many those are. Messages
 	  that were consumed without its knowledge are delivered again.
 	- With no replica left, it is deleted with its bindings. So is a mirrored queue whose leader is still on a lost node.
 	- If a surviving replica cannot be read, it stays unavailable, and the exit code is 1.

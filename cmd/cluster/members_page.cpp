@@ -19,9 +19,7 @@ namespace {
 
 std::string text_of(MembersReport::Replicas const& replicas, bool dry_run)
 {
-    auto const queues = [](std::size_t count) {
-        return count == 1 ? std::string("1 quorum queue") : base::format_count(count) + " quorum queues";
-    };
+    auto const queues = [](std::size_t count) { return base::counted(count, "replicated queue"); };
     if (replicas.failed > 0) {
         return fmt::format("{} of {} got no member there\n", base::format_count(replicas.failed),
                            queues(replicas.wanted));

@@ -75,6 +75,7 @@ RecoveryReport report_of(recover::Outcome const& outcome, std::string const& wha
 {
     RecoveryReport report{
         .what = what, .dry_run = false, .entries = {}, .stuck = outcome.stuck, .facts = outcome.facts};
+    report.emptied = outcome.emptied;
     for (auto const& [step, problem] : outcome.taken) {
         report.entries.push_back({step, command_lines(step.commands, runner), problem});
     }

@@ -32,9 +32,19 @@ ordered_json group_plan_json(recover::GroupPlan const& plan)
         json["node"] = best.node;
         if (best.messages) {
             json["messages"] = *best.messages;
+            json["pending_entries"] = best.pending;
         }
     }
     return json;
+}
+
+std::string emptied_note(std::vector<recover::ReplicaGroup> const& queues)
+{
+    std::string text;
+    for (auto const& queue : queues) {
+        text += fmt::format("  {}, on {}\n", recover::label_of(queue), queue.members.front().node);
+    }
+    return text.empty() ? "" : "These had their only replica on a node that came back without its data,\nand have lost their messages:\n" + text + "\n";
 }
 
 std::string given_up_note(std::vector<std::string> const& names)
@@ -90,6 +100,7 @@ std::string recovery_page(RecoveryReport const& report)
         text += fmt::format("would wait: {}\n", reason);
     }
     text += text.empty() ? "" : "\n";
+    text += emptied_note(report.emptied);
     if (report.stuck) {
         return text + stuck_text(*report.stuck, report.remedy);
     }
@@ -124,6 +135,9 @@ ordered_json recovery_json(RecoveryReport const& report)
     }
     for (auto const& one : report.plan) {
         json["losses"].push_back(group_plan_json(one));
+    }
+    for (auto const& queue : report.emptied) {
+        json["emptied"].push_back({{"vhost", queue.vhost}, {"name", queue.name}, {"node", queue.members.front().node}});
     }
     if (!report.given_up.empty()) {
         json["given_up"] = report.given_up;

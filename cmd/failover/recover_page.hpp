@@ -26,6 +26,7 @@ struct RecoveryReport {
     recover::RescuePlan plan{};          ///< with --lost: what becomes of each queue
     std::vector<std::string> given_up{}; ///< nodes that the cluster is without
     bool complete = true;                ///< of a dry run: false if more steps follow that are not known yet
+    std::vector<recover::ReplicaGroup> emptied{}; ///< see recover::Outcome
 };
 
 /// A line for each queue that --lost costs something, and their number for those that lose nothing.

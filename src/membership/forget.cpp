@@ -162,6 +162,9 @@ Step leave(ForgetFacts const& facts, Node const& peer)
     } else {
         step.loss = fmt::format("the membership of {}, which cannot start again with the data it has", leaver.name);
     }
+    if (facts.objections && !facts.objections->empty()) { // it is forced
+        step.loss += "; " + text_of(*facts.objections);
+    }
     return step;
 }
 

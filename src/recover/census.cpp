@@ -11,6 +11,7 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <array>
 #include <map>
 
 namespace rmqha::recover {
@@ -35,8 +36,10 @@ Hosts = fun(Name) ->
                                 || {N, Rows} <- maps:to_list(Raft), is_map(Rows), maps:is_key(Name, Rows)])] end,
 Position = fun(Name, N) -> Or(#{}, fun() ->
     true = Deep,
-    {ok, #{log := #{last_written_index_term := {Index, Term}}, machine := Machine}, _} = ra:member_overview({Name, N}),
-    #{term => Term, index => Index, messages => Or(null, fun() -> maps:get(num_messages, Machine) end)} end) end,
+    {ok, All = #{log := #{last_written_index_term := {Index, Term}}, machine := Machine}, _} =
+        ra:member_overview({Name, N}),
+    #{term => Term, index => Index, pending => max(0, Index - maps:get(last_applied, All, Index)),
+      messages => Or(null, fun() -> maps:get(num_messages, Machine) end)} end) end,
 Member = fun(Name, N) -> case maps:get(N, Raft, unknown) of
     unknown -> #{node => N, state => unknown};
     #{Name := {_, follower, promotable}} -> (Position(Name, N))#{node => N, state => syncing};
@@ -72,13 +75,14 @@ Size = fun(Q, Key) -> case lists:keyfind(Key, 1, amqqueue:get_arguments(Q)) of
     {_, _, Count} when is_integer(Count), Count > 0 -> Count; _ -> null end end,
 Queue = fun(Q) ->
     {resource, VHost, _, Name} = amqqueue:get_name(Q),
+    Homed = Deep orelse (_2 == <<"homes">> andalso amqqueue:is_durable(Q) andalso amqqueue:get_exclusive_owner(Q) == none),
     Shape = case {amqqueue:get_type(Q), amqqueue:get_pid(Q), amqqueue:get_type_state(Q)} of
         {rabbit_quorum_queue, {Ra, _}, #{nodes := Homes}} ->
             [#{kind => quorum, size => Size(Q, <<"x-quorum-initial-group-size">>),
                members => [Member(Ra, N) || N <- if is_map(Homes) -> maps:keys(Homes); true -> Homes end]}];
         {rabbit_stream_queue, _, Stream} ->
             [#{kind => stream, size => Size(Q, <<"x-initial-cluster-size">>), members => Replicas(Stream)}];
-        {_, Pid, _} when Deep, is_pid(Pid) -> [#{kind => classic, members => [#{node => node(Pid), state => unknown}]}];
+        {_, Pid, _} when Homed, is_pid(Pid) -> [#{kind => classic, members => [#{node => node(Pid), state => unknown}]}];
         _ -> [] end,
     [Fields#{vhost => VHost, name => Name} || Fields <- Shape] end,
 Serves = rabbit:is_running(),
@@ -110,6 +114,7 @@ Replica replica_in(nlohmann::json const& member)
     if (auto const messages = member.find("messages"); messages != member.end() && messages->is_number_unsigned()) {
         replica.messages = messages->get<std::uint64_t>();
     }
+    replica.pending = member.value("pending", std::uint64_t{0});
     return replica;
 }
 
@@ -157,8 +162,9 @@ std::string label_of(ReplicaGroup const& group)
 
 std::vector<std::string> census_command(std::vector<std::string> const& nodes, CensusDepth depth)
 {
-    return eval_command(
-        k_census, {fmt::format("{}", fmt::join(nodes, ",")), depth == CensusDepth::positions ? "positions" : "states"});
+    constexpr std::array k_depths{"states", "homes", "positions"};
+    return eval_command(k_census,
+                        {fmt::format("{}", fmt::join(nodes, ",")), k_depths.at(static_cast<std::size_t>(depth))});
 }
 
 Census parse_census(std::string_view output)

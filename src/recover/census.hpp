@@ -27,6 +27,7 @@ struct Replica {
     /// Term and index of its last log entry; of a stream, epoch and offset. The greater has the more recent data.
     base::Told<std::pair<std::uint64_t, std::uint64_t>> position{};
     base::Told<std::uint64_t> messages{};
+    std::uint64_t pending = 0; ///< log entries that `messages` does not count yet, as after a crash
 };
 
 /// Something that needs a majority of its members, or a classic queue with its one.
@@ -60,7 +61,8 @@ std::string label_of(ReplicaGroup const& group);
 
 enum class CensusDepth {
     states,
-    positions, ///< also classic queues, and the position and messages of each member: a call for each
+    homes,     ///< also durable classic queues
+    positions, ///< all classic queues, and the position and messages of each member: a call for each
 };
 
 /// The command that asks `nodes`, all from the node that it is run for. Pure.

@@ -201,6 +201,34 @@ Decision step_for_each(Facts const& facts, Wanted const& wanted, Tried const& tr
     return found;
 }
 
+/// With Khepri, an empty node can only join a cluster that has a majority without it.
+std::optional<Stuck> stuck_at_wiped_majority(Facts const& facts)
+{
+    Words wiped;
+    for (auto const& node : facts.nodes) {
+        if (node.is_wiped() && node.members.empty()) {
+            wiped.push_back(node.name);
+        }
+    }
+    auto const has_khepri = [](Node const& node) { // Mnesia records who outlived a node
+        auto const flag = node.feature_flags.find("khepri_db");
+        return node.serves ? flag != node.feature_flags.end() && flag->second && node.members.size() > 1
+                           : node.has_data || node.process == ProcessState::running;
+    };
+    bool const may_be_mnesia = std::ranges::any_of(facts.nodes, [](Node const& node) {
+        return !node.serves && (node.outlived_by || !node.no_database.empty());
+    });
+    if (2 * wiped.size() < facts.nodes.size() || may_be_mnesia || std::ranges::none_of(facts.nodes, has_khepri)) {
+        return std::nullopt;
+    }
+    return Stuck{wiped.front(),
+                 fmt::format("it has no data in {}, and the cluster has no majority that an empty node could join",
+                             facts.node(wiped.front()).places.data),
+                 fmt::format("If the data is elsewhere, start the nodes yourself. If it is gone, go on without it: rmqha "
+                             "failover recover --lost {}\nThen bring the nodes back empty: rmqha failover recover --cluster",
+                             fmt::join(wiped, " "))};
+}
+
 /// For nodes none of which was given up. Done: they need nothing more.
 Decision step_for_nodes(Facts const& facts, Wanted const& wanted, Tried const& tried)
 {
@@ -209,6 +237,9 @@ Decision step_for_nodes(Facts const& facts, Wanted const& wanted, Tried const& t
         if (auto const stuck = stuck_at_seen(facts, wanted.seen, tried)) {
             return *stuck;
         }
+    }
+    if (auto const stuck = tried.renewed.empty() ? stuck_at_wiped_majority(facts) : std::nullopt) {
+        return *stuck;
     }
     if (facts.nodes.size() > 1 && facts.serving(node).empty()) {
         if (node.empty()) {

@@ -42,7 +42,8 @@ public:
         update();
         auto const& tried = m_lookout.tried();
         if (needs_census(m_facts, m_wanted, tried)) {
-            m_lookout.add_census(m_facts, census_nodes(m_facts), CensusDepth::states);
+            m_lookout.add_census(m_facts, census_nodes(m_facts),
+                                 tried.renewed.empty() ? CensusDepth::states : CensusDepth::homes);
         }
         auto decision = m_lookout.decide(
             m_facts, [&] { return next_step(m_facts, m_wanted, tried); }, m_health);
@@ -68,6 +69,16 @@ public:
     }
 
     Facts& facts() { return m_facts; }
+
+    std::vector<ReplicaGroup> emptied() const
+    {
+        auto queues = m_facts.census ? m_facts.census->groups : std::vector<ReplicaGroup>{};
+        std::erase_if(queues, [&](ReplicaGroup const& group) {
+            return !group.is_queue() || group.members.size() != 1 ||
+                   !m_lookout.tried().renewed.contains(group.members.front().node);
+        });
+        return queues;
+    }
 
 private:
     /// While one is waited for, looks only at those that do not serve; at all once one of them does.
@@ -116,7 +127,8 @@ Outcome recover(std::vector<std::string> const& nodes, Wanted const& wanted, pro
     world.attempts = k_attempts;
     Recovery recovery(nodes, wanted, world, health);
     auto outcome = procedure::run(recovery, world);
-    return {{std::move(outcome)}, std::move(recovery.facts())};
+    auto emptied = recovery.emptied();
+    return {{std::move(outcome)}, std::move(recovery.facts()), std::move(emptied)};
 }
 
 Facts look_ahead(std::vector<std::string> const& nodes, procedure::World const& world)

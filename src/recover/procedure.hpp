@@ -7,6 +7,7 @@ namespace rmqha::recover {
 
 struct Outcome : procedure::Outcome {
     Facts facts; ///< at the end
+    std::vector<ReplicaGroup> emptied{}; ///< queues whose only replica is on a node that came back without its data
 };
 
 /// Until all is well or a person is needed. Goes on with what an interrupted recovery had done, by the world's journal,

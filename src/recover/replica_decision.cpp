@@ -1,5 +1,6 @@
 #include "recover/replica_decision.hpp"
 
+#include "base/shell.hpp"
 #include "recover/erlang.hpp"
 
 #include <fmt/format.h>
@@ -140,6 +141,19 @@ Step grow_step(Groups const& lacking, std::string const& node)
     return step;
 }
 
+std::string leaderless_remedy(Groups const& groups)
+{
+    auto const lone = std::ranges::find_if(
+        groups, [](auto const* group) { return group->kind == GroupKind::quorum && group->members.size() == 1; });
+    if (lone == groups.end()) {
+        return "Check the replicas: rmqha queue status NAME";
+    }
+    return fmt::format("If {} has lost its data, {} cannot work again: it has no other replica. Then declare it anew, "
+                       "after: rmqha queue delete --vhost {} -- {}",
+                       (*lone)->members.front().node, label_of(**lone), base::shell_word((*lone)->vhost),
+                       base::shell_word((*lone)->name));
+}
+
 /// What keeps a group from working with all the members that it has.
 std::optional<Decision> wait_for_groups(Facts const& facts, std::vector<std::string> const& nodes)
 {
@@ -160,7 +174,7 @@ std::optional<Decision> wait_for_groups(Facts const& facts, std::vector<std::str
     auto const leaderless = groups_where(census, [](ReplicaGroup const& group) { return !has_leader(group); });
     if (!leaderless.empty()) {
         return wait_or_stuck(facts, {facts.serving().front()->name, "there is no leader for " + labels_of(leaderless),
-                                     "Check the replicas: rmqha queue status NAME"});
+                                     leaderless_remedy(leaderless)});
     }
     for (auto const& node : nodes) {
         auto const behind = with_state(node, [](ReplicaState state) { return state == ReplicaState::syncing; });

@@ -30,7 +30,11 @@ std::optional<Stuck> stuck_at_living(Facts const& facts, Facts const& survivors,
                     "stop it first"};
         if (managed && node->places.platform != runner::Platform::kubernetes) {
             stuck.remedy += ":";
-            stuck.commands = {{name, runner::Act::stop}};
+            for (auto const& one : facts.nodes) {
+                if (contains(options.lost, one.name) && one.unreached.empty() && one.process != ProcessState::stopped) {
+                    stuck.commands.push_back({one.name, runner::Act::stop});
+                }
+            }
         } else {
             stuck.remedy += managed ? ": scale its StatefulSet down." : ".";
         }

@@ -46,8 +46,13 @@ std::string outcome_text(GroupPlan const& plan)
     if (!plan.group.is_queue()) {
         return fmt::format("loses changes that had not reached {}", best.node);
     }
-    return fmt::format("keeps {} on {}, and loses any that had not reached it",
-                       best.messages ? base::counted(*best.messages, "message") : "the messages", best.node);
+    auto const pending =
+        best.messages && best.pending > 0
+            ? fmt::format(" (not counting {} that it has yet to apply)",
+                          best.pending == 1 ? "1 log entry" : base::format_count(best.pending) + " log entries")
+            : "";
+    return fmt::format("keeps {}{} on {}, and loses any that had not reached it",
+                       best.messages ? base::counted(*best.messages, "message") : "the messages", pending, best.node);
 }
 
 } // namespace rmqha::recover

@@ -170,9 +170,12 @@ TEST_CASE("a node that lost its disk is recovered so that another can fail", "[o
     ReplicatedCluster const cluster(3);
     cluster.fill("quorum.a", 1);
     cluster.fill("stream.a", 1);
+    cluster.fill("classic.kept", 2);
+    cluster.fill("classic.lost", 3);
     cluster.local("kill", {"3"});
     cluster.own().wipe(node_called(3));
-    cluster.recover({"rabbit3", "--yes"});
+    auto const emptied = cluster.recover({"rabbit3", "--yes"}).at("emptied");
+    CHECK(emptied == json::array({{{"vhost", "/"}, {"name", "classic.lost"}, {"node", node_called(3)}}}));
     CHECK(steps_in(cluster.recover({"--cluster"})).empty());
     cluster.local("kill", {"1"});
     CHECK(cluster.messages("quorum.a", 3) == 10);

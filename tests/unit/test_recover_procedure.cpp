@@ -38,7 +38,7 @@ public:
     base::Finished run(std::string const& node, runner::Job const& job, base::Stop const& stop) override
     {
         lacks_member = lacks_member && job.argv.at(1) != "grow";
-        if (job.argv.back() != "states") {
+        if (job.argv.back() != "states" && job.argv.back() != "homes") {
             return FakeRunner::run(node, job, stop);
         }
         auto const census =

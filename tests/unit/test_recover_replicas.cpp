@@ -123,6 +123,31 @@ TEST_CASE("members that catch up are waited for, and those that take no part are
     CHECK_THAT(next_is<recover::Stuck>(facts).reason, Contains("the metadata store"));
 }
 
+TEST_CASE("a queue whose only replica has no leader is named with the way out", "[recover]")
+{
+    auto facts = well_cluster();
+    facts.settled = true;
+    facts.census->groups = {group_on(ReplicaGroup::Kind::quorum, {k_a})};
+    facts.census->groups.front().members.front().state = Replica::State::follower;
+    CHECK_THAT(next_is<recover::Stuck>(facts).remedy, Contains("rmqha queue delete --vhost / -- q"));
+}
+
+TEST_CASE("with Khepri, empty nodes are not started when they were the majority", "[recover]")
+{
+    auto facts = well_cluster();
+    facts.node(k_a).feature_flags["khepri_db"] = true;
+    auto const wipe = [&](char const* name) {
+        kill(facts, name);
+        facts.node(name).has_data = false;
+        facts.node(name).members.clear();
+        facts.node(name).outlived_by.reset();
+    };
+    wipe(k_b);
+    CHECK_THAT(next_is<recover::Step>(facts).reason, Contains("has no data in /data/rabbit@b"));
+    wipe(k_c);
+    CHECK_THAT(next_is<recover::Stuck>(facts).remedy, Contains("--lost rabbit@b rabbit@c"));
+}
+
 TEST_CASE("replicas that could not be checked are not taken for complete", "[recover]")
 {
     auto facts = well_cluster();

@@ -45,6 +45,8 @@ def random_settings(rng, old, new):
     lines = {re.sub(r"\$\w+", "1", key): random_value(rng, before[key]) for key in keys}
     for key, value in [("classic_queue.default_version", rng.choice("12")), ("cluster_formation.node_type", "ram")]:
         lines[key] = value if rng.random() < 0.2 and (value != "1" or old.version < "4") else None
+    if "total_memory_available_override_value" in lines:  # a few bytes would block the clients
+        lines["total_memory_available_override_value"] = "8000000000"
     return old.accepted([f"{key} = {value}" for key, value in lines.items() if value is not None])
 
 
