@@ -35,7 +35,7 @@ def random_value(rng, mapping):
     return "abc" if re.search(r"\{datatype,\[?string\]?\}", mapping) and "validators" not in mapping else None
 
 
-def random_settings(rng, old, new):
+def random_settings(rng, old, new, directory):
     """Any of the old version's settings, and more often those that the new one has not or has otherwise."""
     before, after = old.mappings(), new.mappings()
     usable = [key for key in before if not LEFT_ALONE.search(key)]
@@ -45,8 +45,9 @@ def random_settings(rng, old, new):
     lines = {re.sub(r"\$\w+", "1", key): random_value(rng, before[key]) for key in keys}
     for key, value in [("classic_queue.default_version", rng.choice("12")), ("cluster_formation.node_type", "ram")]:
         lines[key] = value if rng.random() < 0.2 and (value != "1" or old.version < "4") else None
-    if "total_memory_available_override_value" in lines:  # a few bytes would block the clients
-        lines["total_memory_available_override_value"] = "8000000000"
+    # A few bytes of memory would block the clients, and a relative path leads elsewhere for a broker in a chroot.
+    sensible = {"total_memory_available_override_value": "8000000000", "stream.data_dir": f"{directory}/data/streams"}
+    lines |= {key: value for key, value in sensible.items() if key in lines}
     return old.accepted([f"{key} = {value}" for key, value in lines.items() if value is not None])
 
 
@@ -119,7 +120,7 @@ def random_client(rng, queue):
 class Scenario:
     def __init__(self, rng, old, new, directory):
         self.directory = directory
-        self.settings = random_settings(rng, old, new)
+        self.settings = random_settings(rng, old, new, directory)
         self.plugins = BASE_PLUGINS + rng.sample(MORE_PLUGINS, rng.randrange(3))
         self.few_flags = rng.random() < 0.4
         self.clients = [random_client(rng, f"q{number}") for number in range(4)]
