@@ -29,7 +29,8 @@ void act_on_coordinator(test::LiveCluster& cluster, int node, std::string const&
 
 bool uses_khepri(test::LiveCluster& cluster)
 {
-    return cluster.tool(1, {"rabbitmqctl", "eval", "rabbit_feature_flags:is_enabled(khepri_db)."}).starts_with("true");
+    auto const answer = cluster.tool(1, {"rabbitmqctl", "eval", "rabbit_feature_flags:is_enabled(khepri_db)."});
+    return answer.find("true") != std::string::npos; // {ok, true}
 }
 
 bool every_node_can_stop(test::LiveCluster const& cluster)
