@@ -28,15 +28,12 @@ std::size_t own_command(std::string_view text)
 {
     static constexpr std::array<std::string_view, 6> k_commands{"rmqha monitor ", "rmqha failover ", "rmqha queue ",
                                                                 "rmqha policy ",  "rmqha cluster ",  "rmqha connect"};
-    static constexpr std::array<std::string_view, 4> k_without_context{"rmqha cluster ctl ", "rmqha cluster up",
+    static constexpr std::array<std::string_view, 4> k_without_context{"rmqha cluster ctl", "rmqha cluster up",
                                                                        "rmqha cluster down", "rmqha cluster init"};
-    auto const begins = [&](std::string_view command) {
-        return text.starts_with(command) && !text.starts_with("rmqha cluster upgrade");
-    };
     for (auto const command : k_commands) {
-        if (text.starts_with(command) && std::ranges::none_of(k_without_context, begins)) {
-            auto const end = text.find_first_not_of("abcdefghijklmnopqrstuvwxyz-", command.size());
-            return std::min(end, text.size());
+        if (text.starts_with(command)) {
+            auto const words = text.substr(0, text.find_first_not_of("abcdefghijklmnopqrstuvwxyz-", command.size()));
+            return std::ranges::count(k_without_context, words) > 0 ? 0 : words.size();
         }
     }
     return 0;
