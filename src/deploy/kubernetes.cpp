@@ -262,7 +262,7 @@ std::vector<File> files_of(Kubernetes const& wanted, Secrets const& secrets)
 {
     auto const& cluster = wanted.cluster;
     auto const selector = fmt::format("app.kubernetes.io/instance: {}", yaml_text(cluster.name));
-    std::string nodes; // with their names, which a node that is down cannot tell
+    std::string nodes; // with their names: a node that is down cannot report its own
     for (auto const& host : cluster.hosts) {
         nodes += fmt::format("\"{0},name=rabbit@{0}\",\n", host);
     }

@@ -148,8 +148,8 @@ std::string leaderless_remedy(Groups const& groups)
     if (lone == groups.end()) {
         return "Check the replicas: rmqha queue status NAME";
     }
-    return fmt::format("If {} has lost its data, {} cannot work again: it has no other replica. Then declare it anew, "
-                       "after: rmqha queue delete --vhost {} -- {}",
+    return fmt::format("If {} has lost its data, {} cannot work again: it has no other replica. Delete it, then "
+                       "declare it again: rmqha queue delete --vhost {} -- {}",
                        (*lone)->members.front().node, label_of(**lone), base::shell_word((*lone)->vhost),
                        base::shell_word((*lone)->name));
 }
