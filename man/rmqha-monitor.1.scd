@@ -64,7 +64,7 @@ become critical at the second level.
 	Critical: nodes disagree about who is running, or belong to different clusters.
 
 *ALARM-MEMORY*, *ALARM-DISK* (alarms)
-	Critical: an alarm blocks publishers in the whole cluster.
+	Critical: an alarm blocks publishers in the whole cluster. The finding names a connection that is blocked.
 
 *LISTENER-MISSING* (listeners)
 	Critical: the node does not listen on the configured port.
@@ -109,7 +109,7 @@ become critical at the second level.
 	Clients keep opening new connections, perhaps one per message.
 
 *CLIENT-REDELIVERIES* (clients)
-	Most deliveries are redeliveries: a consumer keeps requeuing messages.
+	Most deliveries are redeliveries: a consumer keeps requeuing messages. Its connection and queue are named.
 
 *CLIENT-UNROUTABLE* (clients)
 	Messages reach no queue; needs *--unroutable-max*.
@@ -133,7 +133,49 @@ become critical at the second level.
 	known only if management statistics are enabled.
 
 *QUEUE-NO-CONSUMER* (consumers)
-	Messages are waiting and there is no consumer.
+	Messages are waiting and there is no consumer. Delay queues are exempt: see *MESSAGE FLOW*.
+
+*CONSUMER-STUCK* (flow)
+	A consumer has held messages for _stuck\_after_ without acknowledging or rejecting any. Critical: messages are
+	waiting, and no other consumer takes them.
+
+*QUEUE-FULL* (flow)
+	The queue is at its max-length or max-length-bytes, and rejects or drops messages. Critical: it rejects what is
+	being published, and nothing is consumed.
+
+*QUEUE-POISON* (flow)
+	A consumer keeps requeueing the same messages. Critical: the messages behind them are not consumed.
+
+*MESSAGE-OLD* (flow)
+	The message at the head is older than _message\_age\_max_. The broker reports this only for classic queues, from
+	the timestamp property that the publisher has set.
+
+*MESSAGES-UNROUTABLE* (flow)
+	All messages of a channel, or all that an exchange gets, are dropped because they reach no queue. Messages that are
+	returned to their publisher do not count. Critical: a shovel takes them from a queue. With *--unroutable-max*,
+	reported only above that rate.
+
+*MESSAGES-DROPPED* (flow)
+	Critical: quorum queues without a dead-letter exchange have dropped messages at their delivery limit. The broker
+	counts these by node; the queue named is the one with redeliveries. It is reported for a minute, or by the next run.
+
+*STREAM-LAG* (flow)
+	For _stuck\_after_, a consumer over the stream protocol has read nothing and given no credit, or has been falling
+	behind by more than _queue\_backlog\_max_. Needs the plugin rabbitmq\_stream\_management.
+
+*QUEUE-FILLS-DISK* (flow)
+	A node is short of disk space, and this is one of its largest queues or streams, or a quorum queue whose log cannot
+	be cut because a consumer holds a message (RabbitMQ 3.13 to 4.2).
+
+*LINK-DOWN* (links)
+	Critical: a shovel or federation link is not running, or is missing. On an upstream cluster: the queue of a
+	federation link has messages and no consumer. Needs the plugins rabbitmq\_shovel\_management and
+	rabbitmq\_federation\_management. A missing shovel, and the queue of one that is down, are known only to users with
+	the tag _policymaker_ or _administrator_.
+
+*LINK-STALLED* (links)
+	A shovel is blocked by its destination, or a link has held the messages of a queue in this cluster for
+	_stuck\_after_.
 
 *LEADERS-SKEWED* (leaders)
 	One node leads too many of the replicated queues.
@@ -160,6 +202,50 @@ For example, to check only for queues that are unavailable, or close to it:
 
 	*rmqha monitor check queues*
 
+# MESSAGE FLOW
+
+The topics _flow_ and _links_ find the places where messages stop while all nodes are up. *rmqha queue why* explains one
+queue; the guide _/usr/share/doc/rmqha/messages-do-not-flow.md_ has an example.
+
+CONSUMER-STUCK, STREAM-LAG, MESSAGES-DROPPED and most of LINK-STALLED compare counters over time. *watch*, *serve* and
+*check --state-file* do this by themselves; a single run needs *--observe*. Without either, these are SKIPPED, which
+leaves the result OK, and a line names how many queues may be affected. A consumer is reported _stuck\_after_ after the
+first run that saw it stand still. For a short test, use *--stuck-after 20s* or
+*RMQHA\_THRESHOLDS\_STUCK\_AFTER=20s*. The least is 15s; use at least three times the broker's
+collect\_statistics\_interval.
+
+One cause is one finding. A stuck consumer, a poison message, a broken link or a full queue takes the place of the
+findings that it explains, such as QUEUE-BACKLOG, and has the worst of their severities. In JSON, _covers_ lists their
+codes, and _rmqha\_findings_ still counts them. The metric _rmqha\_flow\_problem_ names up to 100 of these findings.
+
+Two harmless cases are recognised. A queue with a message TTL, a dead-letter exchange and no consumers is a delay
+queue, and has neither QUEUE-NO-CONSUMER nor QUEUE-BACKLOG. A queue that drops its oldest messages is QUEUE-FULL only
+if it has consumers, no dead-letter exchange, and a limit from a policy that does not set _overflow_. Describe other
+cases in the context:
+
+```
+[[contexts.prod.queues]]
+pattern = "^batch[.]"        # a regular expression, as in policies
+vhost = "reports"            # default: any
+stuck_after = "2h"           # longer than the longest job
+message_age_max = "1d"
+queue_backlog_max = 500000
+needs_consumers = false      # no QUEUE-NO-CONSUMER
+may_drop = true              # may be full, and drop messages
+```
+
+Each key comes from the first matching entry that sets it, or else from the options and the thresholds of the context.
+_may\_drop = false_ reports any full queue that drops messages. For an exchange whose name matches, _may\_drop = true_
+allows unroutable messages.
+
+The cost does not grow with the cluster. A single run asks about single queues only if one is at its limit, a
+_message\_age\_max_ applies, messages are being redelivered, or a disk is running out. A run with a history also asks
+about the queues that have both messages and consumers. At most 100 queues and 200 channels are asked in one run, those
+with waiting messages first; the others take turns in later runs.
+
+Without management statistics, only QUEUE-FULL and LINK-DOWN are checked. Consumers that have no channel (MQTT from
+RabbitMQ 3.12, AMQP 1.0 from 4.0) are never reported as stuck. *record* and *diff* do not check the flow.
+
 # COMMANDS
 
 ## status
@@ -172,6 +258,9 @@ Shows the score and the reasons for it, nodes, alarms and queues at risk.
 
 *--explain*
 	@help.
+
+*--observe* _DURATION_
+	@help. It must be at least _stuck\_after_, and is added to the default deadline.
 
 *--no-queues*
 	@help.
@@ -208,6 +297,10 @@ needs them.
 	exactly the same command, and changing an option starts a new history. A damaged file is reported and replaced; a
 	file with other content is left alone. If the file cannot be used, problems are reported at once, and the result
 	is at least UNKNOWN.
+
+*--observe* _DURATION_
+	@help. It must be at least _stuck\_after_, and is added to the default deadline. *--state-file* does the same without
+	waiting.
 
 *--for* _N_
 	@help. Until then, the problem is listed as not counted yet. It is resolved by the first run that does not see it.
@@ -388,6 +481,12 @@ worse when lower, the second number is the lower one.
 
 *--queue-backlog-max* _LEVELS_
 	@help. Ready and unacknowledged messages count, and so do dead letters that the queue is holding.
+
+*--stuck-after* _DURATION_
+	@help. See *MESSAGE FLOW*.
+
+*--message-age-max* _DURATION_
+	@help.
 
 *--certificate-days-min* _LEVELS_
 	@help.

@@ -9,6 +9,7 @@ rmqha-queue - declare, list and delete queues, move their messages, and repair t
 *rmqha queue declare* [_options_] _NAME_++
 *rmqha queue list* [_options_] [_PATTERN_]++
 *rmqha queue status* [_options_] _QUEUE_...++
+*rmqha queue why* [_options_] _QUEUE_++
 *rmqha queue delete* [_options_] _QUEUE_...++
 *rmqha queue purge* [_options_] _QUEUE_...++
 *rmqha queue sync* [_options_] _QUEUE_...++
@@ -156,7 +157,8 @@ _PATTERN_
 
 ## status
 
-Shows where a queue's replicas are, and whether they are healthy.
+Shows where a queue's replicas are, whether they are healthy, and what stops its messages: see *MESSAGE FLOW* in
+*rmqha-monitor*(1).
 
 From RabbitMQ 3.13.7 on, it also shows the state of each quorum queue member, and how many log entries the member
 still has to apply. This requires the nodes of all members to be running. It reveals members that have crashed on a
@@ -169,7 +171,35 @@ seconds, and the stream does not count as healthy; *--wait* waits for them.
 
 *--wait* _healthy_
 	@help. A queue with two members counts as healthy here, although it would not survive the loss of either. A queue
-	that is full of dead letters does not.
+	that is full of dead letters does not. The flow of messages is not checked.
+
+*--observe* _DURATION_
+	@help.
+
+*--stuck-after* _DURATION_
+	@help.
+
+*--message-age-max* _DURATION_
+	@help.
+
+## why
+
+Shows the way of a queue's messages on one page: publishers, bindings, limits, consumers, shovels and federation links.
+It ends with the place where the messages stop, and the next command. Rates are from the broker's samples of the last
+minute; the time until the queue is empty or full is from the last 20 seconds. The broker does not report which queue a
+connection publishes to, so the busiest publishers of the vhost are shown.
+
+A consumer that holds messages may be stuck, or at a long job. Without *--observe*, the answer is then "may stop". JSON
+has _verdict_ (flowing, stopped, unknown), _stops\_at_, _reason_ and _next_.
+
+*--observe* _DURATION_
+	@help. It must be at least _stuck\_after_.
+
+*--stuck-after* _DURATION_
+	@help.
+
+*--message-age-max* _DURATION_
+	@help.
 
 ## delete
 
@@ -518,11 +548,11 @@ overlap arrive twice, and some arrive out of order.
 *1*
 	No such queue, a change needs *--accept*, or you declined. *list*: no such node for *--on-node*. *migrate*: not
 	all queues are ready. *status*: no queue matches, a queue is at risk, or a replica is missing or not known.
-	*repair*: nothing could be done.
+	*status*, *why*: messages stop. *repair*: nothing could be done.
 
 *3*
 	Some queues failed or are incomplete; each is reported. *rebalance*: the leaders are still not balanced.
-	*migrate*: some messages remain, or a queue was skipped.
+	*migrate*: some messages remain, or a queue was skipped. *why*: it is not known whether messages flow.
 	*move*, *copy*: some messages could not be delivered, or the source queue is not empty at the end.
 
 *64*

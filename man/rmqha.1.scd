@@ -85,6 +85,9 @@ answer narrower questions:
 *rmqha-queue*(1)
 	Declare, list and delete queues, move their messages, and repair their replication.
 
+*rmqha-client*(1)
+	List and close client connections.
+
 *rmqha-setup*(1)
 	Plan and apply a cluster's definitions from files.
 
@@ -380,6 +383,11 @@ queue_backlog_max = 1000                # messages
 memory_usage_max = "85,95"              # percent of the high watermark: warning, critical
 disk_usage_max = 90                     # the alarm's limit as a percentage of the free space
 mirror_sync_delay_max = "300s"
+stuck_after = "15m"                     # a consumer without acknowledgements is stuck
+message_age_max = "1h"                  # default: not checked
+[[contexts.prod.queues]]                # see MESSAGE FLOW in rmqha-monitor(1)
+pattern = "^batch[.]"
+needs_consumers = false
 [contexts.prod.runner]                  # the options --runner-...
 user = "admin"
 sudo = true
@@ -690,5 +698,5 @@ These are the exceptions:
 # SEE ALSO
 
 *rmqha-connect*(1), *rmqha-publish*(1), *rmqha-consume*(1), *rmqha-setup*(1), *rmqha-policy*(1),
-*rmqha-queue*(1), *rmqha-monitor*(1), *rmqha-failover*(1), *rmqha-bench*(1), *rmqha-cluster*(1),
-*rmqha-context*(1), *rmqha-completion*(1), *rabbitmqctl*(8)
+*rmqha-queue*(1), *rmqha-client*(1), *rmqha-monitor*(1), *rmqha-failover*(1), *rmqha-bench*(1),
+*rmqha-cluster*(1), *rmqha-context*(1), *rmqha-completion*(1), *rabbitmqctl*(8)

@@ -274,3 +274,40 @@ groups:
         annotations:
           summary: "Messages of {{ $labels.cluster }} wait in {{ $value }} queues without consumers"
           description: Run "rmqha monitor status"; it names the queues.
+
+  - name: rmqha-flow
+    rules:
+      - alert: RabbitmqMessagesStuck
+        expr: rmqha_flow_problem{code=~"CONSUMER-STUCK|QUEUE-POISON|QUEUE-FULL"}
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "Messages stop in {{ $labels.object }} of {{ $labels.cluster }}: {{ $labels.code }}"
+          description: 'The cause: {{ $labels.cause }}. Run "rmqha queue why" on the queue.'
+      - alert: RabbitmqMessagesLost
+        expr: rmqha_flow_problem{code=~"MESSAGES-UNROUTABLE|MESSAGES-DROPPED"}
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.cluster }} drops messages at {{ $labels.object }}: {{ $labels.code }}"
+          description: They reach no queue, or their delivery limit. Run "rmqha monitor check flow --observe 20s".
+      - alert: RabbitmqLinkDown
+        expr: rmqha_flow_problem{code=~"LINK-DOWN|LINK-STALLED"}
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "A link of {{ $labels.cluster }} moves nothing: {{ $labels.object }}"
+          description: Run "rmqha monitor check links", or "rmqha queue why" on its queue.
+      - alert: RabbitmqConsumersBehind
+        expr: last_over_time(rmqha_flow_problem{code=~"STREAM-LAG|MESSAGE-OLD"}[3m])
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Consumers of {{ $labels.object }} of {{ $labels.cluster }} are behind: {{ $labels.code }}"
+          description: Run "rmqha queue why" on the queue or stream.
+      - alert: RabbitmqQueueFillsDisk
+        expr: rmqha_flow_problem{code="QUEUE-FILLS-DISK"}
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.object }} takes the disk space that a node of {{ $labels.cluster }} is short of"
+          description: Run "rmqha monitor check flow" for the remedy.

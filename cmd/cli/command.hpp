@@ -76,6 +76,7 @@ void add_consume(Command root);
 void add_setup(Command root);
 void add_policy(Command root);
 void add_queue(Command root);
+void add_client(Command root);
 void add_monitor(Command root);
 void add_failover(Command root);
 void add_bench(Command root);

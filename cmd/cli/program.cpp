@@ -60,6 +60,7 @@ void build(CLI::App& root, SharedOptions& options, Behaviours& behaviours)
     add_setup(program);
     add_policy(program);
     add_queue(program);
+    add_client(program);
     add_monitor(program);
     add_failover(program);
     add_bench(program);

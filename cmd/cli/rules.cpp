@@ -21,6 +21,7 @@ void add_rule_options(Command command, RuleOptions& options)
                           "file descriptors or sockets in use, in percent (default 85)");
     thresholds.add_levels("--queue-backlog-max", options.queue_backlog_max, config::k_count_levels,
                           "maximum number of messages in a queue (default 1000)");
+    add_flow_thresholds(thresholds, options.flow);
     thresholds.add_levels("--certificate-days-min", options.certificate_days_min, config::k_days_left_levels,
                           "days until a certificate expires; two values set warning and critical (default 30,7)");
     thresholds.add_number(
@@ -57,7 +58,7 @@ void refuse_end_to_end_in_dry_run(Context const& context, bool end_to_end)
 health::Rules rules_of(config::Settings const& settings, RuleOptions const& options)
 {
     auto rules = options.defaults;
-    rules.thresholds = settings.thresholds;
+    rules.thresholds = with_options(settings.thresholds, options.flow);
     auto& thresholds = rules.thresholds;
     thresholds.cluster_health_min = options.cluster_health_min.value_or(thresholds.cluster_health_min);
     thresholds.memory_usage_max = options.memory_usage_max.value_or(thresholds.memory_usage_max);
@@ -65,6 +66,13 @@ health::Rules rules_of(config::Settings const& settings, RuleOptions const& opti
     thresholds.queue_backlog_max = options.queue_backlog_max.value_or(thresholds.queue_backlog_max);
     rules.certificate_days_min = options.certificate_days_min.value_or(rules.certificate_days_min);
     return rules;
+}
+
+std::optional<health::FlowOptions> followed_flow(config::Settings const& settings, RuleOptions const& options,
+                                                 bool queues)
+{
+    health::FlowOptions const flow{.thresholds = rules_of(settings, options).thresholds, .remembers = true};
+    return queues ? std::optional(flow) : std::nullopt;
 }
 
 std::vector<health::Check> checks_of(std::vector<std::string> const& names, RuleOptions const& options)

@@ -1,6 +1,9 @@
 #pragma once
 
+#include "cmd/cli/flow_options.hpp"
+
 #include "health/checks.hpp"
+#include "health/flow_observer.hpp"
 
 #include <optional>
 
@@ -18,6 +21,7 @@ struct RuleOptions {
     std::optional<config::Levels> certificate_days_min;
     bool end_to_end = false; ///< send a message through every node
     health::Rules defaults;  ///< for what no context says; options of these are read right into it
+    FlowThresholdOptions flow;
 };
 
 /// The heading of those that are thresholds.
@@ -31,6 +35,10 @@ void refuse_end_to_end_in_dry_run(Context const& context, bool end_to_end);
 
 /// The options over the context's thresholds over the defaults.
 health::Rules rules_of(config::Settings const& settings, RuleOptions const& options);
+
+/// For commands that take one snapshot after the other; nothing without `queues`.
+std::optional<health::FlowOptions> followed_flow(config::Settings const& settings, RuleOptions const& options,
+                                                 bool queues);
 
 /// The checks of these names, see health::chosen_checks, and what the options ask for besides.
 std::vector<health::Check> checks_of(std::vector<std::string> const& names, RuleOptions const& options);

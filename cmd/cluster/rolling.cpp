@@ -309,15 +309,26 @@ ExitCode roll(Context& context, RollingOptions const& options)
     auto const note = [&](auto const& text) { console.note(text); };
     maintenance::RollingOutcome outcome;
     std::string rebalance_problem;
+    auto links = before.links;
+    auto const check_links = [&] { return maintenance::lost_link(links, maintenance::ask_for_links(context)); };
     auto const restart = [&](procedure::World& world) {
         if (!unfinished) {
+            auto const status = maintenance::ask_for_links(context);
+            links = status.counts;
+            if (!status.problem.empty()) {
+                console.warn("shovels and federation links may go down unnoticed: " + status.problem);
+            }
             wanted.since = context.clock.wall(); // an answer may have taken long
-            maintenance::begin_restart(journal, wanted.since);
+            maintenance::begin_restart(journal, wanted.since, links);
         }
         world.begins = [&](auto const& step) { note(fmt::format("{}: {}", step.node, step.reason)); };
-        outcome = maintenance::restart_in_turn(
-            wanted, before,
-            {.world = world, .brokers = access.brokers(), .patience = options.wait, .hook = hook, .note = note});
+        outcome = maintenance::restart_in_turn(wanted, before,
+                                               {.world = world,
+                                                .brokers = access.brokers(),
+                                                .patience = options.wait,
+                                                .hook = hook,
+                                                .note = note,
+                                                .last_check = check_links});
         console.clear_progress();
         if (!outcome.stuck && !options.no_rebalance) {
             rebalance_problem = rebalance_leaders(context, access);

@@ -155,6 +155,9 @@ ExitCode show(Context& context, std::string const& name)
     for (auto const& [option, values] : entry.source.values) {
         add(option, shown(values));
     }
+    for (auto const& queues : entry.source.queues) {
+        add(fmt::format("queues.{}", &queues - entry.source.queues.data() + 1), config::settings_of(queues));
+    }
     for (auto const& [command, source] : entry.commands) {
         for (auto const& [option, values] : source.values) {
             add(fmt::format("{}.{}", command, option), shown(values));

@@ -29,6 +29,11 @@ using health::Severity;
 /// Nagios and its kin give a plugin ten seconds.
 constexpr base::milliseconds k_check_time = std::chrono::seconds(9);
 
+base::TimePoint deadline_of(Context& context, CheckOptions const& options)
+{
+    return context.deadline(k_check_time + options.observe);
+}
+
 std::string text_of(Report const& report, CheckFormat format)
 {
     switch (format) {
@@ -49,11 +54,12 @@ bool wants_metrics(CheckOptions const& options)
 
 /// Kept back for reading what came, judging and writing: on a busy machine that takes long, and who waits for the
 /// answer gives up.
-base::milliseconds time_to_judge(Context& context)
+base::milliseconds time_to_judge(Context& context, CheckOptions const& options)
 {
     constexpr int k_share = 8;
     auto const all =
-        std::min<base::Duration>(context.deadline(k_check_time) - context.clock.now(), std::chrono::minutes(1));
+        std::min<base::Duration>(deadline_of(context, options) - options.observe - context.clock.now(),
+                                 std::chrono::minutes(1));
     return std::chrono::duration_cast<base::milliseconds>(std::max(all, base::Duration::zero()) / k_share);
 }
 
@@ -74,15 +80,20 @@ std::vector<health::Finding> ask(Context& context, CheckOptions const& options, 
     auto const before = options.state_file.empty()
                             ? health::CheckState{}
                             : health::CheckStateFile(options.state_file).recall(state_key(settings.nodes, options));
+    health::FlowOptions const flow{.thresholds = report.rules.thresholds,
+                                   .remembers = !options.state_file.empty(),
+                                   .history = before.flow,
+                                   .observe = options.observe};
     auto snapshot =
         health::take_snapshot(context, {.default_deadline = k_check_time,
-                                        .kept_back = time_for(options.alerts) + time_to_judge(context),
+                                        .kept_back = time_for(options.alerts) + time_to_judge(context, options),
                                         .queues = health::needs_queues(report.checks),
                                         .traffic = wants_metrics(options),
                                         .replica_lag = report.rules.replica_lag_max.has_value(),
                                         .clients = clients_asked(report),
                                         .end_to_end = health::codes_of(report.checks).contains("END-TO-END"),
-                                        .names = before.names});
+                                        .names = before.names,
+                                        .flow = health::needs_flow(report.checks) ? std::optional(flow) : std::nullopt});
     snapshot.unsynced_since = health::unsynced_since(before);
     if (auto const why = why_not_reached(snapshot)) {
         return {why->code() == ExitCode::denied ? health::not_checked(*why, report.checks)
@@ -124,7 +135,7 @@ Memory judge(Context& context, CheckOptions const& options, std::vector<health::
         health::CheckStateFile file(options.state_file, context.dry_run() ? health::CheckStateFile::Access::read_only
                                                                           : health::CheckStateFile::Access::read_write);
         auto judgement = file.judge(key, findings, report.snapshot ? &*report.snapshot : nullptr, judging,
-                                    context.deadline(k_check_time));
+                                    deadline_of(context, options));
         report.findings = std::move(judgement.counting);
         report.begun = std::move(judgement.begun);
         report.pending = std::move(judgement.pending);
@@ -157,7 +168,7 @@ bool has_own_trouble(Report const& report, Memory const& memory)
 void keep_untold(Context& context, CheckOptions const& options, std::string const& key, Report& report)
 {
     try {
-        health::CheckStateFile(options.state_file).keep_untold(key, report.untold, context.deadline(k_check_time));
+        health::CheckStateFile(options.state_file).keep_untold(key, report.untold, deadline_of(context, options));
     } catch (Error const& error) {
         auto const trouble = state_file_trouble(error);
         if (std::ranges::find(report.findings, trouble.code, &health::Finding::code) == report.findings.end()) {
@@ -221,7 +232,7 @@ ExitStatus check(Context& context, CheckOptions const& options)
     auto const start = context.clock.now();
     check(options);
     check_receivers(options.alerts, context.console);
-    auto const deadline = context.deadline(k_check_time) - health::k_last_words;
+    auto const deadline = deadline_of(context, options) - health::k_last_words;
     if (auto const telling = time_for(options.alerts); telling > telling.zero() && start + telling >= deadline) {
         throw Error(ExitCode::usage, "--deadline: leaves no time to check the cluster",
                     fmt::format("Sending alerts and running commands may take {}. Allow more than that.",

@@ -48,6 +48,11 @@ std::string purpose_of(CheckOptions const& options)
         }
         numbers.push_back(clients.unroutable.has_value());
     }
+    if (rules.flow.stuck_after || rules.flow.message_age_max) {
+        for (auto const& limit : {rules.flow.stuck_after, rules.flow.message_age_max}) {
+            numbers.push_back(limit.value_or(base::milliseconds(-1)).count());
+        }
+    }
     std::set<std::string> const checks(options.checks.begin(), options.checks.end());
     return fmt::format("{}\n{}\n{}\n{}", fmt::join(numbers, " "), fmt::join(checks, " "),
                        fmt::join(options.alerts.alertmanagers, " "), fmt::join(options.alerts.commands, "\n"));
@@ -75,6 +80,7 @@ void add_check_options(Command command, CheckOptions& options)
     command.add_text("--state-file", options.state_file, "FILE", "remember results between runs in this file");
     command.add_number("--for", options.runs, {1, 1000}, "report a problem only after N runs in a row have seen it");
     command.add_flag("--changes-only", options.changes_only, "print nothing if nothing has changed since the last run");
+    add_observe(command, options.observe);
     add_rule_options(command, options.rules);
     add_alert_options(command, options.alerts);
     // Only a check has a memory to judge it by.
@@ -100,6 +106,10 @@ void check(CheckOptions const& options)
         std::find(names.begin(), names.end(), "REPLICA-LAGGING") != names.end()) {
         throw Error(ExitCode::usage, "REPLICA-LAGGING: no limit to compare with",
                     "Add --replica-lag-max, the number of log entries by which a member may lag.");
+    }
+    if (options.observe > base::milliseconds::zero() && !health::needs_flow(health::chosen_checks(names))) {
+        throw Error(ExitCode::usage, "--observe: none of these checks compares counters",
+                    "Add the check flow or links.");
     }
     if (options.state_file.empty() && options.mirror_sync_delay_max) {
         throw Error(ExitCode::usage, "--mirror-sync-delay-max: cannot measure the time",

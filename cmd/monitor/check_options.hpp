@@ -20,6 +20,7 @@ struct CheckOptions {
     RuleOptions rules;
     alerts::Receivers alerts;
     std::optional<base::milliseconds> mirror_sync_delay_max;
+    base::milliseconds observe{};
     std::string textfile;
     std::string state_file;
     int runs = 1;

@@ -19,6 +19,7 @@ struct StatusOptions {
     std::optional<StatusFormat> format; ///< nothing: as for all commands
     bool explain = false;
     bool no_queues = false;
+    base::milliseconds observe{};
     RuleOptions rules;
 };
 
@@ -47,16 +48,22 @@ std::string text_of(Context& context, StatusOptions const& options, Status const
 base::ExitCode status(Context& context, StatusOptions const& options)
 {
     refuse_end_to_end_in_dry_run(context, options.rules.end_to_end);
+    if (options.no_queues && options.observe > base::milliseconds::zero()) {
+        throw base::Error(base::ExitCode::usage, "--observe: there is nothing to observe with --no-queues");
+    }
+    auto const& settings = context.settings();
+    auto const rules = rules_of(settings, options.rules);
+    health::FlowOptions const flow{.thresholds = rules.thresholds, .observe = options.observe};
+
     Status status;
     status.snapshot = health::take_snapshot(context, {.extends = true,
                                                       .queues = !options.no_queues,
                                                       .replica_lag = options.rules.defaults.replica_lag_max.has_value(),
                                                       .clients = options.rules.defaults.clients,
-                                                      .end_to_end = options.rules.end_to_end});
+                                                      .end_to_end = options.rules.end_to_end,
+                                                      .flow = options.no_queues ? std::nullopt : std::optional(flow)});
     fail_unless_reached(status.snapshot);
 
-    auto const& settings = context.settings();
-    auto const rules = rules_of(settings, options.rules);
     status.context = settings.context;
     status.score_min = rules.thresholds.cluster_health_min;
     status.findings = health::findings_of(status.snapshot, rules);
@@ -85,6 +92,7 @@ void add_monitor_status(Command monitor)
     command.add_flag("--explain", options->explain,
                      "show how the score is calculated, the sources, and what was skipped");
     command.add_flag("--no-queues", options->no_queues, "do not check queues");
+    add_observe(command, options->observe);
     add_rule_options(command, options->rules);
     command.set_examples(
         {{"rmqha monitor status", "exits 0 if healthy, 1 if not, 3 if some data is missing"},

@@ -2,6 +2,7 @@
 #include "queues/listing.hpp"
 
 #include "base/units.hpp"
+#include "health/flow_findings.hpp"
 #include "output/text.hpp"
 
 #include <fmt/format.h>
@@ -44,6 +45,15 @@ std::string in_short(Finding const& finding)
         {"QUEUE-BACKLOG", "backlog"},
         {"QUEUE-NO-CONSUMER", "no consumer"},
         {"QUEUE-DEAD-LETTERS", "dead letters"},
+        {"CONSUMER-STUCK", "stuck consumer"},
+        {"QUEUE-FULL", "full"},
+        {"QUEUE-POISON", "poison message"},
+        {"QUEUE-FILLS-DISK", "fills the disk"},
+        {"MESSAGE-OLD", "old message"},
+        {"MESSAGES-DROPPED", "drops messages"},
+        {"STREAM-LAG", "consumer behind"},
+        {"LINK-DOWN", "link down"},
+        {"LINK-STALLED", "link stalled"},
     };
     if (finding.severity == Severity::unknown) {
         return "unknown";
@@ -147,7 +157,7 @@ std::vector<LikeFindings> like_findings(std::vector<Finding> const& findings, bo
     std::vector<LikeFindings> groups;
     std::map<std::tuple<std::string, std::string, Severity>, std::size_t> places;
     for (Finding const& finding : findings) {
-        if (finding.severity == Severity::skipped && !skipped_too) {
+        if (finding.severity == Severity::skipped && !skipped_too && !health::is_flow_note(finding)) {
             continue;
         }
         auto const [place, fresh] =

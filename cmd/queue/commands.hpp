@@ -12,6 +12,7 @@ namespace rmqha::cmd {
 void add_queue_declare(Command queue);
 void add_queue_list(Command queue);
 void add_queue_status(Command queue);
+void add_queue_why(Command queue);
 /// delete and purge.
 void add_queue_remove(Command queue);
 void add_queue_sync(Command queue);

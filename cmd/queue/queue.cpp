@@ -22,6 +22,7 @@ void add_queue(Command root)
     add_queue_declare(queue);
     add_queue_list(queue);
     add_queue_status(queue);
+    add_queue_why(queue);
     add_queue_remove(queue);
     add_queue_sync(queue);
     add_queue_rebalance(queue);

@@ -9,6 +9,7 @@
 #include "session/management.hpp"
 
 #include "base/units.hpp"
+#include "flow/collect.hpp"
 #include "health/finding_json.hpp"
 #include "health/snapshots.hpp"
 #include "output/json.hpp"
@@ -36,6 +37,8 @@ constexpr base::milliseconds k_last_look = std::chrono::seconds(2); ///< at the 
 struct StatusOptions {
     queues::Choice choice;
     std::string wait;
+    FlowThresholdOptions thresholds;
+    base::milliseconds observe{};
 };
 
 struct Shown {
@@ -221,16 +224,45 @@ std::vector<Shown> await_whole(Context& context, StatusOptions const& options, q
     }
 }
 
+/// With the flow of the queues meant; says what could not be checked of it.
+queues::View view_with_flow(Context& context, StatusOptions const& options)
+{
+    health::Rules const rules{.thresholds = with_options(context.settings().thresholds, options.thresholds)};
+    auto const meant = meant_by(context, options.choice);
+    auto snapshot = health::take_snapshot(
+        context,
+        {.default_deadline = k_status_time,
+         .extends = true,
+         .stream_members = meant,
+         .flow = health::FlowOptions{.thresholds = rules.thresholds, .observe = options.observe, .focus = meant}});
+    auto const report = snapshot.flow;
+    auto view = queues::view_of(std::move(snapshot), rules);
+    for (auto const& gap : report->gaps) {
+        if (gap.kind == flow::Gap::Kind::failed || !gap.remedy.empty() || !report->facts.unexamined.empty()) {
+            context.console.note(fmt::format("message flow: {}{}{}", gap.reason, gap.remedy.empty() ? "" : "; ", gap.remedy));
+        }
+    }
+    return view;
+}
+
+bool stops_messages(Shown const& one)
+{
+    return std::ranges::any_of(one.listed.findings, flow::is_flow_code, &health::Finding::code);
+}
+
 base::ExitCode status(Context& context, StatusOptions const& options)
 {
     check_queue_choice(options.choice);
+    if (!options.wait.empty() && options.observe > base::milliseconds::zero()) {
+        throw base::Error(base::ExitCode::usage, "--observe: cannot be combined with --wait, which is about replicas");
+    }
     queues::View view;
     std::vector<Shown> all;
     if (options.wait.empty()) {
-        view = queues::read_view(context, k_status_time, meant_by(context, options.choice));
+        view = view_with_flow(context, options);
         auto const chosen = asked_queues(context, view, options.choice);
         require_some(context, chosen);
-        all = with_copies(context, chosen, view.running, context.deadline(k_status_time));
+        all = with_copies(context, chosen, view.running, context.deadline(k_status_time + options.observe));
     } else {
         all = await_whole(context, options, view);
         context.console.clear_progress();
@@ -243,7 +275,7 @@ base::ExitCode status(Context& context, StatusOptions const& options)
         throw base::Error(base::ExitCode::timeout, "the deadline passed before all queues were healthy",
                           "The problems are listed above. Allow more time with --deadline.");
     }
-    return healthy ? base::ExitCode::ok : base::ExitCode::no;
+    return healthy && std::ranges::none_of(all, stops_messages) ? base::ExitCode::ok : base::ExitCode::no;
 }
 
 } // namespace
@@ -255,7 +287,9 @@ void add_queue_status(Command queue)
     add_queue_choice(sub, options->choice, "");
     sub.add_choice("--wait", options->wait, {"healthy"},
                    "wait until all replicas exist and are healthy, up to --deadline (default 1m)");
-    sub.set_examples({{"rmqha queue status orders", "exits 0 if healthy, 1 if at risk or missing a replica"},
+    add_observe(sub, options->observe);
+    add_flow_thresholds(sub, options->thresholds);
+    sub.set_examples({{"rmqha queue status orders", "exits 0 if healthy, 1 if at risk, or if messages stop"},
                       {"rmqha queue status --pattern . --wait healthy --deadline 5m",
                        "after a node restart: wait until all queues of the vhost are healthy again"}});
     sub.set_action(Effect::reads, status, options);

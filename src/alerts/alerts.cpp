@@ -3,6 +3,7 @@
 #include "base/json.hpp"
 #include "base/units.hpp"
 #include "base/utf8.hpp"
+#include "health/flow_findings.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -171,7 +172,7 @@ void compare(CountedFindings& counted, health::Report& report, bool reached)
             report.held.push_back(old.finding);
             report.since[{code, object}] = old.since;
             held.emplace(key, old);
-        } else {
+        } else if (!health::is_covered(report.findings, code, object)) {
             report.gone.push_back({code, object, old.since, severity, old.finding.cause});
         }
     }

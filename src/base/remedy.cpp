@@ -26,8 +26,9 @@ std::size_t past_quote(std::string_view text, std::size_t at)
 /// about it.
 std::size_t own_command(std::string_view text)
 {
-    static constexpr std::array<std::string_view, 6> k_commands{"rmqha monitor ", "rmqha failover ", "rmqha queue ",
-                                                                "rmqha policy ",  "rmqha cluster ",  "rmqha connect"};
+    static constexpr std::array<std::string_view, 7> k_commands{"rmqha monitor ", "rmqha failover ", "rmqha queue ",
+                                                                "rmqha policy ",  "rmqha cluster ",  "rmqha client ",
+                                                                "rmqha connect"};
     static constexpr std::array<std::string_view, 4> k_without_context{"rmqha cluster ctl", "rmqha cluster up",
                                                                        "rmqha cluster down", "rmqha cluster init"};
     for (auto const command : k_commands) {

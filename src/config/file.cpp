@@ -5,6 +5,7 @@
 #include "base/error.hpp"
 #include "base/spelling.hpp"
 #include "config/home_path.hpp"
+#include "config/queue_thresholds_file.hpp"
 #include "config/toml_value.hpp"
 
 #include <fmt/format.h>
@@ -65,6 +66,8 @@ public:
                 read_nodes(node, entry.source);
             } else if (key == "thresholds") {
                 read_options("thresholds", table_of(node, "thresholds"), threshold_options(), entry.source);
+            } else if (key == "queues") {
+                entry.source.queues = read_queue_thresholds(node, m_path);
             } else if (key == "runner") {
                 read_options("runner", table_of(node, "runner"), options(), entry.source);
             } else if (option != nullptr) {
@@ -73,11 +76,12 @@ public:
                 read_command(*node.as_table(), std::string(key.str()), entry.commands);
             } else {
                 auto known = next_words("");
-                known.insert(known.end(), {"nodes", "thresholds", "runner"});
+                known.insert(known.end(), {"nodes", "thresholds", "queues", "runner"});
                 std::ranges::transform(options(), std::back_inserter(known), &Option::name);
                 refuse_key(
                     node, key.str(),
-                    "Allowed in a context: the connection options, nodes, thresholds, runner and tables for commands.",
+                    "Allowed in a context: the connection options, nodes, thresholds, queues, runner and tables for "
+                    "commands.",
                     known);
             }
         }

@@ -74,6 +74,10 @@ std::vector<Option> const& threshold_options()
          "disk alarm limit as a percentage of free space; at 100 the alarm fires (default 90)", group, levels},
         {"thresholds.mirror_sync_delay_max", "DURATION", "longest time a mirror may be unsynchronised (default 300s)",
          group, duration},
+        {"thresholds.stuck_after", "DURATION",
+         "time without an acknowledgement after which a consumer is stuck (default 15m)", group, duration},
+        {"thresholds.message_age_max", "DURATION",
+         "maximum age of the message at the head of a classic queue (default: not checked)", group, duration},
     };
     return table;
 }

@@ -75,7 +75,8 @@ public:
             }
             if (*read < low || *read > high) {
                 value->refuse(fmt::format("\"{}\" must be between {} and {}", value->text(),
-                                          low.count() == 0 ? "0s" : fmt::format("{}ms", low.count()),
+                                          low.count() % 1000 == 0 ? fmt::format("{}s", low.count() / 1000)
+                                                                  : fmt::format("{}ms", low.count()),
                                           fmt::format("{}s", high.count() / 1000)));
             }
             into = *read;
@@ -158,6 +159,8 @@ void read_thresholds(Reader const& read, Thresholds& thresholds)
     read.levels("thresholds.memory_usage_max", thresholds.memory_usage_max, k_percent_levels);
     read.levels("thresholds.disk_usage_max", thresholds.disk_usage_max, k_percent_levels);
     read.duration("thresholds.mirror_sync_delay_max", thresholds.mirror_sync_delay_max, milliseconds(0), k_longest);
+    read.duration("thresholds.stuck_after", thresholds.stuck_after, k_least_stuck_after, k_longest);
+    read.duration("thresholds.message_age_max", thresholds.message_age_max, k_shortest, k_longest);
 }
 
 void read_runner(Merged const& merged, Reader const& read, RunnerSettings& runner)
@@ -231,6 +234,9 @@ Settings resolve(std::vector<Source> const& sources)
     read.duration("blocked_timeout", settings.blocked_timeout, k_shortest, k_longest);
     read.duration("deadline", settings.deadline, k_shortest, k_longest);
     read_thresholds(read, settings.thresholds);
+    for (auto const& source : sources) {
+        settings.thresholds.queues.insert(settings.thresholds.queues.end(), source.queues.begin(), source.queues.end());
+    }
     read_runner(merged, read, settings.runner);
     return settings;
 }

@@ -5,6 +5,7 @@
 #include "config/levels.hpp"
 #include "config/node.hpp"
 #include "config/option.hpp"
+#include "config/queue_thresholds.hpp"
 
 #include <map>
 #include <optional>
@@ -20,6 +21,9 @@ struct Thresholds {
     Levels memory_usage_max{85};    ///< percent of the node's high watermark
     Levels disk_usage_max{90};      ///< percent
     base::milliseconds mirror_sync_delay_max = std::chrono::seconds(300);
+    base::milliseconds stuck_after = std::chrono::minutes(15); ///< half of the broker's consumer_timeout
+    std::optional<base::milliseconds> message_age_max{};
+    std::vector<QueueThresholds> queues{};
 };
 
 /// How rmqha gets at nodes' own hosts: their tools, their services, their files.
@@ -72,6 +76,7 @@ struct Source {
     Values values;
     std::string origin;               ///< file: its path; environment: the variable, when it is not RMQHA_<NAME>
     std::map<std::string, int> lines; ///< file: the line of each value
+    std::vector<QueueThresholds> queues{}; ///< file: those of its context
 };
 
 /// How messages call this source's value: "--retry-delay", "RMQHA_RETRY_DELAY", "config.toml:7: retry_delay".

@@ -1,4 +1,6 @@
 #include "base/units.hpp"
+#include "flow/phrases.hpp"
+#include "flow/thresholds.hpp"
 #include "health/findings.hpp"
 
 #include <fmt/format.h>
@@ -48,11 +50,11 @@ std::optional<Finding> dead_letters(Queue const& queue)
                    .cause = k_dead_letters};
 }
 
-std::optional<Finding> backlog(Queue const& queue, Rules const& rules)
+std::optional<Finding> backlog(Queue const& queue, flow::Limits const& limits)
 {
     // As many as the limit are still allowed: the level is reached by one more.
     auto const all = *queue.messages;
-    auto const broken = broken_level(static_cast<double>(all) - 1, rules.thresholds.queue_backlog_max);
+    auto const broken = broken_level(static_cast<double>(all) - 1, limits.backlog_max);
     if (!broken) {
         return std::nullopt;
     }
@@ -66,12 +68,14 @@ std::optional<Finding> backlog(Queue const& queue, Rules const& rules)
     if (dead > 0) {
         parts += ", " + base::counted(dead, "dead letter");
     }
-    auto const* remedy = "add consumers, or raise queue_backlog_max if this is expected";
+    auto remedy = "add consumers, or raise queue_backlog_max if this is expected; for the cause: " +
+                  flow::queue_command("why", {queue.vhost, queue.name});
     if (dead > std::max(ready, held)) {
         remedy = k_take_dead_letters;
     } else if (held > ready) {
         remedy = "find the consumers that hold these messages unacknowledged (adding consumers would not help): "
-                 "rabbitmqctl list_channels user connection messages_unacknowledged";
+                 "rmqha client list --vhost " +
+                 shell_word(queue.vhost) + " --queue " + shell_word(queue.name);
     }
     return Finding{.code = "QUEUE-BACKLOG",
                    .severity = broken->severity,
@@ -87,12 +91,14 @@ std::optional<Finding> backlog(Queue const& queue, Rules const& rules)
 
 } // namespace
 
-void add_backlog_findings(Queue const& queue, Rules const& rules, std::vector<Finding>& out)
+void add_backlog_findings(Queue const& queue, flow::Thresholds const& thresholds, std::vector<Finding>& out)
 {
     if (queue.type == "stream" || !queue.messages) {
         return; // a stream keeps what was consumed: its length is no backlog
     }
-    if (auto finding = backlog(queue, rules)) {
+    auto const limits = thresholds.of(queue.vhost, queue.name);
+    bool const needs_consumers = limits.needs_consumers.value_or(!queue.delays);
+    if (auto finding = needs_consumers || !queue.delays ? backlog(queue, limits) : std::nullopt) {
         out.push_back(std::move(*finding));
     }
     if (auto finding = dead_letters(queue)) {
@@ -100,7 +106,7 @@ void add_backlog_findings(Queue const& queue, Rules const& rules, std::vector<Fi
     }
     auto const waiting = queue.messages_ready ? *queue.messages_ready : *queue.messages;
     bool const is_ours = queue.name == "rmqha.failover"; // keeps what controllers have done, while none runs, too
-    if (waiting > 0 && queue.consumers && *queue.consumers == 0 && !is_ours) {
+    if (waiting > 0 && queue.consumers && *queue.consumers == 0 && needs_consumers && !is_ours) {
         out.push_back({.code = "QUEUE-NO-CONSUMER",
                        .severity = Severity::warning,
                        .object = queue_object(queue),

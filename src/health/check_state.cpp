@@ -3,6 +3,7 @@
 #include "base/units.hpp"
 #include "base/utf8.hpp"
 #include "health/checks.hpp"
+#include "health/flow_findings.hpp"
 
 #include <fmt/format.h>
 
@@ -81,7 +82,7 @@ public:
                 ++seen;
                 continue;
             }
-            if (seen->second.severity != Severity::ok) {
+            if (seen->second.severity != Severity::ok && !is_covered(findings, code, object)) {
                 m_result.gone.push_back({code, object, seen->second.since, seen->second.severity, seen->second.cause});
                 m_result.changed = true;
             }

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "flow/history.hpp"
 #include "health/findings.hpp"
 #include "health/out_of_sight.hpp"
 
@@ -44,6 +45,7 @@ struct CheckState {
     std::map<std::string, std::string> names;                       ///< of nodes by "host:port", as last told
     std::vector<Notice> untold;                                     ///< commands have not taken them yet
     std::chrono::system_clock::time_point updated{};                ///< the last run; the epoch: there was none
+    flow::History flow{};
 };
 
 /// By cluster: one file serves several.

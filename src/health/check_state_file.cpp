@@ -2,6 +2,7 @@
 
 #include "base/error.hpp"
 #include "base/file.hpp"
+#include "flow/collect.hpp"
 #include "health/members.hpp"
 
 #include <fmt/format.h>
@@ -61,6 +62,7 @@ Judgement CheckStateFile::judge(std::string const& cluster, std::vector<Finding>
     }
     if (snapshot != nullptr) {
         remember_names(state.names, *snapshot);
+        state.flow = snapshot->flow ? snapshot->flow->history : state.flow;
     }
     auto judgement = health::judge(state, findings, options);
     if (lock) {

@@ -76,6 +76,9 @@ CheckState state_of(Json const& json)
         state.uptimes[node] = base::milliseconds(number(json.at("uptimes_ms"), node.c_str(), k_latest_ms));
     }
     state.names = json.value("names", state.names); // older files have none
+    if (json.contains("flow")) {
+        state.flow = flow::history_of(json.at("flow"));
+    }
     for (Json const& one : json.at("problems")) {
         SeenProblem seen;
         seen.runs = runs_of(one, "runs");
@@ -132,7 +135,8 @@ Json json_of(CheckState const& state)
             {"uptimes_ms", uptimes},
             {"names", state.names},
             {"problems", problems},
-            {"untold", untold}};
+            {"untold", untold},
+            {"flow", flow::history_json(state.flow)}};
 }
 
 } // namespace

@@ -3,6 +3,7 @@
 #include "base/error.hpp"
 #include "base/spelling.hpp"
 #include "base/units.hpp"
+#include "flow/codes.hpp"
 
 #include <fmt/format.h>
 
@@ -134,6 +135,10 @@ std::vector<Check> const& checks()
         {"descriptors", {"FDS-HIGH", "SOCKETS-HIGH"}},
         {"backlog", {"QUEUE-BACKLOG", "QUEUE-DEAD-LETTERS"}},
         {"consumers", {"QUEUE-NO-CONSUMER"}},
+        {"flow",
+         {"CONSUMER-STUCK", "QUEUE-FULL", "QUEUE-POISON", "MESSAGE-OLD", "MESSAGES-UNROUTABLE", "MESSAGES-DROPPED",
+          "STREAM-LAG", "QUEUE-FILLS-DISK"}},
+        {"links", {"LINK-DOWN", "LINK-STALLED"}},
         {"leaders", {"LEADERS-SKEWED"}},
         {"clients",
          {"CLIENT-CONNECTIONS", "CLIENT-CHANNELS", "CLIENT-CHURN", "CLIENT-REDELIVERIES", "CLIENT-UNROUTABLE"}},
@@ -189,7 +194,8 @@ std::set<std::string> codes_of(std::vector<Check> const& chosen)
 bool about_queues(std::string const& code)
 {
     return code.starts_with("QUEUE-") || code.starts_with("MIRROR-") || code.starts_with("LEADERS-") ||
-           code.starts_with("REPLICA-") || code.starts_with("STREAM-") || code == k_score_low;
+           code.starts_with("REPLICA-") || code.starts_with("STREAM-") || code == k_score_low ||
+           flow::is_flow_code(code);
 }
 
 bool needs_queues(std::vector<Check> const& chosen)
@@ -198,10 +204,17 @@ bool needs_queues(std::vector<Check> const& chosen)
     return std::any_of(codes.begin(), codes.end(), about_queues);
 }
 
+bool needs_flow(std::vector<Check> const& chosen)
+{
+    return std::ranges::any_of(codes_of(chosen),
+                               [](auto const& code) { return flow::is_flow_code(code) || code == k_score_low; });
+}
+
 bool concerns(Finding const& finding, std::set<std::string> const& codes)
 {
-    return codes.contains(finding.code) || std::any_of(finding.also.begin(), finding.also.end(),
-                                                       [&](auto const& code) { return codes.contains(code); });
+    auto const is_wanted = [&](std::string const& code) { return codes.contains(code); };
+    return is_wanted(finding.code) || std::ranges::any_of(finding.also, is_wanted) ||
+           std::ranges::any_of(finding.covers, is_wanted);
 }
 
 bool leaves_open(Finding const& finding, std::string const& code, Object const& object)

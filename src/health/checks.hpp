@@ -27,6 +27,9 @@ std::set<std::string> codes_of(std::vector<Check> const& chosen);
 
 /// Whether one of these checks must know about queues.
 bool needs_queues(std::vector<Check> const& chosen);
+/// Whether one of them must know if messages flow.
+bool needs_flow(std::vector<Check> const& chosen);
+
 /// Whether nobody can find this without a list of the queues.
 bool about_queues(std::string const& code);
 

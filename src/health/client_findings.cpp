@@ -1,8 +1,10 @@
 #include "base/units.hpp"
+#include "flow/phrases.hpp"
 #include "health/clients.hpp"
 #include "health/findings.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <functional>
@@ -38,14 +40,15 @@ public:
         if (repeats_itself(totals, m_limits)) {
             add(k_client_redeliveries, *totals.redelivered, m_limits.redelivered,
                 fmt::format("{:.0f} of {:.0f} deliveries per second are redeliveries (redelivery_max {} %){}",
-                            *totals.redelivered, *totals.delivered, m_limits.redelivered, most(&Client::redelivered)),
+                            *totals.redelivered, *totals.delivered, m_limits.redelivered,
+                            most(&Client::redelivered, &Client::most_redelivered)),
                 "a consumer returns messages that it cannot process: set a delivery limit and a dead-letter exchange "
                 "on its queue");
         }
         if (m_limits.unroutable && totals.unroutable > static_cast<double>(*m_limits.unroutable)) {
             add(k_client_unroutable, *totals.unroutable, *m_limits.unroutable,
                 fmt::format("{:.0f} messages per second reach no queue (unroutable_max {}){}", *totals.unroutable,
-                            *m_limits.unroutable, most(&Client::unroutable)),
+                            *m_limits.unroutable, most(&Client::unroutable, &Client::most_unroutable)),
                 "check the publisher's exchange and routing key against the bindings: rabbitmqctl list_bindings");
         }
     }
@@ -70,12 +73,20 @@ private:
         }
     }
 
-    /// ", most from ..." where it is known who does most of it.
+    /// ", most from ..." where it is known who does most of it. A client may have innocent connections, too: so
+    /// that of its worst `channel` is named.
     template <typename Figure>
-    std::string most(Figure figure) const
+    std::string most(Figure figure, management::ChannelUse Client::*channel = nullptr) const
     {
         auto const first = std::ranges::max_element(m_clients.each, {}, figure);
         bool const known = first != m_clients.each.end() && std::invoke(figure, *first) > 0;
+        if (known && channel != nullptr && !((*first).*channel).connection.empty()) {
+            auto const& use = (*first).*channel;
+            return fmt::format(
+                ", most of them by {}{}",
+                flow::connection_text({.name = use.connection, .given_name = use.given_name, .user = use.user}),
+                use.queues.empty() ? "" : fmt::format(R"(, from queue "{}")", fmt::join(use.queues, R"(" or ")")));
+        }
         return known ? ", most of them by " + client_label(*first) : std::string();
     }
 

@@ -1,5 +1,6 @@
 #include "health/clients.hpp"
 
+#include "flow/answers.hpp"
 #include "health/asker.hpp"
 
 #include <algorithm>
@@ -42,15 +43,26 @@ std::vector<Client> clients_of(std::vector<management::ConnectionUse> const& con
     for (auto const& connection : connections) {
         latest = std::max(latest, connection.opened);
     }
+    std::map<Client*, std::set<std::string>> given_names;
+    std::map<std::string, std::string> by_connection;
     for (auto const& connection : connections) {
         auto& one = client(connection);
         ++one.connections;
         one.channels = std::max(one.channels, connection.channels);
         one.opened += connection.opened && *connection.opened + k_just_now_ms >= *latest ? 1U : 0U;
-        one.given_name = one.given_name.empty() ? connection.given_name : one.given_name;
+        if (!connection.given_name.empty()) {
+            given_names[&one].insert(connection.given_name);
+            by_connection[connection.name] = connection.given_name;
+        }
     }
-    for (auto const& channel : channels) {
+    for (auto const& [one, names] : given_names) {
+        one->given_name = names.size() == 1 ? *names.begin() : "";
+    }
+    for (auto channel : channels) {
         auto& one = client(channel);
+        channel.given_name = channel.connection.empty() ? "" : by_connection[channel.connection];
+        one.most_redelivered = channel.redelivered > one.most_redelivered.redelivered ? channel : one.most_redelivered;
+        one.most_unroutable = channel.unroutable > one.most_unroutable.unroutable ? channel : one.most_unroutable;
         one.redelivered += channel.redelivered;
         one.unroutable += channel.unroutable;
     }
@@ -77,7 +89,16 @@ std::vector<Client> ask_for_clients(ClusterAnswers const& cluster, ClientLimits 
         auto const* const list = value_of(answer);
         return list != nullptr ? *list : std::remove_cvref_t<decltype(*list)>{};
     };
-    return clients_of(listed(connections), listed(channels));
+    auto clients = clients_of(listed(connections), listed(channels));
+    auto const worst = std::ranges::max_element(clients, {}, &Client::redelivered);
+    if (repeats_itself(*totals, limits) && worst != clients.end() && !worst->most_redelivered.name.empty()) {
+        auto& channel = worst->most_redelivered;
+        for (auto const& consumer :
+             listed(flow::read_channel_consumers(asker.ask({flow::channel_path(channel.name)}).front()))) {
+            channel.queues.push_back(consumer.queue.second);
+        }
+    }
+    return clients;
 }
 
 } // namespace rmqha::health

@@ -51,6 +51,9 @@ Json finding_json(Finding const& finding)
         json["partial"] = finding.partial;
         json["nodes"] = finding.nodes;
     }
+    if (!finding.covers.empty()) {
+        json["covers"] = finding.covers;
+    }
     if (finding.value) {
         json["value"] = *finding.value;
         json["limit"] = finding.limit ? Json(*finding.limit) : Json(nullptr);

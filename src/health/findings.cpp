@@ -1,6 +1,7 @@
 #include "health/findings.hpp"
 
 #include "base/units.hpp"
+#include "health/flow_findings.hpp"
 
 #include <fmt/format.h>
 
@@ -229,8 +230,8 @@ private:
         }
         // The API knows what is free and the limit below which the alarm goes off, not the disk's size. So "usage" is
         // how much of what is free the limit takes: 100 % is the alarm.
-        if (m_node.disk_limit && m_node.disk_free > 0U) {
-            double const used = percent(*m_node.disk_limit, *m_node.disk_free);
+        if (auto const usage = disk_usage_of(m_node)) {
+            double const used = *usage;
             if (auto const broken = broken_level(used, m_rules.thresholds.disk_usage_max)) {
                 measured({.code = "DISK-LOW", .cause = "disk ", .value = used, .broken = *broken},
                          fmt::format("{} free, alarm limit {}: {:.0f} % of the free space (disk_usage_max {} %)",
@@ -284,6 +285,12 @@ private:
 
 } // namespace
 
+std::optional<double> disk_usage_of(Node const& node)
+{
+    return node.disk_limit && node.disk_free > 0U ? std::optional(percent(*node.disk_limit, *node.disk_free))
+                                                  : std::nullopt;
+}
+
 std::optional<BrokenLevel> broken_level(double value, config::Levels const& levels)
 {
     if (levels.critical && value >= static_cast<double>(*levels.critical)) {
@@ -312,6 +319,7 @@ std::vector<Finding> findings_of(Snapshot const& snapshot, Rules const& rules)
     std::move(queues.begin(), queues.end(), std::back_inserter(findings));
     add_coordinator_findings(snapshot, findings);
     add_client_findings(snapshot, rules, findings);
+    add_flow_findings(snapshot, findings);
     for (Gap const& gap : snapshot.gaps) {
         findings.push_back({gap.code, gap.skipped ? Severity::skipped : Severity::unknown, gap.object, gap.reason,
                             gap.remedy, gap.code});

@@ -10,6 +10,10 @@
 #include <string_view>
 #include <vector>
 
+namespace rmqha::flow {
+class Thresholds;
+}
+
 namespace rmqha::health {
 
 inline constexpr char const* k_mirror_unsynced = "MIRROR-UNSYNCED";
@@ -37,6 +41,7 @@ struct Finding {
     bool partial = false;            ///< UNKNOWN: see Gap; leaves nothing open that was found before
     /// UNKNOWN: see Gap; leaves open only what was found on these.
     std::vector<std::string> nodes{};
+    std::vector<std::string> covers{}; ///< codes of the findings that it explains, and stands for
 };
 
 /// Which of a figure's two levels it has reached.
@@ -82,7 +87,10 @@ void add_coordinator_findings(Snapshot const& snapshot, std::vector<Finding>& ou
 std::string if_lost_for_good(Snapshot const& snapshot);
 
 /// Messages that pile up in a queue, or that nobody consumes. Appends.
-void add_backlog_findings(Queue const& queue, Rules const& rules, std::vector<Finding>& out);
+void add_backlog_findings(Queue const& queue, flow::Thresholds const& thresholds, std::vector<Finding>& out);
+
+/// The limit of the disk alarm as a percentage of the node's free space; nothing when it reported none.
+std::optional<double> disk_usage_of(Node const& node);
 
 /// Nodes that lead too many queues. Only running ones share the leaders: that the dead lead nothing is no skew.
 /// Appends.

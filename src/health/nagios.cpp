@@ -2,6 +2,7 @@
 
 #include "base/units.hpp"
 #include "base/utf8.hpp"
+#include "health/flow_findings.hpp"
 #include "health/out_of_sight.hpp"
 #include "health/perfdata.hpp"
 
@@ -173,6 +174,11 @@ std::string long_output(Report const& report)
             text += plugin_text(fmt::format("resolved: {} {}, first seen {}", gone.code, gone.object.text(),
                                             since(gone.since))) +
                     "\n";
+        }
+    }
+    for (Finding const& finding : report.findings) {
+        if (is_flow_note(finding)) {
+            text += plugin_text(fmt::format("not checked: {}; {}", finding.evidence, finding.remedy)) + "\n";
         }
     }
     for (std::string const& note : report.notes) {

@@ -1,6 +1,7 @@
 #include "health/out_of_sight.hpp"
 
 #include "base/utf8.hpp"
+#include "flow/collect.hpp"
 #include "health/findings.hpp"
 
 #include <algorithm>
@@ -31,6 +32,16 @@ OutOfSight::OutOfSight(Snapshot const& snapshot)
             m_nodes.insert(base::valid_utf8(node.label()));
         }
     }
+    if (snapshot.flow) {
+        for (auto const& [vhost, name] : snapshot.flow->facts.unexamined) {
+            m_unexamined.insert(base::valid_utf8(Object::of_queue(vhost, name).text()));
+        }
+        for (auto const& gap : snapshot.flow->gaps) {
+            if (gap.kind == flow::Gap::Kind::unsupported && !snapshot.flow->facts.has_statistics) {
+                m_unreported.insert(gap.codes.begin(), gap.codes.end());
+            }
+        }
+    }
     if (!snapshot.queues) {
         return; // a gap says so
     }
@@ -53,6 +64,9 @@ bool OutOfSight::contains(std::string const& code, Object const& object) const
     };
     if (needs_counts(code)) {
         return in(m_uncounted);
+    }
+    if (flow::is_flow_code(code) && code != flow::k_link_down) {
+        return m_unreported.contains(code) || in(m_unexamined) || in(m_uncounted);
     }
     if (code == "REPLICA-LAGGING") {
         return in(m_unlagged);

@@ -22,9 +22,11 @@ public:
     bool contains(std::string const& code, Object const& object) const;
 
 private:
-    std::set<std::string> m_nodes;     ///< that are down
-    std::set<std::string> m_uncounted; ///< queues
-    std::set<std::string> m_unlagged;  ///< queues with a member whose place in the log is not known
+    std::set<std::string> m_nodes;      ///< that are down
+    std::set<std::string> m_uncounted;  ///< queues
+    std::set<std::string> m_unlagged;   ///< queues with a member whose place in the log is not known
+    std::set<std::string> m_unexamined; ///< queues whose flow it was not their turn to have checked
+    std::set<std::string> m_unreported; ///< codes of flow that the broker reported nothing for
 };
 
 /// Whether the depths of all queues are known: a sum of some would be too low, and look like messages consumed. Queues

@@ -1,5 +1,6 @@
 #include "health/prometheus.hpp"
 
+#include "flow/codes.hpp"
 #include "health/exposition.hpp"
 #include "health/node_scores.hpp"
 #include "health/out_of_sight.hpp"
@@ -14,6 +15,19 @@
 
 namespace rmqha::health {
 namespace {
+
+/// So that an alert can name the queue or link. The worst come first, and their number is bounded.
+void add_flow_problems(Exposition& out, std::vector<Finding> const& findings)
+{
+    constexpr std::size_t k_most_flow_series = 100;
+    out.family("flow_problem", "gauge", "A place where messages stop or are lost; at most 100.");
+    std::size_t count = 0;
+    for (Finding const& finding : findings) {
+        if (flow::is_flow_code(finding.code) && finding.severity >= Severity::warning && count++ < k_most_flow_series) {
+            out.sample(1, {{"code", finding.code}, {"object", finding.object.text()}, {"cause", finding.cause}});
+        }
+    }
+}
 
 void add_run(Exposition& out, Report const& report, bool up)
 {
@@ -38,10 +52,14 @@ void add_run(Exposition& out, Report const& report, bool up)
     std::map<std::pair<std::string, std::string>, int> counts;
     for (Finding const& finding : findings) {
         ++counts[{finding.code, std::string(to_string(finding.severity))}];
+        for (auto const& code : finding.covers) { // rules that wait for a backlog do not depend on its cause
+            ++counts[{code, std::string(to_string(finding.severity))}];
+        }
     }
     for (auto const& [key, count] : counts) {
         out.sample(count, {{"code", key.first}, {"severity", key.second}});
     }
+    add_flow_problems(out, findings);
     if (report.score) {
         out.family("score", "gauge", "Health of the cluster from 0 to 100.");
         out.sample(report.score->value);

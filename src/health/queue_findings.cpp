@@ -1,5 +1,6 @@
 #include "base/units.hpp"
 #include "base/utf8.hpp"
+#include "flow/thresholds.hpp"
 #include "health/findings.hpp"
 #include "health/queues.hpp"
 
@@ -60,7 +61,6 @@ public:
         under_replicated();
         unsynced();
         lagging();
-        add_backlog_findings(m_queue, m_rules, m_out);
     }
 
 private:
@@ -299,8 +299,10 @@ std::vector<Finding> queue_findings_of(Snapshot const& snapshot, Rules const& ru
 {
     std::vector<Finding> findings;
     if (snapshot.queues) {
+        flow::Thresholds const thresholds(rules.thresholds);
         for (Queue const& queue : *snapshot.queues) {
             QueueRules(queue, snapshot, rules, findings).apply();
+            add_backlog_findings(queue, thresholds, findings);
             add_stream_findings(queue, snapshot, findings);
         }
         add_leader_findings(snapshot, rules, findings);

@@ -1,6 +1,7 @@
 #include "health/queues.hpp"
 
 #include "base/units.hpp"
+#include "flow/behaviors.hpp"
 #include "health/members.hpp"
 #include "policy/effective.hpp"
 #include "release/features.hpp"
@@ -167,6 +168,14 @@ bool lacks_word_on_nodes(Snapshot const& snapshot)
            });
 }
 
+void mark_delay_queues(std::vector<Queue>& queues, flow::Behaviors behaviors)
+{
+    for (Queue& queue : queues) {
+        queue.delays =
+            queue.messages > 0U && queue.consumers == 0U && flow::is_delay_queue(behaviors.queue_of(queue).behavior);
+    }
+}
+
 bool lacks_permission(management::Problem const* problem)
 {
     return problem != nullptr && problem->kind == management::Problem::Kind::permission;
@@ -212,6 +221,7 @@ void add_queues(Snapshot& snapshot, Answers& answers, int members)
     snapshot.queues_source = "management at " + cluster.queues_asked;
     add_members_across_partition(snapshot);
     add_depths(*snapshot.queues, snapshot, answers);
+    mark_delay_queues(*snapshot.queues, {version, told != nullptr ? *told : std::vector<management::Policy>{}});
     add_lags(*snapshot.queues, snapshot, answers);
     snapshot.depths_source = cluster.statistics ? "management at " + cluster.queues_asked : "metrics";
 }

@@ -1,5 +1,7 @@
 #include "health/score.hpp"
 
+#include "flow/codes.hpp"
+
 #include <algorithm>
 #include <array>
 #include <cmath>
@@ -45,6 +47,16 @@ int points_of(std::string_view code)
         {k_client_churn, 3},
         {k_client_redeliveries, 3},
         {k_client_unroutable, 2},
+        {flow::k_consumer_stuck, 5},
+        {flow::k_queue_full, 5},
+        {flow::k_queue_poison, 5},
+        {flow::k_queue_disk, 5},
+        {flow::k_message_old, 2},
+        {flow::k_messages_unroutable, 3},
+        {flow::k_messages_dropped, 5},
+        {flow::k_stream_lag, 3},
+        {flow::k_link_down, 10},
+        {flow::k_link_stalled, 10},
     });
     auto const* found =
         std::find_if(k_points.begin(), k_points.end(), [&](auto const& entry) { return entry.first == code; });

@@ -6,14 +6,20 @@
 #include "base/told.hpp"
 #include "health/object.hpp"
 #include "management/answer.hpp"
+#include "management/clients.hpp"
 
 #include <algorithm>
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <optional>
 #include <set>
 #include <string>
 #include <vector>
+
+namespace rmqha::flow {
+struct Report;
+}
 
 /// What is known of a cluster at one moment. Values only: findings and score are functions of a Snapshot.
 namespace rmqha::health {
@@ -129,6 +135,7 @@ struct Queue : management::Queue {
     /// Nodes of online members that a Mnesia partition keeps out of Snapshot::running. Such a partition outlasts the
     /// network failure, and quorum queues and streams do not depend on Mnesia.
     std::vector<std::string> across_partition{};
+    bool delays = false; ///< it has no consumer and needs none: its messages expire into another exchange
 
     /// Whether its replica on `node` can be of use, given the nodes that are `running`.
     bool reaches(std::string const& node, std::set<std::string> const& running) const
@@ -141,12 +148,14 @@ struct Queue : management::Queue {
 struct Client {
     std::string user;
     std::string host;
-    std::string given_name; ///< as one of them is called; often empty
+    std::string given_name; ///< of its connections; empty if they have none, or several
     std::uint64_t connections = 0;
     std::uint64_t channels = 0; ///< on the connection that has the most
     std::uint64_t opened = 0;   ///< connections of the last seconds that are still there
     double redelivered = 0;     ///< messages per second
     double unroutable = 0;
+    management::ChannelUse most_redelivered{}; ///< the channel with the highest rate
+    management::ChannelUse most_unroutable{};
 };
 
 struct Clients {
@@ -203,6 +212,7 @@ struct Snapshot {
     std::optional<std::vector<management::Policy>> policies;
     UnsyncedSince unsynced_since{}; ///< as earlier snapshots saw it: from who remembers them
     std::vector<Gap> gaps;
+    std::shared_ptr<flow::Report const> flow{}; ///< null when it was not asked for
     base::Reach reach{}; ///< for the remedies of all findings about it
 };
 

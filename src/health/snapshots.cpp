@@ -5,6 +5,7 @@
 #include "base/units.hpp"
 #include "config/configuration.hpp"
 #include "health/members.hpp"
+#include "health/unreached.hpp"
 #include "output/console.hpp"
 #include "session/connection.hpp"
 
@@ -13,6 +14,26 @@
 #include <utility>
 
 namespace rmqha::health {
+
+namespace {
+
+/// Takes the snapshot that the counters are compared with, and waits until `observe` has passed since.
+void take_first(session::Session& session, Snapshots& snapshots, base::milliseconds observe, base::TimePoint deadline)
+{
+    constexpr base::milliseconds k_margin{50}; // so that --observe may be as long as stuck_after
+    auto const until = session.clock.now() + observe + k_margin;
+    if (until >= deadline) {
+        throw base::Error(base::ExitCode::usage, "--deadline: leaves no time after --observe",
+                          "Allow about ten seconds more than --observe.");
+    }
+    if (!why_not_reached(snapshots.take(deadline - observe))) {
+        session.console.progress("observing for " + base::format_duration(observe));
+        session.clock.sleep_until(until, session.stop);
+        session.console.clear_progress();
+    }
+}
+
+} // namespace
 
 base::Reach reach_of(session::Session& session)
 {
@@ -40,8 +61,8 @@ CollectOptions collect_options(session::Session& session, SnapshotOptions const&
     collecting.queues = options.queues;
     collecting.traffic = options.traffic;
     collecting.replica_lag = options.replica_lag;
-    collecting.operator_policies = options.operator_policies;
-    collecting.clients = options.clients;
+    collecting.operator_policies = options.operator_policies || options.flow;
+    collecting.clients = options.flow ? options.clients.value_or(ClientLimits{}) : options.clients;
     collecting.stream_members = options.stream_members;
     collecting.reach = reach_of(session);
     return collecting;
@@ -54,6 +75,9 @@ Snapshots::Snapshots(session::Session& session, SnapshotOptions const& options)
       m_transport(http::make_curl_transport()),
       m_names(options.names)
 {
+    if (options.flow) {
+        m_flow.emplace(*options.flow);
+    }
 }
 
 Snapshot Snapshots::take(base::TimePoint deadline)
@@ -63,8 +87,13 @@ Snapshot Snapshots::take(base::TimePoint deadline)
     auto const taken = m_session.clock.wall();
     auto answers = collect(m_collecting, *m_transport, m_stop);
     recall_names(answers, m_names);
+    auto const for_flow = m_flow ? std::optional(FlowAnswers(answers)) : std::nullopt;
+    m_collecting.deadline += answers.added;
     auto snapshot = assemble(std::move(answers));
     snapshot.taken = taken;
+    if (m_flow) {
+        snapshot.flow = m_flow->examine(snapshot, *for_flow, m_collecting, *m_transport, m_stop);
+    }
     snapshot.took = m_session.clock.now() - start;
     remember_names(m_names, snapshot);
     return snapshot;
@@ -73,9 +102,14 @@ Snapshot Snapshots::take(base::TimePoint deadline)
 Snapshot take_snapshot(session::Session& session, SnapshotOptions const& options)
 {
     base::TimePoint const start = session.clock.now();
+    auto const observe = options.flow ? options.flow->observe : base::milliseconds::zero();
     base::TimePoint const deadline =
-        deadline_after_login(session, options.default_deadline) - options.kept_back - k_last_words;
-    auto snapshot = Snapshots(session, options).take(deadline);
+        deadline_after_login(session, options.default_deadline + observe) - options.kept_back - k_last_words;
+    Snapshots snapshots(session, options);
+    if (observe > base::milliseconds::zero()) {
+        take_first(session, snapshots, observe, deadline);
+    }
+    auto snapshot = snapshots.take(deadline);
     snapshot.took = session.clock.now() - start;
     session.console.detail(fmt::format("checked {} nodes: received {} in {}", session.settings().nodes.size(),
                                        base::format_size(snapshot.received), base::format_duration(snapshot.took)));

@@ -4,6 +4,7 @@
 
 #include "config/settings.hpp"
 #include "health/collect.hpp"
+#include "health/flow_observer.hpp"
 
 #include <functional>
 #include <map>
@@ -25,6 +26,7 @@ struct SnapshotOptions {
     base::Stop const* stop = nullptr;                               ///< what ends it; null: the command's own
     std::function<bool(management::Queue const&)> stream_members{}; ///< see CollectOptions
     std::map<std::string, std::string> names{};                     ///< of nodes by "host:port", as known from before
+    std::optional<FlowOptions> flow{};                              ///< check whether messages flow; needs `queues`
 };
 
 /// Kept back from a command's deadline for judging and showing what came.
@@ -52,6 +54,7 @@ private:
     CollectOptions m_collecting;
     std::unique_ptr<http::Transport> m_transport;
     std::map<std::string, std::string> m_names; ///< by address
+    std::optional<FlowObserver> m_flow;
 };
 
 /// One picture, a little before the command's deadline. Throws as Snapshots does.

@@ -2,6 +2,7 @@
 
 #include "base/error.hpp"
 #include "base/stop.hpp"
+#include "base/units.hpp"
 #include "maintenance/drain.hpp"
 #include "recover/decision.hpp"
 #include "recover/look.hpp"
@@ -30,6 +31,7 @@ constexpr int k_looks_until_gone = 5; ///< at a process that is not there: syste
 constexpr auto* k_begun = "begun";
 constexpr auto* k_finished = "finished";
 constexpr auto* k_serves = "serves"; ///< a node that was stopped is back
+constexpr auto* k_links = "links";   ///< of one shovel or upstream at the beginning; its state is "RUNNING/DOWN"
 
 class Rolling final : public procedure::Work {
 public:
@@ -54,7 +56,11 @@ public:
             return *step;
         }
         auto const* const stuck = std::get_if<Stuck>(&decision);
-        return stuck == nullptr ? procedure::Decision(procedure::Done{}) : *stuck;
+        if (stuck != nullptr) {
+            return *stuck;
+        }
+        auto const objection = m_rolling.last_check ? m_rolling.last_check() : std::nullopt;
+        return objection ? wait_or_give_up({.why = *objection, .returning = true}) : procedure::Done{};
     }
 
     std::optional<Stuck> take(procedure::Step const& step) override
@@ -350,9 +356,14 @@ RollingOutcome restart_in_turn(RollingWanted const& wanted, Unfinished const& be
     }
 }
 
-void begin_restart(procedure::Journal const& journal, Wall now)
+void begin_restart(procedure::Journal const& journal, Wall now, LinkCounts const& links)
 {
     journal.write({.node = {}, .to = k_begun, .state = "begun"}, now);
+    for (auto const& [owner, count] : links) {
+        journal.write(
+            {.node = {}, .to = k_links, .reason = owner, .state = fmt::format("{}/{}", count.running, count.down)},
+            now);
+    }
 }
 
 std::optional<Unfinished> unfinished(procedure::Journal const& journal, Wall now)
@@ -366,6 +377,12 @@ std::optional<Unfinished> unfinished(procedure::Journal const& journal, Wall now
             has_step = false;
         } else if (line.to == k_finished) {
             last.reset();
+        } else if (last && line.to == k_links) {
+            auto const count = [](std::string_view text) {
+                return static_cast<std::uint64_t>(base::parse_integer(text, 0, INT64_MAX).value_or(0));
+            };
+            auto const slash = line.state.find('/');
+            last->links[line.reason] = {count(line.state.substr(0, slash)), count(line.state.substr(slash + 1))};
         } else if (last && line.to == k_serves) {
             last->stopped.erase(line.node);
         } else if (last && (line.state == "begun" || line.to == "stopped")) { // the latter in older files

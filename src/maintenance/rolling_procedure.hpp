@@ -2,6 +2,7 @@
 
 #include "maintenance/brokers.hpp"
 #include "maintenance/rolling.hpp"
+#include "maintenance/running_links.hpp"
 #include "procedure/procedure.hpp"
 
 #include <functional>
@@ -17,6 +18,7 @@ struct Unfinished {
     Wall since{};
     std::set<std::string> stopped{}; ///< nodes that were not seen to serve since
     std::set<std::string> started{}; ///< nodes that it has started
+    LinkCounts links{};              ///< as they were at its beginning
 };
 
 /// What restarts need besides a procedure's world.
@@ -28,6 +30,8 @@ struct RollingWorld {
     /// again.
     std::function<void(std::string const& node)> hook;
     std::function<void(std::string const& text)> note;
+    /// Asked once all nodes are back, until it has no objection; empty: there is none.
+    std::function<std::optional<procedure::Stuck>()> last_check{};
 };
 
 struct RollingOutcome : procedure::Outcome {
@@ -39,7 +43,7 @@ struct RollingOutcome : procedure::Outcome {
 RollingOutcome restart_in_turn(RollingWanted const& wanted, Unfinished const& before, RollingWorld world);
 
 /// Writes that a restart begins: one that ends early goes on from there.
-void begin_restart(procedure::Journal const& journal, Wall now);
+void begin_restart(procedure::Journal const& journal, Wall now, LinkCounts const& links = {});
 
 /// The last restart, unless it came to its end, or began more than a day before `now`. Nothing else would tell who
 /// stopped a node.

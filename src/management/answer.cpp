@@ -79,6 +79,11 @@ Queue queue_of(json const& item)
         if (!queue.group_size) {
             queue.group_size = small_number(*arguments, "x-initial-cluster-size");
         }
+        for (auto const& [name, value] : object_in(item, "arguments").items()) {
+            if (name != "x-queue-type") { // which most queues have, and long lists need not keep
+                queue.arguments[name] = base::json_text(value);
+            }
+        }
     }
     if (auto const type = text(item, "type"); !type.empty()) {
         queue.type = type;

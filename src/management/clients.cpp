@@ -1,6 +1,7 @@
 #include "management/clients.hpp"
 
 #include "base/json.hpp"
+#include "management/counter.hpp"
 #include "management/fields.hpp"
 #include "management/problem.hpp"
 
@@ -11,11 +12,10 @@ namespace {
 
 using nlohmann::json;
 
-/// `what` as "redeliver": {"redeliver": 17, "redeliver_details": {"rate": 1.2}}. Nothing happened where it is missing.
+/// Nothing happened where the counter is missing.
 double rate_of(json const& counters, std::string const& what)
 {
-    json const* const rate = member(object_in(counters, (what + "_details").c_str()), "rate");
-    return rate != nullptr && rate->is_number() ? rate->get<double>() : 0;
+    return counter_in(counters, what).rate;
 }
 
 double unroutable_in(json const& counters)
@@ -42,7 +42,7 @@ Answer<ClientTotals> read_client_totals(http::Result const& result)
     return ClientTotals{.connections = number(totals, "connections"),
                         .channels = number(totals, "channels"),
                         .opened = rate_of(object_in(body, "churn_rates"), "connection_created"),
-                        .delivered = rate_of(messages, "deliver_get"),
+                        .delivered = std::max(rate_of(messages, "deliver_get"), rate_of(messages, "redeliver")),
                         .redelivered = rate_of(messages, "redeliver"),
                         .unroutable = unroutable_in(messages)};
 }
@@ -55,7 +55,8 @@ Answer<std::vector<ConnectionUse>> read_connection_use(http::Result const& resul
                              .host = text(item, "peer_host"),
                              .given_name = text(item, "user_provided_name"),
                              .channels = channels ? *channels : 0,
-                             .opened = number(item, "connected_at")};
+                             .opened = number(item, "connected_at"),
+                             .name = text(item, "name")};
     });
 }
 
@@ -66,7 +67,9 @@ Answer<std::vector<ChannelUse>> read_channel_use(http::Result const& result)
         return ChannelUse{.user = text(item, "user"),
                           .host = text(object_in(item, "connection_details"), "peer_host"),
                           .redelivered = rate_of(messages, "redeliver"),
-                          .unroutable = unroutable_in(messages)};
+                          .unroutable = unroutable_in(messages),
+                          .name = text(item, "name"),
+                          .connection = text(object_in(item, "connection_details"), "name")};
     });
 }
 

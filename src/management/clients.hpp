@@ -14,6 +14,7 @@ struct ConnectionUse {
     std::string given_name; ///< as the client calls it
     std::uint64_t channels = 0;
     base::Told<std::uint64_t> opened; ///< milliseconds since 1970
+    std::string name{};               ///< the broker's
 };
 
 struct ChannelUse {
@@ -21,6 +22,10 @@ struct ChannelUse {
     std::string host;
     double redelivered = 0; ///< messages per second
     double unroutable = 0;
+    std::string name{};
+    std::string connection{};
+    std::string given_name{};          ///< of that connection; the readers leave this and the next empty
+    std::vector<std::string> queues{}; ///< that it consumes from
 };
 
 /// A problem of kind not_supported where the broker collects no statistics.

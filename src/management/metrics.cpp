@@ -107,6 +107,11 @@ void take(Metrics& metrics, Sample& sample)
 {
     constexpr std::string_view k_counters = "global_messages_";
     auto const name = without_prefix(sample.name);
+    if (name == "global_messages_dead_lettered_delivery_limit_total" &&
+        sample.labels["dead_letter_strategy"] == "disabled") {
+        (metrics.counters ? *metrics.counters : metrics.counters.emplace()).dropped_at_limit = whole(sample.value);
+        return;
+    }
     if (name.starts_with(k_counters)) {
         count(metrics, name.substr(k_counters.size()), whole(sample.value));
         return;

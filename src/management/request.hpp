@@ -86,12 +86,13 @@ inline constexpr char const* k_nodes =
     "/api/nodes?columns=name,running,being_drained,partitions,mem_used,mem_limit,mem_alarm,disk_free,disk_free_limit,"
     "disk_free_alarm,fd_used,fd_total,sockets_used,sockets_total,uptime";
 /// With statistics, and so with a word from every node.
-inline constexpr char const* k_client_totals = "/api/overview?columns=object_totals,churn_rates,message_stats";
+inline constexpr char const* k_client_totals =
+    "/api/overview?columns=object_totals,churn_rates,message_stats&msg_rates_age=60&msg_rates_incr=5";
 inline constexpr char const* k_connection_use =
-    "/api/connections?columns=user,peer_host,channels,connected_at,user_provided_name";
+    "/api/connections?columns=name,user,peer_host,channels,connected_at,user_provided_name";
 inline constexpr char const* k_channel_use =
-    "/api/channels?columns=user,connection_details.peer_host,message_stats.redeliver_details.rate,"
-    "message_stats.return_unroutable_details.rate,message_stats.drop_unroutable_details.rate";
+    "/api/channels?columns=name,user,connection_details,message_stats.redeliver_details,"
+    "message_stats.return_unroutable_details,message_stats.drop_unroutable_details&msg_rates_age=60&msg_rates_incr=5";
 inline constexpr char const* k_cluster_id = "/api/global-parameters/internal_cluster_id";
 inline constexpr char const* k_vhosts = "/api/vhosts";
 /// Of administrators only up to RabbitMQ 3.10 (of any management user on 4.0).

@@ -128,6 +128,7 @@ struct Queue {
     base::Told<std::uint64_t> messages_ready;
     base::Told<std::uint64_t> consumers;
     base::Told<std::uint64_t> messages_unacknowledged{};
+    PolicyDefinition arguments{}; ///< those it was declared with, but for x-queue-type
 };
 
 /// Those that a quorum queue keeps until their target has confirmed them, and the limits that they count towards.
@@ -175,9 +176,10 @@ struct MessageCounters {
     std::uint64_t published = 0;    ///< taken from publishers
     std::uint64_t delivered = 0;    ///< handed to consumers, or fetched
     std::uint64_t acknowledged = 0; ///< by consumers
+    base::Told<std::uint64_t> dropped_at_limit{}; ///< by quorum queues without a dead-letter exchange
 };
 
-/// Of all clients together. Rates are those of the last seconds, per second.
+/// Of all clients together. Rates are per second: those of messages as management::Counter has them.
 struct ClientTotals {
     base::Told<std::uint64_t> connections;
     base::Told<std::uint64_t> channels;

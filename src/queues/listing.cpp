@@ -2,6 +2,8 @@
 
 #include "queues/members.hpp"
 
+#include "flow/codes.hpp"
+#include "health/flow_findings.hpp"
 #include "health/members.hpp"
 #include "health/queues.hpp"
 
@@ -32,7 +34,7 @@ bool is_a_risk(health::Finding const& finding)
     if (finding.code == health::k_dead_letters) {
         return finding.severity != health::Severity::warning;
     }
-    return finding.code != "QUEUE-BACKLOG" && finding.code != "QUEUE-NO-CONSUMER";
+    return finding.code != "QUEUE-BACKLOG" && finding.code != "QUEUE-NO-CONSUMER" && !flow::is_flow_code(finding.code);
 }
 
 health::Finding unknown_members(health::Queue const& queue)
@@ -125,6 +127,8 @@ std::vector<Listed> listed(health::Snapshot&& snapshot, health::Rules const& rul
         return {};
     }
     auto findings = health::queue_findings_of(snapshot, rules);
+    health::add_flow_findings(snapshot, findings);
+    health::make_typed(findings, snapshot.reach);
     bool const all_up = std::ranges::all_of(snapshot.nodes, &health::Node::up);
     bool const coordinator_unknown = !snapshot.stream_coordinator.has_majority;
     auto list = listed(std::move(*snapshot.queues), std::move(findings));

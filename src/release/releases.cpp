@@ -104,6 +104,7 @@ std::vector<Release> table_of_releases()
          .adds = {{Feature::denies_deprecated_features},
                   {Feature::strict_quorum_priorities},
                   {Feature::quorum_counts_properties},
+                  {Feature::quorum_log_compaction},
                   {Feature::uncounted_nacks},
                   {Feature::strict_classic_arguments},
                   {Feature::consumer_timeout_argument},

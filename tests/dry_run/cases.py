@@ -95,6 +95,9 @@ CASES = [
 
     reads("queue list", needs="make_queues"),
     reads("queue status jobs"),
+    reads("queue why jobs"),
+    reads("client list"),
+    plans("client close bystander", needs="connect_a_client"),
     plans("queue declare new"),
     plans("queue delete jobs"),
     plans("queue purge jobs"),

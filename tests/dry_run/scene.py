@@ -10,6 +10,8 @@ import urllib.request
 import uuid
 from pathlib import Path
 
+import pika
+
 from witness import amqp_frames, http_requests
 
 HERE = Path(__file__).resolve().parent
@@ -143,6 +145,15 @@ class Scene:
             self._publish("jobs")
         self._api("PUT", f"policies/{self.vhost}/limit", {"pattern": "^jobs$", "definition": {"max-length": 100}})
         self._wait_for_queues("statistics", lambda queues: all("messages" in queue for queue in queues.values()))
+
+    def connect_a_client(self):
+        """It ends when the vhost is deleted."""
+        node = self.nodes[0]
+        self.client = pika.BlockingConnection(pika.ConnectionParameters(
+            "127.0.0.1", node["amqp_port"], self.vhost, pika.PlainCredentials("rmqha", (self.folder / "password").read_text().strip()),
+            heartbeat=0, client_properties={"connection_name": "bystander"}))
+        wait_until("the connection is listed", lambda: any(one.get("user_provided_name") == "bystander"
+                                                           for one in self._api("GET", "connections")))
 
     def make_leaders_uneven(self):
         names = [f"led-{i}" for i in range(4)]

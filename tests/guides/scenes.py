@@ -88,6 +88,30 @@ class Monitoring(Scene):
         self.publish("rabbit1", "mail", 5000)
 
 
+class MessagesDoNotFlow(Monitoring):
+    WORKER = """
+import pika, sys
+for hangs in (True, False):  # it reconnects, as most clients do
+    try:
+        channel = pika.BlockingConnection(pika.ConnectionParameters("rabbit1", credentials=pika.PlainCredentials("ops", sys.argv[1]),
+                                                                    client_properties={"connection_name": "billing"})).channel()
+        channel.basic_qos(prefetch_count=10)
+        for method, _, _ in channel.consume("orders"):
+            hangs or channel.basic_ack(method.delivery_tag)
+    except pika.exceptions.AMQPError:
+        pass
+"""
+
+    def a_worker_hangs(self):
+        self.worker = subprocess.Popen(self.operator.argv(["/usr/bin/python3", "-c", self.WORKER, PASSWORD], OPERATOR))
+        wait_until("the broker shows its deliveries", lambda: any(
+            one.get("messages_unacknowledged") and one.get("message_stats") for one in self.api("rabbit1", "GET", "channels")))
+        wait_until("the queue shows them", lambda: self.api("rabbit1", "GET", "queues/%2F/orders").get("messages_unacknowledged"))
+
+    def the_orders_are_processed(self):
+        self.expect_messages("rabbit1", dict.fromkeys(self.MESSAGES, 0))
+
+
 class Incidents(Monitoring):
     def rabbit2_crashes(self):
         self.network.hosts["rabbit2"].kill_broker()
@@ -207,4 +231,5 @@ class MigrateToQuorumQueues(Scene):
 
 
 SCENES = {"getting-started": GettingStarted, "monitoring": Monitoring, "incidents": Incidents,
+          "messages-do-not-flow": MessagesDoNotFlow,
           "cluster-lifecycle": ClusterLifecycle, "upgrading": Upgrading, "migrate-to-quorum-queues": MigrateToQuorumQueues}

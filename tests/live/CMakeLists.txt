@@ -73,6 +73,15 @@ foreach(version IN LISTS RMQHA_LIVE_VERSIONS)
         FIXTURES_REQUIRED cluster-${version}-live RESOURCE_LOCK cluster-${version}-live)
 endforeach()
 
+set(flow_scenes all)
+if(RMQHA_LIVE_CHOICE STREQUAL "main")
+    set(flow_scenes StuckAndFull StuckSingleActive Refusing LostBinding LongJob SlowWorker DelayQueue BoundedBuffer)
+endif()
+add_test(NAME ${newest}/flow COMMAND ${PROJECT_SOURCE_DIR}/tests/flow/oracle $<TARGET_FILE:rmqha> test-${newest}-live ${flow_scenes})
+add_test(NAME ${newest}/clients COMMAND ${PROJECT_SOURCE_DIR}/tests/flow/cases $<TARGET_FILE:rmqha> test-${newest}-live)
+set_tests_properties(${newest}/flow ${newest}/clients PROPERTIES LABELS live TIMEOUT 1800 ENVIRONMENT XDG_STATE_HOME=${RMQHA_LIVE_STATE}
+    FIXTURES_REQUIRED cluster-${newest}-live RESOURCE_LOCK cluster-${newest}-live)
+
 foreach(version IN LISTS RMQHA_LIVE_VERSIONS)
     add_test(NAME ${version}/catalog COMMAND ${PROJECT_SOURCE_DIR}/tests/upgrade/compare_catalog ${version})
     set_tests_properties(${version}/catalog PROPERTIES LABELS live TIMEOUT 600)

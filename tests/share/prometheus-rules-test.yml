@@ -205,6 +205,29 @@ tests:
           - {labels: '{alertname="RabbitmqQueueWithoutConsumer"}', value: 1}
       - {expr: 'ALERTS{cluster="b"}', eval_time: 5h, exp_samples: []}
 
+  - name: lost messages alert at once, other trouble with the flow when it lasts
+    interval: 1m
+    input_series:
+      - {series: 'rmqha_up{cluster="a"}', values: 1x10}
+      - {series: 'rmqha_flow_problem{cluster="a",code="CONSUMER-STUCK",object="o",cause="c"}', values: 1x10}
+      - {series: 'rmqha_flow_problem{cluster="a",code="MESSAGES-DROPPED",object="o",cause="c"}', values: 1x10}
+      - {series: 'rmqha_flow_problem{cluster="a",code="LINK-DOWN",object="o",cause="c"}', values: 1x10}
+      - {series: 'rmqha_flow_problem{cluster="a",code="STREAM-LAG",object="o",cause="c"}', values: 1x10}
+      - {series: 'rmqha_flow_problem{cluster="a",code="QUEUE-FILLS-DISK",object="o",cause="c"}', values: 1x10}
+      - {series: 'rmqha_findings{cluster="a",code="QUEUE-POISON",severity="SKIPPED"}', values: 1x10}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 1m
+        exp_samples: [{labels: '{alertname="RabbitmqMessagesLost"}', value: 1}]
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 8m
+        exp_samples:
+          - {labels: '{alertname="RabbitmqMessagesStuck"}', value: 1}
+          - {labels: '{alertname="RabbitmqMessagesLost"}', value: 1}
+          - {labels: '{alertname="RabbitmqLinkDown"}', value: 1}
+          - {labels: '{alertname="RabbitmqConsumersBehind"}', value: 1}
+          - {labels: '{alertname="RabbitmqQueueFillsDisk"}', value: 1}
+
   - name: a backlog of half an hour alerts, though every third collection lacks the queues
     interval: 1m
     input_series:

@@ -81,7 +81,7 @@ WARNING   QUEUE-CRITICAL queue "orders" in vhost "/": 2 of 3 members online:
 WARNING   QUEUE-BACKLOG queue "orders" in vhost "/": 12,345 messages
           (queue_backlog_max 1,000)
           → next: add consumers, or raise queue_backlog_max if this is
-            expected
+            expected; for the cause: rmqha queue why --vhost / orders
 
 Score breakdown
     66.7  availability: weight 2 of 3 is up

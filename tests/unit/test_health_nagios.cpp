@@ -62,7 +62,7 @@ TEST_CASE("the worst findings are in the first line, all of them below it with w
 CRITICAL NODE-DOWN r3@h3: h3:5672 refused; peers report it is not running
   next: rmqha failover recover r3@h3
 WARNING QUEUE-BACKLOG queue "orders" in vhost "/": 5,000 messages (queue_backlog_max 1,000)
-  next: add consumers, or raise queue_backlog_max if this is expected
+  next: add consumers, or raise queue_backlog_max if this is expected; for the cause: rmqha queue why --vhost / orders
 )");
 }
 

@@ -91,7 +91,8 @@ public:
           m_snapshots(context, {.queues = !options.no_queues,
                                 .replica_lag = options.rules.defaults.replica_lag_max.has_value(),
                                 .clients = options.rules.defaults.clients,
-                                .end_to_end = options.rules.end_to_end}),
+                                .end_to_end = options.rules.end_to_end,
+                                .flow = followed_flow(context.settings(), options.rules, !options.no_queues)}),
           m_history(context.settings().context, rules_of(context.settings(), options.rules),
                     checks_of({}, options.rules))
     {

@@ -1,0 +1,142 @@
+#include "cmd/cli/options.hpp"
+#include "cmd/client/commands.hpp"
+
+#include "base/units.hpp"
+#include "flow/phrases.hpp"
+#include "health/object.hpp"
+#include "output/json.hpp"
+#include "output/wait_reporter.hpp"
+#include "session/management.hpp"
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+
+namespace rmqha::cmd {
+
+namespace {
+
+/// The broker gives a client 30 s to answer before it drops the connection.
+constexpr base::milliseconds k_close_time = std::chrono::minutes(1);
+constexpr auto k_close_pause = std::chrono::milliseconds(500);
+
+struct CloseOptions {
+    ClientChoiceOptions choice;
+    bool force = false;
+};
+
+std::string deletion_text(flow::TemporaryQueue const& queue)
+{
+    return fmt::format(
+        "{} is {} and {} be deleted, with {}", health::Object::of_queue(queue.key.first, queue.key.second).text(),
+        queue.exclusive ? "exclusive" : "auto-delete", queue.exclusive && queue.owner.empty() ? "may" : "will",
+        queue.messages ? base::counted(*queue.messages, "message") : "an unknown number of messages");
+}
+
+/// Warns of all that closing loses. Throws Error(no) if that includes messages in a queue, unless forced.
+void check_losses(Context& context, std::vector<flow::Client> const& clients,
+                  std::vector<flow::TemporaryQueue> const& deleted, CloseOptions const& options)
+{
+    for (auto const& queue : deleted) {
+        context.console.warn(deletion_text(queue));
+    }
+    for (auto const& client : clients) {
+        if (std::ranges::count(client.consumers.known(), false, &flow::Consumer::acknowledges) > 0) {
+            context.console.warn(flow::connection_text(client.connection) +
+                                 " consumes without acknowledgements: what it has not processed yet is lost");
+        }
+    }
+    if (!options.force && !std::ranges::all_of(deleted, [](auto const& queue) { return queue.messages == 0U; })) {
+        throw base::Error(base::ExitCode::no, "closing would delete messages; no connection was closed",
+                          "Add --force to close them anyway.");
+    }
+}
+
+/// Returns those that are still open at the deadline.
+std::vector<flow::Connection> close_and_wait(Context& context, session::Management& api,
+                                             std::vector<flow::Client> const& clients)
+{
+    std::vector<flow::Connection> open;
+    for (auto const& client : clients) {
+        flow::close_connection(api, client.connection);
+        open.push_back(client.connection);
+    }
+    output::WaitReporter waits(context.console, context.clock);
+    for (open = flow::still_open(api, open); !open.empty() && context.clock.now() + 4 * k_close_pause < api.deadline();
+         open = flow::still_open(api, open)) {
+        waits.waiting(flow::connection_text(open.front()) + " is closing");
+        context.clock.sleep_until(context.clock.now() + k_close_pause, context.stop);
+    }
+    context.console.clear_progress();
+    return open;
+}
+
+void answer_closed(Context& context, std::vector<flow::Client> const& clients,
+                   std::vector<flow::Connection> const& open)
+{
+    auto list = nlohmann::ordered_json::array();
+    for (auto const& client : clients) {
+        auto& json = list.emplace_back(client_json(client));
+        json["closed"] =
+            !context.dry_run() && std::ranges::count(open, client.connection.name, &flow::Connection::name) == 0;
+    }
+    answer(context,
+           fmt::format("{} {}\n", context.dry_run() ? "would close" : "closed",
+                       base::counted(clients.size() - open.size(), "connection")),
+           output::document({{"dry_run", context.dry_run()}, {"connections", list}}));
+}
+
+base::ExitCode close_clients(Context& context, CloseOptions const& options)
+{
+    auto const choice = choice_of(context, options.choice);
+    if (choice.empty()) {
+        throw base::Error(base::ExitCode::usage, "client close: no connection given",
+                          "Name a connection as `rmqha client list` shows it, or use --of-user or --queue.");
+    }
+    session::Management api(context, k_close_time);
+    auto const all = flow::get_clients(api);
+    auto const clients = flow::chosen_clients(all, choice);
+    if (clients.empty()) {
+        throw base::Error(base::ExitCode::no, "no connection matches", "See `rmqha client list`.");
+    }
+    if (context.wants_table()) {
+        context.console.answer(clients_table(clients, context.console.layout()));
+        context.console.flush();
+    }
+    check_losses(context, clients, flow::get_deleted_with(api, clients, all), options);
+    if (context.dry_run()) {
+        answer_closed(context, clients, {});
+        return base::ExitCode::ok;
+    }
+    if (!context.confirmed(fmt::format("close {}, and requeue the unacknowledged messages",
+                                       base::counted(clients.size(), "connection")))) {
+        context.console.note("no connection was closed");
+        return base::ExitCode::no;
+    }
+    api.allow(context, k_close_time);
+    auto const open = close_and_wait(context, api, clients);
+    answer_closed(context, clients, open);
+    if (!open.empty()) {
+        throw base::Error(base::ExitCode::timeout,
+                          fmt::format("the broker still lists {}", flow::connection_text(open.front())),
+                          "It was told to close it. Check again with `rmqha client list`.");
+    }
+    return base::ExitCode::ok;
+}
+
+} // namespace
+
+void add_client_close(Command client)
+{
+    auto const options = std::make_shared<CloseOptions>();
+    auto const command = client.add_command("close", "Close connections, so that their messages are redelivered");
+    add_client_choice(command, options->choice);
+    command.add_flag("--force", options->force,
+                     "close them even if that deletes exclusive or auto-delete queues that hold messages");
+    command.set_examples({{"rmqha client close 10.0.0.5:41234", "one connection, after a question"},
+                          {"rmqha client close --queue orders --dry-run", "show the consumers that would be closed"}});
+    command.set_action(Effect::plans, close_clients, options);
+}
+
+} // namespace rmqha::cmd

@@ -1,0 +1,64 @@
+#include "cmd/cli/options.hpp"
+#include "cmd/client/commands.hpp"
+
+#include "base/connection_options.hpp"
+#include "output/json.hpp"
+#include "session/management.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+
+namespace rmqha::cmd {
+
+namespace {
+
+constexpr base::milliseconds k_client_list_time = std::chrono::seconds(30);
+
+void answer_clients(Context& context, std::vector<flow::Client> const& clients)
+{
+    auto& console = context.console;
+    if (context.wants_table()) {
+        clients.empty() ? console.note("no connection found")
+                        : console.answer(clients_table(clients, console.layout()));
+    } else if (context.format() == output::Format::ndjson) {
+        for (auto const& client : clients) {
+            console.answer(output::to_text(client_json(client), false));
+        }
+    } else {
+        output::ListText list("connections");
+        for (auto const& client : clients) {
+            console.answer(list.next(client_json(client)));
+        }
+        console.answer(list.end());
+    }
+}
+
+base::ExitCode list_clients(Context& context, ClientChoiceOptions const& options)
+{
+    session::Management api(context, k_client_list_time);
+    auto const tags = api.get(management::path::k_whoami, management::read_whoami, "user").tags;
+    auto clients = flow::chosen_clients(flow::get_clients(api), choice_of(context, options));
+    std::ranges::stable_sort(clients, std::greater{}, &flow::Client::unacknowledged);
+    answer_clients(context, clients);
+    if (std::ranges::count(tags, "monitoring") + std::ranges::count(tags, "administrator") == 0) {
+        context.console.warn("without the tag monitoring, a user sees only its own connections");
+        return base::ExitCode::partial;
+    }
+    return base::ExitCode::ok;
+}
+
+} // namespace
+
+void add_client_list(Command client)
+{
+    auto const options = std::make_shared<ClientChoiceOptions>();
+    auto const command =
+        client.add_command("list", "List connections with their channels, queues and unacknowledged messages");
+    add_client_choice(command, *options);
+    command.set_examples({{"rmqha client list", "those that hold the most messages come first"},
+                          {"rmqha client list --queue orders", "who consumes from this queue?"}});
+    command.set_action(Effect::reads, list_clients, options);
+}
+
+} // namespace rmqha::cmd

@@ -1,0 +1,310 @@
+#include "cmd/queue/why_page.hpp"
+
+#include "cmd/page/parts.hpp"
+
+#include "base/units.hpp"
+#include "flow/phrases.hpp"
+#include "health/finding_json.hpp"
+#include "output/json.hpp"
+#include "output/text.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+
+namespace rmqha::cmd {
+
+namespace {
+
+using flow::rate_text;
+using queues::Explanation;
+using queues::QueuePath;
+using WhyLines = std::vector<std::string>;
+
+bool has_rates(QueuePath const& path)
+{
+    return path.facts.queues.contains(path.queue.key) && !path.facts.unexamined.contains(path.queue.key);
+}
+
+/// The broker does not report which queue a channel publishes to, so these are all of the vhost, the busiest first.
+std::vector<flow::Channel const*> publishers_of(QueuePath const& path)
+{
+    std::vector<flow::Channel const*> channels;
+    for (auto const& [name, channel] : path.facts.channels) {
+        if (channel.vhost == path.queue.key.first && channel.traffic.published.rate > 0) {
+            channels.push_back(&channel);
+        }
+    }
+    std::ranges::stable_sort(channels, std::greater{}, [](auto const* one) { return one->traffic.published.rate; });
+    return channels;
+}
+
+WhyLines publisher_lines(QueuePath const& path)
+{
+    if (!has_rates(path)) {
+        return {"not known"};
+    }
+    WhyLines lines{rate_text(path.queue.traffic.published.rate) + " into this queue"};
+    for (auto const* const channel : publishers_of(path)) {
+        auto const dropped = channel->traffic.unroutable.rate;
+        lines.push_back(fmt::format("in this vhost: {} from {}{}", rate_text(channel->traffic.published.rate),
+                                    flow::connections_text({channel->connection}, path.facts),
+                                    dropped > 0 ? fmt::format(", {} unroutable", rate_text(dropped)) : ""));
+    }
+    return lines;
+}
+
+WhyLines binding_lines(QueuePath const& path)
+{
+    WhyLines lines;
+    for (auto const& binding : path.bindings) {
+        auto const* const exchange = path.exchange(binding.source);
+        lines.push_back(fmt::format(R"(exchange "{}", key "{}"{})", binding.source, binding.routing_key,
+                                    exchange != nullptr ? fmt::format(": {}, gets {}", exchange->definition.type,
+                                                                      rate_text(exchange->received.rate))
+                                                        : ""));
+    }
+    return lines.empty() ? WhyLines{"only the default exchange"} : lines;
+}
+
+WhyLines limit_lines(QueuePath const& path)
+{
+    if (!path.facts.queues.contains(path.queue.key)) {
+        return {"not known"};
+    }
+    auto const& behavior = path.queue.behavior;
+    auto const count = [](std::int64_t n) { return static_cast<std::uint64_t>(n); };
+    WhyLines parts;
+    if (behavior.max_length) {
+        parts.push_back("max-length " + base::format_count(count(*behavior.max_length)));
+    }
+    if (behavior.max_length_bytes) {
+        parts.push_back("max-length-bytes " + base::format_size(count(*behavior.max_length_bytes)));
+    }
+    if (behavior.has_length_limit() && path.queue.type != "stream") {
+        parts.push_back(fmt::format("overflow {}", to_string(behavior.overflow)));
+    }
+    if (behavior.max_age) {
+        parts.push_back("max-age " + *behavior.max_age);
+    }
+    if (behavior.message_ttl) {
+        parts.push_back("message-ttl " + base::format_duration(base::milliseconds(*behavior.message_ttl)));
+    }
+    if (behavior.delivery_limit) {
+        parts.push_back(fmt::format("delivery-limit {}", *behavior.delivery_limit));
+    }
+    if (behavior.dead_letter_exchange) {
+        parts.push_back(fmt::format(R"(dead-letter-exchange "{}")", *behavior.dead_letter_exchange));
+    }
+    return {parts.empty() ? "none" : fmt::format("{}", fmt::join(parts, ", "))};
+}
+
+flow::Channel const* channel_of_consumer(QueuePath const& path, flow::Consumer const& consumer)
+{
+    auto const found = path.facts.channels.find(consumer.channel);
+    return found == path.facts.channels.end() ? nullptr : &found->second;
+}
+
+std::string consumer_line(QueuePath const& path, flow::Consumer const& consumer)
+{
+    auto const who = consumer.connection.empty() ? "a consumer without a channel"
+                                                 : flow::connections_text({consumer.connection}, path.facts);
+    if (!consumer.active || !consumer.acknowledges) {
+        return who + (consumer.active ? ": automatic acknowledgement" : ": waits behind the active consumer");
+    }
+    auto text = fmt::format(
+        "{}: {}", who, consumer.prefetch > 0 ? fmt::format("prefetch {}", consumer.prefetch) : "no prefetch limit");
+    if (auto const* const channel = channel_of_consumer(path, consumer);
+        channel != nullptr && channel->unacknowledged) {
+        text += fmt::format(", holds {}, acknowledges {}{}", base::format_count(*channel->unacknowledged),
+                            rate_text(channel->traffic.acknowledged.rate),
+                            channel->consumers > 1 ? fmt::format(" for {} consumers", channel->consumers) : "");
+    }
+    return text;
+}
+
+WhyLines consumer_lines(QueuePath const& path)
+{
+    auto const& queue = path.queue;
+    if (!has_rates(path)) {
+        return {"not known"};
+    }
+    WhyLines lines;
+    for (auto const& consumer : path.facts.stream_consumers) {
+        if (consumer.stream == queue.key) {
+            lines.push_back(fmt::format("{}: {} behind", flow::connections_text({consumer.connection}, path.facts),
+                                        base::counted(consumer.lag, "message")));
+        }
+    }
+    for (auto const& consumer : queue.consumers) {
+        if (std::ranges::count(path.facts.stream_consumers, consumer.connection, &flow::StreamConsumer::connection) ==
+            0) {
+            lines.push_back(consumer_line(path, consumer));
+        }
+    }
+    if (!queue.has_consumers && lines.empty()) {
+        return {"none"};
+    }
+    if (queue.type != "stream") {
+        lines.insert(lines.begin(), fmt::format("{} consumed, {} redelivered", rate_text(queue.traffic.consumed().rate),
+                                                rate_text(queue.traffic.redelivered.rate)));
+    }
+    return lines;
+}
+
+std::string link_state(flow::Link const& link)
+{
+    return link.state == flow::Link::State::missing ? "missing" : link.status;
+}
+
+WhyLines link_lines(QueuePath const& path)
+{
+    WhyLines lines;
+    for (auto const* const link : path.links()) {
+        lines.push_back(fmt::format("{}: {}, {} this queue", link_label(*link), link_state(*link),
+                                    link->source == path.queue.key ? "empties" : "feeds"));
+    }
+    for (auto const& gap : path.gaps) {
+        if (gap.code == flow::k_link_down) {
+            lines.push_back(gap.evidence);
+        }
+    }
+    return lines.empty() ? WhyLines{"none"} : lines;
+}
+
+std::string outlook_text(QueuePath const& path, Explanation const& explanation)
+{
+    auto const& growth = path.queue.growth;
+    if (!growth || *growth == 0) {
+        return growth ? "its length is steady" : "not known";
+    }
+    auto const text = fmt::format("{} by {}", *growth > 0 ? "grows" : "shrinks", rate_text(std::abs(*growth)));
+    return explanation.empty_in  ? text + ": empty in " + flow::span_text(*explanation.empty_in)
+           : explanation.full_in ? text + ": full in " + flow::span_text(*explanation.full_in)
+                                 : text;
+}
+
+std::string section(std::string_view heading, WhyLines lines, output::Layout layout)
+{
+    constexpr std::size_t k_section_indent = 12;
+    constexpr std::size_t k_most_lines = 6;
+    if (auto const all = lines.size(); all > k_most_lines) {
+        lines.resize(k_most_lines - 1);
+        lines.push_back(fmt::format("… and {} more (--format json lists all)", all - lines.size()));
+    }
+    std::string text;
+    for (auto const& line : lines) {
+        text += fmt::format("{:<{}}{}\n", text.empty() ? heading : "", k_section_indent,
+                            wrapped(output::escaped(line), layout.width, k_section_indent + 2));
+    }
+    return text;
+}
+
+std::string verdict_text(Explanation const& explanation, output::Layout layout)
+{
+    auto const stage = explanation.stage ? to_string(*explanation.stage) : "";
+    auto const [title, style] =
+        explanation.verdict == Explanation::Verdict::flowing ? std::pair(std::string("OK"), output::Style::good)
+        : explanation.verdict == Explanation::Verdict::stopped
+            ? std::pair(fmt::format("Stops at the {}", stage), output::Style::bad)
+            : std::pair(stage.empty() ? "Not known" : fmt::format("May stop at the {}", stage), output::Style::warning);
+    auto text = wrapped(output::escaped(title + ": " + explanation.reason), layout.width, 2);
+    if (text.starts_with(title)) {
+        text.replace(0, title.size(), output::styled(title, style, layout.color));
+    }
+    if (!explanation.next.empty()) {
+        text += "\n" + wrapped("→ next: " + output::escaped(explanation.next), layout.width, 2);
+    }
+    return text + "\n";
+}
+
+nlohmann::ordered_json consumers_json(QueuePath const& path)
+{
+    auto list = nlohmann::ordered_json::array();
+    for (auto const& consumer : path.queue.consumers) {
+        auto& json = list.emplace_back(nlohmann::ordered_json{{"connection", consumer.connection},
+                                                              {"channel", consumer.channel},
+                                                              {"prefetch", consumer.prefetch},
+                                                              {"active", consumer.active},
+                                                              {"channel_unacknowledged", nullptr}});
+        if (auto const* const channel = channel_of_consumer(path, consumer);
+            channel != nullptr && channel->unacknowledged) {
+            json["channel_unacknowledged"] = *channel->unacknowledged;
+        }
+    }
+    return list;
+}
+
+} // namespace
+
+std::string why_page(QueuePath const& path, Explanation const& explanation, output::Layout layout)
+{
+    auto const& queue = path.queue;
+    auto const depth = !path.facts.queues.contains(queue.key) ? "length not known"
+                       : queue.type == "stream"
+                           ? base::counted(queue.ready, "message")
+                           : fmt::format("{} ready, {} unacknowledged", base::format_count(queue.ready),
+                                         base::format_count(queue.unacknowledged));
+    auto const title = fmt::format("{}: {}, {}", health::Object::of_queue(queue.key.first, queue.key.second).text(),
+                                   queue.type, depth);
+    return wrapped(output::escaped(title), layout.width, 2) + "\n\n" +
+           section("Publishers", publisher_lines(path), layout) + section("Bindings", binding_lines(path), layout) +
+           section("Limits", limit_lines(path), layout) + section("Consumers", consumer_lines(path), layout) +
+           section("Links", link_lines(path), layout) + section("Outlook", {outlook_text(path, explanation)}, layout) +
+           "\n" + verdict_text(explanation, layout);
+}
+
+nlohmann::ordered_json why_json(QueuePath const& path, Explanation const& explanation)
+{
+    using Json = nlohmann::ordered_json;
+    auto const& queue = path.queue;
+    auto const known = [](auto const& value) { return value ? Json(*value) : Json(nullptr); };
+    auto const measured = [&](auto value) { return has_rates(path) ? Json(value) : Json(nullptr); };
+    auto const in_ms = [](auto const& time) { return time ? Json(base::in_ms(*time)) : Json(nullptr); };
+    static constexpr std::array k_verdicts{"flowing", "stopped", "unknown"};
+    auto json = output::document({{"vhost", queue.key.first},
+                                  {"name", queue.key.second},
+                                  {"type", queue.type},
+                                  {"verdict", k_verdicts.at(static_cast<std::size_t>(explanation.verdict))},
+                                  {"stops_at", explanation.stage ? Json(to_string(*explanation.stage)) : Json(nullptr)},
+                                  {"reason", explanation.reason},
+                                  {"next", explanation.next},
+                                  {"messages_ready", measured(queue.ready)},
+                                  {"messages_unacknowledged", measured(queue.unacknowledged)},
+                                  {"published_per_second", measured(queue.traffic.published.rate)},
+                                  {"consumed_per_second", measured(queue.traffic.consumed().rate)},
+                                  {"redelivered_per_second", measured(queue.traffic.redelivered.rate)},
+                                  {"growth_per_second", known(queue.growth)},
+                                  {"empty_in_ms", in_ms(explanation.empty_in)},
+                                  {"full_in_ms", in_ms(explanation.full_in)},
+                                  {"limits",
+                                   {{"max_length", known(queue.behavior.max_length)},
+                                    {"max_length_bytes", known(queue.behavior.max_length_bytes)},
+                                    {"overflow", to_string(queue.behavior.overflow)},
+                                    {"message_ttl_ms", known(queue.behavior.message_ttl)},
+                                    {"delivery_limit", known(queue.behavior.delivery_limit)},
+                                    {"dead_letter_exchange", known(queue.behavior.dead_letter_exchange)}}},
+                                  {"consumers", measured(consumers_json(path))}});
+    for (auto const* const key : {"vhost_publishers", "bindings", "links", "findings"}) {
+        json[key] = Json::array();
+    }
+    for (auto const* const channel : publishers_of(path)) {
+        json["vhost_publishers"].push_back({{"connection", channel->connection},
+                                            {"published_per_second", channel->traffic.published.rate},
+                                            {"unroutable_per_second", channel->traffic.unroutable.rate}});
+    }
+    for (auto const& binding : path.bindings) {
+        json["bindings"].push_back({{"exchange", binding.source}, {"routing_key", binding.routing_key}});
+    }
+    for (auto const* const link : path.links()) {
+        json["links"].push_back({{"link", link_label(*link)}, {"state", link_state(*link)}, {"error", link->error}});
+    }
+    for (auto const& finding : path.findings) {
+        json["findings"].push_back(health::finding_json(finding));
+    }
+    return json;
+}
+
+} // namespace rmqha::cmd

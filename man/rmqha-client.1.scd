@@ -1,0 +1,86 @@
+rmqha-client(1)
+
+# NAME
+
+rmqha-client - list and close client connections
+
+# SYNOPSIS
+
+*rmqha client list* [_options_] [_CONNECTION_...]++
+*rmqha client close* [_options_] [_CONNECTION_...]
+
+# DESCRIPTION
+
+Both commands use the management API, and cover all vhosts. The broker updates its figures every five seconds; "?" means
+not known. Channels, queues and unacknowledged messages are not known if management statistics are disabled.
+
+# COMMANDS
+
+## list, close
+
+_CONNECTION_ is the client's address and port as *list* shows it (10.0.0.5:41234), the broker's full name of the
+connection, or the name that the client gave it. Several connections can have the same client name; all of them are
+then chosen. A connection must meet all the conditions that are given.
+
+*--of-user* _USER_
+	@help. The option *--user* is for the login of rmqha itself.
+
+*--queue* _QUEUE_
+	@help, in the vhost of *--vhost*.
+
+## list
+
+Lists connections, those with the most unacknowledged messages first. The user needs the tag _monitoring_ to see the
+connections of others. JSON also has the node, protocol and state of each connection, its channels and its consumers.
+
+## close
+
+Shows the connections, asks, closes them, and waits until the broker no longer lists them (*--deadline*, 1m). Without a
+terminal it needs *--yes*; with *--dry-run* it closes nothing. Closing the connections of other users needs the tag
+_administrator_.
+
+The broker requeues all unacknowledged messages, so work that was in progress may be done twice. In a quorum queue this
+counts as a delivery, and a message that is at its delivery limit is dead-lettered or dropped. Most clients reconnect by
+themselves.
+
+The broker deletes the exclusive queues of a connection, and an auto-delete queue when its last consumer goes. *close*
+names these queues, and closes nothing if one of them holds messages.
+
+*--force*
+	@help.
+
+# EXIT STATUS
+
+*0*
+	The connections were listed, or are closed.
+
+*1*
+	No such connection. *close*: none matches, closing would delete messages, or you declined.
+
+*3*
+	*list*: the user may see only its own connections.
+
+*75*
+	*close*: the broker still lists a connection at the deadline.
+
+*77*
+	The user lacks a tag or a permission.
+
+Other exit codes, and the options common to all commands, are described in *rmqha*(1).
+
+# EXAMPLES
+
+Find out who holds the messages of a queue, and have them redelivered:
+
+```
+rmqha client list --queue orders
+rmqha client close 10.0.0.5:41234
+```
+
+Disconnect an application whose password has been changed:
+
+	*rmqha client close --of-user shop --yes*
+
+# SEE ALSO
+
+*rmqha*(1), *rmqha-queue*(1), *rmqha-monitor*(1)

@@ -1,0 +1,63 @@
+#pragma once
+
+#include "flow/facts.hpp"
+
+namespace rmqha::session {
+class Management;
+}
+
+namespace rmqha::flow {
+
+/// A connection with what runs on it.
+struct Client {
+    Connection connection;
+    base::Told<std::vector<Channel>> channels{}; ///< not known without statistics
+    base::Told<std::vector<Consumer>> consumers{};
+
+    /// Over all its channels. Not known of a channel that was just opened, or where consumers have no channel.
+    base::Told<std::uint64_t> unacknowledged() const;
+
+    /// The names of the queues that it consumes from, each once.
+    std::set<std::string> queues() const;
+};
+
+/// The connections of all vhosts that the user may see, as of the last statistics. Throws as session::Management does.
+std::vector<Client> get_clients(session::Management& api);
+
+/// A client must meet all the conditions that are given.
+struct ClientChoice {
+    /// Any of them: the broker's name of the connection, the client's address and port, or the client's name for it.
+    std::vector<std::string> names{};
+    std::string user{};
+    std::optional<QueueKey> queue{}; ///< it consumes from this one
+
+    bool empty() const { return names.empty() && user.empty() && !queue; }
+};
+
+/// Throws Error(no) for a name that nothing has, Error(usage) for an address that several connections have, and
+/// Error(unavailable) if the choice is by queue and consumers are not known. Pure.
+std::vector<Client> chosen_clients(std::vector<Client> const& clients, ClientChoice const& choice);
+
+/// An exclusive or auto-delete queue.
+struct TemporaryQueue {
+    QueueKey key;
+    bool exclusive = false;
+    std::string owner{}; ///< the connection of an exclusive queue; empty: not known
+    base::Told<std::uint64_t> messages{};
+};
+
+/// Those of `queues` that the broker may delete when `closed`, some of `all`, are closed. Pure.
+std::vector<TemporaryQueue> deleted_with(std::vector<Client> const& closed, std::vector<Client> const& all,
+                                         std::vector<TemporaryQueue> queues);
+
+/// The same with the queues of their vhosts, each with its current length. Throws as session::Management does.
+std::vector<TemporaryQueue> get_deleted_with(session::Management& api, std::vector<Client> const& closed,
+                                             std::vector<Client> const& all);
+
+/// Asks the broker to close it; one that is gone is no error. Throws as session::Management does.
+void close_connection(session::Management& api, Connection const& connection);
+
+/// Those of the connections that the broker still lists. Throws as session::Management does.
+std::vector<Connection> still_open(session::Management& api, std::vector<Connection> connections);
+
+} // namespace rmqha::flow

@@ -1,0 +1,460 @@
+#include "flow/collect.hpp"
+
+#include "base/units.hpp"
+#include "flow/answers.hpp"
+#include "flow/phrases.hpp"
+#include "flow/selection.hpp"
+#include "management/request.hpp"
+#include "release/features.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace rmqha::flow {
+
+namespace {
+
+using ProblemKind = management::Problem::Kind;
+
+constexpr std::uint64_t k_most_listed_channels = 5'000; ///< more take the broker too long to list with samples
+constexpr std::size_t k_most_named_connections = 50;
+
+std::vector<std::string> statistics_codes()
+{
+    return {k_consumer_stuck, k_queue_poison, k_messages_unroutable, k_link_stalled, k_message_old, k_queue_disk};
+}
+
+/// One collection, in rounds of requests: each round depends on the answers before it.
+class Examination {
+public:
+    Examination(Cluster const& cluster, Thresholds const& thresholds, Request const& request, Ask const& ask)
+        : m_cluster(cluster),
+          m_thresholds(thresholds),
+          m_request(request),
+          m_ask(ask),
+          m_totals(value_of(cluster.totals)),
+          m_behaviors(cluster.version, cluster.policies)
+    {
+        m_facts.time = cluster.time;
+        m_facts.dropped = cluster.dropped;
+        for (auto const* const queue : cluster.queues) {
+            if (queue->consumers == 0U && queue->messages_ready > 0U && queue->type != "stream") {
+                m_facts.unconsumed[{queue->vhost, queue->name}] = *queue->messages_ready;
+            }
+        }
+    }
+
+    Report run(History const& before)
+    {
+        auto queues = queues_to_examine({m_cluster, before, m_thresholds, m_request, new_drops(before, m_facts) > 0},
+                                        m_behaviors);
+        ask_for_links();
+        if (m_totals == nullptr) {
+            go_without_statistics(queues);
+        } else {
+            ask_for_queues(std::move(queues));
+            ask_for_stream_consumers();
+            ask_for_publishers();
+            ask_for_disk_use();
+        }
+        send();
+        ask_for_channels();
+        ask_for_exchanges();
+        ask_for_logs();
+        send();
+        add_missing_links();
+
+        Report report{.history = advanced(before, m_facts)};
+        ask_for_connections(diagnose({m_facts, report.history, m_thresholds}));
+        send();
+        report.problems = diagnose({m_facts, report.history, m_thresholds});
+        add_undecided(report.history);
+        report.facts = std::move(m_facts);
+        report.gaps = std::move(m_gaps);
+        return report;
+    }
+
+private:
+    using Take = std::function<void(http::Result const&)>;
+
+    void request(std::string path, Take take)
+    {
+        m_paths.push_back(std::move(path));
+        m_takers.push_back(std::move(take));
+    }
+
+    void send()
+    {
+        constexpr std::size_t k_at_once = 50;
+        for (std::size_t first = 0; first < m_paths.size(); first += k_at_once) {
+            auto const begin = m_paths.begin() + static_cast<std::ptrdiff_t>(first);
+            auto const count = static_cast<std::ptrdiff_t>(std::min(k_at_once, m_paths.size() - first));
+            auto next = first;
+            for (auto const& result : m_ask({begin, begin + count})) {
+                m_takers[next++](result);
+            }
+        }
+        m_paths.clear();
+        m_takers.clear();
+    }
+
+    /// The value; null after noting why `what` is not known. `plugin` is named where the broker lacks the path.
+    template <typename Value>
+    Value const* value(Answer<Value> const& answer, std::vector<std::string> codes, std::string const& what,
+                       std::string const& plugin = {})
+    {
+        if (auto const* const problem = problem_of(answer)) {
+            bool const absent = problem->kind == ProblemKind::not_supported;
+            bool const lasting = absent || problem->kind == ProblemKind::permission;
+            if (std::ranges::none_of(m_gaps, [&](Gap const& gap) { return gap.reason.starts_with(what); })) {
+                m_gaps.push_back({lasting ? Gap::Kind::unsupported : Gap::Kind::failed, std::move(codes),
+                                  fmt::format("{} not known: {}", what, problem->reason),
+                                  absent && !plugin.empty() ? "rabbitmq-plugins enable " + plugin : ""});
+            }
+        }
+        return value_of(answer);
+    }
+
+    /// What was deleted or closed a moment ago is no gap.
+    template <typename Value>
+    static bool is_gone(Answer<Value> const& answer)
+    {
+        return problem_of(answer) != nullptr && problem_of(answer)->kind == ProblemKind::not_supported;
+    }
+
+    void ask_for_links()
+    {
+        request(k_shovel_parameters_path, [this](auto const& result) {
+            auto const answer = read_shovel_parameters(result, m_cluster.addresses);
+            m_defined_shovels = value_of(answer) != nullptr ? *value_of(answer) : std::vector<Link>{};
+            m_facts.has_shovel_definitions = value_of(answer) != nullptr;
+        });
+        request(k_shovels_path, [this](auto const& result) {
+            auto const answer = read_shovels(result, m_cluster.addresses);
+            if (is_gone(answer) && m_defined_shovels.empty()) {
+                return; // most clusters have neither shovels nor their plugin
+            }
+            if (auto const* const running = value(answer, {k_link_down}, "shovels", "rabbitmq_shovel_management")) {
+                auto shovels = *running;
+                add_defined_shovels(shovels, m_defined_shovels);
+                m_facts.links.insert(m_facts.links.end(), shovels.begin(), shovels.end());
+            }
+        });
+        if (m_behaviors.federated_vhosts().empty()) {
+            return;
+        }
+        request(k_federation_links_path, [this](auto const& result) {
+            auto const answer = read_federation_links(result);
+            if (auto const* const links =
+                    value(answer, {k_link_down}, "federation links", "rabbitmq_federation_management")) {
+                m_facts.links.insert(m_facts.links.end(), links->begin(), links->end());
+                m_knows_federation = true;
+            }
+        });
+    }
+
+    /// The list of queues alone shows which are full.
+    void go_without_statistics(std::vector<Queue> const& queues)
+    {
+        auto const& problem = *problem_of(m_cluster.totals);
+        m_gaps.push_back({Gap::Kind::unsupported, statistics_codes(), "message rates not known: " + problem.reason});
+        m_facts.has_statistics = false;
+        for (auto const& queue : queues) {
+            m_facts.unexamined.insert(queue.key);
+            if (m_request.focus || !reached_limit(queue).empty()) {
+                m_facts.queues[queue.key] = queue;
+            }
+        }
+    }
+
+    void ask_for_queues(std::vector<Queue> queues)
+    {
+        std::size_t asked = 0;
+        for (auto& queue : queues) {
+            m_facts.unexamined.insert(queue.key);
+            if (asked == k_most_examined_queues || !management::has_address(queue.key.second)) {
+                continue;
+            }
+            ++asked;
+            m_order.push_back(queue.key);
+            auto path = queue_details_path(queue.key);
+            request(std::move(path), [this, listed = std::move(queue)](auto const& result) {
+                auto const answer = read_queue_details(result, listed);
+                auto codes = statistics_codes();
+                codes.emplace_back(k_queue_full);
+                if (is_gone(answer)) {
+                    m_facts.unexamined.erase(listed.key);
+                } else if (auto const* const examined = value(answer, codes, "statistics of queues")) {
+                    m_facts.unexamined.erase(listed.key);
+                    m_facts.queues[listed.key] = *examined;
+                }
+            });
+        }
+        if (queues.size() > asked) {
+            m_gaps.push_back({Gap::Kind::undecided, statistics_codes(),
+                              fmt::format("{} of {} queues with messages were examined in this run",
+                                          base::format_count(asked), base::format_count(queues.size()))});
+        }
+    }
+
+    void ask_for_stream_consumers()
+    {
+        auto const is_stream = [](auto const* queue) { return queue->type == "stream"; };
+        if ((m_request.remembers || m_request.focus) && std::ranges::any_of(m_cluster.queues, is_stream)) {
+            request(k_stream_consumers_path, [this](auto const& result) {
+                auto const answer = read_stream_consumers(result);
+                if (auto const* const consumers = value(answer, {k_stream_lag}, "consumers of streams")) {
+                    m_facts.stream_consumers = *consumers;
+                }
+            });
+        }
+    }
+
+    void ask_for_publishers()
+    {
+        if (m_cluster.has_alarm) {
+            request(k_connections_path, [this](auto const& result) {
+                if (auto const answer = read_connections(result); value_of(answer) != nullptr) {
+                    m_facts.blocked = *value_of(answer);
+                    std::erase_if(m_facts.blocked, [](Connection const& one) { return one.state != "blocked"; });
+                }
+            });
+        }
+        if (!m_request.with_publishers && (m_request.focus || !(m_totals->unroutable > m_request.unroutable_max))) {
+            return;
+        }
+        if (m_totals->channels > k_most_listed_channels) {
+            m_gaps.push_back({Gap::Kind::unsupported,
+                              {k_messages_unroutable},
+                              "publishers not known: too many channels to list",
+                              "set a limit for all of them together with --unroutable-max"});
+            return;
+        }
+        request(channels_path({}), [this](auto const& result) {
+            auto const answer = read_channels(result);
+            auto const* const channels = value(answer, {k_messages_unroutable}, "publishers");
+            for (auto const& channel : channels != nullptr ? *channels : std::vector<Channel>{}) {
+                if (channel.traffic.published.rate > 0 || channel.traffic.unroutable.rate > 0) {
+                    m_facts.channels[channel.name] = channel;
+                }
+            }
+        });
+    }
+
+    void ask_for_disk_use()
+    {
+        if (m_cluster.short_of_disk.empty()) {
+            return;
+        }
+        request(k_disk_use_path, [this](auto const& result) {
+            std::map<QueueKey, std::string> nodes;
+            for (auto const* const queue : m_cluster.queues) {
+                nodes[{queue->vhost, queue->name}] = node_short_of_disk(*queue, m_cluster);
+            }
+            auto const answer = read_disk_use(result);
+            auto const* const uses = value(answer, {k_queue_disk}, "sizes of queues");
+            for (auto use : uses != nullptr ? *uses : std::vector<DiskUse>{}) {
+                use.node = nodes[use.queue];
+                if (!use.node.empty() && use.messages > 0) {
+                    m_facts.disk_use.push_back(std::move(use));
+                }
+            }
+        });
+    }
+
+    void ask_for_logs()
+    {
+        if (release::has(m_cluster.version, release::Feature::quorum_log_compaction)) {
+            return;
+        }
+        for (auto& use : m_facts.disk_use) {
+            auto const queue = m_facts.queues.find(use.queue);
+            if (use.type == "quorum" && queue != m_facts.queues.end() && queue->second.unacknowledged > 0) {
+                request(log_status_path(use.queue), [this, &use](auto const& result) {
+                    auto const answer = read_log_entries(result);
+                    if (auto const* const entries = value(answer, {k_queue_disk}, "logs of quorum queues")) {
+                        use.log_entries = *entries;
+                    }
+                });
+            }
+        }
+    }
+
+    void ask_for_channels()
+    {
+        std::set<std::string> asked;
+        for (auto const& key : m_order) {
+            auto const queue = m_facts.queues.find(key);
+            if (queue == m_facts.queues.end()) {
+                continue;
+            }
+            for (auto const& consumer : queue->second.consumers) {
+                if (consumer.channel.empty() || m_facts.channels.contains(consumer.channel)) {
+                    continue;
+                }
+                if (asked.size() == k_most_examined_channels) {
+                    m_facts.unexamined.insert(key);
+                } else if (asked.insert(consumer.channel).second) {
+                    request(channel_path(consumer.channel), [this](auto const& result) { take_channel(result); });
+                }
+            }
+        }
+    }
+
+    void take_channel(http::Result const& result)
+    {
+        auto const answer = read_channel(result);
+        if (auto const* const channel =
+                is_gone(answer) ? nullptr
+                                : value(answer, {k_consumer_stuck, k_link_stalled}, "channels of consumers")) {
+            m_facts.channels[channel->name] = *channel;
+        }
+    }
+
+    void ask_for_exchanges()
+    {
+        auto vhosts = m_knows_federation ? m_behaviors.federated_vhosts() : std::set<std::string>{};
+        for (auto const& [name, channel] : m_facts.channels) {
+            if (channel.traffic.unroutable.rate > 0) {
+                vhosts.insert(channel.vhost);
+            }
+        }
+        for (auto const& key : m_request.with_publishers ? m_order : std::vector<QueueKey>{}) {
+            vhosts.insert(key.first);
+        }
+        for (auto const& vhost : vhosts) {
+            request(exchanges_path(vhost), [this](auto const& result) {
+                auto const answer = read_exchanges(result);
+                if (auto const* const exchanges = value(answer, {k_link_down}, "exchanges")) {
+                    m_facts.exchanges.insert(m_facts.exchanges.end(), exchanges->begin(), exchanges->end());
+                }
+            });
+        }
+    }
+
+    /// What a policy federates has a link to each upstream, if only one in error.
+    void add_missing_links()
+    {
+        if (!m_knows_federation) {
+            return;
+        }
+        std::set<std::pair<std::string, topology::Object>> linked;
+        for (auto const& link : m_facts.links) {
+            if (link.federated) {
+                linked.emplace(link.vhost, *link.federated);
+            }
+        }
+        auto const expect = [&](std::string const& vhost, topology::Object const& object, auto const& behavior) {
+            if (behavior.federation && !linked.contains({vhost, object})) {
+                m_facts.links.push_back({.kind = Link::Kind::federation,
+                                         .vhost = vhost,
+                                         .name = *behavior.federation,
+                                         .state = Link::State::missing,
+                                         .federated = object});
+            }
+        };
+        auto const& federated = m_behaviors.federated_vhosts();
+        for (auto const& [vhost, exchange, received, routed] : m_facts.exchanges) {
+            if (federated.contains(vhost) && !exchange.name.empty() && !exchange.internal) {
+                expect(vhost, {topology::Kind::exchange, exchange.name}, m_behaviors.in(vhost).behavior(exchange));
+            }
+        }
+        for (auto const* const queue : m_cluster.queues) {
+            // One that is down or just declared has no length, and no link either.
+            if (federated.contains(queue->vhost) && queue->messages && !queue->exclusive && queue->type != "stream" &&
+                !queue->arguments.contains("x-internal-purpose")) {
+                expect(queue->vhost, {topology::Kind::queue, queue->name}, m_behaviors.queue_of(*queue).behavior);
+            }
+        }
+    }
+
+    /// Only those that are named need the name that their client gave them.
+    void ask_for_connections(std::vector<Problem> const& problems)
+    {
+        std::set<std::string> names;
+        auto const add = [&](std::string const& name) {
+            if (!name.empty() && names.size() < k_most_named_connections) {
+                names.insert(name);
+            }
+        };
+        for (auto const& problem : problems) {
+            add(problem.connections.empty() ? "" : problem.connections.front());
+        }
+        if (m_request.with_publishers) {
+            for (auto const& [key, queue] : m_facts.queues) {
+                std::ranges::for_each(queue.consumers, add, &Consumer::connection);
+            }
+            std::ranges::for_each(m_facts.stream_consumers, add, &StreamConsumer::connection);
+            for (auto const& [name, channel] : m_facts.channels) {
+                add(channel.connection);
+            }
+        }
+        for (auto const& name : names) {
+            request(connection_path(name), [this, name](auto const& result) {
+                if (auto const answer = read_connection(result); value_of(answer) != nullptr) {
+                    m_facts.connections[name] = *value_of(answer);
+                }
+            });
+        }
+    }
+
+    /// Consumers that hold messages and have not been seen to settle any: stuck, or at a long job.
+    void add_undecided(History const& history)
+    {
+        std::uint64_t count = 0;
+        auto observed = Time::duration::zero();
+        for (auto const* const listed : m_cluster.queues) {
+            QueueKey const key{listed->vhost, listed->name};
+            if (!(listed->consumers > 0U) || listed->messages <= listed->messages_ready ||
+                (m_request.focus && !m_request.focus(*listed))) {
+                continue;
+            }
+            auto const examined = m_facts.queues.find(key);
+            auto const* const progress = history.find(queue_progress_key(key));
+            auto const stalled = progress != nullptr ? progress->stalled_for() : Time::duration::zero();
+            bool const moves =
+                (progress != nullptr && progress->since > progress->first && stalled == Time::duration::zero()) ||
+                (examined != m_facts.queues.end() && examined->second.traffic.acknowledged.rate > 0);
+            if (!moves && stalled < m_thresholds.of(key.first, key.second).stuck_after) {
+                ++count;
+                observed = std::max(observed, stalled);
+            }
+        }
+        if (count == 0 || m_totals == nullptr) {
+            return;
+        }
+        auto const holders = fmt::format("the consumers of {} hold messages", base::counted(count, "queue"));
+        m_gaps.push_back({Gap::Kind::undecided,
+                          {k_consumer_stuck, k_link_stalled},
+                          observed > Time::duration::zero()
+                              ? fmt::format("{}; {} without an acknowledgement is less than stuck_after", holders,
+                                            span_text(observed))
+                              : holders + "; a single run cannot show whether they are stuck",
+                          m_request.remembers ? "" : "add --observe DURATION, or run monitor check with --state-file"});
+    }
+
+    Cluster const& m_cluster;
+    Thresholds const& m_thresholds;
+    Request const& m_request;
+    Ask const& m_ask;
+    management::ClientTotals const* m_totals; ///< null: there are no statistics
+    Behaviors m_behaviors;
+    Facts m_facts;
+    std::vector<Gap> m_gaps;
+    std::vector<QueueKey> m_order; ///< of the queues asked for, the most urgent first
+    std::vector<Link> m_defined_shovels;
+    bool m_knows_federation = false;
+    std::vector<std::string> m_paths; ///< of the next round
+    std::vector<Take> m_takers;
+};
+
+} // namespace
+
+Report examine(Cluster const& cluster, History const& history, Thresholds const& thresholds, Request const& request,
+               Ask const& ask)
+{
+    return Examination(cluster, thresholds, request, ask).run(history);
+}
+
+} // namespace rmqha::flow

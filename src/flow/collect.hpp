@@ -1,0 +1,63 @@
+#pragma once
+
+#include "flow/diagnosis.hpp"
+#include "flow/links.hpp"
+
+#include <functional>
+
+namespace rmqha::flow {
+
+/// Sends GET requests to the management API at once; the results are in the order of the paths.
+using Ask = std::function<std::vector<http::Result>(std::vector<std::string> const& paths)>;
+
+/// What the health snapshot has already found out.
+struct Cluster {
+    Time time{};
+    std::string version{};
+    std::vector<management::Queue const*> queues{}; ///< with their lengths, where these are known
+    std::vector<management::Policy> policies{};
+    Addresses addresses{};
+    /// Of all clients; the reason, if the broker collects no statistics or did not report them.
+    management::Answer<management::ClientTotals> totals{};
+    std::map<std::string, std::uint64_t> dropped{}; ///< see Facts
+    bool has_alarm = false;
+    std::set<std::string> short_of_disk{}; ///< nodes
+};
+
+struct Request {
+    bool remembers = false; ///< the history goes on to a later collection
+    /// Only these queues are examined, each of them in full. Empty: those of all queues that need it.
+    std::function<bool(management::Queue const&)> focus{};
+    bool with_publishers = false; ///< and the channels and exchanges of their vhosts
+    double unroutable_max = 0;    ///< per second: up to this, nobody asks who publishes them
+};
+
+/// Codes that could not be checked.
+struct Gap {
+    enum class Kind {
+        undecided,   ///< it takes more time, or a later collection
+        unsupported, ///< this broker does not report it, or not to this user
+        failed,      ///< a request went wrong
+    };
+    Kind kind = Kind::failed;
+    std::vector<std::string> codes{};
+    std::string reason{};
+    std::string remedy{};
+};
+
+struct Report {
+    Facts facts{};
+    History history{};
+    std::vector<Problem> problems{};
+    std::vector<Gap> gaps{};
+};
+
+/// The cost of a collection does not grow with the cluster: beyond these numbers, queues take turns.
+inline constexpr std::size_t k_most_examined_queues = 100;
+inline constexpr std::size_t k_most_examined_channels = 200;
+
+/// Asks about the queues and links that may have a problem, and diagnoses them. Throws what `ask` throws.
+Report examine(Cluster const& cluster, History const& history, Thresholds const& thresholds, Request const& request,
+               Ask const& ask);
+
+} // namespace rmqha::flow

@@ -1,0 +1,16 @@
+#include "flow/diagnosis.hpp"
+
+namespace rmqha::flow {
+
+std::vector<Problem> diagnose(Evidence const& evidence)
+{
+    std::vector<Problem> problems;
+    add_link_problems(evidence, problems);
+    add_consumer_problems(evidence, problems);
+    add_limit_problems(evidence, problems);
+    add_routing_problems(evidence, problems);
+    add_disk_problems(evidence, problems);
+    return problems;
+}
+
+} // namespace rmqha::flow

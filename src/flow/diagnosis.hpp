@@ -1,0 +1,58 @@
+#pragma once
+
+#include "flow/codes.hpp"
+#include "flow/facts.hpp"
+#include "flow/history.hpp"
+#include "flow/thresholds.hpp"
+
+namespace rmqha::flow {
+
+/// One place where messages stop, or are lost.
+struct Problem {
+    std::string code;
+    bool critical = false;
+    std::optional<QueueKey> queue{};
+    std::string subject{}; ///< what it is about, if that is no queue
+    std::string evidence{};
+    std::string remedy{};
+    std::string cause{};                    ///< equal for problems with one cause; empty: its own
+    std::vector<std::string> connections{}; ///< that it names
+    std::vector<std::string> symptoms{};    ///< codes of the findings about its queue that it explains
+};
+
+/// What the rules work on; it must outlive them. `history` includes this collection.
+struct Evidence {
+    Facts const& facts;
+    History const& history;
+    Thresholds const& thresholds;
+
+    Limits limits_of(QueueKey const& queue) const { return thresholds.of(queue.first, queue.second); }
+};
+
+/// All problems, causes before their symptoms. Pure.
+std::vector<Problem> diagnose(Evidence const& evidence);
+
+// The rules. Each appends.
+
+/// Shovels and federation links that are down, missing or blocked.
+void add_link_problems(Evidence const& evidence, std::vector<Problem>& out);
+
+/// Poison messages, stuck consumers and the links that are such, and stream consumers that fall behind.
+void add_consumer_problems(Evidence const& evidence, std::vector<Problem>& out);
+
+/// Full queues, old messages, and messages dropped at a delivery limit.
+void add_limit_problems(Evidence const& evidence, std::vector<Problem>& out);
+
+/// Publishers whose messages reach no queue.
+void add_routing_problems(Evidence const& evidence, std::vector<Problem>& out);
+
+/// The queues and streams that take most of a disk that is running out.
+void add_disk_problems(Evidence const& evidence, std::vector<Problem>& out);
+
+/// The limit that the queue has reached, such as "max-length 50"; empty if it has reached none.
+std::string reached_limit(Queue const& queue);
+
+/// The connections of its consumers that hold messages, and have acknowledged none within the sampled time.
+std::vector<std::string> idle_holders(Queue const& queue, Facts const& facts);
+
+} // namespace rmqha::flow

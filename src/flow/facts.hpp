@@ -1,0 +1,143 @@
+#pragma once
+
+#include "management/counter.hpp"
+#include "management/types.hpp"
+#include "topology/behavior.hpp"
+
+#include <chrono>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+/// Whether messages move: consumers, limits, routing, shovels and federation links.
+namespace rmqha::flow {
+
+using Time = std::chrono::system_clock::time_point;
+using QueueKey = std::pair<std::string, std::string>; ///< vhost and name
+using management::Counter;
+
+/// The message_stats of a queue or a channel.
+struct Traffic {
+    Counter published{};
+    Counter delivered{}; ///< to consumers that must acknowledge, redeliveries included
+    Counter auto_acknowledged{};
+    Counter redelivered{};
+    Counter acknowledged{}; ///< without rejected messages, which the broker does not count
+    Counter unroutable{};   ///< dropped without a word to the publisher; channels only
+
+    Counter consumed() const { return acknowledged + auto_acknowledged; }
+};
+
+struct Consumer {
+    QueueKey queue{};
+    std::string channel{}; ///< empty for protocols without channels
+    std::string connection{};
+    std::uint64_t prefetch = 0; ///< 0: no limit
+    bool acknowledges = true;
+    bool active = true; ///< false: waits behind a single active consumer
+};
+
+struct Channel {
+    std::string name{};
+    std::string connection{};
+    std::string vhost{};
+    std::uint64_t consumers = 0;
+    base::Told<std::uint64_t> unacknowledged{}; ///< of all its queues together
+    Traffic traffic{};
+};
+
+struct Connection {
+    std::string name{};       ///< the broker's: "10.0.0.5:41234 -> 10.0.0.1:5672"
+    std::string given_name{}; ///< the client's; often empty
+    std::string user{};
+    std::string host{};
+    std::string vhost{};
+    std::string node{};
+    std::string protocol{};
+    std::string state{}; ///< "running", "blocked", ...; empty where the broker does not report it
+};
+
+struct Queue {
+    QueueKey key{};
+    std::string type = "classic";
+    topology::QueueBehavior behavior{};
+    bool chose_to_drop = false; ///< its own arguments set the length limit, or drop-head was asked for
+    std::uint64_t ready = 0;
+    std::uint64_t unacknowledged = 0;
+    bool has_consumers = false;  ///< also known without statistics
+    base::Told<double> growth{}; ///< messages per second, below 0 while it shrinks
+    std::uint64_t shrunk = 0;    ///< messages by which it got shorter within management::k_sampled_time
+    base::Told<std::uint64_t> ready_bytes{};
+    base::Told<Time> head_timestamp{}; ///< set by the publisher; classic queues only
+    Traffic traffic{};
+    std::vector<Consumer> consumers{};
+};
+
+struct Exchange {
+    std::string vhost{};
+    topology::Exchange definition{};
+    Counter received{};
+    Counter routed{};
+};
+
+/// A consumer over the stream protocol.
+struct StreamConsumer {
+    QueueKey stream{};
+    std::string connection{};
+    std::uint64_t subscription = 0;
+    std::uint64_t consumed = 0;
+    std::uint64_t lag = 0; ///< messages
+    base::Told<std::uint64_t> credits{};
+    bool active = true;
+};
+
+/// A shovel, or the federation link of one exchange or queue to one upstream.
+struct Link {
+    enum class Kind { shovel, federation };
+    enum class State { running, blocked, down, missing };
+
+    Kind kind = Kind::shovel;
+    std::string vhost{}; ///< empty for a static shovel
+    std::string name{};  ///< of the shovel, or of the upstream
+    State state = State::running;
+    std::string status{};                        ///< as the broker words it: "terminated", "starting", "error"
+    std::string error{};                         ///< without passwords
+    std::optional<QueueKey> source{};            ///< the queue of this cluster that a shovel empties
+    std::optional<QueueKey> target{};            ///< the queue of this cluster that it feeds
+    std::optional<topology::Object> federated{}; ///< federation only
+};
+
+/// What a queue or stream keeps on disk, as far as the API shows it.
+struct DiskUse {
+    QueueKey queue{};
+    std::string type{};
+    std::uint64_t messages = 0;
+    base::Told<std::uint64_t> bytes{};       ///< of the bodies of its messages
+    base::Told<std::uint64_t> segments{};    ///< of a stream
+    base::Told<std::uint64_t> log_entries{}; ///< of a quorum queue, since its last snapshot
+    std::string node{};                      ///< one that is short of disk space, and has a replica
+};
+
+/// What one collection saw. Only the queues that need a closer look are in it, with their channels.
+struct Facts {
+    Time time{};
+    bool has_statistics = true; ///< without them, traffic and consumers are not known
+    std::map<QueueKey, Queue> queues{};
+    std::set<QueueKey> unexamined{}; ///< they needed a closer look, and did not get it this time
+    std::map<std::string, Channel> channels{};
+    std::map<std::string, Connection> connections{};
+    std::vector<Exchange> exchanges{};
+    std::vector<StreamConsumer> stream_consumers{};
+    std::vector<Link> links{};
+    bool has_shovel_definitions = false;            ///< else a shovel without a status is not among the links
+    std::map<QueueKey, std::uint64_t> unconsumed{}; ///< ready messages of the queues that have no consumer
+    std::vector<DiskUse> disk_use{};
+    std::vector<Connection> blocked{}; ///< by an alarm
+    /// By node: messages that quorum queues without a dead-letter exchange dropped at their delivery limit.
+    std::map<std::string, std::uint64_t> dropped{};
+};
+
+} // namespace rmqha::flow

@@ -1,0 +1,41 @@
+#pragma once
+
+#include "flow/facts.hpp"
+#include "management/answer.hpp"
+
+/// Shovels and federation links as the management API reports them. Pure.
+namespace rmqha::flow {
+
+/// Need the plugins rabbitmq_shovel_management and rabbitmq_federation_management.
+inline constexpr char const* k_shovels_path = "/api/shovels";
+inline constexpr char const* k_federation_links_path = "/api/federation-links";
+/// Needs the tag policymaker or administrator.
+inline constexpr char const* k_shovel_parameters_path = "/api/parameters/shovel";
+
+/// "host:port" of this cluster's AMQP listeners. An end of a shovel is local if its URI has one of them, or no host.
+using Addresses = std::set<std::string>;
+
+/// The shovels that have a status, each once.
+management::Answer<std::vector<Link>> read_shovels(http::Result const& result, Addresses const& local);
+
+/// The shovels that are defined, all as missing.
+management::Answer<std::vector<Link>> read_shovel_parameters(http::Result const& result, Addresses const& local);
+
+/// Adds the defined shovels that have no status, and the queues of those whose status names none.
+void add_defined_shovels(std::vector<Link>& shovels, std::vector<Link> const& defined);
+
+management::Answer<std::vector<Link>> read_federation_links(http::Result const& result);
+
+/// `shovel "s" in vhost "v"`, `federation upstream "u" in vhost "v"`: the same for all links to one upstream.
+std::string owner_label(Link const& link);
+
+/// The same, with what is federated. It identifies the link.
+std::string link_label(Link const& link);
+
+/// The command that restarts it.
+std::string restart_command(Link const& link);
+
+/// The link that this connection belongs to, as far as its name shows: only kind, vhost and name are set.
+std::optional<Link> link_of(Connection const& connection);
+
+} // namespace rmqha::flow

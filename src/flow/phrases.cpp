@@ -1,0 +1,64 @@
+#include "flow/phrases.hpp"
+
+#include "base/shell.hpp"
+#include "base/units.hpp"
+
+#include <fmt/format.h>
+
+#include <cmath>
+
+namespace rmqha::flow {
+
+std::string client_address(std::string const& connection)
+{
+    return connection.substr(0, connection.find(" -> "));
+}
+
+std::string connection_text(Connection const& connection)
+{
+    auto const address = client_address(connection.name);
+    auto const user = connection.user.empty() ? "" : fmt::format(R"(user "{}")", connection.user);
+    if (connection.given_name.empty()) {
+        return fmt::format("connection {}{}", address, user.empty() ? "" : " (" + user + ")");
+    }
+    return fmt::format(R"(connection "{}" ({}{}))", connection.given_name, address, user.empty() ? "" : ", " + user);
+}
+
+std::string connections_text(std::vector<std::string> const& names, Facts const& facts)
+{
+    auto const known = facts.connections.find(names.front());
+    auto text = connection_text(known != facts.connections.end() ? known->second : Connection{.name = names.front()});
+    return names.size() > 1 ? fmt::format("{} and {} more", text, names.size() - 1) : text;
+}
+
+std::string close_command(std::vector<std::string> const& names)
+{
+    std::string command = "rmqha client close";
+    for (auto const& name : names) {
+        command += " " + base::shell_word(client_address(name));
+    }
+    return command;
+}
+
+std::string queue_command(std::string_view verb, QueueKey const& queue)
+{
+    return fmt::format("rmqha queue {} --vhost {} {}", verb, base::shell_word(queue.first),
+                       base::shell_word(queue.second));
+}
+
+std::string rate_text(double per_second)
+{
+    constexpr double k_whole_from = 9.95;
+    if (per_second > 0 && per_second < k_whole_from) {
+        return fmt::format("{:.1f}/s", std::max(per_second, 0.1));
+    }
+    return base::format_count(static_cast<std::uint64_t>(std::llround(std::max(per_second, 0.0)))) + "/s";
+}
+
+std::string span_text(Time::duration span)
+{
+    auto const seconds = std::chrono::round<std::chrono::seconds>(span);
+    return seconds < std::chrono::minutes(1) ? fmt::format("{}s", seconds.count()) : base::format_duration(seconds);
+}
+
+} // namespace rmqha::flow

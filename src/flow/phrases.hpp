@@ -1,0 +1,29 @@
+#pragma once
+
+#include "flow/facts.hpp"
+
+/// Parts of evidence and remedies. Pure.
+namespace rmqha::flow {
+
+/// The client's end of a connection, "10.0.0.5:41234"; the whole name where that has no such part.
+std::string client_address(std::string const& connection);
+
+/// `connection "worker" (10.0.0.5:41234, user "shop")`, as far as it is known.
+std::string connection_text(Connection const& connection);
+
+/// The first of them as connection_text() has it, and how many more there are.
+std::string connections_text(std::vector<std::string> const& names, Facts const& facts);
+
+/// `rmqha client close` for these connections.
+std::string close_command(std::vector<std::string> const& names);
+
+/// "rmqha queue why --vhost / orders"
+std::string queue_command(std::string_view verb, QueueKey const& queue);
+
+/// "0.4/s", "1,200/s"
+std::string rate_text(double per_second);
+
+/// Whole seconds: "20s", "16m5s".
+std::string span_text(Time::duration span);
+
+} // namespace rmqha::flow

@@ -1,0 +1,82 @@
+#include "management/counter.hpp"
+
+#include "management/fields.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <map>
+#include <vector>
+
+namespace rmqha::management {
+
+namespace {
+
+using CounterSamples = std::map<std::uint64_t, std::uint64_t>; ///< by milliseconds since 1970
+
+CounterSamples samples_in(nlohmann::json const& details)
+{
+    CounterSamples samples;
+    if (auto const* const list = member(details, "samples"); list != nullptr && list->is_array()) {
+        for (auto const& item : *list) {
+            auto const time = number(item, "timestamp");
+            auto const value = number(item, "sample");
+            if (time && value) {
+                samples[*time] = *value;
+            }
+        }
+    }
+    return samples;
+}
+
+/// A counter grows in steps, one for each collect_statistics_interval. The rate is that of the last steps that came
+/// without a break, so that it depends neither on that interval nor on what happened before.
+void add_growth(Counter& counter, CounterSamples const& samples)
+{
+    constexpr std::uint64_t k_shortest_break_ms = 10'000;
+    constexpr std::size_t k_most_steps = 6;
+    struct Step {
+        std::uint64_t time = 0;
+        std::uint64_t growth = 0; ///< up to and including it
+    };
+    std::vector<Step> steps; // the latest first
+    std::uint64_t before = samples.begin()->second;
+    for (auto const& [time, value] : samples) {
+        if (value > before) {
+            counter.recent += value - before;
+            steps.insert(steps.begin(), {time, counter.recent});
+        }
+        before = value;
+    }
+    if (steps.size() < 2) {
+        return;
+    }
+    auto const longest = std::max(k_shortest_break_ms, 2 * (steps[0].time - steps[1].time));
+    std::size_t first = 1;
+    while (first + 1 < std::min(steps.size(), k_most_steps) && steps[first].time - steps[first + 1].time <= longest) {
+        ++first;
+    }
+    if (samples.rbegin()->first - steps[0].time <= longest) {
+        counter.rate = 1000.0 * static_cast<double>(steps[0].growth - steps[first].growth) /
+                       static_cast<double>(steps[0].time - steps[first].time);
+    }
+}
+
+} // namespace
+
+Counter counter_in(nlohmann::json const& statistics, std::string const& name)
+{
+    Counter counter;
+    if (auto const total = number(statistics, name.c_str())) {
+        counter.total = *total;
+    }
+    auto const& details = object_in(statistics, (name + "_details").c_str());
+    if (auto const samples = samples_in(details); !samples.empty()) {
+        add_growth(counter, samples);
+    } else if (auto const* const rate = member(details, "rate"); rate != nullptr && rate->is_number()) {
+        counter.rate = std::max(0.0, rate->get<double>());
+    }
+    return counter;
+}
+
+} // namespace rmqha::management

@@ -1,0 +1,298 @@
+#include "queues/why.hpp"
+
+#include "base/shell.hpp"
+#include "base/units.hpp"
+#include "flow/behaviors.hpp"
+#include "flow/phrases.hpp"
+#include "health/snapshots.hpp"
+#include "queues/choice.hpp"
+#include "session/management.hpp"
+#include "topology/collect.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cmath>
+
+namespace rmqha::queues {
+
+namespace {
+
+using Verdict = Explanation::Verdict;
+
+/// Of the findings that stop messages; nothing for the others.
+std::optional<Stage> stage_of(health::Finding const& finding)
+{
+    static std::map<std::string, Stage> const k_stages{{"QUEUE-DOWN", Stage::queue},
+                                                       {"ALARM-MEMORY", Stage::publishers},
+                                                       {"ALARM-DISK", Stage::publishers},
+                                                       {health::k_dead_letters, Stage::limits},
+                                                       {"QUEUE-NO-CONSUMER", Stage::consumers},
+                                                       {flow::k_messages_dropped, Stage::limits},
+                                                       {flow::k_consumer_stuck, Stage::consumers},
+                                                       {flow::k_queue_poison, Stage::consumers},
+                                                       {flow::k_stream_lag, Stage::consumers},
+                                                       {flow::k_link_down, Stage::links},
+                                                       {flow::k_link_stalled, Stage::links}};
+    auto const found = k_stages.find(finding.code);
+    return found == k_stages.end() || finding.severity < health::Severity::warning ? std::nullopt
+                                                                                   : std::optional(found->second);
+}
+
+bool is_about(health::Finding const& finding, QueuePath const& path)
+{
+    auto const& [vhost, name] = path.queue.key;
+    auto const& object = finding.object;
+    return object == health::Object::of_queue(vhost, name) || finding.code.starts_with("ALARM-") ||
+           (finding.code == flow::k_messages_unroutable &&
+            object.text().ends_with(fmt::format(R"( in vhost "{}")", vhost))) ||
+           std::ranges::any_of(path.links(), [&](flow::Link const* link) {
+               return link->state != flow::Link::State::running &&
+                      (object.text() == owner_label(*link) || finding.cause == owner_label(*link));
+           });
+}
+
+/// Messages wait, and no finding says why.
+Explanation why_waiting(QueuePath const& path)
+{
+    auto const& queue = path.queue;
+    auto const& traffic = queue.traffic;
+    if (!queue.has_consumers) {
+        return {.reason = flow::is_delay_queue(queue.behavior)
+                              ? "it is a delay queue: messages wait until they expire, and are then dead-lettered"
+                              : "it has no consumers, and the context says that it needs none"};
+    }
+    if (traffic.consumed().rate > 0 || traffic.delivered.rate > 0) {
+        bool const behind = queue.ready > 0 && queue.growth > 0.0 && traffic.published.rate > traffic.consumed().rate;
+        if (!behind) {
+            return {.reason = "messages flow, consumed at " + flow::rate_text(traffic.consumed().rate)};
+        }
+        return {.verdict = Verdict::stopped,
+                .stage = Stage::consumers,
+                .reason =
+                    fmt::format("the consumers do not keep up: published {}, consumed {}",
+                                flow::rate_text(traffic.published.rate), flow::rate_text(traffic.consumed().rate)),
+                .next = "add consumers, or raise their prefetch"};
+    }
+    auto const holders = flow::idle_holders(queue, path.facts);
+    auto const time = flow::span_text(path.limits.stuck_after);
+    if (holders.empty()) {
+        return {.verdict = Verdict::unknown,
+                .stage = Stage::consumers,
+                .reason = "its consumers have taken too few messages in the last minute to show a rate",
+                .next = flow::queue_command("why", queue.key) + " --observe 1m"};
+    }
+    return {.verdict = Verdict::unknown,
+            .stage = Stage::consumers,
+            .reason = fmt::format("{} holds messages and has acknowledged none in the last minute: it is stuck, or at "
+                                  "a long job; it counts as stuck after {} (stuck_after)",
+                                  flow::connections_text(holders, path.facts), time),
+            .next = "if no job takes that long: " + flow::close_command(holders)};
+}
+
+/// The remedy of the finding leads here, so the next step is that for the consumers.
+Explanation why_full(QueuePath const& path, health::Finding const& full)
+{
+    Explanation explanation{.verdict = Verdict::stopped,
+                            .stage = Stage::limits,
+                            .reason = full.evidence,
+                            .next = path.queue.has_consumers ? "add consumers, or raise the limit"
+                                                             : "start its consumers, or raise the limit"};
+    if (!flow::idle_holders(path.queue, path.facts).empty()) {
+        auto const consumers = why_waiting(path);
+        explanation.reason += "; " + consumers.reason;
+        explanation.next = consumers.next.empty() ? explanation.next : consumers.next;
+    }
+    return explanation;
+}
+
+/// A stream keeps what was read, so only its consumers show whether they have stopped.
+std::optional<Explanation> why_unread(QueuePath const& path)
+{
+    auto waiting = flow::idle_holders(path.queue, path.facts);
+    for (auto const& consumer : path.facts.stream_consumers) {
+        if (consumer.stream == path.queue.key && consumer.active && consumer.lag > 0 && consumer.credits == 0U) {
+            waiting.push_back(consumer.connection);
+        }
+    }
+    if (waiting.empty()) {
+        return std::nullopt;
+    }
+    return Explanation{.verdict = Verdict::unknown,
+                       .stage = Stage::consumers,
+                       .reason = flow::connections_text(waiting, path.facts) +
+                                 " asks for no more messages at the moment: it is stuck, or busy",
+                       .next = flow::queue_command("why", path.queue.key) + " --observe 1m --stuck-after 1m"};
+}
+
+/// The queue is empty, and nothing passes through it.
+Explanation why_empty(QueuePath const& path)
+{
+    auto const list = fmt::format("rabbitmqctl list_bindings -p {}", base::shell_word(path.queue.key.first));
+    auto const lost = std::ranges::find(path.findings, flow::k_messages_unroutable, &health::Finding::code);
+    auto const busy = std::ranges::find_if(path.bindings, [&](topology::Binding const& binding) {
+        auto const* const exchange = path.exchange(binding.source);
+        return exchange != nullptr && exchange->received.rate > 0;
+    });
+    if (busy != path.bindings.end()) {
+        return {.verdict = Verdict::stopped,
+                .stage = Stage::bindings,
+                .reason = fmt::format(R"(exchange "{}" gets {}, but none matches a binding of this queue)",
+                                      busy->source, flow::rate_text(path.exchange(busy->source)->received.rate)),
+                .next = "compare the publishers' routing keys with the bindings above"};
+    }
+    if (lost != path.findings.end()) {
+        return {.verdict = Verdict::unknown,
+                .stage = Stage::bindings,
+                .reason =
+                    fmt::format("nothing arrives, and a binding to this queue may be missing: {}", lost->evidence),
+                .next = lost->remedy};
+    }
+    return {.verdict = Verdict::stopped,
+            .stage = Stage::publishers,
+            .reason = path.bindings.empty() ? "nothing is published to it; it has no bindings, so only the default "
+                                              "exchange with its name as the routing key reaches it"
+                                            : "nothing is published to it, or to the exchanges that it is bound to",
+            .next = path.bindings.empty() ? "start its publishers, or restore its binding: " + list
+                                          : "check that its publishers are running: rmqha client list"};
+}
+
+Explanation verdict_of(QueuePath const& path)
+{
+    for (auto const& finding : path.findings) {
+        if (finding.code == flow::k_queue_full) {
+            return why_full(path, finding);
+        }
+        if (auto const stage = stage_of(finding)) {
+            return {.verdict = Verdict::stopped, .stage = stage, .reason = finding.evidence, .next = finding.remedy};
+        }
+    }
+    auto const& queue = path.queue;
+    if (path.facts.unexamined.contains(queue.key) || !path.facts.queues.contains(queue.key)) {
+        return {.verdict = Verdict::unknown,
+                .reason = path.gaps.empty() ? "the broker reported no statistics of it" : path.gaps.front().evidence};
+    }
+    auto const& traffic = queue.traffic;
+    if (queue.type != "stream" && queue.ready + queue.unacknowledged > 0) {
+        return why_waiting(path);
+    }
+    if (auto const unread = queue.type == "stream" ? why_unread(path) : std::nullopt) {
+        return *unread;
+    }
+    auto const arrived = std::max(traffic.published.recent, traffic.consumed().recent);
+    if (arrived > 0 || queue.growth > 0.0) {
+        return {.reason = arrived > 0 ? fmt::format("messages flow: {} in the last minute", base::format_count(arrived))
+                                      : "messages arrive"};
+    }
+    return why_empty(path);
+}
+
+base::Duration time_for(double messages, double per_second)
+{
+    constexpr double k_longest_seconds = 1e9;
+    return std::chrono::seconds(std::llround(std::min(messages / per_second, k_longest_seconds)));
+}
+
+void add_outlook(Explanation& explanation, flow::Queue const& queue)
+{
+    auto const ready = static_cast<double>(queue.ready);
+    if (!queue.growth || queue.type == "stream" || queue.ready == 0) {
+        return;
+    }
+    if (*queue.growth < 0) {
+        explanation.empty_in = time_for(ready + static_cast<double>(queue.unacknowledged), -*queue.growth);
+    }
+    if (*queue.growth <= 0 || !flow::reached_limit(queue).empty()) {
+        return;
+    }
+    std::optional<double> most;
+    if (queue.behavior.max_length) {
+        most = static_cast<double>(*queue.behavior.max_length);
+    }
+    if (queue.behavior.max_length_bytes && queue.ready_bytes > 0U) {
+        auto const fit =
+            ready * static_cast<double>(*queue.behavior.max_length_bytes) / static_cast<double>(*queue.ready_bytes);
+        most = std::min(most.value_or(fit), fit);
+    }
+    if (most) {
+        explanation.full_in = time_for(*most - ready, *queue.growth);
+    }
+}
+
+} // namespace
+
+std::vector<flow::Link const*> QueuePath::links() const
+{
+    std::vector<flow::Link const*> own;
+    for (auto const& link : facts.links) {
+        auto const& federated = link.federated;
+        bool const feeds_exchange =
+            federated && link.vhost == queue.key.first &&
+            (federated->kind == topology::Kind::queue
+                 ? federated->name == queue.key.second
+                 : std::ranges::count(bindings, federated->name, &topology::Binding::source) > 0);
+        if (link.source == queue.key || link.target == queue.key || feeds_exchange) {
+            own.push_back(&link);
+        }
+    }
+    return own;
+}
+
+flow::Exchange const* QueuePath::exchange(std::string const& name) const
+{
+    auto const found = std::ranges::find_if(facts.exchanges, [&](flow::Exchange const& one) {
+        return one.vhost == queue.key.first && one.definition.name == name;
+    });
+    return found == facts.exchanges.end() ? nullptr : &*found;
+}
+
+QueuePath get_queue_path(session::Session& session, std::string const& name, config::Thresholds const& thresholds,
+                         base::milliseconds observe)
+{
+    constexpr base::milliseconds k_why_time = std::chrono::seconds(20);
+    Choice const choice{.names = {name}, .pattern = {}};
+    auto snapshot = health::take_snapshot(session, {.default_deadline = k_why_time,
+                                                    .extends = true,
+                                                    .traffic = false,
+                                                    .flow = health::FlowOptions{.thresholds = thresholds,
+                                                                                .observe = observe,
+                                                                                .focus = meant_by(session, choice),
+                                                                                .with_publishers = true}});
+    health::Rules const rules{.thresholds = thresholds};
+    auto const findings = health::findings_of(snapshot, rules);
+    auto const report = snapshot.flow;
+    auto const listed = chosen_queues(session, view_of(std::move(snapshot), rules), choice).front().queue;
+
+    flow::QueueKey const key{listed.vhost, listed.name};
+    auto const examined = report->facts.queues.find(key);
+    QueuePath path{.queue = examined != report->facts.queues.end() ? examined->second
+                                                                   : flow::Queue{.key = key, .type = listed.type},
+                   .facts = report->facts,
+                   .limits = flow::Thresholds(thresholds).of(key.first, key.second)};
+    session::Management api(session, session.clock.now() + k_why_time);
+    path.bindings = api.get(management::path_of(listed) + "/bindings", topology::read_bindings, "bindings");
+    for (auto const& finding : findings) {
+        if (finding.severity >= health::Severity::warning && is_about(finding, path)) {
+            path.findings.push_back(finding);
+        } else if (finding.severity < health::Severity::warning && flow::is_flow_code(finding.code)) {
+            path.gaps.push_back(finding);
+        }
+    }
+    return path;
+}
+
+std::string_view to_string(Stage stage)
+{
+    static constexpr std::array<std::string_view, 6> k_names{"publishers", "bindings",  "queue",
+                                                             "limits",     "consumers", "links"};
+    return k_names.at(static_cast<std::size_t>(stage));
+}
+
+Explanation explanation_of(QueuePath const& path)
+{
+    auto explanation = verdict_of(path);
+    add_outlook(explanation, path.queue);
+    return explanation;
+}
+
+} // namespace rmqha::queues

@@ -1,0 +1,57 @@
+#pragma once
+
+#include "flow/collect.hpp"
+#include "health/findings.hpp"
+#include "topology/topology.hpp"
+
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace rmqha::session {
+class Session;
+}
+
+/// Why a queue is not draining, or not filling.
+namespace rmqha::queues {
+
+/// The way of messages to and from one queue.
+struct QueuePath {
+    flow::Queue queue;
+    flow::Facts facts; ///< with the publishers and exchanges of its vhost, and the channels of its consumers
+    std::vector<topology::Binding> bindings{};
+    std::vector<health::Finding> findings{}; ///< about it, its links and the publishers of its vhost; the worst first
+    std::vector<health::Finding> gaps{};
+    flow::Limits limits{};
+
+    /// The shovels and federation links that empty or feed it.
+    std::vector<flow::Link const*> links() const;
+
+    /// Null if it was not listed.
+    flow::Exchange const* exchange(std::string const& name) const;
+};
+
+/// With `observe`, it looks twice. Throws Error(no) if there is no such queue, and as read_view() does.
+QueuePath get_queue_path(session::Session& session, std::string const& name, config::Thresholds const& thresholds,
+                         base::milliseconds observe);
+
+/// Where messages can stop, in the order in which they pass.
+enum class Stage { publishers, bindings, queue, limits, consumers, links };
+
+std::string_view to_string(Stage stage);
+
+struct Explanation {
+    enum class Verdict { flowing, stopped, unknown };
+
+    Verdict verdict = Verdict::flowing;
+    std::optional<Stage> stage{}; ///< where they stop, or may
+    std::string reason{};
+    std::string next{};
+    std::optional<base::Duration> empty_in{}; ///< at the rate of the last 20 s
+    std::optional<base::Duration> full_in{};
+};
+
+/// Pure.
+Explanation explanation_of(QueuePath const& path);
+
+} // namespace rmqha::queues

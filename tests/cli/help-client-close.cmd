@@ -1,0 +1,2 @@
+0
+client close --help

@@ -1,0 +1,2 @@
+64
+monitor status --observe 1m --deadline 10s

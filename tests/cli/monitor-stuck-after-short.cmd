@@ -1,0 +1,2 @@
+64
+monitor status --stuck-after 5s
