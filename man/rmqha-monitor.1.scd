@@ -652,6 +652,18 @@ Rules:
 	A queue has neither max-length nor max-length-bytes, or a stream neither max-length-bytes nor max-age;
 	exclusive queues are exempt.
 
+*AUDIT-POISON-DROPPED*
+	A quorum queue has a delivery limit (20 by default from RabbitMQ 4.0 on) but no dead-letter exchange, so it drops
+	poison messages. A limit below 5 is reported as AUDIT-DELIVERY-LIMIT.
+
+*AUDIT-STREAM-SEGMENT*
+	The max-length-bytes of a stream is less than half of its segment size (500 MB by default). Only whole segments
+	are removed, so the stream grows far beyond its limit.
+
+*AUDIT-TRANSIENT-EXCHANGE*
+	An exchange that is not durable is bound to a durable queue. After a restart of the cluster the queue receives
+	nothing. Not with Khepri, which stores every exchange on disk.
+
 *AUDIT-LEADERS-ONE-NODE*
 	One node leads all replicated queues, if there are at least five.
 

@@ -85,6 +85,34 @@ Answer<std::vector<Machine>> machines_of(http::Result const& nodes)
     });
 }
 
+/// The bindings, which may be many, are asked for only if there is such an exchange.
+Answer<std::vector<TransientBinding>> transient_bindings_of(health::Asker& asker)
+{
+    using management::text;
+    std::set<std::pair<std::string, std::string>> transient;
+    std::vector<TransientBinding> bindings;
+    auto problem = management::for_each_item(
+        asker.ask({"/api/exchanges?columns=vhost,name,durable"}).front(), [&](nlohmann::json const& exchange) {
+            if (auto const durable = management::truth(exchange, "durable"); durable && !*durable) {
+                transient.emplace(text(exchange, "vhost"), text(exchange, "name"));
+            }
+        });
+    if (!problem && !transient.empty()) {
+        problem = management::for_each_item(
+            asker.ask({"/api/bindings?columns=vhost,source,destination,destination_type"}).front(),
+            [&](nlohmann::json const& one) {
+                if (text(one, "destination_type") == "queue" &&
+                    transient.contains({text(one, "vhost"), text(one, "source")})) {
+                    bindings.push_back({text(one, "vhost"), text(one, "source"), text(one, "destination")});
+                }
+            });
+    }
+    if (problem) {
+        return *problem;
+    }
+    return bindings;
+}
+
 void set_clients(Facts& facts, Problem const& problem)
 {
     facts.connections = problem;
@@ -162,6 +190,7 @@ Facts collect(health::CollectOptions options, http::Transport& transport, base::
     if (auto const problem = clients_hidden(facts, asker)) {
         set_clients(facts, *problem);
     }
+    facts.transient_bindings = transient_bindings_of(asker);
     auto const* const queues = value_of(facts.queues);
     auto const* const policies = value_of(facts.policies);
     if (queues != nullptr && policies != nullptr && policy::have_dead_letters(*queues, *policies)) {

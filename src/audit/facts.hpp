@@ -23,6 +23,13 @@ struct Machine {
     std::optional<std::uint64_t> cores; ///< that its Erlang uses
 };
 
+/// From an exchange that is not durable to a queue.
+struct TransientBinding {
+    std::string vhost;
+    std::string exchange;
+    std::string queue;
+};
+
 /// Everything the rules judge by. What could not be asked is a Problem, and so is each rule's word on it.
 struct Facts {
     std::chrono::system_clock::time_point now{};
@@ -42,6 +49,8 @@ struct Facts {
     Answer<std::vector<management::Consumer>> consumers;
     Answer<std::vector<management::ChannelPrefetch>> channels;
     Answer<std::set<std::string>> hidden_vhosts; ///< whose queues and policies this user may not see
+
+    Answer<std::vector<TransientBinding>> transient_bindings;
 
     std::vector<Environment> environments;
     std::uint64_t deep = 1000; ///< messages from which on a queue is deep: queue_backlog_max

@@ -33,6 +33,9 @@ private:
     std::size_t m_count = 0;
 };
 
+/// Each lost connection of a consumer is a delivery too; fewer than these a bad day takes.
+inline constexpr std::int64_t k_deliveries_min = 5;
+
 /// Why nothing is known of clients, when it is that.
 inline constexpr char const* k_statistics_off = "management statistics are disabled on this cluster";
 
@@ -73,6 +76,10 @@ Findings overflow(Facts const& facts);
 Findings dead_letters(Facts const& facts);
 Findings length_limit(Facts const& facts);
 Findings leaders_on_one_node(Facts const& facts);
+
+Findings poison_dropped(Facts const& facts);
+Findings stream_segment(Facts const& facts);
+Findings transient_exchange(Facts const& facts);
 
 Findings guest_user(Facts const& facts);
 Findings default_password(Facts const& facts);

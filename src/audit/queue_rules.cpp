@@ -17,8 +17,6 @@ namespace rmqha::audit {
 namespace {
 
 constexpr std::size_t k_members_min = 3; ///< two survive the loss of none
-/// Each lost connection of a consumer is a delivery too; fewer than these a bad day takes.
-constexpr std::int64_t k_deliveries_min = 5;
 constexpr std::size_t k_leaders_many = 5;         ///< fewer may be on one node by chance
 
 Finding queues_not_told(char const* code, Facts const& facts)

@@ -64,7 +64,11 @@ inline audit::Facts clean_facts()
     }
     facts.version = "4.0.5";
     facts.members = std::size_t{3};
-    facts.queues = std::vector{audited_queue("orders", "quorum")};
+    auto queue = audited_queue("orders", "quorum");
+    queue.arguments["x-dead-letter-exchange"] = R"("")";
+    queue.arguments["x-dead-letter-routing-key"] = R"("orders")";
+    facts.queues = std::vector{queue};
+    facts.targets = policy::Targets{.queues = {{"/", "orders"}}};
     facts.policies = std::vector<management::Policy>{};
     facts.mirroring = false;
     facts.snapshot.khepri = false;

@@ -59,6 +59,43 @@ TEST_CASE("quorum queues need three members")
     CHECK(verdict(facts, "AUDIT-QUORUM-MEMBERS") == Severity::ok);
 }
 
+TEST_CASE("a delivery limit needs a dead-letter exchange, also the default one")
+{
+    constexpr auto* k_code = "AUDIT-POISON-DROPPED";
+    auto facts = facts_with("quorum", {});
+    CHECK(verdict(facts, k_code) == Severity::warning);
+    facts.version = "3.13.7";
+    CHECK(verdict(facts, k_code) == Severity::ok);
+    CHECK(verdict(facts_with("quorum", {}, {{"dead-letter-exchange", R"("dlx")"}}), k_code) == Severity::ok);
+    CHECK(verdict(facts_with("quorum", {{"x-delivery-limit", "-1"}}), k_code) == Severity::ok);
+    CHECK(verdict(facts_with("classic", {}), k_code) == Severity::ok);
+}
+
+TEST_CASE("the size limit of a stream needs segments that fit")
+{
+    constexpr auto* k_code = "AUDIT-STREAM-SEGMENT";
+    CHECK(verdict(facts_with("stream", {{"x-max-length-bytes", "1000000"}}), k_code) == Severity::warning);
+    CHECK(verdict(facts_with("stream", {{"x-stream-max-segment-size-bytes", "500000"}},
+                             {{"max-length-bytes", "1000000"}}),
+                  k_code) == Severity::ok);
+    CHECK(verdict(facts_with("stream", {}), k_code) == Severity::ok);
+}
+
+TEST_CASE("a durable queue loses its binding with a transient exchange, except with Khepri")
+{
+    constexpr auto* k_code = "AUDIT-TRANSIENT-EXCHANGE";
+    auto facts = clean_facts();
+    auto queue = audited_queue("orders", "classic");
+    facts.transient_bindings = std::vector<audit::TransientBinding>{{"/", "events", "orders"}};
+    for (bool const durable : {false, true}) {
+        queue.durable = durable;
+        facts.queues = std::vector{queue};
+        CHECK(verdict(facts, k_code) == (durable ? Severity::warning : Severity::ok));
+    }
+    facts.snapshot.khepri = true;
+    CHECK(verdict(facts, k_code) == Severity::ok);
+}
+
 TEST_CASE("mirrored queues must be durable")
 {
     auto facts = clean_facts();
