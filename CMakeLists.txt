@@ -105,13 +105,13 @@ set_source_files_properties(src/base/version.cpp PROPERTIES COMPILE_DEFINITIONS 
     SKIP_PRECOMPILE_HEADERS ON)
 
 add_library(rmqha_lib STATIC ${RMQHA_SOURCES})
-target_link_libraries(rmqha_lib PUBLIC rmqha_fast PRIVATE PkgConfig::PCRE2)
+target_link_libraries(rmqha_lib PUBLIC rmqha_fast PRIVATE PkgConfig::PCRE2 ZLIB::ZLIB)
 set_source_files_properties(src/serve/http_server.cpp PROPERTIES COMPILE_DEFINITIONS RMQHA_MICROHTTPD="${RMQHA_MICROHTTPD}"
     SKIP_PRECOMPILE_HEADERS ON)
 if(NOT CMAKE_BUILD_TYPE STREQUAL "Debug") # whoever works on one file builds that
     set_source_files_properties(src/serve/http_server.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON) # g++ would warn of its types
     compile_together(rmqha_fast src/ "base|output|config|http" "amqp|client|management" messaging "bench|agents" logs)
-    compile_together(rmqha_lib src/ "queues|safety|failover|drill|workload" "release|policy|audit" setup topology flow "session|health|alerts|recording|serve" "transfer|migration"
+    compile_together(rmqha_lib src/ "queues|safety|failover|drill|workload" "release|policy|audit" setup topology flow "session|health|alerts|recording|serve" "transfer|migration|dump"
         "local|runner|procedure|recover|maintenance|membership|deploy")
 endif()
 

@@ -17,6 +17,10 @@ rmqha-queue - declare, list and delete queues, move their messages, and repair t
 *rmqha queue repair* [_options_] _QUEUE_...++
 *rmqha queue move* [_options_] _FROM_ [_TO_]++
 *rmqha queue copy* [_options_] _FROM_ [_TO_]++
+*rmqha queue retry* [_options_] _QUEUE_++
+*rmqha queue inspect* [_options_] _QUEUE_++
+*rmqha queue dump* [_options_] _QUEUE_ *-o* _FILE_++
+*rmqha queue load* [_options_] _FILE_ [_QUEUE_]++
 *rmqha queue migrate* [_options_] _QUEUE_...
 
 # DESCRIPTION
@@ -25,13 +29,14 @@ The type of a queue is fixed when it is declared. Quorum queues and streams (Rab
 and stay available while a majority of their members is running; streams also keep messages after they are read.
 Classic queues live on a single node. Up to RabbitMQ 3.13, a policy can mirror them to other nodes.
 
-*declare*, *move* and *copy* work over AMQP; they use the management API if the user has access to it, but do not need
+*declare*, *move*, *copy*, *retry*, *inspect*, *dump* and *load* work over AMQP;
+they use the management API if the user has access to it, but do not need
 it. All other commands query the management API and the Prometheus endpoints of the nodes, like *rmqha monitor
 status*, and finish within their deadline even if a node hangs. The broker updates the numbers of messages and
 consumers every five seconds; "-" means not known.
 
 Commands work on the queues of one vhost (*--vhost*). *delete*, *purge*, *rebalance*, *repair* and *migrate* ask
-before they change anything; without a terminal, they need *--yes*. *declare*, *sync*, *move* and *copy* do not ask.
+before they change anything; without a terminal, they need *--yes*. The other commands do not ask.
 With *--dry-run*, all of them show what they would do.
 
 *status*, *delete*, *purge*, *sync*, *repair* and *migrate* take one or more _QUEUE_ names, or *--pattern*, a regular
@@ -229,12 +234,23 @@ rabbitmqctl(8) for those.
 *--if-unused*
 	@help. For classic queues only.
 
+*--save* _FILE_
+	@help. The messages are taken out as by *purge --save*; a stream is copied. A queue with consumers is left alone.
+	When the file is complete, each queue is counted again, and deleted only if it is empty. Stop its publishers
+	first: a quorum queue or stream cannot be checked and deleted in one step. The file has no bindings; see *rmqha
+	setup backup*.
+
 *--accept* _KEY_
 	@help.
 
 ## purge
 
 Drops all ready messages of queues; asks first. Unacknowledged messages stay. Streams cannot be purged.
+
+*--save* _FILE_
+	@help. Each message is removed only when it is on disk, and messages that arrive later stay in the queue. After an
+	interruption, _FILE_.part has the only copy of the removed messages: run the same command again to finish it. The
+	last 4,000 messages of the interrupted run may then be in the file twice.
 
 ## sync
 
@@ -380,6 +396,10 @@ _TO_
 *--accept* _KEY_
 	@help.
 
+*--where* _CONDITION_
+	Only messages that meet this condition; see *CONDITIONS*. The others return to the source at the end, as with
+	*copy*, and with its precautions. *--count* then counts the selected messages.
+
 *-c*, *--count* _N_
 	@help.
 
@@ -420,6 +440,116 @@ exceeds the delivery limit (default 20 from RabbitMQ 4.0 on). On those versions,
 message that is already at the limit is dropped as soon as it is read and returned. *copy* then puts it in the target,
 reports that the source has dropped it, and exits with 3. From RabbitMQ 4.3 on, copying does not count towards the
 limit.
+
+## retry
+
+Sends each dead letter back to the one queue where it last died, with the routing key that it had there. Other queues
+that are bound to its exchange get no copy, unlike with *move --to-origin*. Messages are moved as by *move*; see there
+for what changes for consumers. The expiration that dead-lettering has removed is not restored.
+
+A message stays, and the exit code is 3, if it is no dead letter, if its queue no longer exists, or if that queue is
+full. Messages that die again during the run are left for the next one.
+
+*--where* _CONDITION_
+	As for *move*.
+
+*-c*, *--count* _N_
+	@help.
+
+*--rate* _N_
+	@help.
+
+*--window* _N_
+	@help.
+
+*--accept* _KEY_
+	@help.
+
+## inspect
+
+Counts the messages of a queue or stream by origin, reason and age, and shows samples from different groups. The table
+shows the 20 largest groups, JSON up to 1,000. Samples have the first 1,024 bytes of the body.
+
+*inspect* and *dump* read the messages that are ready at the start, and hold them until the end: consumers cannot get
+them meanwhile. Then the messages return to the queue, marked as redelivered. Before RabbitMQ 4.3, this counts towards
+the delivery limit of a quorum queue. rmqha says so before it reads, and *--dry-run* shows it. It refuses a limit below
+10, and a queue in which an earlier run found messages close to the limit, unless you add *--accept delivery-limit*. A
+message that is already at the limit is dropped or dead-lettered when it returns; rmqha reports that, and exits with 3.
+
+*--where* _CONDITION_
+	Only messages that meet this condition; see *CONDITIONS*.
+
+*--by* _FIELD_
+	@help.
+
+*--samples* _N_
+	@help.
+
+*-c*, *--count* _N_
+	@help.
+
+*--accept* _KEY_
+	@help.
+
+## dump
+
+Copies the messages of a queue or stream into a compressed file, exact to the byte, and leaves them where they are.
+See *inspect* for what reading costs. The file is readable by its owner only, and is called _FILE_.part until it is
+complete.
+
+*A queue in use has no point in time.* Messages that consumers hold or take are not in the file, nor are those that
+arrive after the start. rmqha warns when it sees such clients, and exits with 3 if it could not read all messages that
+were ready at the start. A stream is read up to the end that it had at the start.
+
+*-o*, *--output* _FILE_
+	@help.
+
+*--where* _CONDITION_
+	Only messages that meet this condition; see *CONDITIONS*.
+
+*-c*, *--count* _N_
+	@help.
+
+*--verify*
+	@help.
+
+*--resume*
+	@help. A stream continues at the next offset. A queue is read again, and only the messages that the file lacks
+	are added; this takes 12 bytes of memory for each message in the file.
+
+*--accept* _KEY_
+	@help.
+
+## load
+
+Publishes the messages of a dump file to a queue, in their order. It first checks the whole file. If that is cut short
+or damaged, *load* names the place, publishes nothing, and exits with 65. See *move* for what changes for consumers,
+and for the objections to a target that would drop messages. *load* stops at a message that the queue does not take,
+and exits with 3. Loading a file twice publishes its messages twice.
+
+*--from* _NAME_
+	@help. By default, each is loaded into the queue of its name.
+
+*--verify*
+	@help. See *move* for the limits. This takes 12 bytes of memory for each message.
+
+*--resume*
+	@help. Progress is kept in rmqha's state directory. After a kill, up to a window of messages arrives twice.
+
+*--restart*
+	@help.
+
+*--check*
+	@help.
+
+*--rate* _N_
+	@help.
+
+*--window* _N_
+	@help.
+
+*--accept* _KEY_
+	@help. _damaged_ loads the messages before the damage of a file, or those of a _FILE_.part.
 
 ## migrate
 
@@ -488,6 +618,10 @@ exchange type. Messages are moved as by *move*; see there for what changes for c
 *--verify*
 	@help. See *move* for the limits.
 
+*--save* _FILE_
+	@help. The ready messages of all chosen queues are copied as by *dump*. An interrupted migration keeps the file
+	of its first run.
+
 *--rollback*
 	@help. With *--in-place*, this undoes an interrupted migration: a classic queue that has already been deleted is
 	declared again, with its arguments and bindings. First stop the consumers, and any publishers that use the default
@@ -540,6 +674,53 @@ overlap arrive twice, and some arrive out of order.
   exit code is 3 while messages remain, unacknowledged ones included. Repeat the command until no publisher uses the
   old queues and it exits with 0.
 
+# CONDITIONS
+
+A condition of *--where* is a field, an operator and a value; quote it for the shell. A message must meet all
+conditions. *=* and *!=* compare exactly, *~* and *!~* search for a regular expression, and *<*, *<=*, *>* and *>=*
+compare numbers. A message that lacks the field meets only *!=* and *!~*.
+
+_origin_, _reason_, _deaths_, _original-routing-key_
+	From the newest entry of the header x-death: the queue where the message died, why (rejected, expired, maxlen or
+	delivery_limit), how often, and its routing key there.
+
+_age_
+	The time since the message died, as x-death records it; for other messages, since their timestamp. Compared with
+	a duration such as 2h. Messages without such a time are not selected, and are counted in a warning.
+
+_body_, _size_, _exchange_, _routing-key_
+	The size is that of the body, such as 64KiB.
+
+header._NAME_
+	A header. Without an operator: the message has this header.
+
+_content-type_, _message-id_, _type_, _priority_, _timestamp_ and the other properties
+	A timestamp is compared with a time such as 2026-01-31T12:00:00Z.
+
+# DUMP FILES
+
+A dump file is a series of gzip members (RFC 1952), called blocks, so *zcat*(1) reads it. Each block holds whole
+records, about 1 MiB of them. The content begins with the line "rmqha-dump 1". A record is a letter, the length of its
+content in 4 bytes, and the content. Lengths are big-endian. The records are F, then Q, M... and E for each queue, then
+Z:
+
+*F*
+	JSON: id, created, command, cluster, vhost and where.
+
+*Q*
+	JSON: name, type, durable, auto_delete, arguments and rabbitmq_version.
+
+*M*
+	A message: one byte of flags (1: redelivered); the exchange and the routing key, each after a length of 1 byte;
+	the properties after a length of 4 bytes; and the body. The properties are the bytes of the AMQP 0-9-1 content
+	header as delivered, from the property flags on.
+
+*E*
+	JSON: messages, body_bytes, crc32 (of all bytes of this queue's M records), in_use and complete.
+
+*Z*
+	JSON: the numbers of queues and messages.
+
 # EXIT STATUS
 
 *0*
@@ -554,13 +735,14 @@ overlap arrive twice, and some arrive out of order.
 	Some queues failed or are incomplete; each is reported. *rebalance*: the leaders are still not balanced.
 	*migrate*: some messages remain, or a queue was skipped. *why*: it is not known whether messages flow.
 	*move*, *copy*: some messages could not be delivered, or the source queue is not empty at the end.
+	*retry*, *load*: some messages could not be delivered. *dump*: some could not be read.
 
 *64*
 	Wrong usage, or confirmation is needed but there is no terminal and no *--yes*.
 
 *65*
 	*declare*: the queue exists with other arguments, or the arguments are invalid. *sync*: this broker does not
-	support mirrored queues. *delete*: the broker refused every deletion.
+	support mirrored queues. *delete*: the broker refused every deletion. *load*: the file is damaged.
 
 *69*
 	No node could be reached. *rebalance*: refused, because a mirror is not synchronised or leaders are already
@@ -608,7 +790,7 @@ Find out which classic queues can become quorum queues:
 
 Send dead letters back to the queues they came from:
 
-	*rmqha queue move dead --to-origin*
+	*rmqha queue retry dead*
 
 Move the messages of a queue to another cluster, 500 per second:
 

@@ -18,8 +18,11 @@ void add_queue_remove(Command queue);
 void add_queue_sync(Command queue);
 void add_queue_rebalance(Command queue);
 void add_queue_repair(Command queue);
-/// move and copy.
+/// move, copy and retry.
 void add_queue_move(Command queue);
+void add_queue_inspect(Command queue);
+void add_queue_dump(Command queue);
+void add_queue_load(Command queue);
 void add_queue_migrate(Command queue);
 
 /// Adds the arguments; `options` must live as long as the option tree. With an empty `all_help` there is no --all.

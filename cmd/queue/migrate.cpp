@@ -159,7 +159,11 @@ void add_queue_migrate(Command queue)
     sub.add_flag("--verify", way.verify, "read the queues afterwards, and check that they hold every message")
         .excludes(plan)
         .excludes(prepare);
+    auto const save = sub.add_text("--save", way.save, "FILE", "save the messages in this new dump file first")
+                          .excludes(plan)
+                          .excludes(prepare);
     sub.add_flag("--rollback", way.rollback, "move the messages back to the classic queues")
+        .excludes(save)
         .excludes(prepare)
         .excludes(plan);
     add_resume(sub, way.resume).excludes(plan);

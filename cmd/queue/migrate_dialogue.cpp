@@ -8,6 +8,7 @@
 #include "base/shell.hpp"
 #include "base/units.hpp"
 #include "config/configuration.hpp"
+#include "dump/saving.hpp"
 #include "migration/beside.hpp"
 #include "migration/in_place.hpp"
 #include "migration/run.hpp"
@@ -133,6 +134,19 @@ migration::Mover mover_for(output::Console& console, PlannedMigration const& pla
                 }};
 }
 
+std::optional<dump::Backup> backup_of(PlannedMigration const& planned, std::vector<std::string> const& queues,
+                                      procedure::Journal const& journal)
+{
+    if (!planned.way.save) {
+        return std::nullopt;
+    }
+    return dump::Backup{.file = *planned.way.save,
+                        .queues = queues,
+                        .begun = planned.begun,
+                        .accepted = planned.accepted,
+                        .continues = !planned.begun.empty() || journal.is_unfinished()};
+}
+
 /// Returns whether no message has stayed behind.
 bool execute(Context& context, PlannedMigration const& planned, migration::Run& run,
              std::vector<std::string> const& queues)
@@ -198,6 +212,8 @@ base::ExitCode run_migration(Context& context, PlannedMigration const& planned)
         console.note(way.rollback && way.in_place ? "no interrupted migration to roll back" : "nothing to do");
         return skipped ? base::ExitCode::no : base::ExitCode::ok;
     }
+    auto const backup = backup_of(planned, queues, journal);
+    bool const saves = backup && dump::check_backup(context, *backup);
     migration::Run run(context, std::move(journal), mover_for(console, planned),
                        [&](std::string const& queue, char const* outcome) { answer_outcome(context, queue, outcome); });
     if (!context.dry_run()) {
@@ -208,13 +224,20 @@ base::ExitCode run_migration(Context& context, PlannedMigration const& planned)
     }
     if (context.dry_run()) {
         for (auto const& queue : queues) {
-            answer_steps(context, queue, migration_steps(planned, queue));
+            auto steps = migration_steps(planned, queue);
+            if (saves) {
+                steps.insert(steps.begin(), "save the messages in " + *way.save);
+            }
+            answer_steps(context, queue, steps);
         }
         return base::ExitCode::ok;
     }
     if (!context.confirmed(migration_question(queues, way))) {
         console.note("nothing was changed");
         return base::ExitCode::no;
+    }
+    if (backup) {
+        dump::save_before_migration(context, *backup);
     }
     if (!execute(context, planned, run, queues) || skipped) {
         return base::ExitCode::partial;

@@ -5,6 +5,7 @@
 #include "migration/plan.hpp"
 #include "session/other_session.hpp"
 
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -19,6 +20,7 @@ struct MigrationWay {
     bool rollback = false;
     bool verify = false;
     bool resume = false;
+    std::optional<std::string> save; ///< the dump file
 
     bool elsewhere() const { return !target.vhost.empty() || !target.context.empty(); }
 };

@@ -2,6 +2,7 @@
 #include "cmd/cli/options.hpp"
 #include "cmd/queue/commands.hpp"
 #include "cmd/queue/move_page.hpp"
+#include "cmd/queue/reading.hpp"
 
 #include "session/identity.hpp"
 #include "session/other_session.hpp"
@@ -19,6 +20,7 @@ struct MoveOptions {
     session::Elsewhere target;
     bool to_origin = false;
     std::optional<base::milliseconds> idle_timeout;
+    std::vector<std::string> where;
     Accepted accepted;
 };
 
@@ -49,8 +51,9 @@ void check_distinct(Context& here, session::Session& there, transfer::MoveOrder 
 base::ExitCode run(Context& context, MoveOptions const& options)
 {
     auto order = options.order;
+    order.selection = transfer::Selection(options.where);
     bool const elsewhere = !options.target.vhost.empty() || !options.target.context.empty();
-    if (order.to.empty() && !options.to_origin) {
+    if (order.to.empty() && !options.to_origin && !order.retry) {
         if (!elsewhere) {
             throw base::Error(base::ExitCode::usage, fmt::format("queue {}: no target queue given", order.verb()),
                               order.copy
@@ -89,6 +92,32 @@ base::ExitCode run(Context& context, MoveOptions const& options)
     return explain_rest(console, move.report());
 }
 
+/// Returns --count.
+Option add_pace(Command sub, transfer::MoveOrder& order)
+{
+    auto const count = sub.add_number("-c,--count", order.count, {.low = 1}, "stop after N messages");
+    sub.add_number("--rate", order.rate, {.low = 1, .high = 100'000'000},
+                   "messages per second (default: as fast as possible)");
+    sub.add_number("--window", order.window, {.low = 1, .high = 65'535},
+                   "messages in flight, and the most that can arrive twice after a failure (default 1000)");
+    return count;
+}
+
+void add_retry(Command queue)
+{
+    auto const options = std::make_shared<MoveOptions>();
+    options->order.retry = true;
+    auto const retry = queue.add_command("retry", "Send dead letters back to the queues where they died");
+    retry.add_text("queue", options->order.from, "QUEUE", "queue that holds the dead letters").required();
+    add_where(retry, options->where);
+    add_pace(retry, options->order);
+    add_accept(retry, options->accepted);
+    retry.set_examples({{"rmqha queue retry dead", "send all dead letters back"},
+                        {"rmqha queue retry dead --where origin=orders -c 1", "try one that died in orders"},
+                        {"rmqha queue retry dead --where 'age<2h' --rate 50", "those of the last two hours, slowly"}});
+    retry.set_action(Effect::plans, run, options);
+}
+
 void add_options(Command sub, MoveOptions& options)
 {
     auto& order = options.order;
@@ -109,11 +138,8 @@ void add_options(Command sub, MoveOptions& options)
             .excludes(vhost)
             .excludes(context);
     }
-    auto const count = sub.add_number("-c,--count", order.count, {.low = 1}, "stop after N messages");
-    sub.add_number("--rate", order.rate, {.low = 1, .high = 100'000'000},
-                   "messages per second (default: as fast as possible)");
-    sub.add_number("--window", order.window, {.low = 1, .high = 65'535},
-                   "messages in flight, and the most that can arrive twice after a failure (default 1000)");
+    auto const where = add_where(sub, options.where);
+    auto const count = add_pace(sub, order);
     auto const idle = sub.add_duration("--idle-timeout", options.idle_timeout,
                                        "go on until the queue has been empty for this long (default: take the "
                                        "messages that are there at the start)");
@@ -122,6 +148,7 @@ void add_options(Command sub, MoveOptions& options)
         sub.add_flag("--follow", order.follow, "do not stop when the queue is empty")
             .excludes(idle)
             .excludes(count)
+            .excludes(where)
             .excludes(verify);
     }
 }
@@ -147,6 +174,8 @@ void add_queue_move(Command queue)
     copy.set_examples({{"rmqha queue copy orders orders-test -c 1000", "copy the first 1000 messages"},
                        {"rmqha queue copy events jobs", "copy a stream into a queue"}});
     copy.set_action(Effect::plans, run, copying);
+
+    add_retry(queue);
 }
 
 } // namespace rmqha::cmd

@@ -2,6 +2,7 @@
 
 #include "cmd/cli/differences.hpp"
 #include "cmd/page/publish_progress.hpp"
+#include "cmd/queue/reading.hpp"
 
 #include "base/units.hpp"
 #include "output/json.hpp"
@@ -36,28 +37,30 @@ nlohmann::ordered_json json_of(QueuePlace const& place)
 /// `to` is null when each message went back to where it came from.
 nlohmann::ordered_json head_of(MoveReport const& report)
 {
-    return output::document(
-        {{"from", json_of(report.from)}, {"to", report.to ? json_of(*report.to) : nlohmann::ordered_json(nullptr)}});
+    return output::document({{"from", json_of(report.from)},
+                             {"to", report.to ? json_of(*report.to) : nlohmann::ordered_json(nullptr)},
+                             {"where", report.where}});
+}
+
+char const* past_verb(MoveReport const& report)
+{
+    return report.copy ? "copied" : report.retry ? "retried" : "moved";
 }
 
 std::string route_of(MoveReport const& report)
 {
+    if (report.retry) {
+        return "of " + title_of(report.from);
+    }
     return fmt::format("from {} to {}", title_of(report.from), report.to ? title_of(*report.to) : "its origin");
-}
-
-char const* name_of(transfer::Ending ending)
-{
-    constexpr std::array k_names{"complete", "target_full", "target_drops", "delivery_limit", "single_active_consumer"};
-    return k_names.at(static_cast<std::size_t>(ending));
 }
 
 void explain_ending(output::Console& console, MoveReport const& report)
 {
     auto const source = title_of(report.from);
     auto const target = report.to ? title_of(*report.to) : "the target";
-    auto const rest = report.remaining == 0
-                          ? ""
-                          : fmt::format("; {} not {}", messages(report.remaining), report.copy ? "copied" : "moved");
+    auto const rest =
+        report.remaining == 0 ? "" : fmt::format("; {} not {}", messages(report.remaining), past_verb(report));
     switch (report.tally.ending) {
     case transfer::Ending::target_full:
         return console.error(fmt::format("{} is full{}", target, rest),
@@ -82,6 +85,12 @@ void explain_ending(output::Console& console, MoveReport const& report)
 
 } // namespace
 
+char const* name_of(transfer::Ending ending)
+{
+    constexpr std::array k_names{"complete", "target_full", "target_drops", "delivery_limit", "single_active_consumer"};
+    return k_names.at(static_cast<std::size_t>(ending));
+}
+
 std::string title_of(QueuePlace const& place)
 {
     return fmt::format(R"(queue "{}" in vhost "{}"{})", place.queue, place.vhost,
@@ -102,7 +111,8 @@ std::string report_text(MoveReport const& report, output::Format format)
     auto const& tally = report.tally;
     if (format != output::Format::table) {
         auto json = head_of(report);
-        json[report.copy ? "copied" : "moved"] = tally.done;
+        json[past_verb(report)] = tally.done;
+        json["not_selected"] = tally.skipped;
         json["failed"] = tally.failed;
         json["maybe_duplicate"] = tally.repeated;
         json["missing"] = report.missing;
@@ -123,9 +133,12 @@ std::string report_text(MoveReport const& report, output::Format format)
         return output::to_text(json, format == output::Format::json);
     }
     auto const seconds = std::max(std::chrono::duration<double>(report.elapsed).count(), 1e-3);
-    auto text = fmt::format("{} {} {} in {}, {}/s", report.copy ? "copied" : "moved", messages(tally.done),
-                            route_of(report), base::format_duration(report.elapsed),
+    auto text = fmt::format("{} {} {} in {}, {}/s", past_verb(report), messages(tally.done), route_of(report),
+                            base::format_duration(report.elapsed),
                             base::format_count(static_cast<std::uint64_t>(static_cast<double>(tally.done) / seconds)));
+    if (tally.skipped > 0) {
+        text += fmt::format(", {} not selected", base::format_count(tally.skipped));
+    }
     if (tally.repeated > 0) {
         text += fmt::format(", up to {} possibly duplicated", base::format_count(tally.repeated));
     }
@@ -145,12 +158,15 @@ std::string preview_text(transfer::Move const& move, PreviewStyle const& style)
     if (style.format != output::Format::table) {
         auto json = head_of(report);
         json["messages"] = move.messages();
-        json["outcome"] = !obstacles.empty() ? "refused" : report.copy ? "would be copied" : "would be moved";
+        json["outcome"] = !obstacles.empty() ? "refused" : fmt::format("would be {}", past_verb(report));
         json["differences"] = differences_json(report.differences, obstacles);
         return output::to_text(json, style.format == output::Format::json);
     }
-    return fmt::format("{} {} {} {}\n{}", obstacles.empty() ? "would" : "will not", report.copy ? "copy" : "move",
-                       messages(move.messages()), route_of(report),
+    return fmt::format("{} {} {}{} {}\n{}", obstacles.empty() ? "would" : "will not",
+                       report.copy    ? "copy"
+                       : report.retry ? "retry"
+                                      : "move",
+                       report.where.empty() ? "" : "up to ", messages(move.messages()), route_of(report),
                        differences_page(report.differences, obstacles, style.layout));
 }
 
@@ -181,7 +197,8 @@ base::ExitCode explain_rest(output::Console& console, MoveReport const& report)
 {
     auto const& tally = report.tally;
     warn_of_alterations(console, report);
-    if (tally.redelivered > 0 && tally.repeated == 0 && !report.copy) {
+    note_without_age(console, report.without_age);
+    if (tally.redelivered > 0 && tally.repeated == 0 && !report.copy && !report.retry && report.where.empty()) {
         console.note(fmt::format("{} had been delivered before: if that was to an interrupted move, the target may "
                                  "have duplicates",
                                  messages(tally.redelivered)));
@@ -190,7 +207,7 @@ base::ExitCode explain_rest(output::Console& console, MoveReport const& report)
         console.error(
             fmt::format("{} had reached the delivery limit of {}, which has now dropped or dead-lettered them",
                         messages(tally.exhausted), title_of(report.from)),
-            report.copy && tally.ending == transfer::Ending::complete && tally.failed == 0
+            report.copy && report.where.empty() && tally.ending == transfer::Ending::complete && tally.failed == 0
                 ? "The target has their copies."
                 : "Raise delivery-limit before the queue is read again.");
     }
@@ -206,7 +223,10 @@ base::ExitCode explain_rest(output::Console& console, MoveReport const& report)
     if (tally.failed > 0) {
         console.error(fmt::format("{} could not be delivered and stayed in {}; first failure: {}",
                                   messages(tally.failed), title_of(report.from), tally.first_failure),
-                      report.hazard_key.empty()
+                      report.retry && report.hazard_key.empty()
+                          ? "See them with `rmqha queue inspect`. Leave them out with --where, or send them to "
+                            "another queue with `rmqha queue move`."
+                      : report.hazard_key.empty()
                           ? "Correct the target, then run the same command again."
                           : fmt::format("Correct the target, or go ahead anyway with --accept {}.", report.hazard_key));
         return base::ExitCode::partial;
@@ -215,6 +235,12 @@ base::ExitCode explain_rest(output::Console& console, MoveReport const& report)
         console.error(fmt::format("{} not back in {} yet after the connection was lost", messages(report.missing),
                                   title_of(report.from)),
                       "The broker may hold them for a while. Run the same command again later.");
+        return base::ExitCode::partial;
+    }
+    if (report.remaining > 0 && !report.where.empty()) {
+        console.error(fmt::format("{} of {} were not delivered, so it is not known whether they match",
+                                  messages(report.remaining), title_of(report.from)),
+                      "Run the same command again.");
         return base::ExitCode::partial;
     }
     if (report.remaining > 0) {

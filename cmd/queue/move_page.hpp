@@ -12,6 +12,9 @@ namespace rmqha::cmd {
 /// `queue "orders" in vhost "/" of new`.
 std::string title_of(transfer::QueuePlace const& place);
 
+/// The value of "ending" in JSON.
+char const* name_of(transfer::Ending ending);
+
 /// Shows the progress line of a move with this window.
 transfer::MoveProgress progress_line(output::Console& console, std::size_t window);
 

@@ -28,6 +28,9 @@ void add_queue(Command root)
     add_queue_rebalance(queue);
     add_queue_repair(queue);
     add_queue_move(queue);
+    add_queue_inspect(queue);
+    add_queue_dump(queue);
+    add_queue_load(queue);
     add_queue_migrate(queue);
 }
 

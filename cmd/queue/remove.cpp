@@ -4,6 +4,8 @@
 
 #include "base/stop.hpp"
 #include "base/units.hpp"
+#include "dump/saver.hpp"
+#include "dump/saving.hpp"
 #include "output/json.hpp"
 #include "output/or_null.hpp"
 #include "output/table.hpp"
@@ -18,6 +20,7 @@
 
 #include <algorithm>
 #include <memory>
+#include <span>
 #include <utility>
 
 namespace rmqha::cmd {
@@ -33,6 +36,7 @@ constexpr base::milliseconds k_topology_time = std::chrono::seconds(10);
 struct RemoveOptions : queues::Removal {
     queues::Choice choice;
     Accepted accepted;
+    std::optional<std::string> save;
 };
 
 /// What deleting does to the messages that come later.
@@ -76,6 +80,11 @@ std::string plan_text(std::vector<Listed> const& chosen, RemoveOptions const& op
                    count(one.queue.consumers)});
     }
     return table.render(layout);
+}
+
+std::string saving_text(RemoveOptions const& options)
+{
+    return options.save ? fmt::format("save the messages in {}, and ", output::escaped(*options.save)) : "";
 }
 
 std::string question(std::vector<Listed> const& chosen, bool current, RemoveOptions const& options)
@@ -165,11 +174,12 @@ base::ExitCode preview(Context& context, std::vector<Listed> const& chosen, Cons
     outcomes.reserve(chosen.size());
     for (auto const& one : chosen) {
         management::Queue const& queue = one.queue;
-        outcomes.push_back({.queue = queue, .problem = queues::removal_obstacle(queue, options)});
+        outcomes.push_back(options.save ? RemovalOutcome{queue, dump::saving_obstacle(one, options), base::ExitCode::no}
+                                        : RemovalOutcome{queue, queues::removal_obstacle(queue, options)});
     }
     if (context.wants_table()) {
         console.answer(
-            fmt::format("would {}:\n{}{}", options.verb(), plan_text(chosen, options, console.layout()),
+            fmt::format("would {}{}:\n{}{}", saving_text(options), options.verb(), plan_text(chosen, options, console.layout()),
                         differences_page(consequences.differences, consequences.obstacles, console.layout())));
         for (auto const& one : outcomes) {
             if (!one.problem.empty()) {
@@ -191,7 +201,12 @@ base::ExitCode remove_all(Context& context, std::vector<Listed> const& chosen, C
     auto const recount = [&counter](health::Queue& queue) { counter.count(queue); };
     std::vector<RemovalOutcome> outcomes;
     try {
-        for (auto const& one : chosen) {
+        if (options.save) {
+            dump::remove_saving(context, chosen,
+                                {.removal = options, .file = *options.save, .any_number = context.assumes_yes()},
+                                outcomes);
+        }
+        for (auto const& one : std::span(chosen).subspan(outcomes.size())) {
             context.stop.throw_if_requested();
             if (context.clock.now() >= api.deadline()) {
                 throw base::Error(base::ExitCode::timeout, "the deadline passed", "Allow more time with --deadline.");
@@ -211,6 +226,9 @@ base::ExitCode remove_all(Context& context, std::vector<Listed> const& chosen, C
 base::ExitCode remove(Context& context, RemoveOptions const& options)
 {
     check_queue_choice(options.choice);
+    if (options.save) {
+        dump::check_destination(*options.save);
+    }
     auto const view = queues::read_removable(context);
     auto chosen = chosen_queues(context, view, options.choice);
     auto& console = context.console;
@@ -234,7 +252,7 @@ base::ExitCode remove(Context& context, RemoveOptions const& options)
     }
     note_differences(context, consequences.differences, consequences.obstacles);
     topology::refuse(consequences.obstacles);
-    if (!context.confirmed(with_risk(question(chosen, current, options), consequences))) {
+    if (!context.confirmed(with_risk(saving_text(options) + question(chosen, current, options), consequences))) {
         console.note(fmt::format("nothing was {}", options.done()));
         return base::ExitCode::no;
     }
@@ -248,8 +266,9 @@ void add_queue_remove(Command queue)
     auto const deleting = std::make_shared<RemoveOptions>();
     auto const sub = queue.add_command("delete", "Delete queues with all their messages; asks first");
     add_queue_choice(sub, deleting->choice, "");
-    sub.add_flag("--if-empty", deleting->if_empty, "delete only if the queue has no messages, ready or unacknowledged");
+    auto const if_empty = sub.add_flag("--if-empty", deleting->if_empty, "delete only if the queue has no messages, ready or unacknowledged");
     sub.add_flag("--if-unused", deleting->if_unused, "delete only if the queue has no consumers");
+    sub.add_text("--save", deleting->save, "FILE", "save the messages in this new dump file first").excludes(if_empty);
     add_accept(sub, deleting->accepted);
     sub.set_examples(
         {{"rmqha queue delete old --if-empty --if-unused", "delete a queue only if it is empty and unused"},
@@ -260,7 +279,9 @@ void add_queue_remove(Command queue)
     purging->purge = true;
     auto const purge = queue.add_command("purge", "Drop all ready messages of queues; asks first");
     add_queue_choice(purge, purging->choice, "");
+    purge.add_text("--save", purging->save, "FILE", "save the messages in this new dump file first");
     purge.set_examples({{"rmqha queue purge jobs", "ask first; unacknowledged messages stay"},
+                        {"rmqha queue purge jobs --save jobs.dump", "keep them in a file for `queue load`"},
                         {"rmqha queue purge --pattern '^test\\.' --yes", "do not ask, for scripts"}});
     purge.set_action(Effect::plans, remove, purging);
 }

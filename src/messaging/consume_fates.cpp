@@ -71,6 +71,7 @@ void ConsumeRun::apply(Verdict const& verdict)
     m_done += requeue ? 0 : verdict.messages;
     if (verdict.outcome == Outcome::keep) {
         m_kept += verdict.messages;
+        m_kept_on_channel += verdict.messages;
         return;
     }
     if (!m_options.acknowledges()) {
@@ -126,7 +127,9 @@ bool ConsumeRun::will_pass(amqp::Failure const& failure)
 
 void ConsumeRun::recover(amqp::Failure const& failure, Handler& handler)
 {
-    auto const held = m_arrived.size() + m_in_hand;
+    auto const to_reread = m_options.rereads_kept ? std::exchange(m_kept_on_channel, 0) : 0;
+    m_done -= to_reread;
+    auto const held = m_arrived.size() + m_in_hand + to_reread;
     handler.forget(); // the tags died with the channel: the messages will come again
     m_position.forget();
     m_arrived.clear();

@@ -341,6 +341,9 @@ bool ConsumeRun::turn(Handler& handler)
     }
     bool const more = hand_over(handler);
     look_past_paused(handler);
+    if (more && m_kept == k_most_prefetch) {
+        look_past_kept();
+    }
     return more;
 }
 

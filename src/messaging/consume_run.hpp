@@ -116,6 +116,7 @@ private:
     std::uint64_t m_newest = 0; ///< delivery tag
     std::uint64_t m_passed = 0; ///< the newest when the queue was subscribed to anew on the same channel
     std::uint64_t m_kept = 0;   ///< messages of this subscription that were only looked at
+    std::uint64_t m_kept_on_channel = 0; ///< the same of all its subscriptions
     StreamPosition m_position;
     std::deque<amqp::Delivery> m_arrived; ///< not yet given to the handler
     std::size_t m_arrived_bytes = 0;      ///< of their bodies

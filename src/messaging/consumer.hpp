@@ -45,6 +45,8 @@ struct ConsumeOptions {
     bool encoded_properties = false; ///< see amqp::Listener::wants_encoded_properties()
     /// In the end give back by basic.nack what has no verdict or was kept, instead of by closing the channel.
     bool nack_rest = false;
+    /// What a lost channel had kept comes again. With this it is waited for, and counts only once towards `count`.
+    bool rereads_kept = false;
     base::Duration linger{}; ///< see amqp::Wait
 
     /// With a count always: else the broker sends, and forgets, as much as it can.

@@ -1,7 +1,5 @@
 #pragma once
 
-// Internal to src/messaging.
-
 #include "amqp/message.hpp"
 
 #include <array>

@@ -29,6 +29,12 @@ std::optional<Death> death_in(amqp::Value const& entry)
         return value == nullptr ? std::string() : *value;
     };
     Death death{.queue = text("queue"), .reason = text("reason"), .exchange = text("exchange"), .routing_keys = {}};
+    if (auto const* const count = value_in<std::int64_t>(*table, "count")) {
+        death.count = *count;
+    }
+    if (auto const* const time = value_in<amqp::Timestamp>(*table, "time")) {
+        death.time = time->seconds;
+    }
     for (auto const& key : *keys) {
         if (auto const* const one = std::get_if<std::string>(&key.data)) {
             death.routing_keys.push_back(*one);
@@ -67,6 +73,12 @@ std::int64_t returns_of(std::string_view encoded_properties)
         counted = counted || header.name == "x-delivery-count";
     });
     return counted ? returns_of(amqp::decoded(encoded_properties).headers) : 0;
+}
+
+std::optional<std::uint64_t> offset_of(amqp::Table const& headers)
+{
+    auto const* const offset = value_in<std::int64_t>(headers, "x-stream-offset");
+    return offset == nullptr ? std::nullopt : std::optional(static_cast<std::uint64_t>(*offset));
 }
 
 bool is_delivery_header(std::string_view name)

@@ -3,6 +3,7 @@
 #include "amqp/message.hpp"
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -15,6 +16,8 @@ struct Death {
     std::string reason;
     std::string exchange;
     std::vector<std::string> routing_keys; ///< never empty: the key, then those of the header CC
+    std::optional<std::int64_t> count{};   ///< how often it has died there for this reason
+    std::optional<std::uint64_t> time{};   ///< seconds since 1970
 
     bool operator==(Death const&) const = default;
 };
@@ -25,6 +28,9 @@ std::vector<Death> deaths_of(amqp::Table const& headers);
 /// How often a quorum queue has taken the message back: its header x-delivery-count. 0 without one.
 std::int64_t returns_of(amqp::Table const& headers);
 std::int64_t returns_of(std::string_view encoded_properties);
+
+/// The place of a message in the stream that has delivered it: its header x-stream-offset.
+std::optional<std::uint64_t> offset_of(amqp::Table const& headers);
 
 /// Whether queues add this header when they deliver a message.
 bool is_delivery_header(std::string_view name);

@@ -64,6 +64,23 @@ std::optional<topology::Difference> Browsing::objection() const
                                 .vhost = m_facts.vhost};
 }
 
+std::optional<topology::Difference> Browsing::cost() const
+{
+    if (m_facts.ready == 0 || !counts_returns()) {
+        return std::nullopt;
+    }
+    auto const& behavior = m_facts.behavior;
+    return topology::Difference{
+        .object = m_facts.object(),
+        .key = k_key,
+        .text = behavior ? fmt::format("reading counts as a failed delivery of each message that stays, and the queue "
+                                       "{} a message after {} of them",
+                                       behavior->dead_letter_exchange ? "dead-letters" : "drops",
+                                       behavior->delivery_limit.value())
+                         : "reading may count as a failed delivery, and its delivery limit is not known",
+        .vhost = m_facts.vhost};
+}
+
 std::optional<std::int64_t> Browsing::dropped_at() const
 {
     if (!counts_returns()) {

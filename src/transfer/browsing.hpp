@@ -31,6 +31,8 @@ public:
     bool is_marked() const;
     /// Why the queue should not be read.
     std::optional<topology::Difference> objection() const;
+    /// What reading costs where there is no objection; nothing when it is free.
+    std::optional<topology::Difference> cost() const;
     /// A message that was given back so often is close to the limit, or to the broker's default if that is not known.
     std::optional<std::int64_t> worn_at() const;
 

@@ -14,6 +14,6 @@ struct Checked {
 
 /// Reads a queue, leaves all messages in it, and counts those with these fingerprints that it does not hold. Of others,
 /// or more of the same, nothing is said. Only of use while nobody else consumes. Throws as Consumer::run().
-Checked check_queue(Side target, messaging::ConsumeOptions options, std::vector<std::uint64_t> const& expected);
+Checked check_queue(Side target, messaging::ConsumeOptions options, std::vector<std::uint64_t> expected);
 
 } // namespace rmqha::transfer

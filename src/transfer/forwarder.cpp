@@ -49,6 +49,9 @@ std::string Forwarder::forward(amqp::Delivery& delivery, messaging::Message& int
             return "not a dead letter: it has no x-death header";
         }
         origin = std::move(deaths.front());
+        if (m_options.origin_exists && (origin->queue.empty() || !m_options.origin_exists(origin->queue))) {
+            return "queue \"" + origin->queue + "\", where it died, no longer exists";
+        }
         if (auto hazard = take_origin_room(delivery, *origin)) {
             m_hazard_key = m_hazard_key.empty() ? hazard->key : m_hazard_key;
             return std::move(hazard->text);
@@ -94,7 +97,8 @@ bool Forwarder::returns_by_exchange(Death const& death) const
     if (death.queue.empty()) {
         return true;
     }
-    if (death.routing_keys.size() > 1 || death.exchange.empty() || is_relay(death.exchange)) {
+    if (m_options.origin_exists || death.routing_keys.size() > 1 || death.exchange.empty() ||
+        is_relay(death.exchange)) {
         return false;
     }
     auto const* const model = m_options.model ? m_options.model() : nullptr;

@@ -39,6 +39,8 @@ Move::Run::Run(session::Session& here, session::Session& there, MoveOrder order)
       m_router(m_target_control, fmt::format("{}/{}", m_source.vhost, m_order.from), [this] { return model(); }),
       m_report{.copy = m_order.copy, .from = {m_order.from, m_source.vhost, {}}, .to = {}}
 {
+    m_report.retry = m_order.retry;
+    m_report.where = m_order.selection.texts();
     check_source();
     if (!m_order.to.empty()) {
         auto connector = make_connector(there, fmt::format("queue {}", m_order.verb()));
@@ -103,8 +105,11 @@ void Move::Run::find_source_differences()
     bool const may_give_back = !m_target || !m_target->behavior || m_target->behavior->max_length_bytes ||
                                (m_target->behavior->dead_letter_exchange && m_target->behavior->message_ttl);
     if (auto const objection = m_browsing.objection();
-        objection && (m_order.copy || (may_give_back && !m_order.compared && m_browsing.is_marked()))) {
+        objection &&
+        (m_order.copy || is_selective() || (may_give_back && !m_order.compared && m_browsing.is_marked()))) {
         m_report.differences.push_back(*objection);
+    } else if (auto const cost = m_browsing.cost(); cost && is_selective()) {
+        m_report.differences.push_back(*cost);
     } else if (m_order.copy && !m_source.behavior && m_browsing.counts_returns()) {
         m_report.differences.push_back(
             {.object = m_source.object(),

@@ -4,6 +4,7 @@
 #include "topology/difference.hpp"
 #include "transfer/forwarder.hpp"
 #include "transfer/passage.hpp"
+#include "transfer/selection.hpp"
 
 #include <cstdint>
 #include <functional>
@@ -36,8 +37,10 @@ struct MoveOrder {
     bool same_queue = false;
     /// It will not run: send the broker nothing but questions. Permissions are then not tried out.
     bool preview = false;
+    bool retry = false;    ///< without `to`: only to the queue where each has died, not through its exchange
+    Selection selection{}; ///< `count` counts the selected messages; not with `follow`
 
-    char const* verb() const { return copy ? "copy" : "move"; }
+    char const* verb() const { return copy ? "copy" : retry ? "retry" : "move"; }
 };
 
 struct QueuePlace {
@@ -61,6 +64,9 @@ struct MoveReport {
     /// Of the published messages, those that the target does not hold; nothing when not asked or not known.
     std::optional<std::uint64_t> lost{};
     base::Duration elapsed{};
+    bool retry = false;
+    std::vector<std::string> where{}; ///< the conditions of the selection
+    std::uint64_t without_age = 0;    ///< not selected because their age is not known
 
     /// Whether messages may have had AMQP 1.0 fields, which are neither moved nor verified.
     bool may_lack_amqp10_fields() const;

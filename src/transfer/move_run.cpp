@@ -3,7 +3,7 @@
 #include "output/console.hpp"
 #include "session/connection.hpp"
 #include "session/other_session.hpp"
-#include "transfer/check.hpp"
+#include "transfer/verify.hpp"
 
 #include <fmt/format.h>
 
@@ -59,7 +59,13 @@ void Move::Run::run(MoveProgress const& progress)
         throw;
     }
     clean_up();
-    count_remaining();
+    if (kept_by_other && m_source.ready > 0 && (is_selective() || m_order.retry)) {
+        m_report.tally.ending = Ending::other_consumer;
+    } else if (is_selective()) {
+        count_unread();
+    } else {
+        count_remaining();
+    }
     warn_if_crowded();
     if (m_order.verify && m_report.tally.failed == 0 && m_report.tally.ending != Ending::target_drops) {
         verify();
@@ -83,6 +89,10 @@ void Move::Run::pump_all(MoveProgress const& progress)
 {
     constexpr int k_most_catch_ups = 3;
     auto& tally = m_report.tally;
+    decltype(ForwardOptions::origin_exists) exists;
+    if (m_order.retry) {
+        exists = std::bind_front(&Run::origin_exists, this);
+    }
     Forwarder forwarder(m_router, {.queue = m_order.to,
                                    .user = m_there.credentials().user,
                                    .is_impersonator = [this] { return has_tag(m_there, "impersonator"); },
@@ -90,7 +100,8 @@ void Move::Run::pump_all(MoveProgress const& progress)
                                    .queues = m_target ? std::optional(comparison()) : std::nullopt,
                                    .checks_expiry = !m_order.compared,
                                    .accepted = m_order.accepted,
-                                   .gauges = origin_gauges()});
+                                   .gauges = origin_gauges(),
+                                   .origin_exists = exists});
     auto const sum_up = [&] {
         m_report.alterations = forwarder.alterations();
         m_report.hazard_key = forwarder.hazard_key();
@@ -104,10 +115,12 @@ void Move::Run::pump_all(MoveProgress const& progress)
             break;
         }
         bool const short_of_room = quota.messages && (!left || *quota.messages < *left);
-        if (quota.messages && !m_order.copy) { // others may publish there too: measure again before it is used up
+        bool const one_pass = is_selective(); // another would read all that was not selected again
+        if (quota.messages && !m_order.copy &&
+            !one_pass) { // others may publish there too: measure again before it is used up
             quota.messages = std::min(*quota.messages, std::max<std::uint64_t>(*quota.messages / 2, m_order.window));
         }
-        quota.messages = least_of(quota.messages, left);
+        quota.messages = one_pass ? quota.messages : least_of(quota.messages, left);
         auto const before = tally.done;
         try {
             outage = pump_once(pump_options(forwarder, quota), progress) || outage;
@@ -117,7 +130,8 @@ void Move::Run::pump_all(MoveProgress const& progress)
         }
         auto const done = tally.done - before;
         left = left ? Count(rest_of(*left, done)) : left;
-        if (tally.failed > 0 || tally.ending != Ending::complete || !quota.messages || done < *quota.messages) {
+        if (one_pass || tally.failed > 0 || tally.ending != Ending::complete || !quota.messages ||
+            done < *quota.messages) {
             break;
         }
         if (m_order.copy) { // another pass would begin with the first message again
@@ -150,6 +164,18 @@ OriginRoom::Gauges Move::Run::origin_gauges()
                 return ready_bytes(m_there,
                                    {.queue = {.name = queue}, .vhost = m_source.vhost, .ready = messages(queue)});
             }};
+}
+
+bool Move::Run::origin_exists(std::string const& queue)
+{
+    auto const [place, is_new] = m_origins.try_emplace(queue);
+    if (is_new) {
+        auto const refusal = m_target_control.attempt([&](amqp::Channel& channel, base::TimePoint deadline) {
+            channel.declare_queue({.name = queue, .passive = true}, deadline);
+        });
+        place->second = !refusal || refusal->cause() != amqp::Cause::no_queue;
+    }
+    return place->second;
 }
 
 /// Between queues that take turns, the first pass moves the backlog into an empty one. The later passes are short,
@@ -245,6 +271,9 @@ PumpOptions Move::Run::pump_options(Forwarder& forwarder, Quota const& quota)
         options.passage.worn_at = m_browsing.worn_at();
     }
     options.passage.dropped_at = m_browsing.dropped_at();
+    if (is_selective()) {
+        add_filter(options);
+    }
     if (m_target && m_router.may_relay(m_order.to)) {
         options.target.prepare = m_router.take_declaration(m_order.to);
     }
@@ -257,6 +286,25 @@ PumpOptions Move::Run::pump_options(Forwarder& forwarder, Quota const& quota)
     return options;
 }
 
+/// The consumer then counts what is read, and the passage what is selected.
+void Move::Run::add_filter(PumpOptions& options)
+{
+    auto const selects = [this, now = m_here.clock.wall()](amqp::Delivery const& delivery) {
+        auto const match = m_order.selection.match(MessageView(delivery, now));
+        m_report.without_age += match == Match::unknown_age ? 1U : 0U;
+        return match == Match::yes;
+    };
+    bool const stream = m_source.is_stream();
+    options.passage.filter = {.selects = selects,
+                              .count = m_order.count,
+                              .room = std::exchange(options.passage.count, std::nullopt),
+                              .acknowledges_others = stream};
+    bool const until_idle = stream || (m_order.until_idle && m_target);
+    options.source.count = until_idle ? std::nullopt : Count(m_source.ready > 0 ? m_source.ready : m_order.window);
+    options.source.prefetch = stream ? m_order.window : 0;
+    options.source.rereads_kept = true;
+}
+
 bool Move::Run::pump_once(PumpOptions const& options, MoveProgress const& progress)
 {
     m_source_control.disconnect();
@@ -265,7 +313,7 @@ bool Move::Run::pump_once(PumpOptions const& options, MoveProgress const& progre
     session::OtherSession there(m_there, {}, stop);
     auto connector = make_connector(there, fmt::format("queue {}", m_order.verb()));
     auto& console = m_here.console;
-    auto const total = m_source.is_stream() ? std::nullopt : options.source.count;
+    auto const total = m_source.is_stream() || is_selective() ? std::nullopt : options.source.count;
     Pump pump({m_source_connector, m_here.stop}, {connector, stop}, options,
               {.progress =
                    [&](messaging::Ledger const& ledger, std::size_t in_flight, std::string const& node) {
@@ -289,7 +337,7 @@ void Move::Run::add_up(Pump const& pump)
     m_here.console.clear_progress();
     auto const before = std::exchange(m_report.tally, pump.tally());
     auto& tally = m_report.tally;
-    bool const gave_back = m_order.copy || tally.failed > 0 || tally.ending != Ending::complete;
+    bool const gave_back = m_order.copy || is_selective() || tally.failed > 0 || tally.ending != Ending::complete;
     if (gave_back) {
         m_browsing.record(tally.most_returns);
     }
@@ -368,6 +416,19 @@ void Move::Run::count_remaining()
     }
 }
 
+/// With a selection: the messages that were there at the start, and still are, and were never looked at.
+void Move::Run::count_unread()
+{
+    auto const& tally = m_report.tally;
+    auto const read = tally.done + tally.skipped;
+    if (m_source.is_stream() || tally.done == m_order.count || tally.failed > 0 || tally.ending != Ending::complete ||
+        read >= m_source.ready) {
+        return;
+    }
+    auto const state = m_source_control.queue_state(m_order.from, m_source.vhost);
+    m_report.remaining = std::min(m_source.ready - read, rest_of(state.messages, m_order.copy ? read : tally.skipped));
+}
+
 void Move::Run::verify()
 {
     if (m_published.empty()) { // reading is not free: it may count as a delivery
@@ -375,34 +436,11 @@ void Move::Run::verify()
         return;
     }
     session::OtherSession there(m_there, {}, m_here.stop);
-    auto connector = make_connector(there, "queue verify");
-    Control control(connector, m_deadline);
-    auto const facts = inspect_for_reading(there, control, m_order.to);
-    control.disconnect();
-    Browsing const browsing(facts, mark_path(there.settings(), m_order.to));
-    bool const may_harm = !accepts(Browsing::k_key) || m_order.compared;
-    auto const objection = may_harm ? browsing.objection() : std::nullopt;
-    auto const reason =
-        facts.consumers > 0                       ? "it has consumers"
-        : facts.is_stream()                       ? "it is a stream"
-        : objection                               ? objection->text
-        : !may_harm || !browsing.counts_returns() ? ""
-        : !facts.behavior ? "reading may count as a failed delivery, and its delivery limit is not known"
-        : m_target_had > 0
-            ? "reading counts as a failed delivery, and its earlier messages may be at the delivery limit"
-            : "";
-    if (!reason.empty()) {
-        m_here.console.warn(fmt::format("queue \"{}\" is not verified: {}", m_order.to, reason));
-        return;
-    }
-    auto options = reading_options(m_order.to);
-    browsing.configure(options);
-    if (facts.ready > 0) {
-        options.count = facts.ready; // with publishers, the queue is never idle
-    }
-    auto const checked = check_queue({connector, m_here.stop}, options, m_published);
-    browsing.record(checked.most_returns);
-    m_report.lost = checked.missing;
+    m_report.lost = verify_queue(there,
+                                 {.reading = reading_options(m_order.to),
+                                  .spares_deliveries = !accepts(Browsing::k_key) || m_order.compared,
+                                  .had_messages = m_target_had > 0},
+                                 std::move(m_published));
 }
 
 } // namespace rmqha::transfer

@@ -33,6 +33,7 @@ private:
 
     bool accepts(std::string const& key) const { return topology::is_accepted(key, m_order.accepted); }
     bool is_endless() const { return m_order.follow || m_order.until_idle; }
+    bool is_selective() const { return !m_order.selection.empty(); }
     topology::Model const* model();
     /// Only with a target.
     Comparison comparison();
@@ -46,7 +47,9 @@ private:
     std::optional<std::uint64_t> target_bytes();
     void warn_if_crowded();
     OriginRoom::Gauges origin_gauges();
+    bool origin_exists(std::string const& queue);
     messaging::ConsumeOptions reading_options(std::string const& queue);
+    void add_filter(PumpOptions& options);
     PumpOptions pump_options(Forwarder& forwarder, Quota const& quota);
     /// Returns whether it had an outage.
     bool pump_once(PumpOptions const& options, MoveProgress const& progress);
@@ -54,6 +57,7 @@ private:
     bool target_holds(std::uint64_t expected);
     void clean_up();
     void count_remaining();
+    void count_unread();
     void verify();
 
     session::Session& m_here;
@@ -75,6 +79,7 @@ private:
     std::uint64_t m_target_had = 0;              ///< messages, before the move
     bool m_target_consumed = false;              ///< so its length says nothing
     std::vector<std::uint64_t> m_published;      ///< fingerprints, to verify
+    std::map<std::string, bool> m_origins;       ///< whether each exists
     MoveReport m_report;
 };
 

@@ -96,7 +96,9 @@ void Passage::take(amqp::Delivery&& delivery)
 {
     auto const returns = delivery.redelivered ? returns_of(delivery.encoded_properties) : 0;
     messaging::Message message;
-    auto const objection = m_options.forward(delivery, message);
+    auto const& filter = m_options.filter;
+    bool const selected = !filter.selects || filter.selects(delivery);
+    auto const objection = selected && m_selected != filter.count ? m_options.forward(delivery, message) : "";
     message.body = std::move(delivery.body);
 
     std::lock_guard const lock(m_mutex);
@@ -111,11 +113,14 @@ void Passage::take(amqp::Delivery&& delivery)
     if (m_options.worn_at && returns >= *m_options.worn_at && m_tally.exhausted == 0) {
         return end(Ending::worn_out);
     }
+    if (!selected) {
+        return skip(delivery.delivery_tag);
+    }
     if (!objection.empty() || (delivery.redelivered && was_copied(message))) {
         m_left.push_back({.tag = delivery.delivery_tag, .outcome = Outcome::keep});
         return objection.empty() ? void() : fail(objection);
     }
-    if (!fits(message)) {
+    if (m_selected == filter.room || !fits(message)) {
         return end(Ending::target_full);
     }
     m_tally.exhausted -= exhausted && !m_options.copy ? 1U : 0U;
@@ -123,6 +128,15 @@ void Passage::take(amqp::Delivery&& delivery)
     m_waiting.push_back(
         {.tag = delivery.delivery_tag, .redelivered = delivery.redelivered, .message = std::move(message)});
     m_arrived.raise();
+    if (++m_selected == filter.count) {
+        end(Ending::complete);
+    }
+}
+
+void Passage::skip(std::uint64_t tag)
+{
+    ++m_tally.skipped;
+    m_skipped.push_back(tag);
 }
 
 bool Passage::fits(messaging::Message const& message)
@@ -186,6 +200,11 @@ bool Passage::advance(std::span<pollfd const> /*waits*/, std::vector<Verdict>& v
         m_quiet_at = {};
     }
     check_target(lock);
+    for (auto const tag : std::exchange(m_skipped, {})) {
+        ++m_kept; // from now on each message is acknowledged by itself
+        verdicts.push_back(
+            {.tag = tag, .outcome = m_options.filter.acknowledges_others ? Outcome::acknowledge : Outcome::keep});
+    }
     for (auto const& verdict : std::exchange(m_left, {})) {
         tell(verdict, verdicts);
     }
@@ -194,7 +213,9 @@ bool Passage::advance(std::span<pollfd const> /*waits*/, std::vector<Verdict>& v
             tell({.tag = m_given.front().tag, .outcome = *m_given.front().outcome}, verdicts);
         }
     }
-    return !m_closed || !m_given.empty() || !m_waiting.empty();
+    // With a filter the source delivers far ahead. All of that is looked at, so that none is dropped unnoticed.
+    bool const reads_on = m_options.filter.selects && m_options.dropped_at;
+    return !m_closed || !m_given.empty() || !m_waiting.empty() || reads_on;
 }
 
 bool Passage::expects_more() const
@@ -280,6 +301,9 @@ void Passage::forget()
     std::lock_guard const lock(m_mutex);
     drop_waiting();
     m_left.clear();
+    m_skipped.clear();
+    m_tally.skipped = m_options.filter.acknowledges_others ? m_tally.skipped : 0; // they come again
+    m_selected = m_options.copy ? m_published.size() : m_tally.done;
     m_told_before += std::exchange(m_kept, 0) + m_acknowledged;
     m_taken = m_taken_seen = 0;
     m_settled.raise(); // for what only waited for more messages

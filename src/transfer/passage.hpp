@@ -15,6 +15,14 @@
 
 namespace rmqha::transfer {
 
+/// For a passage that takes only some of the messages. The others stay in the source.
+struct Filter {
+    std::function<bool(amqp::Delivery const&)> selects{}; ///< null: all are taken, and the rest is not used
+    std::optional<std::uint64_t> count{};                 ///< it ends after so many selected messages
+    std::optional<std::uint64_t> room{};                  ///< the target is full after so many
+    bool acknowledges_others = false;                     ///< for a stream, which keeps them anyway
+};
+
 struct PassageOptions {
     /// As Forwarder::forward. Called on the consumer's thread, as `target_holds` is.
     std::function<std::string(amqp::Delivery&, messaging::Message&)> forward;
@@ -33,6 +41,7 @@ struct PassageOptions {
     std::function<bool(std::uint64_t confirmed)> target_holds{};
     /// When nothing has come for so long, acknowledgements wait for no more messages.
     base::milliseconds quiet_time{1'000};
+    Filter filter{};
 };
 
 /// Why messages were left in the source, apart from those that failed.
@@ -52,6 +61,7 @@ struct Tally {
     std::uint64_t repeated = 0;    ///< at most so many may be in the target twice
     std::uint64_t redelivered = 0; ///< of those published, marked by the source as delivered before
     std::uint64_t exhausted = 0;   ///< were at the delivery limit, and went back to the source
+    std::uint64_t skipped = 0;     ///< not selected
     std::int64_t most_returns = 0; ///< the highest x-delivery-count
     std::string first_failure;     ///< why the first one failed
     Ending ending = Ending::complete;
@@ -117,6 +127,7 @@ private:
     };
 
     messaging::Next give(messaging::Message& into);
+    void skip(std::uint64_t tag);
     bool was_copied(messaging::Message const& message);
     bool fits(messaging::Message const& message);
     void end(Ending ending);
@@ -145,12 +156,14 @@ private:
     bool m_closed = false;                                            ///< no more is given to the publisher
     std::size_t m_unsettled = 0;                                      ///< of m_given
     std::uint64_t m_confirmed = 0;                                    ///< by the target
-    std::uint64_t m_checked = 1;     ///< sequence of the first that target_holds was not asked about
-    std::uint64_t m_taken = 0;       ///< deliveries of this channel
-    std::uint64_t m_told_before = 0; ///< verdicts on earlier channels
-    std::uint64_t m_room_used = 0;   ///< bytes
-    std::uint64_t m_taken_seen = 0;  ///< m_taken at the last advance()
-    base::TimePoint m_quiet_at{};    ///< when nothing has come for quiet_time
+    std::uint64_t m_checked = 1;          ///< sequence of the first that target_holds was not asked about
+    std::uint64_t m_taken = 0;            ///< deliveries of this channel
+    std::uint64_t m_told_before = 0;      ///< verdicts on earlier channels
+    std::uint64_t m_room_used = 0;        ///< bytes
+    std::uint64_t m_taken_seen = 0;       ///< m_taken at the last advance()
+    base::TimePoint m_quiet_at{};         ///< when nothing has come for quiet_time
+    std::vector<std::uint64_t> m_skipped; ///< tags without a verdict yet
+    std::uint64_t m_selected = 0;         ///< messages that were taken for the publisher
     Tally m_tally;
 };
 

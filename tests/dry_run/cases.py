@@ -103,6 +103,11 @@ CASES = [
     plans("queue purge jobs"),
     plans("queue move jobs spare"),
     plans("queue copy jobs spare"),
+    plans("queue retry jobs"),
+    plans("queue inspect jobs"),
+    plans("queue dump jobs -o jobs.dump"),
+    plans("queue load {data}/dump/jobs.dump spare"),
+    plans("queue purge jobs --save jobs.dump"),
     plans("queue migrate spare --in-place --accept declare --accept default-exchange --accept x-delivery-limit"),
     plans("queue migrate jobs --to-vhost {vhost}-new --accept x-delivery-limit"),
 

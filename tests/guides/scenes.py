@@ -112,6 +112,20 @@ for hangs in (True, False):  # it reconnects, as most clients do
         self.expect_messages("rabbit1", dict.fromkeys(self.MESSAGES, 0))
 
 
+class DeadLetters(Scene):
+    def __init__(self, network, program):
+        super().__init__(network, program)
+        self.start_cluster("prod", ["rabbit1"], CURRENT)
+        self.declare("rabbit1", "dead", "classic")
+        arguments = {"x-dead-letter-exchange": "", "x-dead-letter-routing-key": "dead"}
+        for queue, count in (("orders", 30), ("mail", 5)):
+            self.api("rabbit1", "PUT", f"queues/%2F/{queue}", {"durable": True, "arguments": arguments})
+            self.publish("rabbit1", queue, count)
+            self.api("rabbit1", "POST", f"queues/%2F/{queue}/get",
+                     {"count": count, "ackmode": "reject_requeue_false", "encoding": "auto"})
+        self.expect_messages("rabbit1", {"dead": 35, "orders": 0, "mail": 0})
+
+
 class Incidents(Monitoring):
     def rabbit2_crashes(self):
         self.network.hosts["rabbit2"].kill_broker()
@@ -231,5 +245,5 @@ class MigrateToQuorumQueues(Scene):
 
 
 SCENES = {"getting-started": GettingStarted, "monitoring": Monitoring, "incidents": Incidents,
-          "messages-do-not-flow": MessagesDoNotFlow,
+          "messages-do-not-flow": MessagesDoNotFlow, "dead-letters": DeadLetters,
           "cluster-lifecycle": ClusterLifecycle, "upgrading": Upgrading, "migrate-to-quorum-queues": MigrateToQuorumQueues}

@@ -1,4 +1,4 @@
-"""Scenarios that move messages: queue move, copy and migrate."""
+"""Scenarios that move messages: queue move, copy, retry, inspect, dump, load and migrate."""
 import json
 import re
 import shlex
@@ -87,16 +87,43 @@ def copy(trial):
     _transfer(trial, "copy")
 
 
-def move_to_origin(trial):
+def inspect(trial):
+    queue = trial.random.choice([one for one in trial.topology.queues if one.role in ("work", "dead", "alternate")])
+    trial.kind, trial.ordinary, trial.touched = "inspect", not queue.unusual, [queue]
+    trial.fill()
+    with trial.in_use([queue], most=25):
+        trial.user.change(trial.here("queue", "inspect", queue.name, *["--where", "body~^1", "-c", "2"] * trial.chance(0.4)))
+
+
+def dump_and_load(trial):
+    """A copy by way of a file."""
+    queue = trial.random.choice([one for one in trial.topology.queues if one.role in ("work", "dead", "alternate")])
+    trial.kind, trial.ordinary, trial.touched = "dump and load", not queue.unusual, [queue]
+    trial.expectation.copy, _ = _target_queue(trial, queue)
+    vhost, target = trial.expectation.copy
+    file = f"{trial.directory}/dump"
+    trial.fill()
+    with trial.in_use([queue], worker=0, most=25):
+        if trial.user.change(trial.here("queue", "dump", queue.name, "-o", file, "--verify")).status != 0:
+            return
+        words = ["--context", vhost.cluster.context, "--vhost", vhost.name, "queue", "load", file, target]
+        trial.expectation.copied = trial.user.change(words + ["--verify"] * trial.chance(0.3)).status == 0
+
+
+def retry(trial):
+    move_to_origin(trial, "retry")
+
+
+def move_to_origin(trial, command="move --to-origin"):
     dead = trial.topology.queue("pay.dead")
     if not dead:
         return move(trial)
-    trial.kind, trial.ordinary, trial.touched = "move --to-origin", True, [dead]
+    trial.kind, trial.ordinary, trial.touched = command, True, [dead]
     trial.expectation.returned = dead.name
     trial.fill()
     rejected = sum(message.phase == "rejected" and message.flow.queue == "pay.audit" for message in trial.traffic.messages)
     poll(lambda: trial.source.client.ready(dead.name) == rejected, DEADLINE)
-    words = trial.here("queue", "move", dead.name, "--to-origin")
+    words = trial.here("queue", *command.split(), dead.name)
     with trial.in_use([dead]):
         result = _finish(trial, words, trial.user.change(words))
     if result.status == 0:

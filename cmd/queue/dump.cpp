@@ -1,0 +1,123 @@
+#include "cmd/cli/differences.hpp"
+#include "cmd/queue/commands.hpp"
+#include "cmd/queue/reading.hpp"
+
+#include "base/units.hpp"
+#include "dump/saver.hpp"
+#include "output/json.hpp"
+#include "output/text.hpp"
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include <memory>
+
+namespace rmqha::cmd {
+
+namespace {
+
+struct DumpOptions {
+    transfer::ScanOptions scan{.command = "queue dump"};
+    std::string file;
+    std::vector<std::string> where;
+    bool verify = false;
+    bool resume = false;
+    Accepted accepted;
+};
+
+void check_dump_file(DumpOptions const& options)
+{
+    dump::check_destination(options.file);
+    auto const part = dump::part_of(options.file).string();
+    if (options.resume && !dump::is_unfinished(options.file)) {
+        throw base::Error(base::ExitCode::no, fmt::format("--resume: no interrupted dump found: there is no {}", part),
+                          "To start a new one, leave out --resume.");
+    }
+    if (!options.resume && dump::is_unfinished(options.file)) {
+        throw base::Error(base::ExitCode::no, fmt::format("{} is left from an interrupted run", part),
+                          "Continue it with --resume, or name another file.");
+    }
+}
+
+void answer_dump(Context& context, DumpOptions const& options, transfer::Scan const& scan, dump::Saved const& saved,
+                 std::uint64_t file_size)
+{
+    auto const& facts = scan.facts();
+    auto const& report = scan.report();
+    auto const skipped = report.tally.read - report.tally.selected;
+    auto line = fmt::format(R"(dumped {} of queue "{}" in vhost "{}" to {} ({}) in {})",
+                            base::counted(saved.totals.messages, "message"), facts.queue.name, facts.vhost,
+                            options.file, base::format_size(file_size), base::format_duration(report.elapsed));
+    line += saved.earlier > 0 ? fmt::format(", {} by an earlier run", base::format_count(saved.earlier)) : "";
+    line += skipped > 0 ? fmt::format(", {} not selected", base::format_count(skipped)) : "";
+    line += options.verify ? ", verified" : "";
+    answer(context, output::escaped(line) + "\n",
+           output::document({{"vhost", facts.vhost},
+                             {"queue", facts.queue.name},
+                             {"file", options.file},
+                             {"where", options.where},
+                             {"messages", saved.totals.messages},
+                             {"earlier", saved.earlier},
+                             {"not_selected", skipped},
+                             {"body_bytes", saved.totals.body_bytes},
+                             {"file_bytes", file_size},
+                             {"crc32", saved.totals.crc32},
+                             {"complete", report.missed == 0},
+                             {"in_use", report.in_use},
+                             {"at_delivery_limit", report.tally.exhausted},
+                             {"verified", options.verify ? nlohmann::ordered_json(true) : nlohmann::ordered_json()},
+                             {"elapsed_ms", base::in_ms(report.elapsed)}}));
+}
+
+base::ExitCode dump_queue(Context& context, DumpOptions const& options)
+{
+    auto reading = options.scan;
+    reading.selection = transfer::Selection(options.where);
+    reading.accepted = options.accepted.keys();
+    reading.preview = context.dry_run();
+    check_dump_file(options);
+    transfer::Scan scan(context, reading);
+    if (context.dry_run()) {
+        preview_scan(context, scan, "dump", " to " + options.file);
+        return base::ExitCode::ok;
+    }
+    scan.require_readable();
+    dump::Saver saver(context,
+                      {.file = options.file, .command = "dump", .where = options.where, .verify = options.verify});
+    auto const saved = saver.save(scan);
+    saver.finish();
+    answer_dump(context, options, scan, saved, saver.contents().size);
+    auto const& report = scan.report();
+    note_without_age(context.console, report.tally.without_age);
+    if (report.missed > 0 && scan.facts().is_stream()) {
+        context.console.error("the stream stopped delivering before its end",
+                              "The file has what was read. Check `rmqha queue status`, and dump it again.");
+    } else if (report.missed > 0) {
+        context.console.error(
+            fmt::format("the file lacks {} that the queue had at the start", base::counted(report.missed, "message")),
+            "They expired, went to consumers, or did not come in time. Only a queue at rest can be dumped in full.");
+    } else if (report.in_use && scan.facts().consumers == 0) {
+        context.console.note("the queue was in use, so the file is not a point in time");
+    }
+    return report.missed > 0 || report.tally.exhausted > 0 ? base::ExitCode::partial : base::ExitCode::ok;
+}
+
+} // namespace
+
+void add_queue_dump(Command queue)
+{
+    auto const options = std::make_shared<DumpOptions>();
+    auto const sub = queue.add_command("dump", "Copy the messages of a queue or stream into a compressed file");
+    sub.add_text("queue", options->scan.queue, "QUEUE", "queue or stream to read").required();
+    sub.add_text("-o,--output", options->file, "FILE", "file to write; it must not exist").required();
+    add_where(sub, options->where);
+    sub.add_number("-c,--count", options->scan.count, {.low = 1}, "stop after N messages");
+    sub.add_flag("--verify", options->verify, "read the file back, and check its counts and checksums");
+    sub.add_flag("--resume", options->resume, "continue an interrupted dump; exit with 1 if there is none");
+    add_accept(sub, options->accepted);
+    sub.set_examples({{"rmqha queue dump dead -o dead.dump", "save all messages, and leave them in the queue"},
+                      {"rmqha queue dump events -o week.dump --where 'age<7d'", "only those of the last week"}});
+    sub.set_action(Effect::plans, dump_queue, options);
+}
+
+} // namespace rmqha::cmd

@@ -1,0 +1,82 @@
+#include "cmd/cli/differences.hpp"
+#include "cmd/queue/commands.hpp"
+#include "cmd/queue/inspect_page.hpp"
+#include "cmd/queue/reading.hpp"
+
+#include "base/units.hpp"
+#include "transfer/scan.hpp"
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include <memory>
+
+namespace rmqha::cmd {
+
+namespace {
+
+struct InspectOptions {
+    transfer::ScanOptions scan{.command = "queue inspect"};
+    std::vector<std::string> where;
+    std::vector<std::string> by;
+    std::size_t samples = 3;
+    Accepted accepted;
+};
+
+base::ExitCode inspect(Context& context, InspectOptions const& options)
+{
+    auto reading = options.scan;
+    reading.selection = transfer::Selection(options.where);
+    reading.accepted = options.accepted.keys();
+    reading.preview = context.dry_run();
+    std::vector<transfer::MessageField> by;
+    by.reserve(options.by.size());
+    for (auto const& name : options.by) {
+        by.emplace_back(name, "--by");
+    }
+    transfer::Scan scan(context, reading);
+    if (context.dry_run()) {
+        preview_scan(context, scan, "inspect", "");
+        return base::ExitCode::ok;
+    }
+    transfer::Summary summary(by, options.samples);
+    scan.run({.take = [&](transfer::MessageView const& message) { summary.add(message); },
+              .restart = [&] { summary = transfer::Summary(by, options.samples); }});
+    auto const& report = scan.report();
+    Inspection const inspection{.facts = scan.facts(), .where = options.where, .scan = report, .summary = summary};
+    if (context.wants_table()) {
+        context.console.answer(inspection_page(inspection, context.console.layout()));
+    } else {
+        answer_json(context, inspection_json(inspection));
+    }
+    note_without_age(context.console, report.tally.without_age);
+    if (report.missed > 0) {
+        context.console.warn(scan.facts().is_stream()
+                                 ? "the stream stopped delivering before its end"
+                                 : fmt::format("not seen: {} that expired, went to consumers, or did not come in time",
+                                               base::counted(report.missed, "message")));
+    }
+    return report.tally.exhausted > 0 ? base::ExitCode::partial : base::ExitCode::ok;
+}
+
+} // namespace
+
+void add_queue_inspect(Command queue)
+{
+    auto const options = std::make_shared<InspectOptions>();
+    auto const sub =
+        queue.add_command("inspect", "Sum up the messages of a queue by origin, reason and age, and leave them there");
+    sub.add_text("queue", options->scan.queue, "QUEUE", "queue or stream to read").required();
+    add_where(sub, options->where);
+    sub.add_text("--by", options->by, "FIELD",
+                 "also count by this field, such as header.x-exception-message or type; repeat for more");
+    sub.add_number("--samples", options->samples, {.low = 0, .high = 1000}, "messages to show (default 3)");
+    sub.add_number("-c,--count", options->scan.count, {.low = 1}, "stop after N messages");
+    add_accept(sub, options->accepted);
+    sub.set_examples({{"rmqha queue inspect dead", "where did they die, why, and when?"},
+                      {"rmqha queue inspect dead --where origin=orders --by header.tenant", "whose orders failed?"},
+                      {"rmqha queue inspect jobs -c 1", "show only the first message"}});
+    sub.set_action(Effect::plans, inspect, options);
+}
+
+} // namespace rmqha::cmd

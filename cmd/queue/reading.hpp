@@ -1,0 +1,27 @@
+#pragma once
+
+#include "cmd/cli/options.hpp"
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace rmqha::transfer {
+class Scan;
+}
+
+namespace rmqha::cmd {
+
+// What the commands that read and select messages share.
+
+Option add_where(Command command, std::vector<std::string>& conditions);
+
+/// Says how many messages a condition on the age could not judge, if any.
+void note_without_age(output::Console& console, std::uint64_t messages);
+
+/// Answers --dry-run with "would VERB 12 messages of QUEUE REST", and what that would cost. Throws as
+/// Scan::require_readable().
+void preview_scan(Context& context, transfer::Scan const& scan, std::string_view verb, std::string const& rest);
+
+} // namespace rmqha::cmd

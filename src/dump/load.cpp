@@ -1,0 +1,142 @@
+#include "dump/load.hpp"
+
+#include "base/spelling.hpp"
+#include "base/units.hpp"
+#include "dump/saver.hpp"
+#include "output/console.hpp"
+#include "session/connection.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <utility>
+
+namespace rmqha::dump {
+
+Contents checked_contents(session::Session& session, LoadOptions const& options)
+{
+    std::error_code unknown;
+    if (!std::filesystem::exists(options.file, unknown) && is_unfinished(options.file)) {
+        throw base::Error(
+            base::ExitCode::data, fmt::format("{}: the dump is not finished", options.file.string()),
+            fmt::format("Let the command that writes {} finish, or continue it.", part_of(options.file).string()));
+    }
+    auto checked = check_file(options.file, session.stop);
+    auto const intact = checked.contents.messages();
+    if (checked.damage && (intact == 0 || !options.accepted.contains(k_damaged))) {
+        throw base::Error(base::ExitCode::data, checked.damage->what(),
+                          intact == 0 ? "Nothing was published. Use another copy of the file."
+                                      : fmt::format("Nothing was published. Use another copy of the file, or load the "
+                                                    "{} before this place with --accept {}.",
+                                                    base::counted(intact, "message"), k_damaged));
+    }
+    if (checked.damage) {
+        session.console.warn(checked.damage->what());
+    }
+    for (auto const& section : checked.contents.sections) {
+        if (section.end && (section.end->in_use || !section.end->complete)) {
+            session.console.warn(fmt::format("queue \"{}\" was {}, so the file may not have all its messages",
+                                             section.header.queue.name,
+                                             section.end->in_use ? "in use when it was saved" : "not read to its end"));
+        }
+    }
+    return std::move(checked.contents);
+}
+
+Load::Load(session::Session& session, LoadOptions options)
+    : m_session(session),
+      m_options(std::move(options)),
+      m_contents(checked_contents(session, m_options)),
+      m_connector(make_connector(session, "queue load")),
+      m_control(m_connector, session::deadline_after_login(session, base::milliseconds::max()))
+{
+    check_choice();
+    auto const& sections = m_contents.sections;
+    for (std::size_t i = 0; i < sections.size(); ++i) {
+        bool const wanted = m_options.from.empty() ? sections.size() == 1 || sections[i].totals.messages > 0
+                                                   : sections[i].header.queue.name == m_options.from;
+        if (wanted) {
+            m_sections.emplace_back(session, m_control, m_options, SectionLoad::Place{m_contents, i});
+        }
+    }
+    m_control.disconnect();
+    check_interruption();
+}
+
+void Load::check_choice() const
+{
+    std::vector<std::string> names;
+    for (auto const& section : m_contents.sections) {
+        if (std::count(names.begin(), names.end(), section.header.queue.name) == 0) {
+            names.push_back(section.header.queue.name);
+        }
+    }
+    auto const file = m_options.file.string();
+    if (!m_options.from.empty() && std::count(names.begin(), names.end(), m_options.from) == 0) {
+        throw base::Error(base::ExitCode::no, fmt::format("{} has no queue \"{}\"", file, m_options.from),
+                          "--check lists its queues." + base::did_you_mean(m_options.from, names));
+    }
+    if (m_options.from.empty() && !m_options.to.empty() && names.size() > 1) {
+        throw base::Error(base::ExitCode::usage, fmt::format("{} has {}", file, base::counted(names.size(), "queue")),
+                          "Choose one with --from, or name no queue to load each into the queue of its name.");
+    }
+}
+
+/// Neither is safe to guess: the target may have been purged since, or not.
+void Load::check_interruption() const
+{
+    auto const interrupted = std::find_if(m_sections.rbegin(), m_sections.rend(),
+                                          [](SectionLoad const& section) { return section.was_interrupted(); });
+    if (interrupted == m_sections.rend() && m_options.resume) {
+        throw base::Error(base::ExitCode::no, "--resume: no interrupted load of this file into this queue found",
+                          "To start a new one, leave out --resume.");
+    }
+    if (interrupted != m_sections.rend() && !m_options.resume) {
+        auto const& report = interrupted->report();
+        throw base::Error(base::ExitCode::no,
+                          fmt::format("an earlier load of {} into queue \"{}\" stopped after {} of {}",
+                                      m_options.file.string(), report.transfer.to.value().queue,
+                                      base::format_count(report.earlier), base::counted(report.messages, "message")),
+                          "Continue it with --resume, or load all messages again with --restart.");
+    }
+}
+
+std::vector<LoadReport> Load::reports() const
+{
+    std::vector<LoadReport> reports;
+    for (auto const& section : m_sections) {
+        reports.push_back(section.report());
+    }
+    return reports;
+}
+
+std::vector<topology::Difference> Load::obstacles() const
+{
+    std::vector<topology::Difference> all;
+    for (auto const& section : m_sections) {
+        auto const& differences = section.report().transfer.differences;
+        all.insert(all.end(), differences.begin(), differences.end());
+    }
+    return transfer::obstacles_among(std::move(all), m_options.accepted);
+}
+
+void Load::run(std::function<transfer::MoveProgress()> const& progress)
+{
+    topology::refuse(obstacles());
+    auto const forget_all = [this] {
+        std::for_each(m_sections.begin(), m_sections.end(), std::mem_fn(&SectionLoad::forget));
+    };
+    if (m_options.restart) {
+        forget_all();
+    }
+    Reader reader(m_options.file, m_session.stop);
+    for (auto& section : m_sections) {
+        if (!section.run(reader, progress())) {
+            return;
+        }
+    }
+    forget_all();
+}
+
+} // namespace rmqha::dump

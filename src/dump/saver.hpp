@@ -1,0 +1,60 @@
+#pragma once
+
+#include "dump/writer.hpp"
+#include "transfer/scan.hpp"
+
+#include <filesystem>
+#include <string>
+#include <vector>
+
+namespace rmqha::dump {
+
+struct SaveOptions {
+    std::filesystem::path file;
+    std::string command; ///< see FileHeader
+    std::vector<std::string> where{};
+    bool verify = false; ///< read the file back before it gets its name
+};
+
+/// Whether an interrupted run has left the part of this file.
+bool is_unfinished(std::filesystem::path const& file);
+/// Throws Error(usage) when the file exists or is no place for a dump, and Error(unavailable) when it could not be
+/// written. Changes nothing.
+void check_destination(std::filesystem::path const& file);
+
+struct Saved {
+    Totals totals{};
+    std::uint64_t earlier = 0; ///< of the messages, saved by an interrupted run
+};
+
+/// Saves queues of one vhost in a dump file, and continues the part that an interrupted run of the same command has
+/// left. Not thread-safe.
+class Saver {
+public:
+    /// Throws as check_destination() and Writer do, and Error(data) for the part of another command.
+    Saver(session::Session& session, SaveOptions options);
+    Saver(Saver const&) = delete;
+    Saver& operator=(Saver const&) = delete;
+    /// Without finish(), it keeps the part and says so; one without messages is removed.
+    ~Saver();
+
+    /// Runs the scan into the file. Of a queue that is only read, what the file already has is not added again.
+    Saved save(transfer::Scan& scan);
+    void finish();
+    Contents const& contents() const noexcept { return m_writer.contents(); }
+
+private:
+    void check_same_work(FileHeader const& wanted) const;
+    void open_section(transfer::QueueFacts const& facts);
+    /// Calls `visit` with each message of the open section.
+    void reread(std::function<void(amqp::Delivery const&)> const& visit);
+    void copy_queue(transfer::Scan& scan);
+    void copy_stream(transfer::Scan& scan);
+
+    session::Session& m_session;
+    SaveOptions const m_options;
+    Writer m_writer;
+    bool m_finished = false;
+};
+
+} // namespace rmqha::dump

@@ -1,0 +1,270 @@
+#include "transfer/scan.hpp"
+
+#include "base/stop.hpp"
+#include "base/units.hpp"
+#include "output/console.hpp"
+#include "session/connection.hpp"
+#include "transfer/room.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+namespace rmqha::transfer {
+
+namespace {
+
+constexpr base::milliseconds k_quiet_time{1'000}; ///< for a message that is not expected
+constexpr base::milliseconds k_stall_time{5'000}; ///< for one that is
+
+} // namespace
+
+Scan::Scan(session::Session& session, ScanOptions options)
+    : m_session(session),
+      m_options(std::move(options)),
+      m_deadline(session::deadline_after_login(session, base::milliseconds::max())),
+      m_connector(make_connector(session, m_options.command)),
+      m_control(m_connector, m_deadline),
+      m_facts((m_options.preview ? inspect_queue : inspect_for_reading)(session, m_control, m_options.queue)),
+      m_browsing(m_facts, mark_path(session.settings(), m_options.queue))
+{
+    m_control.disconnect();
+    auto const objection = m_browsing.objection();
+    if (auto const cost = objection ? objection : m_browsing.cost(); cost && !m_options.removes) {
+        m_differences.push_back(*cost);
+    }
+}
+
+std::vector<topology::Difference> Scan::obstacles() const
+{
+    return topology::unaccepted(m_differences, topology::Impact::unknown, m_options.accepted);
+}
+
+void Scan::require_readable() const
+{
+    topology::refuse(obstacles());
+    if (m_facts.behavior && m_facts.behavior->single_active_consumer && m_facts.consumers > 0 && m_facts.ready > 0 &&
+        !m_facts.is_stream()) {
+        throw base::Error(base::ExitCode::no,
+                          fmt::format("queue \"{}\" delivers only to its single active consumer", m_options.queue),
+                          "Stop its consumers, then run the same command again.");
+    }
+}
+
+void Scan::run(Visitor const& visitor, std::optional<StreamProgress> earlier)
+{
+    require_readable();
+    for (auto const& one : m_differences) {
+        m_session.console.warn(fmt::format("{}: {}", topology::title_of(one.object), one.text));
+    }
+    auto const started = m_session.clock.now();
+    if (m_facts.is_stream()) {
+        read_stream(visitor, earlier.value_or(StreamProgress{}));
+    } else {
+        warn_if_in_use();
+        read_queue(visitor);
+    }
+    m_report.elapsed = m_session.clock.now() - started;
+}
+
+void Scan::warn_if_in_use()
+{
+    auto const held = m_facts.consumers > 0 ? 0 : unacknowledged_messages(m_session, m_facts);
+    m_report.in_use = m_facts.consumers > 0 || held > 0;
+    if (m_report.in_use) {
+        m_session.console.warn(fmt::format(
+            "queue \"{}\" is in use, so there is no point in time to read: {}", m_options.queue,
+            held > 0 ? fmt::format("rmqha cannot see its {}", base::counted(held, "unacknowledged message"))
+                     : fmt::format("it has {}, and rmqha sees only the messages that no consumer holds or takes",
+                                   base::counted(m_facts.consumers, "consumer"))));
+    }
+}
+
+messaging::ConsumeOptions Scan::consume_options() const
+{
+    messaging::ConsumeOptions options;
+    options.queue = m_options.queue;
+    options.idle_timeout = k_stall_time;
+    options.prefetch = ScanHandler::k_prefetch;
+    options.connection_attempts = m_session.settings().connection_attempts;
+    options.retry_delay = m_session.settings().retry_delay;
+    options.deadline = m_deadline;
+    options.encoded_properties = true;
+    options.rereads_kept = true;
+    m_browsing.configure(options);
+    return options;
+}
+
+void Scan::consume(messaging::ConsumeOptions const& options, ScanHandlerOptions handling, Visitor const& visitor)
+{
+    auto& console = m_session.console;
+    handling.selection = m_options.selection;
+    handling.expected = options.count;
+    handling.progress = [&](ScanTally const& tally) {
+        console.progress(fmt::format("{}: read {}{}", m_options.queue, base::format_count(tally.read),
+                                     options.count ? " of " + base::format_count(*options.count) : ""));
+    };
+    ScanHandler handler(std::move(handling), visitor, m_session.clock);
+    auto const sum_up = [&] {
+        console.clear_progress();
+        auto const exhausted = m_report.tally.exhausted;
+        m_report.tally = handler.tally();
+        m_report.tally.exhausted += exhausted;
+        record_returns();
+    };
+    m_control.disconnect();
+    messaging::Consumer consumer(
+        m_connector, options, [&](std::string const& text) { console.note(text); }, m_session.stop);
+    try {
+        consumer.run(handler);
+    } catch (...) {
+        sum_up();
+        throw;
+    }
+    sum_up();
+}
+
+/// Also after a failure: the messages have gone back all the same.
+void Scan::record_returns()
+{
+    auto const& tally = m_report.tally;
+    if (m_options.removes || tally.read == 0) {
+        return;
+    }
+    bool const saw_all = tally.read >= m_facts.ready;
+    bool const worn = (saw_all || !m_browsing.is_marked()) && m_browsing.record(tally.most_returns);
+    if (tally.exhausted > 0) {
+        m_session.console.error(
+            fmt::format(
+                "{} had reached the delivery limit of queue \"{}\", which has now dropped or dead-lettered them",
+                base::counted(tally.exhausted, "message"), m_options.queue),
+            "Raise delivery-limit before the queue is read again.");
+    } else if (worn) {
+        m_session.console.warn(fmt::format("queue \"{}\": messages may be close to its delivery limit; raise "
+                                           "delivery-limit before it is read again",
+                                           m_options.queue));
+    }
+}
+
+void Scan::read_queue(Visitor const& visitor)
+{
+    auto ready = m_facts.ready;
+    if (ready == 0 && m_facts.queue.type != "classic" && m_facts.consumers == 0) {
+        // A quorum queue also says that it is empty while its leader is busy or missing. A delivery tells the truth.
+        read_ready(visitor, 0);
+        if (m_report.tally.read == 0) {
+            return;
+        }
+        ready = ready_now();
+        if (ready > 0 && !m_options.removes && visitor.restart) {
+            visitor.restart();
+        }
+    }
+    if (ready > 0) {
+        read_ready(visitor, ready);
+    }
+}
+
+/// With `ready` 0 it waits a moment for one message.
+void Scan::read_ready(Visitor const& visitor, std::uint64_t ready)
+{
+    auto options = consume_options();
+    bool const all_count = m_options.selection.empty() && m_options.count;
+    auto const wanted = all_count ? std::min(ready, *m_options.count) : ready;
+    options.count = std::max<std::uint64_t>(wanted, 1);
+    if (ready == 0 || m_facts.consumers > 0) {
+        options.idle_timeout = k_quiet_time;
+    }
+    if (m_options.removes) {
+        consume(options, {.mode = ScanHandlerOptions::Mode::remove}, visitor);
+    } else {
+        options.prefetch = 0; // what is kept takes places for good
+        consume(options, {.count = m_options.count, .dropped_at = m_browsing.dropped_at()}, visitor);
+        await_return();
+    }
+    m_report.missed = m_report.tally.selected == m_options.count ? 0 : rest_of(wanted, m_report.tally.read);
+}
+
+/// The broker needs a while to take many messages back, and whoever counts them next would find too few.
+void Scan::await_return()
+{
+    constexpr auto k_pause = std::chrono::milliseconds(50);
+    auto const expected = rest_of(m_report.tally.read, m_report.tally.exhausted);
+    auto& clock = m_session.clock;
+    auto const timeout = k_stall_time + base::milliseconds(expected / 20);
+    for (auto const end = clock.now() + timeout; expected > 0 && m_facts.consumers == 0;
+         clock.sleep_until(clock.now() + k_pause, m_session.stop)) {
+        auto const state = m_control.queue_state(m_options.queue, m_facts.vhost);
+        m_report.in_use = m_report.in_use || (m_facts.ready > 0 && state.messages > m_facts.ready);
+        if (state.messages >= expected) {
+            break;
+        }
+        if (clock.now() >= end) {
+            m_report.in_use = true;
+            m_session.console.warn(fmt::format("queue \"{}\" now has {}, though {} were read: the others have expired, "
+                                               "were taken by a consumer, or are not back yet",
+                                               m_options.queue, base::counted(state.messages, "ready message"),
+                                               base::format_count(expected)));
+            break;
+        }
+    }
+    m_control.disconnect();
+}
+
+std::uint64_t Scan::ready_now()
+{
+    auto const ready = m_control.queue_state(m_options.queue, m_facts.vhost).messages;
+    m_control.disconnect();
+    return ready;
+}
+
+std::optional<std::uint64_t> Scan::first_offset(messaging::StreamOffset from, base::milliseconds timeout)
+{
+    auto options = consume_options();
+    options.offset = from;
+    options.count = 1;
+    options.idle_timeout = timeout;
+    std::optional<std::uint64_t> offset;
+    messaging::Consumer(
+        m_connector, options, [](std::string const& /*text*/) {}, m_session.stop)
+        .run({.take = [&](amqp::Delivery const& delivery) { offset = offset_of(delivery.properties.headers); },
+              .flush = [] { return true; }});
+    return offset;
+}
+
+bool Scan::has_from(std::uint64_t offset)
+{
+    return first_offset(offset, k_quiet_time).has_value();
+}
+
+/// AMQP 0-9-1 does not tell where a stream ends. Its last chunk shows how far it goes at least, and with publishers
+/// the next message shows where to stop.
+void Scan::read_stream(Visitor const& visitor, StreamProgress const& earlier)
+{
+    using messaging::StreamPlace;
+    auto const last_chunk = first_offset(StreamPlace::last, k_stall_time);
+    auto const count = m_options.count ? std::optional(rest_of(*m_options.count, earlier.selected)) : std::nullopt;
+    if (!last_chunk || count == std::uint64_t{0}) {
+        return;
+    }
+    auto const end = first_offset(StreamPlace::next, k_quiet_time);
+    m_report.in_use = end.has_value();
+    auto options = consume_options();
+    options.offset = StreamPlace::first;
+    options.idle_timeout = end ? k_stall_time : k_quiet_time;
+    if (earlier.next_offset > 0) {
+        options.offset = earlier.next_offset;
+        if (auto const first = first_offset(StreamPlace::first, k_stall_time); first > earlier.next_offset) {
+            m_session.console.warn(fmt::format("stream \"{}\" has discarded the offsets {} to {} since the first run",
+                                               m_options.queue, earlier.next_offset, *first - 1));
+        }
+    }
+    consume(options, {.mode = ScanHandlerOptions::Mode::stream, .count = count, .end_offset = end}, visitor);
+    auto const& tally = m_report.tally;
+    bool const reached_end =
+        end ? tally.reached_end_offset : tally.next_offset.value_or(earlier.next_offset) > *last_chunk;
+    m_report.missed = reached_end || tally.selected == count ? 0 : 1;
+}
+
+} // namespace rmqha::transfer

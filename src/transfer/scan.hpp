@@ -1,0 +1,86 @@
+#pragma once
+
+#include "session/session.hpp"
+#include "transfer/browsing.hpp"
+#include "transfer/control.hpp"
+#include "transfer/scan_handler.hpp"
+
+#include <cstdint>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+namespace rmqha::transfer {
+
+struct ScanOptions {
+    std::string queue;
+    std::string command; ///< "queue inspect", for the names of connections
+    Selection selection{};
+    std::optional<std::uint64_t> count{}; ///< of selected messages
+    bool removes = false;                 ///< acknowledge what the visitor has secured; a stream keeps it all the same
+    std::set<std::string> accepted{};     ///< keys of differences
+    bool preview = false;                 ///< it will not run: send the broker nothing but questions
+};
+
+struct ScanReport {
+    ScanTally tally{};
+    std::uint64_t missed = 0; ///< of those that were ready at the start; of a stream 1 if its end was not reached
+    bool in_use = false;      ///< consumers or publishers were seen, so what was read is not a point in time
+    base::Duration elapsed{};
+};
+
+/// Where an earlier scan of a stream has stopped.
+struct StreamProgress {
+    std::uint64_t next_offset = 0;
+    std::uint64_t selected = 0;
+};
+
+/// Reads the messages that a queue or stream holds now, once each, in bounded memory. Unless they are removed, they
+/// stay unacknowledged until the end, and then go back in their order. Warns on the console. Not thread-safe.
+class Scan {
+public:
+    /// Looks at the queue, and takes no message. Throws Error(no) when it does not exist.
+    Scan(session::Session& session, ScanOptions options);
+
+    QueueFacts const& facts() const noexcept { return m_facts; }
+    ScanOptions const& options() const noexcept { return m_options; }
+    /// What reading costs.
+    std::vector<topology::Difference> const& differences() const noexcept { return m_differences; }
+    /// Those of the differences that keep run() from starting.
+    std::vector<topology::Difference> obstacles() const;
+    /// Throws Error(no) for obstacles, and when the queue would deliver nothing.
+    void require_readable() const;
+
+    /// Throws as require_readable() and Consumer::run() do; report() tells how far it came.
+    void run(Visitor const& visitor, std::optional<StreamProgress> earlier = {});
+    ScanReport const& report() const noexcept { return m_report; }
+
+    /// The ready messages of the queue now.
+    std::uint64_t ready_now();
+    /// Whether a stream has messages at or behind this offset. Waits a second for one.
+    bool has_from(std::uint64_t offset);
+
+private:
+    messaging::ConsumeOptions consume_options() const;
+    void consume(messaging::ConsumeOptions const& options, ScanHandlerOptions handling, Visitor const& visitor);
+    std::optional<std::uint64_t> first_offset(messaging::StreamOffset from, base::milliseconds timeout);
+    void read_stream(Visitor const& visitor, StreamProgress const& earlier);
+    void read_queue(Visitor const& visitor);
+    void read_ready(Visitor const& visitor, std::uint64_t ready);
+    void warn_if_in_use();
+    void record_returns();
+    void await_return();
+
+    session::Session& m_session;
+    ScanOptions const m_options;
+    base::TimePoint const m_deadline;
+    client::Connector m_connector;
+    Control m_control;
+    QueueFacts const m_facts;
+    Browsing const m_browsing;
+    std::vector<topology::Difference> m_differences;
+    ScanReport m_report;
+};
+
+} // namespace rmqha::transfer

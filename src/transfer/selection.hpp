@@ -1,0 +1,51 @@
+#pragma once
+
+#include "policy/pattern.hpp"
+#include "transfer/message_field.hpp"
+
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace rmqha::transfer {
+
+enum class Match {
+    yes,
+    no,
+    unknown_age, ///< all else matches, but the message carries no time to tell its age by
+};
+
+/// The messages that meet all conditions of --where. Pure.
+class Selection {
+public:
+    Selection() = default;
+    /// Each is FIELD, then one of = != ~ !~ < <= > >=, then a value; or header.NAME alone, which it must have.
+    /// Throws Error(usage).
+    explicit Selection(std::vector<std::string> conditions);
+
+    /// Whether it has no condition, and so selects every message.
+    bool empty() const noexcept { return m_conditions.empty(); }
+    std::vector<std::string> const& texts() const noexcept { return m_texts; }
+    Match match(MessageView const& message) const;
+
+private:
+    enum class Test { exists, equal, pattern, less, greater };
+    struct Condition {
+        MessageField field;
+        Test test = Test::exists;
+        bool negated = false;  ///< of equal and pattern
+        bool or_equal = false; ///< of less and greater
+        std::string text{};
+        std::optional<long double> number{};
+        std::optional<policy::Pattern> pattern{};
+    };
+
+    static Condition parse(std::string_view text);
+    static void read_operand(Condition& condition, std::string_view typed);
+    static bool holds(Condition const& condition, MessageField::Value const& value);
+
+    std::vector<std::string> m_texts;
+    std::vector<Condition> m_conditions;
+};
+
+} // namespace rmqha::transfer

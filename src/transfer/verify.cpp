@@ -1,0 +1,64 @@
+#include "transfer/verify.hpp"
+
+#include "output/console.hpp"
+#include "session/connection.hpp"
+#include "transfer/browsing.hpp"
+#include "transfer/check.hpp"
+#include "transfer/control.hpp"
+
+#include <fmt/format.h>
+
+#include <utility>
+
+namespace rmqha::transfer {
+
+namespace {
+
+/// Empty when it can be verified.
+std::string why_not_verified(QueueFacts const& facts, Browsing const& browsing, Verification const& verification)
+{
+    if (facts.consumers > 0) {
+        return "it has consumers";
+    }
+    if (facts.is_stream()) {
+        return "it is a stream";
+    }
+    if (!verification.spares_deliveries || !browsing.counts_returns()) {
+        return "";
+    }
+    if (auto const objection = browsing.objection()) {
+        return objection->text;
+    }
+    if (!facts.behavior) {
+        return "reading may count as a failed delivery, and its delivery limit is not known";
+    }
+    return verification.had_messages
+               ? "reading counts as a failed delivery, and its earlier messages may be at the delivery limit"
+               : "";
+}
+
+} // namespace
+
+std::optional<std::uint64_t> verify_queue(session::Session& session, Verification const& verification,
+                                          std::vector<std::uint64_t> expected)
+{
+    auto options = verification.reading;
+    auto connector = make_connector(session, "queue verify");
+    Control control(connector, options.deadline);
+    auto const facts = inspect_for_reading(session, control, options.queue);
+    control.disconnect();
+    Browsing const browsing(facts, mark_path(session.settings(), options.queue));
+    if (auto const reason = why_not_verified(facts, browsing, verification); !reason.empty()) {
+        session.console.warn(fmt::format("queue \"{}\" is not verified: {}", options.queue, reason));
+        return std::nullopt;
+    }
+    browsing.configure(options);
+    if (facts.ready > 0) {
+        options.count = facts.ready; // with publishers, the queue is never idle
+    }
+    auto const checked = check_queue({connector, session.stop}, options, std::move(expected));
+    browsing.record(checked.most_returns);
+    return checked.missing;
+}
+
+} // namespace rmqha::transfer

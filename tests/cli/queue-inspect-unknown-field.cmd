@@ -1,0 +1,2 @@
+64
+queue inspect dead --where reson=expired

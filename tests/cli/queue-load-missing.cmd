@@ -1,0 +1,2 @@
+65
+queue load missing.dump --check

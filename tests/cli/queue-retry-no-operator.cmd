@@ -1,0 +1,2 @@
+64
+queue retry dead --where age
