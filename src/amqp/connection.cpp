@@ -12,6 +12,7 @@ public:
     Impl(std::unique_ptr<Transport> transport, base::Stop const& stop) : session(std::move(transport), stop) {}
 
     Session session;
+    std::uint64_t subscriptions = 0;
     Server server;
     bool alive = true;
 };
@@ -230,11 +231,14 @@ void Connection::set_prefetch(std::uint16_t count, base::TimePoint deadline)
 std::string Connection::consume(std::string const& queue, ConsumeOptions const& options, base::TimePoint deadline)
 {
     WireTable arguments(options.arguments);
+    // A quorum queue takes back the messages of a channel in the order of its consumer tags. The broker's own tags are
+    // random, and would shuffle what several subscriptions have held.
+    auto const tag = fmt::format("rmqha-{:010}", ++m_impl->subscriptions);
     auto const& ok =
         m_impl->session.call<amqp_basic_consume_ok_t>(AMQP_BASIC_CONSUME_METHOD,
                                                       amqp_basic_consume_t{.ticket = 0,
                                                                            .queue = short_text("queue name", queue),
-                                                                           .consumer_tag = {},
+                                                                           .consumer_tag = bytes_of(tag),
                                                                            .no_local = 0,
                                                                            .no_ack = options.no_ack,
                                                                            .exclusive = options.exclusive,

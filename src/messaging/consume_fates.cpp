@@ -44,7 +44,7 @@ void ConsumeRun::tell_broker(Handler const& handler)
     auto const goes_back = [](Verdict const& verdict) { return verdict.outcome == Outcome::requeue; };
     // Before the first acknowledgement, to which the broker would answer with another message. What goes back is wanted
     // again, and some queues are deleted with their last consumer.
-    if (m_subscribed && m_options.acknowledges() && enough_sent() && handler.paused(0) == 0 &&
+    if (m_subscribed && m_options.acknowledges() && enough_sent() && handler.paused(0) == 0 && !cancels_last() &&
         std::ranges::none_of(m_verdicts, goes_back)) {
         unsubscribe(answer_by());
     }
@@ -314,6 +314,9 @@ void ConsumeRun::await_queue(base::TimePoint end)
     m_at.channel->listen(nullptr);
     m_at.channel->heed(m_unheard);
     try {
+        if (m_subscribed && cancels_last()) {
+            unsubscribe(end);
+        }
         m_at.channel->declare_queue({.name = m_options.queue, .passive = true}, end);
     } catch (std::exception const&) { // the queue may be gone; it ends all the same
     }

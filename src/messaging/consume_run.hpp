@@ -64,6 +64,9 @@ private:
     /// Whether what the broker has sent is all that is wanted.
     bool enough_sent() const { return m_options.count && m_arrived.size() >= missing(); }
     std::uint16_t prefetch() const;
+    /// Between kept messages each acknowledgement goes by itself. The channel of a quorum queue holds back those beyond
+    /// 32 pending ones, and forgets them when it closes (measured with RabbitMQ 3.13). A cancel waits for the queue.
+    bool cancels_last() const { return m_options.rereads_kept && m_options.prefetch == 0; }
 
     /// Returns false when there is nothing more to do.
     bool turn(Handler& handler);
