@@ -192,10 +192,20 @@ void Scan::await_return()
     constexpr auto k_pause = std::chrono::milliseconds(50);
     auto const expected = rest_of(m_report.tally.read, m_report.tally.exhausted);
     auto& clock = m_session.clock;
-    auto const timeout = k_stall_time + base::milliseconds(expected / 20);
+    auto const timeout = k_stall_time + base::milliseconds(expected / 10);
     for (auto const end = clock.now() + timeout; expected > 0 && m_facts.consumers == 0;
          clock.sleep_until(clock.now() + k_pause, m_session.stop)) {
-        auto const state = m_control.queue_state(m_options.queue, m_facts.vhost);
+        amqp::QueueState state;
+        try {
+            state = m_control.queue_state(m_options.queue, m_facts.vhost);
+        } catch (base::Error const& error) { // a queue that takes a million back answers late; what was read stands
+            if (error.code() != base::ExitCode::no && clock.now() < std::min(end, m_deadline)) {
+                continue;
+            }
+            m_session.console.warn(fmt::format("queue \"{}\": it is not known whether its messages are back yet: {}",
+                                               m_options.queue, error.what()));
+            break;
+        }
         m_report.in_use = m_report.in_use || (m_facts.ready > 0 && state.messages > m_facts.ready);
         if (state.messages >= expected) {
             break;
