@@ -44,7 +44,8 @@ counts as a delivery, and a message that is at its delivery limit is dead-letter
 themselves.
 
 The broker deletes the exclusive queues of a connection, and an auto-delete queue when its last consumer goes. *close*
-names these queues, and closes nothing if one of them holds messages.
+names these queues, and closes nothing if one of them holds messages. The broker reports the owner and the consumers
+of a queue after some seconds; until then, the queue "may" be deleted.
 
 *--force*
 	@help.
@@ -55,7 +56,7 @@ names these queues, and closes nothing if one of them holds messages.
 	The connections were listed, or are closed.
 
 *1*
-	No such connection. *close*: none matches, closing would delete messages, or you declined.
+	No such connection or queue. *close*: none matches, closing would delete messages, or you declined.
 
 *3*
 	*list*: the user may see only its own connections.

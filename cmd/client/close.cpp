@@ -28,10 +28,10 @@ struct CloseOptions {
 
 std::string deletion_text(flow::TemporaryQueue const& queue)
 {
-    return fmt::format(
-        "{} is {} and {} be deleted, with {}", health::Object::of_queue(queue.key.first, queue.key.second).text(),
-        queue.exclusive ? "exclusive" : "auto-delete", queue.exclusive && queue.owner.empty() ? "may" : "will",
-        queue.messages ? base::counted(*queue.messages, "message") : "an unknown number of messages");
+    return fmt::format("{} is {} and {} be deleted, with {}",
+                       health::Object::of_queue(queue.key.first, queue.key.second).text(),
+                       queue.exclusive ? "exclusive" : "auto-delete", queue.certain ? "will" : "may",
+                       queue.messages ? base::counted(*queue.messages, "message") : "an unknown number of messages");
 }
 
 /// Warns of all that closing loses. Throws Error(no) if that includes messages in a queue, unless forced.

@@ -4,7 +4,9 @@
 #include "base/connection_options.hpp"
 #include "output/json.hpp"
 #include "session/management.hpp"
+#include "topology/collect.hpp"
 
+#include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
@@ -38,7 +40,13 @@ base::ExitCode list_clients(Context& context, ClientChoiceOptions const& options
 {
     session::Management api(context, k_client_list_time);
     auto const tags = api.get(management::path::k_whoami, management::read_whoami, "user").tags;
-    auto clients = flow::chosen_clients(flow::get_clients(api), choice_of(context, options));
+    auto const choice = choice_of(context, options);
+    auto clients = flow::chosen_clients(flow::get_clients(api), choice);
+    if (clients.empty() && choice.queue && !topology::get_queue(api, choice.queue->first, choice.queue->second)) {
+        throw base::Error(base::ExitCode::no,
+                          fmt::format(R"(no queue "{}" in vhost "{}")", choice.queue->second, choice.queue->first),
+                          "See `rmqha queue list`.");
+    }
     std::ranges::stable_sort(clients, std::greater{}, &flow::Client::unacknowledged);
     answer_clients(context, clients);
     if (std::ranges::count(tags, "monitoring") + std::ranges::count(tags, "administrator") == 0) {

@@ -1,6 +1,7 @@
 #include "flow/clients.hpp"
 
 #include "base/encoding.hpp"
+#include "base/json.hpp"
 #include "base/spelling.hpp"
 #include "flow/answers.hpp"
 #include "flow/phrases.hpp"
@@ -70,12 +71,22 @@ Answer<std::vector<TemporaryQueue>> read_temporary_queues(http::Result const& re
     auto const problem = management::for_each_item(result, [&](nlohmann::json const& item) {
         bool const exclusive = management::truth(item, "exclusive") == true;
         if (exclusive || management::truth(item, "auto_delete") == true) {
-            queues.push_back({.key = {management::text(item, "vhost"), management::text(item, "name")},
-                              .exclusive = exclusive,
-                              .owner = management::text(management::object_in(item, "owner_pid_details"), "name")});
+            queues.push_back(
+                {.key = {management::text(item, "vhost"), management::text(item, "name")}, .exclusive = exclusive});
         }
     });
     return problem ? Answer<std::vector<TemporaryQueue>>(*problem) : queues;
+}
+
+/// Empty for a queue that is gone, or newer than the last statistics. The list of queues does not have the owners.
+std::string get_owner(session::Management& api, QueueKey const& queue)
+{
+    auto const result = api.get(management::queue_path(queue.first, queue.second) + "?columns=owner_pid_details");
+    if (management::problem_in(result)) {
+        return {};
+    }
+    auto const object = base::parsed_json<nlohmann::json>(std::get<http::Response>(result).body);
+    return management::text(management::object_in(object, "owner_pid_details"), "name");
 }
 
 } // namespace
@@ -157,11 +168,16 @@ std::vector<TemporaryQueue> deleted_with(std::vector<Client> const& closed, std:
             (names.contains(client.connection.name) ? left : kept).insert(consumer.queue);
         }
     }
-    bool const unknown = std::ranges::any_of(closed, [](Client const& client) { return !client.consumers; });
+    // A connection is listed some seconds before its channels and consumers are.
+    bool const unknown = std::ranges::any_of(
+        closed, [](Client const& client) { return !client.consumers || client.channels.known().empty(); });
     std::erase_if(queues, [&](TemporaryQueue const& queue) {
-        return queue.exclusive ? !queue.owner.empty() && !names.contains(queue.owner)
-                               : !unknown && (!left.contains(queue.key) || kept.contains(queue.key));
+        return kept.contains(queue.key) || (queue.exclusive ? !queue.owner.empty() && !names.contains(queue.owner)
+                                                            : !unknown && !left.contains(queue.key));
     });
+    for (auto& queue : queues) {
+        queue.certain = left.contains(queue.key) || !queue.owner.empty();
+    }
     return queues;
 }
 
@@ -175,9 +191,15 @@ std::vector<TemporaryQueue> get_deleted_with(session::Management& api, std::vect
     vhosts.erase(""); // of a connection that has not logged in yet
     std::vector<TemporaryQueue> queues;
     for (auto const& vhost : vhosts) {
-        auto const path = fmt::format("/api/queues/{}?columns=vhost,name,exclusive,auto_delete,owner_pid_details",
-                                      base::percent_encoded(vhost));
-        for (auto& queue : deleted_with(closed, all, api.get(path, read_temporary_queues, "queues"))) {
+        auto const path =
+            fmt::format("/api/queues/{}?columns=vhost,name,exclusive,auto_delete", base::percent_encoded(vhost));
+        auto candidates = deleted_with(closed, all, api.get(path, read_temporary_queues, "queues"));
+        for (auto& queue : candidates) {
+            if (queue.exclusive && !queue.certain) {
+                queue.owner = get_owner(api, queue.key);
+            }
+        }
+        for (auto& queue : deleted_with(closed, all, std::move(candidates))) {
             if (auto const depth = topology::get_depth(api, vhost, queue.key.second)) {
                 queue.messages = depth->total;
                 queues.push_back(std::move(queue));

@@ -44,6 +44,7 @@ struct TemporaryQueue {
     bool exclusive = false;
     std::string owner{}; ///< the connection of an exclusive queue; empty: not known
     base::Told<std::uint64_t> messages{};
+    bool certain = true; ///< false: its owner or its consumers are not known
 };
 
 /// Those of `queues` that the broker may delete when `closed`, some of `all`, are closed. Pure.

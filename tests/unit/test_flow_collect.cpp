@@ -70,6 +70,7 @@ struct BusyCluster {
 flow::Client client_of(std::string const& address, std::string const& given_name, std::string const& queue)
 {
     return {.connection = {.name = address + " -> broker", .given_name = given_name},
+            .channels = std::vector<flow::Channel>(1),
             .consumers = std::vector<flow::Consumer>{{.queue = {"/", queue}}}};
 }
 
@@ -166,4 +167,16 @@ TEST_CASE("closing deletes a connection's exclusive queues, and an auto-delete q
     CHECK(flow::deleted_with({all[0]}, all, queues).size() == 2);
     CHECK(flow::deleted_with({all[1]}, all, queues).size() == 1);
     CHECK(flow::deleted_with(all, all, queues).size() == 3);
+}
+
+TEST_CASE("a connection without channels yet may be the last consumer of any auto-delete queue")
+{
+    auto fresh = client_of("h:1", "", "unseen");
+    fresh.channels = std::vector<flow::Channel>();
+    fresh.consumers = std::vector<flow::Consumer>();
+    std::vector const all{fresh, client_of("h:2", "", "shared")};
+    auto const deleted = flow::deleted_with({fresh}, all, {{.key = {"/", "shared"}}, {.key = {"/", "unseen"}}});
+    REQUIRE(deleted.size() == 1);
+    CHECK(deleted.front().key.second == "unseen");
+    CHECK_FALSE(deleted.front().certain);
 }
