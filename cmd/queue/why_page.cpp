@@ -208,7 +208,8 @@ std::string verdict_text(Explanation const& explanation, output::Layout layout)
     auto const [title, style] =
         explanation.verdict == Explanation::Verdict::flowing ? std::pair(std::string("OK"), output::Style::good)
         : explanation.verdict == Explanation::Verdict::stopped
-            ? std::pair(fmt::format("Stops at the {}", stage), output::Style::bad)
+            ? std::pair(fmt::format("{} at the {}", explanation.partly ? "Partly stops" : "Stops", stage),
+                        output::Style::bad)
             : std::pair(stage.empty() ? "Not known" : fmt::format("May stop at the {}", stage), output::Style::warning);
     auto text = wrapped(output::escaped(title + ": " + explanation.reason), layout.width, 2);
     if (text.starts_with(title)) {

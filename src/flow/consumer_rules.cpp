@@ -84,6 +84,7 @@ public:
         bool const stands = is_stalled(progress);
         Problem problem{.code = k_consumer_stuck, .critical = stands && m_queue.ready > 0, .queue = m_queue.key};
         auto longest = Time::duration::zero();
+        bool works_elsewhere = false;
         for (auto const& consumer : m_queue.consumers) {
             auto const* const channel = channel_of(consumer, m_evidence.facts);
             auto const* const own = m_evidence.history.find(channel_progress_key(consumer.channel));
@@ -96,6 +97,7 @@ public:
                 longest = std::max(longest, own->stalled_for());
             } else if (stands && !only_here && holds_these && own->seen - own->first >= m_stuck_after) {
                 longest = std::max(longest, progress->stalled_for());
+                works_elsewhere = true;
             } else {
                 continue;
             }
@@ -109,8 +111,8 @@ public:
         if (stands) {
             problem.symptoms.insert(problem.symptoms.end(), {"QUEUE-BACKLOG", k_queue_full});
         }
-        describe_stuck(problem, fmt::format("for {} (stuck_after {}); {}", span_text(longest), span_text(m_stuck_after),
-                                            depth_text(stands)));
+        describe_stuck(problem, fmt::format("{}for {} (stuck_after {}); {}", works_elsewhere ? "from this queue " : "",
+                                            span_text(longest), span_text(m_stuck_after), depth_text(stands)));
         return problem;
     }
 

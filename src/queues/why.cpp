@@ -52,6 +52,25 @@ bool is_about(health::Finding const& finding, QueuePath const& path)
            });
 }
 
+/// The broker has no counter of rejected messages: they are delivered, and then neither held nor acknowledged.
+std::optional<Explanation> why_rejected(flow::Queue const& queue)
+{
+    auto const& traffic = queue.traffic;
+    if (queue.type == "stream" || traffic.delivered.rate == 0 || traffic.consumed().recent > 0 ||
+        traffic.delivered.recent <= 2 * (queue.unacknowledged + traffic.redelivered.recent)) {
+        return std::nullopt;
+    }
+    bool const kept = queue.behavior.dead_letter_exchange.has_value();
+    return Explanation{.verdict = Verdict::stopped,
+                       .stage = Stage::consumers,
+                       .reason = fmt::format("they reject every message: {} delivered and none acknowledged in the "
+                                             "last minute; {}",
+                                             base::format_count(traffic.delivered.recent),
+                                             kept ? "the messages are dead-lettered"
+                                                  : "the queue has no dead-letter exchange, so the messages are lost"),
+                       .next = kept ? "read the consumers' logs" : "stop the consumers, and read their logs"};
+}
+
 /// Messages wait, and no finding says why.
 Explanation why_waiting(QueuePath const& path)
 {
@@ -141,7 +160,7 @@ Explanation why_empty(QueuePath const& path)
                                       busy->source, flow::rate_text(path.exchange(busy->source)->received.rate)),
                 .next = "compare the publishers' routing keys with the bindings above"};
     }
-    if (lost != path.findings.end()) {
+    if (lost != path.findings.end() && path.bindings.empty()) {
         return {.verdict = Verdict::unknown,
                 .stage = Stage::bindings,
                 .reason =
@@ -164,13 +183,20 @@ Explanation verdict_of(QueuePath const& path)
             return why_full(path, finding);
         }
         if (auto const stage = stage_of(finding)) {
-            return {.verdict = Verdict::stopped, .stage = stage, .reason = finding.evidence, .next = finding.remedy};
+            return {.verdict = Verdict::stopped,
+                    .stage = stage,
+                    .partly = stage == Stage::consumers && path.queue.traffic.consumed().rate > 0,
+                    .reason = finding.evidence,
+                    .next = finding.remedy};
         }
     }
     auto const& queue = path.queue;
     if (path.facts.unexamined.contains(queue.key) || !path.facts.queues.contains(queue.key)) {
         return {.verdict = Verdict::unknown,
                 .reason = path.gaps.empty() ? "the broker reported no statistics of it" : path.gaps.front().evidence};
+    }
+    if (auto const rejected = why_rejected(queue)) {
+        return *rejected;
     }
     auto const& traffic = queue.traffic;
     if (queue.type != "stream" && queue.ready + queue.unacknowledged > 0) {

@@ -45,6 +45,7 @@ struct Explanation {
 
     Verdict verdict = Verdict::flowing;
     std::optional<Stage> stage{}; ///< where they stop, or may
+    bool partly = false;          ///< other messages are consumed
     std::string reason{};
     std::string next{};
     std::optional<base::Duration> empty_in{}; ///< at the rate of the last 20 s
