@@ -250,7 +250,9 @@ Drops all ready messages of queues; asks first. Unacknowledged messages stay. St
 *--save* _FILE_
 	@help. Each message is removed only when it is on disk, and messages that arrive later stay in the queue. After an
 	interruption, _FILE_.part has the only copy of the removed messages: run the same command again to finish it. The
-	last 4,000 messages of the interrupted run may then be in the file twice.
+	last 4,000 messages of the interrupted run may then be in the file twice. Only the same command for the same
+	cluster, vhost and queues continues _FILE_.part. Any other exits with 65, and says what the file holds and which
+	command finishes it. If that queue is gone, *load* _FILE_.part *--accept damaged* publishes the messages.
 
 ## sync
 
@@ -705,7 +707,7 @@ content in 4 bytes, and the content. Lengths are big-endian. The records are F, 
 Z:
 
 *F*
-	JSON: id, created, command, cluster, vhost and where.
+	JSON: id, created, command, cluster, vhost, where, queues (all that were to be saved) and nodes.
 
 *Q*
 	JSON: name, type, durable, auto_delete, arguments and rabbitmq_version.
@@ -743,6 +745,7 @@ Z:
 *65*
 	*declare*: the queue exists with other arguments, or the arguments are invalid. *sync*: this broker does not
 	support mirrored queues. *delete*: the broker refused every deletion. *load*: the file is damaged.
+	*dump*, *--save*: _FILE_.part is left from a run for other queues, or from another command.
 
 *69*
 	No node could be reached. *rebalance*: refused, because a mirror is not synchronised or leaders are already

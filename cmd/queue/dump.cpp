@@ -25,9 +25,21 @@ struct DumpOptions {
     Accepted accepted;
 };
 
-void check_dump_file(DumpOptions const& options)
+dump::SaveOptions saving_of(DumpOptions const& options)
+{
+    return {.file = options.file,
+            .command = "dump",
+            .queues = {options.scan.queue},
+            .where = options.where,
+            .verify = options.verify};
+}
+
+void check_dump_file(Context& context, DumpOptions const& options)
 {
     dump::check_destination(options.file);
+    if (dump::is_unfinished(options.file)) {
+        dump::check_saving(context, saving_of(options));
+    }
     auto const part = dump::part_of(options.file).string();
     if (options.resume && !dump::is_unfinished(options.file)) {
         throw base::Error(base::ExitCode::no, fmt::format("--resume: no interrupted dump found: there is no {}", part),
@@ -75,15 +87,14 @@ base::ExitCode dump_queue(Context& context, DumpOptions const& options)
     reading.selection = transfer::Selection(options.where);
     reading.accepted = options.accepted.keys();
     reading.preview = context.dry_run();
-    check_dump_file(options);
+    check_dump_file(context, options);
     transfer::Scan scan(context, reading);
     if (context.dry_run()) {
         preview_scan(context, scan, "dump", " to " + options.file);
         return base::ExitCode::ok;
     }
     scan.require_readable();
-    dump::Saver saver(context,
-                      {.file = options.file, .command = "dump", .where = options.where, .verify = options.verify});
+    dump::Saver saver(context, saving_of(options));
     auto const saved = saver.save(scan);
     saver.finish();
     answer_dump(context, options, scan, saved, saver.contents().size);

@@ -237,6 +237,9 @@ base::ExitCode remove(Context& context, RemoveOptions const& options)
         return tell(context, {}, {}, options);
     }
     queues::check_removable(chosen, options);
+    if (options.save) {
+        dump::check_removal(context, chosen, {.removal = options, .file = *options.save});
+    }
     auto const consequences = consequences_of(context, chosen, options);
     bool const is_read = context.dry_run() || !context.assumes_yes();
     bool const current = queues::recount(context, chosen, options, is_read);

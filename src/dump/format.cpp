@@ -77,7 +77,9 @@ void append_record(std::string& block, FileHeader const& header)
                  {"command", header.command},
                  {"cluster", header.cluster},
                  {"vhost", header.vhost},
-                 {"where", header.where}});
+                 {"where", header.where},
+                 {"queues", header.queues},
+                 {"nodes", header.nodes}});
 }
 
 void append_record(std::string& block, QueueHeader const& header)
@@ -145,7 +147,9 @@ std::optional<FileHeader> file_header_in(std::string_view content)
                           .command = json.at("command"),
                           .cluster = json.at("cluster"),
                           .vhost = json.at("vhost"),
-                          .where = json.at("where")};
+                          .where = json.at("where"),
+                          .queues = json.value("queues", std::vector<std::string>{}),
+                          .nodes = json.value("nodes", std::vector<std::string>{})};
     });
 }
 

@@ -26,6 +26,8 @@ struct FileHeader {
     std::string cluster;
     std::string vhost;
     std::vector<std::string> where{};
+    std::vector<std::string> queues{}; ///< that the command was to save, sorted; empty: not recorded
+    std::vector<std::string> nodes{};  ///< that it was given, as labels; empty: not recorded
 };
 
 struct QueueHeader {

@@ -2,7 +2,9 @@
 
 #include "base/file.hpp"
 #include "base/random.hpp"
+#include "base/shell.hpp"
 #include "base/units.hpp"
+#include "dump/hint.hpp"
 #include "output/console.hpp"
 #include "transfer/fingerprints.hpp"
 
@@ -10,6 +12,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 namespace rmqha::dump {
@@ -25,12 +28,108 @@ bool is_there(std::filesystem::path const& path)
 FileHeader header_for(session::Session& session, SaveOptions const& options)
 {
     check_destination(options.file);
+    std::set<std::string> const queues(options.queues.begin(), options.queues.end());
     return {.id = base::random_name(),
             .created = base::format_time(session.clock.wall()),
             .command = options.command,
             .cluster = config::cluster_label(session.settings()),
             .vhost = session.settings().vhost,
-            .where = options.where};
+            .where = options.where,
+            .queues = {queues.begin(), queues.end()},
+            .nodes = config::labels(session.settings().nodes)};
+}
+
+/// Whether the command takes out of the queues what it saves.
+bool is_removal(FileHeader const& header)
+{
+    return header.command == "purge" || header.command == "delete";
+}
+
+/// Of a file whose header does not list them, those that it has begun.
+std::vector<std::string> queues_of(Contents const& contents)
+{
+    std::set<std::string> names(contents.header.queues.begin(), contents.header.queues.end());
+    for (auto const& section : contents.sections) {
+        names.insert(section.header.queue.name);
+    }
+    return {names.begin(), names.end()};
+}
+
+/// --node can lead to another cluster while the context keeps its name.
+bool is_same_cluster(FileHeader const& found, FileHeader const& wanted)
+{
+    return found.cluster == wanted.cluster &&
+           (found.nodes.empty() || std::find_first_of(found.nodes.begin(), found.nodes.end(), wanted.nodes.begin(),
+                                                      wanted.nodes.end()) != found.nodes.end());
+}
+
+bool is_same_work(Contents const& contents, FileHeader const& wanted)
+{
+    auto const& found = contents.header;
+    auto const queues = queues_of(contents);
+    return is_same_cluster(found, wanted) &&
+           std::tie(found.command, found.vhost, found.where) == std::tie(wanted.command, wanted.vhost, wanted.where) &&
+           (found.queues.empty()
+                ? std::includes(wanted.queues.begin(), wanted.queues.end(), queues.begin(), queues.end())
+                : queues == wanted.queues);
+}
+
+std::string holdings_text(Contents const& contents)
+{
+    constexpr std::size_t k_most_named = 5;
+    std::vector<std::string> parts;
+    for (auto const& section : contents.sections) {
+        if (section.totals.messages > 0) {
+            parts.push_back(fmt::format("{} of queue \"{}\"", base::counted(section.totals.messages, "message"),
+                                        section.header.queue.name));
+        }
+    }
+    if (parts.size() > k_most_named) {
+        return fmt::format("{} of {}", base::counted(contents.messages(), "message"),
+                           base::counted(parts.size(), "queue"));
+    }
+    return parts.empty() ? "no messages" : fmt::format("{}", fmt::join(parts, ", "));
+}
+
+/// The words of the command that continues a part, without those for its cluster and vhost.
+std::vector<std::string> continuing_words(Contents const& contents, std::filesystem::path const& file)
+{
+    auto const& header = contents.header;
+    auto words = queues_of(contents);
+    words.insert(words.begin(), header.command);
+    for (auto const& condition : header.where) {
+        words.insert(words.end(), {"--where", condition});
+    }
+    if (header.command == "dump") {
+        words.insert(words.end(), {"-o", file.string(), "--resume"});
+    } else {
+        words.insert(words.end(), {"--save", file.string()});
+    }
+    return words;
+}
+
+void require_same_work(session::Session& session, std::filesystem::path const& file, Contents const& contents,
+                       FileHeader const& wanted)
+{
+    if (is_same_work(contents, wanted)) {
+        return;
+    }
+    auto const& found = contents.header;
+    auto const words = continuing_words(contents, file);
+    // For another cluster it lacks the word "rmqha", to which base::as_typed() would add the context of this run.
+    auto const command =
+        is_same_cluster(found, wanted)
+            ? fmt::format("`{}`", queue_command(session, words, found.vhost))
+            : fmt::format("`queue {} --vhost {}` on {}{}{}", base::shell_line(words), base::shell_word(found.vhost),
+                          found.cluster, found.nodes.empty() ? "" : " at ", fmt::join(found.nodes, ", "));
+    bool const only_copy = is_removal(found) && contents.messages() > 0;
+    throw base::Error(base::ExitCode::data,
+                      fmt::format(R"({} is left from an interrupted queue {} in vhost "{}" of {}, and holds {})",
+                                  part_of(file).string(), found.command, found.vhost, found.cluster,
+                                  holdings_text(contents)),
+                      fmt::format("{}Name another file for this run. To finish that one, run {}{}.",
+                                  only_copy ? "Keep it: it may be the only copy of these messages. " : "", command,
+                                  found.command == "migrate" ? " with its other options" : ""));
 }
 
 std::uint64_t fingerprint_in(amqp::Delivery const& message)
@@ -53,9 +152,20 @@ void check_destination(std::filesystem::path const& file)
     }
     if (is_there(file)) {
         throw base::Error(base::ExitCode::usage, fmt::format("{} already exists", file.string()),
-                          "A dump never replaces a file. Name another one, or remove it first.");
+                          "A dump never replaces a file, which may hold the only copy of messages. Name another one.");
     }
     base::require_writable(file);
+}
+
+void check_saving(session::Session& session, SaveOptions const& options)
+{
+    auto const wanted = header_for(session, options);
+    if (!is_unfinished(options.file)) {
+        return;
+    }
+    if (auto const contents = check_file(part_of(options.file), session.stop).contents; contents.size > 0) {
+        require_same_work(session, options.file, contents, wanted);
+    }
 }
 
 Saver::Saver(session::Session& session, SaveOptions options)
@@ -63,20 +173,7 @@ Saver::Saver(session::Session& session, SaveOptions options)
       m_options(std::move(options)),
       m_writer(m_options.file, header_for(session, m_options), session.stop)
 {
-    check_same_work(header_for(session, m_options));
-}
-
-void Saver::check_same_work(FileHeader const& wanted) const
-{
-    auto const& found = contents().header;
-    if (std::tie(found.command, found.cluster, found.vhost, found.where) !=
-        std::tie(wanted.command, wanted.cluster, wanted.vhost, wanted.where)) {
-        throw base::Error(base::ExitCode::data,
-                          fmt::format(R"({} was begun by another command: queue {} in vhost "{}" of {}{}{})",
-                                      part_of(m_options.file).string(), found.command, found.vhost, found.cluster,
-                                      found.where.empty() ? "" : ", where ", fmt::join(found.where, " and ")),
-                          "Run that command again to finish it, or name another file.");
-    }
+    require_same_work(session, m_options.file, contents(), header_for(session, m_options));
 }
 
 Saver::~Saver()
@@ -93,8 +190,10 @@ Saver::~Saver()
     } catch (std::exception const&) { // what ends the run is reported; no message that is missing was acknowledged
     }
     try {
-        m_session.console.note(fmt::format("{} has the messages that were saved so far; {} continues it",
-                                           part_of(m_options.file).string(),
+        m_session.console.note(fmt::format("{} has {}; {} continues it", part_of(m_options.file).string(),
+                                           is_removal(contents().header)
+                                               ? "the only copy of the messages that were removed so far"
+                                               : "the messages that were saved so far",
                                            m_options.command == "dump" ? "--resume" : "the same command"));
     } catch (...) {
     }
@@ -104,14 +203,10 @@ void Saver::open_section(transfer::QueueFacts const& facts)
 {
     auto const& sections = contents().sections;
     bool const is_other = !sections.empty() && sections.back().header.queue.name != facts.queue.name;
-    if (contents().ended || (is_other && m_options.command == "dump")) {
-        throw base::Error(
-            base::ExitCode::data,
-            fmt::format("{} {}", part_of(m_options.file).string(),
-                        contents().ended ? "is complete, but did not get its name"
-                                         : fmt::format("is a dump of queue \"{}\"", sections.back().header.queue.name)),
-            contents().ended ? "Rename it, then run the command again with another file."
-                             : "Finish that dump, or name another file.");
+    if (contents().ended) {
+        throw base::Error(base::ExitCode::data,
+                          fmt::format("{} is complete, but did not get its name", part_of(m_options.file).string()),
+                          "Rename it, then run the command again with another file.");
     }
     if (contents().has_open_section() && is_other) {
         m_writer.end_queue({.complete = false});

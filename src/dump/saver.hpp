@@ -12,6 +12,7 @@ namespace rmqha::dump {
 struct SaveOptions {
     std::filesystem::path file;
     std::string command; ///< see FileHeader
+    std::vector<std::string> queues;
     std::vector<std::string> where{};
     bool verify = false; ///< read the file back before it gets its name
 };
@@ -21,6 +22,9 @@ bool is_unfinished(std::filesystem::path const& file);
 /// Throws Error(usage) when the file exists or is no place for a dump, and Error(unavailable) when it could not be
 /// written. Changes nothing.
 void check_destination(std::filesystem::path const& file);
+/// Throws as check_destination() does, and Error(data) when the part was left by a run with another command, cluster,
+/// vhost, conditions or queues. Changes nothing.
+void check_saving(session::Session& session, SaveOptions const& options);
 
 struct Saved {
     Totals totals{};
@@ -44,7 +48,6 @@ public:
     Contents const& contents() const noexcept { return m_writer.contents(); }
 
 private:
-    void check_same_work(FileHeader const& wanted) const;
     void open_section(transfer::QueueFacts const& facts);
     /// Calls `visit` with each message of the open section.
     void reread(std::function<void(amqp::Delivery const&)> const& visit);

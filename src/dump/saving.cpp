@@ -72,6 +72,20 @@ Emptied empty_into(session::Session& session, Saver& saver, Listed const& one, S
     return result;
 }
 
+SaveOptions save_options(std::vector<Listed> const& chosen, SavedRemoval const& order)
+{
+    SaveOptions options{.file = order.file, .command = order.removal.verb(), .queues = {}, .verify = true};
+    for (auto const& one : chosen) {
+        options.queues.push_back(one.queue.name);
+    }
+    return options;
+}
+
+SaveOptions save_options(Backup const& backup)
+{
+    return {.file = backup.file, .command = "migrate", .queues = backup.queues, .verify = true};
+}
+
 /// Empty when the queue is seen to hold nothing that the file lacks.
 std::string why_not_deleted(session::Session& session, queues::QueueCounter& counter, Emptied const& one,
                             SavedRemoval const& order)
@@ -108,6 +122,11 @@ std::string saving_obstacle(Listed const& queue, queues::Removal const& removal)
     return queues::removal_obstacle(figures, {.if_empty = figures.type == "classic"});
 }
 
+void check_removal(session::Session& session, std::vector<Listed> const& chosen, SavedRemoval const& order)
+{
+    check_saving(session, save_options(chosen, order));
+}
+
 void remove_saving(session::Session& session, std::vector<Listed> const& chosen, SavedRemoval const& order,
                    std::vector<queues::RemovalOutcome>& outcomes)
 {
@@ -116,7 +135,7 @@ void remove_saving(session::Session& session, std::vector<Listed> const& chosen,
         outcomes.push_back({.queue = queue, .problem = one.problem, .code = base::ExitCode::no});
     };
     bool const continues = is_unfinished(order.file);
-    Saver saver(session, {.file = order.file, .command = order.removal.verb(), .verify = true});
+    Saver saver(session, save_options(chosen, order));
     if (continues) {
         session.console.note(fmt::format("continuing {}; the last messages of the interrupted run may be in it twice",
                                          part_of(order.file).string()));
@@ -168,7 +187,7 @@ bool check_backup(session::Session& session, Backup const& backup)
             return false;
         }
     }
-    check_destination(backup.file);
+    check_saving(session, save_options(backup));
     if (!backup.begun.empty()) {
         throw base::Error(base::ExitCode::no,
                           fmt::format("--save: the migration of queue \"{}\" has already begun", backup.begun.front()),
@@ -184,7 +203,7 @@ void save_before_migration(session::Session& session, Backup const& backup)
                                          backup.file.string()));
         return;
     }
-    Saver saver(session, {.file = backup.file, .command = "migrate", .verify = true});
+    Saver saver(session, save_options(backup));
     for (auto const& queue : backup.queues) {
         transfer::Scan scan(session, {.queue = queue, .command = "queue migrate", .accepted = backup.accepted});
         saver.save(scan);

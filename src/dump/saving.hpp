@@ -20,6 +20,9 @@ struct SavedRemoval {
     bool any_number = false; ///< nobody has agreed to the counts of the queues
 };
 
+/// Throws what remove_saving() would about the file before it writes. Changes nothing.
+void check_removal(session::Session& session, std::vector<queues::Listed> const& chosen, SavedRemoval const& order);
+
 /// Moves the ready messages of the queues into the file, each removed only when it is on disk. For a deletion it then
 /// deletes the queues that are seen to be empty. Appends to `outcomes` as it goes, since it may throw.
 void remove_saving(session::Session& session, std::vector<queues::Listed> const& chosen, SavedRemoval const& order,
