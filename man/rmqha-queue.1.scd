@@ -400,7 +400,9 @@ _TO_
 
 *--where* _CONDITION_
 	Only messages that meet this condition; see *CONDITIONS*. The others return to the source at the end, as with
-	*copy*, and with its precautions. *--count* then counts the selected messages.
+	*copy*, and with its precautions. *--count* then counts the selected messages. Where that counts towards a
+	delivery limit, *messages that are not selected may be lost*, and *--accept unsaved-messages* is needed; see
+	*inspect*.
 
 *-c*, *--count* _N_
 	@help.
@@ -478,6 +480,13 @@ the delivery limit of a quorum queue. rmqha says so before it reads, and *--dry-
 10, and a queue in which an earlier run found messages close to the limit, unless you add *--accept delivery-limit*. A
 message that is already at the limit is dropped or dead-lettered when it returns; rmqha reports that, and exits with 3.
 
+How often a message has been delivered shows only when it is read, and then it is too late. *dump* without *--where*
+has such a message in its file. But *inspect* saves no message, and *dump*, *copy*, *move* and *retry* with *--where*
+also read those that they do not select: *these messages may be lost*. So before RabbitMQ 4.3, these commands refuse a
+quorum queue whose delivery limit is set or not known, unless you add *--accept unsaved-messages*. From RabbitMQ 4.0
+on, the limit is 20 by default. To be safe, dump the whole queue first, or move all its messages to a queue without a
+limit and work there.
+
 *--where* _CONDITION_
 	Only messages that meet this condition; see *CONDITIONS*.
 
@@ -507,7 +516,8 @@ were ready at the start. A stream is read up to the end that it had at the start
 	@help.
 
 *--where* _CONDITION_
-	Only messages that meet this condition; see *CONDITIONS*.
+	Only messages that meet this condition; see *CONDITIONS*. The others are read too, and may be lost at a delivery
+	limit; see *inspect*.
 
 *-c*, *--count* _N_
 	@help.

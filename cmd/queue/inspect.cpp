@@ -16,7 +16,7 @@ namespace rmqha::cmd {
 namespace {
 
 struct InspectOptions {
-    transfer::ScanOptions scan{.command = "queue inspect"};
+    transfer::ScanOptions scan{.command = "queue inspect", .saves = false};
     std::vector<std::string> where;
     std::vector<std::string> by;
     std::size_t samples = 3;

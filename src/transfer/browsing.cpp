@@ -64,6 +64,28 @@ std::optional<topology::Difference> Browsing::objection() const
                                 .vhost = m_facts.vhost};
 }
 
+std::optional<topology::Difference> Browsing::objection(Unsaved unsaved) const
+{
+    if (!counts_returns()) {
+        return std::nullopt;
+    }
+    auto const& behavior = m_facts.behavior;
+    auto const fate = behavior ? fmt::format("the queue {} those that have reached its delivery limit of {}",
+                                             behavior->dead_letter_exchange ? "dead-letters" : "drops",
+                                             behavior->delivery_limit.value())
+                               : "the queue may have a delivery limit that some have reached";
+    return topology::Difference{
+        .impact = behavior ? topology::Impact::loss : topology::Impact::unknown,
+        .object = m_facts.object(),
+        .key = k_unsaved_key,
+        .text = fmt::format("{} may be lost: reading counts as a failed delivery, {}, and this command saves no copy "
+                            "of them",
+                            unsaved == Unsaved::all ? "messages" : "messages that are not selected", fate),
+        .remedy = "Save all messages first with `rmqha queue dump` without --where, or move them all to a queue "
+                  "without a delivery limit.",
+        .vhost = m_facts.vhost};
+}
+
 std::optional<topology::Difference> Browsing::cost() const
 {
     if (m_facts.ready == 0 || !counts_returns()) {

@@ -14,10 +14,15 @@ namespace rmqha::transfer {
 ///
 /// Before RabbitMQ 4.3 a quorum queue counts every message that is given back, and drops it at its delivery limit. The
 /// counts cannot be seen without a delivery. So a low limit is an objection, and a run that has seen high counts
-/// leaves a mark in rmqha's state, which is an objection to the next.
+/// leaves a mark in rmqha's state, which is an objection to the next. Reading messages without keeping a copy is an
+/// objection of its own, as any of them may be at the limit already.
 class Browsing {
 public:
     static constexpr auto k_key = "delivery-limit"; ///< of --accept
+    static constexpr auto k_unsaved_key = "unsaved-messages";
+
+    /// The messages of which a command keeps no copy.
+    enum class Unsaved { unselected, all };
 
     /// `mark`: see mark_path().
     Browsing(QueueFacts facts, std::filesystem::path mark);
@@ -31,6 +36,8 @@ public:
     bool is_marked() const;
     /// Why the queue should not be read.
     std::optional<topology::Difference> objection() const;
+    /// Why it should not be read without keeping a copy of each message, however many it holds now.
+    std::optional<topology::Difference> objection(Unsaved unsaved) const;
     /// What reading costs where there is no objection; nothing when it is free.
     std::optional<topology::Difference> cost() const;
     /// A message that was given back so often is close to the limit, or to the broker's default if that is not known.

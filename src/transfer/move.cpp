@@ -101,6 +101,10 @@ Comparison Move::Run::comparison()
 
 void Move::Run::find_source_differences()
 {
+    if (auto const unsaved = m_browsing.objection(Browsing::Unsaved::unselected);
+        unsaved && is_selective() && (m_source.ready > 0 || is_endless())) {
+        m_report.differences.push_back(*unsaved);
+    }
     // A move gives nothing back, unless the target refuses messages in a way that cannot be foreseen.
     bool const may_give_back = !m_target || !m_target->behavior || m_target->behavior->max_length_bytes ||
                                (m_target->behavior->dead_letter_exchange && m_target->behavior->message_ttl);
@@ -108,9 +112,7 @@ void Move::Run::find_source_differences()
         objection &&
         (m_order.copy || is_selective() || (may_give_back && !m_order.compared && m_browsing.is_marked()))) {
         m_report.differences.push_back(*objection);
-    } else if (auto const cost = m_browsing.cost(); cost && is_selective()) {
-        m_report.differences.push_back(*cost);
-    } else if (m_order.copy && !m_source.behavior && m_browsing.counts_returns()) {
+    } else if (m_order.copy && !is_selective() && !m_source.behavior && m_browsing.counts_returns()) {
         m_report.differences.push_back(
             {.object = m_source.object(),
              .key = Browsing::k_key,

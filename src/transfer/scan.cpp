@@ -30,8 +30,19 @@ Scan::Scan(session::Session& session, ScanOptions options)
       m_browsing(m_facts, mark_path(session.settings(), m_options.queue))
 {
     m_control.disconnect();
-    auto const objection = m_browsing.objection();
-    if (auto const cost = objection ? objection : m_browsing.cost(); cost && !m_options.removes) {
+    if (m_options.removes || m_facts.ready == 0) {
+        return;
+    }
+    using Unsaved = Browsing::Unsaved;
+    auto const unsaved = m_options.saves && m_options.selection.empty()
+                             ? std::nullopt
+                             : m_browsing.objection(m_options.saves ? Unsaved::unselected : Unsaved::all);
+    if (unsaved) {
+        m_differences.push_back(*unsaved);
+    }
+    if (auto const objection = m_browsing.objection()) {
+        m_differences.push_back(*objection);
+    } else if (auto const cost = m_browsing.cost(); cost && !unsaved) {
         m_differences.push_back(*cost);
     }
 }
@@ -139,7 +150,10 @@ void Scan::record_returns()
             fmt::format(
                 "{} had reached the delivery limit of queue \"{}\", which has now dropped or dead-lettered them",
                 base::counted(tally.exhausted, "message"), m_options.queue),
-            "Raise delivery-limit before the queue is read again.");
+            fmt::format("{}Raise delivery-limit before the queue is read again.",
+                        !m_options.saves              ? "No copy of them was saved. "
+                        : m_options.selection.empty() ? ""
+                                                      : "Only the selected ones were saved. "));
     } else if (worn) {
         m_session.console.warn(fmt::format("queue \"{}\": messages may be close to its delivery limit; raise "
                                            "delivery-limit before it is read again",

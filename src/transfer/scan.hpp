@@ -19,6 +19,7 @@ struct ScanOptions {
     Selection selection{};
     std::optional<std::uint64_t> count{}; ///< of selected messages
     bool removes = false;                 ///< acknowledge what the visitor has secured; a stream keeps it all the same
+    bool saves = true;                    ///< the visitor keeps a copy of each selected message
     std::set<std::string> accepted{};     ///< keys of differences
     bool preview = false;                 ///< it will not run: send the broker nothing but questions
 };
