@@ -440,7 +440,8 @@ exceeds the delivery limit (default 20 from RabbitMQ 4.0 on). On those versions,
   refuses to read the queue again. If the limit is unknown, a single earlier failed delivery is enough for this
   record.
 
-*--accept delivery-limit* overrides these precautions, and a run that finds no such message removes the record. A
+*--accept delivery-limit* overrides these precautions, and a run that finds no such message removes the record. So do
+*delete*, and a *purge* that leaves no unacknowledged message. A
 message that is already at the limit is dropped as soon as it is read and returned. *copy* then puts it in the target,
 reports that the source has dropped it, and exits with 3. From RabbitMQ 4.3 on, copying does not count towards the
 limit.

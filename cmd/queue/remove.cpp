@@ -14,11 +14,13 @@
 #include "session/management.hpp"
 #include "topology/collect.hpp"
 #include "topology/deletion.hpp"
+#include "transfer/browsing.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <filesystem>
 #include <memory>
 #include <span>
 #include <utility>
@@ -192,6 +194,25 @@ base::ExitCode preview(Context& context, std::vector<Listed> const& chosen, Cons
     return consequences.obstacles.empty() ? queues::exit_code_of(outcomes) : base::ExitCode::no;
 }
 
+/// The record of messages close to a delivery limit goes with them. A purge leaves those that consumers hold.
+void forget_worn_messages(Context& context, queues::QueueCounter& counter, management::Queue const& removed,
+                          RemoveOptions const& options)
+{
+    constexpr auto k_two_ticks = std::chrono::seconds(12); // a quorum queue reports every 5 s by default
+    auto const mark = transfer::mark_path(context.settings(), removed.name);
+    std::error_code ignored;
+    if (!std::filesystem::exists(mark, ignored)) {
+        return;
+    }
+    health::Queue queue;
+    static_cast<management::Queue&>(queue) = removed;
+    if (!options.purge ||
+        (counter.count(queue, context.clock.now() + k_two_ticks) == queues::QueueCounter::Current::all &&
+         queue.messages_unacknowledged == 0U && (queue.messages == 0U || queue.consumers == 0U))) {
+        std::filesystem::remove(mark, ignored);
+    }
+}
+
 base::ExitCode remove_all(Context& context, std::vector<Listed> const& chosen, Consequences const& consequences,
                           RemoveOptions const& options)
 {
@@ -220,7 +241,13 @@ base::ExitCode remove_all(Context& context, std::vector<Listed> const& chosen, C
             fmt::format("{} of {} queues were not finished", chosen.size() - outcomes.size(), chosen.size()));
         throw;
     }
-    return tell(context, outcomes, consequences, options);
+    auto const code = tell(context, outcomes, consequences, options);
+    for (auto const& one : outcomes) {
+        if (one.problem.empty()) {
+            forget_worn_messages(context, counter, one.queue, options);
+        }
+    }
+    return code;
 }
 
 base::ExitCode remove(Context& context, RemoveOptions const& options)
