@@ -8,6 +8,7 @@
 #include "output/json.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
@@ -81,6 +82,33 @@ void explain_ending(output::Console& console, MoveReport const& report)
     case transfer::Ending::complete:
         break;
     }
+}
+
+/// The messages may have stayed for several reasons, of which the error tells only the first.
+std::string failure_hint(MoveReport const& report)
+{
+    std::vector<std::string> sentences;
+    if (auto const& full = report.full_origins; !full.empty()) {
+        sentences.push_back(fmt::format(
+            R"({} "{}" {} at the length limit. Make room there or raise the limit, then run the same command again.)",
+            full.size() == 1 ? "Queue" : "Queues", fmt::join(full, R"(", ")"),
+            full.size() == 1 ? "refuses messages" : "refuse messages"));
+    }
+    if (!report.hazard_key.empty()) {
+        bool const is_first = report.hazard_text == report.tally.first_failure;
+        sentences.insert(is_first ? sentences.begin() : sentences.end(),
+                         fmt::format("{} go ahead anyway with --accept {}.",
+                                     is_first ? "Correct the target, or"
+                                              : fmt::format("Some stayed for another reason: {}. Correct that, or",
+                                                            report.hazard_text),
+                                     report.hazard_key));
+    }
+    if (!sentences.empty()) {
+        return fmt::format("{}", fmt::join(sentences, " "));
+    }
+    return report.retry ? "See them with `rmqha queue inspect`. Leave them out with --where, or send them to another "
+                          "queue with `rmqha queue move`."
+                        : "Correct the target, then run the same command again.";
 }
 
 } // namespace
@@ -223,12 +251,7 @@ base::ExitCode explain_rest(output::Console& console, MoveReport const& report)
     if (tally.failed > 0) {
         console.error(fmt::format("{} could not be delivered and stayed in {}; first failure: {}",
                                   messages(tally.failed), title_of(report.from), tally.first_failure),
-                      report.retry && report.hazard_key.empty()
-                          ? "See them with `rmqha queue inspect`. Leave them out with --where, or send them to "
-                            "another queue with `rmqha queue move`."
-                      : report.hazard_key.empty()
-                          ? "Correct the target, then run the same command again."
-                          : fmt::format("Correct the target, or go ahead anyway with --accept {}.", report.hazard_key));
+                      failure_hint(report));
         return base::ExitCode::partial;
     }
     if (report.missing > 0) {

@@ -53,8 +53,7 @@ std::string Forwarder::forward(amqp::Delivery& delivery, messaging::Message& int
             return "queue \"" + origin->queue + "\", where it died, no longer exists";
         }
         if (auto hazard = take_origin_room(delivery, *origin)) {
-            m_hazard_key = m_hazard_key.empty() ? hazard->key : m_hazard_key;
-            return std::move(hazard->text);
+            return note_hazard(std::move(*hazard));
         }
     }
     auto const& queue = origin ? origin->queue : m_options.queue;
@@ -65,8 +64,7 @@ std::string Forwarder::forward(amqp::Delivery& delivery, messaging::Message& int
     } else {
         way = m_router.way_to(queue, {.routing_key = key, .has_cc = marks.cc});
         if (auto hazard = hazard_of(delivery, *way)) {
-            m_hazard_key = m_hazard_key.empty() ? hazard->key : m_hazard_key;
-            return std::move(hazard->text);
+            return note_hazard(std::move(*hazard));
         }
         into.exchange = way == Way::relay ? m_router.relay_name(queue) : "";
     }
@@ -121,6 +119,15 @@ std::optional<Hazard> Forwarder::take_origin_room(amqp::Delivery const& delivery
             ? model->route({.exchange = death.exchange, .routing_key = death.routing_keys.front()}).queues
             : std::set{death.queue};
     return m_origin_room.take(*model, queues, {delivery.body.size(), delivery.encoded_properties.size()});
+}
+
+std::string Forwarder::note_hazard(Hazard hazard)
+{
+    if (m_hazard_key.empty()) {
+        m_hazard_key = hazard.key;
+        m_hazard_text = hazard.text;
+    }
+    return std::move(hazard.text);
 }
 
 bool Forwarder::may_keep(std::string_view user_id)

@@ -49,10 +49,16 @@ public:
     Alterations const& alterations() const noexcept { return m_alterations; }
     /// The --accept key of the first Hazard that kept a message back; empty without one.
     std::string const& hazard_key() const noexcept { return m_hazard_key; }
+    /// Its text.
+    std::string const& hazard_text() const noexcept { return m_hazard_text; }
+    /// See OriginRoom::refusing().
+    std::vector<std::string> refusing_origins() const { return m_origin_room.refusing(); }
 
 private:
     bool returns_by_exchange(Death const& death) const;
     std::optional<Hazard> take_origin_room(amqp::Delivery const& delivery, Death const& death);
+    /// Returns its text.
+    std::string note_hazard(Hazard hazard);
     bool may_keep(std::string_view user_id);
     std::optional<Hazard> hazard_of(amqp::Delivery const& delivery, Router::Way way) const;
 
@@ -62,6 +68,7 @@ private:
     std::optional<bool> m_impersonator;
     Alterations m_alterations;
     std::string m_hazard_key;
+    std::string m_hazard_text;
 };
 
 } // namespace rmqha::transfer

@@ -58,6 +58,8 @@ struct MoveReport {
     Tally tally{};
     Alterations alterations{};
     std::string hazard_key{}; ///< of --accept, if a message failed because the target would have lost it
+    std::string hazard_text{};               ///< how
+    std::vector<std::string> full_origins{}; ///< whose length limit explains why dead letters were refused
     std::uint64_t reconnects = 0;
     std::uint64_t missing = 0;
     std::uint64_t remaining = 0; ///< that were wanted, or have arrived since, and are only in the source

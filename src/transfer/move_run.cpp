@@ -105,6 +105,7 @@ void Move::Run::pump_all(MoveProgress const& progress)
     auto const sum_up = [&] {
         m_report.alterations = forwarder.alterations();
         m_report.hazard_key = forwarder.hazard_key();
+        m_report.hazard_text = forwarder.hazard_text();
     };
     bool outage = false;
     int catch_ups = 0;
@@ -144,6 +145,13 @@ void Move::Run::pump_all(MoveProgress const& progress)
         }
     }
     sum_up();
+    if (tally.nacked > 0 && !m_target) {
+        try {
+            m_report.full_origins = forwarder.refusing_origins();
+        } catch (base::Error const& error) { // the failures are reported all the same
+            m_here.console.detail(error.what());
+        }
+    }
     if (outage) { // a queue that fails can forget acknowledgements, however long ago they were sent
         tally.repeated = std::max(tally.repeated, std::min(rest_of(tally.done, m_source.ready), tally.redelivered));
     }

@@ -23,6 +23,9 @@ OriginRoom::Room& OriginRoom::room_of(topology::Model const& model, std::string 
     }
     auto const behavior = model.behavior(*found);
     if (behavior.overflow != topology::Overflow::drop_head) {
+        if (behavior.has_length_limit()) {
+            room.refuses_at = static_cast<std::uint64_t>(behavior.max_length_bytes ? 0 : behavior.max_length.value());
+        }
         return room;
     }
     auto const rest = [](std::int64_t limit, std::optional<std::uint64_t> used) {
@@ -59,6 +62,21 @@ std::optional<Hazard> OriginRoom::take(topology::Model const& model, std::set<st
         }
     }
     return std::nullopt;
+}
+
+std::vector<std::string> OriginRoom::refusing() const
+{
+    std::vector<std::string> full;
+    std::vector<std::string> limited;
+    for (auto const& [queue, room] : m_rooms) {
+        if (room.refuses_at) {
+            limited.push_back(queue);
+            if (m_gauges.messages(queue) >= *room.refuses_at) {
+                full.push_back(queue);
+            }
+        }
+    }
+    return full.empty() ? limited : full; // their consumers may have made room since
 }
 
 } // namespace rmqha::transfer

@@ -8,13 +8,14 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <vector>
 
 namespace rmqha::transfer {
 
 /// Keeps count of the room in the queues that dead letters go back to, where a full one would drop its oldest messages.
 class OriginRoom {
 public:
-    /// What a queue holds before the first message is sent there. Each is asked at most once for a queue.
+    /// What a queue holds before the first message is sent there. take() asks each at most once for a queue.
     struct Gauges {
         std::function<std::uint64_t(std::string const& queue)> messages;
         std::function<std::optional<std::uint64_t>(std::string const& queue)> bytes;
@@ -28,12 +29,16 @@ public:
 
     /// Takes room for one message in all these queues, or in none if one of them is full.
     std::optional<Hazard> take(topology::Model const& model, std::set<std::string> const& queues, Size size);
+    /// Of the queues that take() was asked about, those that refuse messages at a length limit and may have reached it.
+    /// Asks the gauge of messages again.
+    std::vector<std::string> refusing() const;
 
 private:
     struct Room {
         std::optional<std::uint64_t> messages{}; ///< nothing: no limit that drops
         std::optional<std::uint64_t> bytes{};
         bool counts_properties = false;
+        std::optional<std::uint64_t> refuses_at{}; ///< messages; 0 for a limit in bytes, which any number may reach
 
         std::uint64_t bytes_of(Size size) const { return size.body + (counts_properties ? size.properties : 0); }
     };
