@@ -237,8 +237,8 @@ rabbitmqctl(8) for those.
 *--save* _FILE_
 	@help. The messages are taken out as by *purge --save*; a stream is copied. A queue with consumers is left alone.
 	When the file is complete, each queue is counted again, and deleted only if it is empty. Stop its publishers
-	first: a quorum queue or stream cannot be checked and deleted in one step. The file has no bindings; see *rmqha
-	setup backup*.
+	first: a quorum queue or stream cannot be checked and deleted in one step. If a queue stays, the messages that were
+	saved are only in the file; *load* puts them back. The file has no bindings; see *rmqha setup backup*.
 
 *--accept* _KEY_
 	@help.

@@ -1,6 +1,7 @@
 #include "dump/saving.hpp"
 
 #include "base/units.hpp"
+#include "dump/hint.hpp"
 #include "dump/saver.hpp"
 #include "output/console.hpp"
 #include "queues/counter.hpp"
@@ -86,6 +87,23 @@ SaveOptions save_options(Backup const& backup)
     return {.file = backup.file, .command = "migrate", .queues = backup.queues, .verify = true};
 }
 
+/// For a queue that stays although messages were taken out of it, by this run or an interrupted one.
+void add_whereabouts(session::Session& session, Contents const& contents, std::filesystem::path const& file,
+                     queues::RemovalOutcome& outcome)
+{
+    auto const& queue = outcome.queue;
+    std::uint64_t saved = 0;
+    for (auto const& section : contents.sections) {
+        saved += section.header.queue.name == queue.name ? section.totals.messages : 0;
+    }
+    if (!outcome.problem.empty() && saved > 0 && queue.type != "stream") {
+        outcome.problem +=
+            fmt::format(". The file {} has the only copy of {} that left the queue; to put {} back, run `{}`",
+                        file.string(), base::counted(saved, "message"), saved == 1 ? "it" : "them",
+                        queue_command(session, {"load", file.string(), "--from", queue.name}, queue.vhost));
+    }
+}
+
 /// Empty when the queue is seen to hold nothing that the file lacks.
 std::string why_not_deleted(session::Session& session, queues::QueueCounter& counter, Emptied const& one,
                             SavedRemoval const& order)
@@ -154,19 +172,23 @@ void remove_saving(session::Session& session, std::vector<Listed> const& chosen,
     }
     saver.finish();
     note_saved(session, saver.contents(), order.file);
+    for (auto& outcome : outcomes) {
+        add_whereabouts(session, saver.contents(), order.file, outcome);
+    }
     session::Management api(session, queues::k_remove_time);
     queues::QueueCounter counter(session);
     for (auto& one : to_delete) {
         one.problem = why_not_deleted(session, counter, one, order);
-        if (!one.problem.empty()) {
+        if (one.problem.empty()) {
+            auto removal = order.removal;
+            removal.if_empty = one.listed.queue.type == "classic"; // the broker checks once more
+            one.listed.queue.messages_unacknowledged = 0U;
+            api.allow(session, queues::k_remove_time);
+            outcomes.push_back(queues::remove_queue(api, one.listed.queue, removal));
+        } else {
             conclude(one);
-            continue;
         }
-        auto removal = order.removal;
-        removal.if_empty = one.listed.queue.type == "classic"; // the broker checks once more
-        one.listed.queue.messages_unacknowledged = 0U;
-        api.allow(session, queues::k_remove_time);
-        outcomes.push_back(queues::remove_queue(api, one.listed.queue, removal));
+        add_whereabouts(session, saver.contents(), order.file, outcomes.back());
     }
 }
 
