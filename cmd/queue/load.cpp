@@ -39,15 +39,16 @@ base::ExitCode load_file(Context& context, LoadArguments const& arguments)
     for (auto const& report : load.reports()) {
         warn_of_differences(context.console, report.transfer);
     }
+    auto const resume = dump::resuming_command(context, options);
     try {
         load.run([&] { return progress_line(context.console, options.window); });
     } catch (...) {
         answer_loaded(context, load.reports());
-        note_how_to_resume(context.console, load.reports());
+        note_how_to_resume(context.console, load.reports(), resume);
         throw;
     }
     answer_loaded(context, load.reports());
-    return explain_unloaded(context.console, load.reports());
+    return explain_unloaded(context.console, load.reports(), resume);
 }
 
 } // namespace

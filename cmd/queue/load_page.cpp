@@ -196,20 +196,22 @@ void answer_loaded(Context& context, std::vector<LoadReport> const& reports)
            output::document({{"queues", queues}, {"differences", differences_json(differences_among(reports), {})}}));
 }
 
-void note_how_to_resume(output::Console& console, std::vector<LoadReport> const& reports)
+void note_how_to_resume(output::Console& console, std::vector<LoadReport> const& reports, std::string const& resume)
 {
     if (has_begun(reports)) {
-        console.note("the same command with --resume continues this load");
+        console.note(fmt::format("`{}` continues this load", resume));
     }
 }
 
-base::ExitCode explain_unloaded(output::Console& console, std::vector<LoadReport> const& reports)
+base::ExitCode explain_unloaded(output::Console& console, std::vector<LoadReport> const& reports,
+                                std::string const& resume)
 {
     auto code = base::ExitCode::ok;
     for (auto const& report : reports) {
         auto const& transfer = report.transfer;
         warn_of_alterations(console, transfer);
-        if (explain_stop(console, report, has_begun(reports) ? "continue with --resume" : "run the command again")) {
+        if (explain_stop(console, report,
+                         has_begun(reports) ? fmt::format("continue with `{}`", resume) : "run the command again")) {
             return base::ExitCode::partial;
         }
         if (transfer.lost > std::uint64_t{0}) {

@@ -16,9 +16,11 @@ void answer_load_preview(Context& context, std::vector<dump::LoadReport> const& 
                          std::vector<topology::Difference> const& obstacles);
 void answer_loaded(Context& context, std::vector<dump::LoadReport> const& reports);
 
-/// For a load that an error has ended.
-void note_how_to_resume(output::Console& console, std::vector<dump::LoadReport> const& reports);
+/// For a load that an error has ended. `resume`: the command that continues it.
+void note_how_to_resume(output::Console& console, std::vector<dump::LoadReport> const& reports,
+                        std::string const& resume);
 /// Says which messages were altered or not loaded, and why; returns the exit code.
-base::ExitCode explain_unloaded(output::Console& console, std::vector<dump::LoadReport> const& reports);
+base::ExitCode explain_unloaded(output::Console& console, std::vector<dump::LoadReport> const& reports,
+                                std::string const& resume);
 
 } // namespace rmqha::cmd

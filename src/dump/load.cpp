@@ -2,6 +2,7 @@
 
 #include "base/spelling.hpp"
 #include "base/units.hpp"
+#include "dump/hint.hpp"
 #include "dump/saver.hpp"
 #include "output/console.hpp"
 #include "session/connection.hpp"
@@ -42,6 +43,31 @@ Contents checked_contents(session::Session& session, LoadOptions const& options)
         }
     }
     return std::move(checked.contents);
+}
+
+std::string resuming_command(session::Session& session, LoadOptions const& options)
+{
+    std::vector<std::string> words{"load", options.file.string()};
+    if (!options.to.empty()) {
+        words.push_back(options.to);
+    }
+    if (!options.from.empty()) {
+        words.insert(words.end(), {"--from", options.from});
+    }
+    for (auto const& key : options.accepted) {
+        words.insert(words.end(), {"--accept", key});
+    }
+    if (options.rate > 0) {
+        words.insert(words.end(), {"--rate", fmt::format("{}", options.rate)});
+    }
+    if (options.window != LoadOptions{}.window) {
+        words.insert(words.end(), {"--window", std::to_string(options.window)});
+    }
+    if (options.verify) {
+        words.emplace_back("--verify");
+    }
+    words.emplace_back("--resume");
+    return queue_command(session, std::move(words), session.settings().vhost);
 }
 
 Load::Load(session::Session& session, LoadOptions options)
@@ -98,7 +124,8 @@ void Load::check_interruption() const
                           fmt::format("an earlier load of {} into queue \"{}\" stopped after {} of {}",
                                       m_options.file.string(), report.transfer.to.value().queue,
                                       base::format_count(report.earlier), base::counted(report.messages, "message")),
-                          "Continue it with --resume, or load all messages again with --restart.");
+                          fmt::format("Continue it with `{}`, or load all messages again with --restart.",
+                                      resuming_command(m_session, m_options)));
     }
 }
 

@@ -14,6 +14,9 @@ inline constexpr auto k_damaged = "damaged";
 /// the place, when it is cut or damaged and that is not accepted.
 Contents checked_contents(session::Session& session, LoadOptions const& options);
 
+/// The command that continues this load after it has stopped.
+std::string resuming_command(session::Session& session, LoadOptions const& options);
+
 /// A dump file into queues of the session's vhost. Not thread-safe.
 class Load {
 public:

@@ -4,6 +4,7 @@
 #include "base/file.hpp"
 #include "base/stop.hpp"
 #include "base/units.hpp"
+#include "dump/hint.hpp"
 #include "dump/section_source.hpp"
 #include "messaging/checkpoint.hpp"
 #include "output/console.hpp"
@@ -35,6 +36,7 @@ transfer::QueueFacts inspect_target(session::Session& session, transfer::Control
         if (error.code() != base::ExitCode::no || dumped.type.empty()) {
             throw;
         }
+        auto const declare = queue_command(session, {"declare", name, "--type", dumped.type}, session.settings().vhost);
         std::vector<std::string> arguments;
         for (auto const& [key, value] : dumped.arguments) {
             if (key != "x-queue-type") {
@@ -42,9 +44,9 @@ transfer::QueueFacts inspect_target(session::Session& session, transfer::Control
             }
         }
         throw base::Error(error.code(), error.what(),
-                          fmt::format("Create it with `rmqha queue declare`, or name another queue. The dump is of a "
-                                      "{} queue{}{}.",
-                                      dumped.type, arguments.empty() ? "" : " with ", fmt::join(arguments, ", ")));
+                          fmt::format("Create it with `{}`, or name another queue. The dump is of a {} queue{}{}.",
+                                      declare, dumped.type, arguments.empty() ? "" : " with ",
+                                      fmt::join(arguments, ", ")));
     }
 }
 
