@@ -761,6 +761,7 @@ Z:
 *69*
 	No node could be reached. *rebalance*: refused, because a mirror is not synchronised or leaders are already
 	moving. *migrate*: a queue could not be emptied. *delete*, *purge*: no answer came, and the result is not known.
+	*dump*, *--save*: the file could not be written, for example because its disk is full.
 
 *75*
 	The deadline passed.
