@@ -77,7 +77,7 @@ function(compile_together target folder)
 endfunction()
 
 # What load and long answers go through is optimised more than the rest, which takes a quarter less time to compile so.
-set(RMQHA_FAST base output config http amqp client management messaging bench agents logs)
+set(RMQHA_FAST base output tunnel config http amqp client management messaging bench agents logs)
 file(GLOB RMQHA_SOURCES CONFIGURE_DEPENDS src/*/*.cpp)
 list(JOIN RMQHA_FAST "|" FAST_FOLDERS)
 set(RMQHA_FAST_SOURCES ${RMQHA_SOURCES})
@@ -110,8 +110,8 @@ set_source_files_properties(src/serve/http_server.cpp PROPERTIES COMPILE_DEFINIT
     SKIP_PRECOMPILE_HEADERS ON)
 if(NOT CMAKE_BUILD_TYPE STREQUAL "Debug") # whoever works on one file builds that
     set_source_files_properties(src/serve/http_server.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON) # g++ would warn of its types
-    compile_together(rmqha_fast src/ "base|output|config|http" "amqp|client|management" messaging "bench|agents" logs)
-    compile_together(rmqha_lib src/ "queues|safety|failover|drill|workload" "release|policy|audit" setup topology flow "session|health|alerts|recording|serve" "transfer|migration|dump"
+    compile_together(rmqha_fast src/ "base|output|config|http" "amqp|client|management" tunnel messaging "bench|agents" logs)
+    compile_together(rmqha_lib src/ "queues|safety|failover|drill|workload" "release|policy|audit" "login|discovery" setup topology flow "session|health|alerts|recording|serve" "transfer|migration|dump"
         "local|runner|procedure|recover|maintenance|membership|deploy")
 endif()
 

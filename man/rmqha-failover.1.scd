@@ -221,7 +221,7 @@ _[Service]_.
 requires the tag _administrator_; otherwise use *--no-rebalance*. To see whether replicas have caught up, the
 user needs that tag or a permission in each vhost.
 
-*Password changes.* The password is read at the start. After changing it, restart the controllers; until then they
+*Password changes.* A password file or command is read again after a refusal; until the login works, the controllers
 report that access is denied on all nodes. If a controller loses its connection, and its login is then refused for 15
 seconds without any node accepting it, the controller exits with 77. The installed service then restarts with the new
 password. Controllers connect to any node that accepts them, whatever the *--strategy*.

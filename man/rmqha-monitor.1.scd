@@ -193,7 +193,8 @@ become critical at the second level.
 	Critical: the score is below _cluster\_health\_min_.
 
 *UNREACHABLE*, *NOT-CHECKED*
-	Reported by *check* for any topic: no node answered, or the check itself could not run.
+	Reported by *check* for any topic: no node answered, or the check itself could not run, as when its tunnel has
+	failed.
 
 The *score* goes from 0 to 100. It starts from the weighted share of nodes that are up, and loses points for each
 cause. With a critical finding it is at most 79. *status --explain* shows the calculation.
@@ -444,8 +445,8 @@ for each server.
 
 *#* _reason_
 	The state is unknown, and HAProxy leaves the server as it is. This has one of these reasons: there is no such
-	node; there is no data yet; packets to all nodes are lost, so the fault may be in the network; or the node may be
-	refusing only rmqha's login, because a connection limit is reached or because all nodes refuse that login.
+	node; there is no data yet; packets to all nodes are lost or the tunnel has failed, so the fault may be in the
+	network; or the node may be refusing only rmqha's login, because a connection limit is reached or because all nodes refuse that login.
 
 Maintenance is remembered only while *serve* runs. If a node was revived while *serve* was not running, or before its
 first query, HAProxy keeps the server drained. Then run _set server BACKEND/SERVER state ready_ on HAProxy's admin

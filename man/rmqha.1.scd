@@ -33,6 +33,9 @@ This manual is the reference. Step-by-step guides are in _/usr/share/doc/rmqha_:
 _getting-started.md_
 	Start a local cluster, publish, kill a node, and consume.
 
+_reaching-your-cluster.md_
+	Through a bastion or a proxy, with OAuth 2 tokens, in Kubernetes and Docker.
+
 _monitoring.md_
 	Watch a cluster, and get alerts.
 
@@ -138,6 +141,9 @@ it can be repeated.
 *--vhost* _NAME_
 	@help.
 
+*--via* _TUNNEL_
+	@help. See *TUNNELS*.
+
 *--strategy* _NAME_
 	@help. See
 	*STRATEGIES*.
@@ -151,6 +157,24 @@ it can be repeated.
 	@help.
 
 *--password-command* _COMMAND_
+	@help.
+
+*--token-file* _FILE_
+	@help. See *TOKENS*.
+
+*--token-command* _COMMAND_
+	@help.
+
+*--token-endpoint* _URL_
+	@help.
+
+*--token-scope* _SCOPES_
+	@help.
+
+*--token-audience* _NAME_
+	@help.
+
+*--token-cacert* _FILE_
 	@help.
 
 ## TLS
@@ -297,7 +321,7 @@ override a refusal. These options do:
 :[ *Commands*
 :< *What it allows*
 |  *--accept* _KEY_
-:  queue delete, move, copy, migrate; consume --peek; policy set, set-ha, delete, plan, apply; setup plan, apply, restore
+:  queue delete, move, copy, retry, inspect, dump, load, migrate; consume --peek; policy set, set-ha, delete, plan, apply; setup plan, apply, restore
 :  Go ahead despite one objection. The refusal shows its key.
 |  *--allow-unknown*
 :  policy set, plan, apply; setup plan, apply, diff
@@ -452,6 +476,43 @@ a port means port 80 or 443. The scheme of a URL overrides *--tls*.
 A proxy in front of the management API must pass on _%2F_ unchanged, because it stands for the vhost _/_.
 Otherwise, commands for a vhost or queue with a slash in its name fail with an error that mentions the proxy.
 
+# TUNNELS
+
+*--via* sends AMQP, the management API and the metrics through a tunnel. Name the nodes as the far end of the tunnel
+knows them: it resolves the names. TLS runs from rmqha to the node.
+
+*ssh://*[_USER_*@*]_HOST_[*:*_PORT_]
+	One connection of the system's *ssh* for all nodes, with your configuration (or *--runner-ssh-config*), so _HOST_
+	may be an alias with ProxyJump. The login must work without a prompt, and the server must allow TCP forwarding. A
+	connection shared by ControlMaster is not used. Other users of this host cannot use the tunnel.
+
+*socks5://*[_USER_*:*_PASSWORD_*@*]_HOST_[*:*_PORT_]
+	A SOCKS 5 proxy (default port 1080).
+
+*http://*[_USER_*:*_PASSWORD_*@*]_HOST_*:*_PORT_
+	An HTTP proxy. It must allow CONNECT to the nodes' ports; many allow only 443.
+
+*kubectl*
+	A _kubectl port-forward_ for each port that is needed, with *--runner-context* and *--runner-namespace*. A node's pod
+	is the first part of its host name. This needs the right to create pods/portforward. While a command runs, the ports
+	are open to all users of this host. *rmqha context import kubernetes* sets this up; see *rmqha-context*(1).
+
+*none*
+	No tunnel, whatever the context says.
+
+Percent-encode special characters in a proxy's user and password, and give it in *RMQHA\_VIA* or a context, not on the
+command line.
+
+When a connection fails, rmqha tests the tunnel, which may take a few seconds beyond the deadline. If the tunnel is at
+fault, rmqha names it and judges no node: *monitor check* is UNKNOWN, *monitor serve* has _rmqha\_up_ 0 and no node
+metrics, *monitor record* skips the snapshot, *failover run* does nothing, and other commands exit with 69. A node whose
+peers report that it is not running is still reported as down. Long-running commands open the tunnel again; after a
+failed ssh login they wait up to 16 seconds. *publish* and *consume* keep trying for as many rounds as
+*--connection-attempts* allows. The ssh and kubectl processes end with rmqha, even if it is killed.
+
+The tunnel is not used for the token endpoint, for Alertmanager, or for ssh to the nodes' hosts; for the last, set
+ProxyJump in your ssh configuration. The variables _http\_proxy_, _https\_proxy_ and _ALL\_PROXY_ are always ignored.
+
 # NODE HOSTS
 
 Some tasks need access to a node's host: to start its service, to run *rabbitmqctl*, or to read its log. These
@@ -542,7 +603,32 @@ neither. With *--to-context*, the context must also not name a different user.
 The time spent getting a password counts towards the *--deadline*. If you set no deadline and are at a terminal, you
 have an extra minute to answer the prompt or the password command.
 
-The password is read once, at the start. After changing it, restart long-running commands.
+When a broker refuses the password, rmqha reads the file or runs the command again, and logs in with the new password if
+there is one. So you can rotate it while commands run: write the file first, then change it in the broker. A command runs
+at most every 3 seconds, and for up to 20. Standard input, pipes, variables and URIs are read only once.
+
+# TOKENS
+
+If the broker accepts OAuth 2 (the plugin rabbitmq_auth_backend_oauth2), rmqha can log in with an access token: as the
+password for AMQP, and as a Bearer token for HTTP, which also works with _management.disable\_basic\_auth_. The broker
+takes the user's name, tags and permissions from the token. There are three sources:
+
+*--token-file*, *--token-command*
+	The first line is the token. Something else keeps the file up to date, and must replace the token before it
+	expires. A *--user* from a stronger source, such as a flag over a context, selects a password login instead.
+
+*--token-endpoint*
+	rmqha uses the client credentials grant. *--user* is the client's ID, and the password, from any of its sources, is the
+	client's secret; the broker gets neither. The URL must be https, except on localhost. A different *--user* from a
+	stronger source selects a password login instead.
+
+rmqha fetches the next token when a third of the current one's time is left, and at least every hour; every minute if
+the token does not say when it expires. It hands the new token to open AMQP connections, so they go on without a break.
+If fetching fails, rmqha warns, keeps the old token, and tries again at shrinking intervals. An expired token is
+reported with its time, and exit code 77. *monitor serve* keeps running, and recovers with the next valid token.
+
+Like passwords, tokens never appear in the output, in the arguments of a process, or in rmqha's files. Before RabbitMQ
+4.1, a token of about 4 KB or more needs a larger _initial\_frame\_max_ on the broker.
 
 # ENVIRONMENT
 
@@ -554,7 +640,7 @@ The password is read once, at the start. After changing it, restart long-running
 
 *RMQHA\_PASS\_LOGIN*
 	With _true_, commands started by rmqha (*--exec*, hooks, *consume --* _COMMAND_) inherit
-	*RMQHA\_PASSWORD*, *RMQHA\_URI* and *AMQP\_URL*. By default these are removed, because they may
+	*RMQHA\_PASSWORD*, *RMQHA\_URI*, *RMQHA\_VIA* and *AMQP\_URL*. By default these are removed, because they may
 	contain a password.
 
 *RMQHA\_YES*

@@ -17,7 +17,9 @@ readonly -a RMQHA_BUILD_PACKAGES=("${RMQHA_PROGRAM_PACKAGES[@]}" scdoc ccache ca
 
 # What the live tests take besides: those who are served, and a browser. They run as processes of the tests, never as services.
 # shellcheck disable=SC2034
-readonly -a RMQHA_LIVE_PACKAGES=(haproxy prometheus prometheus-alertmanager openssh-server chromium nftables python3-yaml python3-pika)
+readonly -a RMQHA_LIVE_PACKAGES=(
+    haproxy prometheus prometheus-alertmanager openssh-server microsocks tinyproxy-bin openssl chromium nftables python3-yaml python3-pika
+)
 
 # What scripts/brokers can get, the oldest first.
 # shellcheck disable=SC2034

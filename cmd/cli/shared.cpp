@@ -5,7 +5,8 @@
 
 #include "base/file.hpp"
 #include "base/stop.hpp"
-#include "config/credentials.hpp"
+#include "config/uri.hpp"
+#include "login/credentials.hpp"
 
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
@@ -90,13 +91,13 @@ public:
             sources.variable = base::environment("RMQHA_PASSWORD").value_or("");
             sources.variable_first = password_in_file();
             warn_of_open_places();
-            sources.warn = [this](std::string const& text) { console.warn(text); };
+            sources.warn = [&talk = console](std::string const& text) { talk.warn(text); };
             sources.ask = [&](std::string const& prompt) {
                 by_person = true;
                 return config::ask_password(prompt, until, stop);
             };
             m_credentials =
-                config::find_credentials(settings(), sources, by_person ? until : std::min(until, m_deadline), stop);
+                login::obtain_credentials(settings(), sources, by_person ? until : std::min(until, m_deadline), stop);
             m_asked += by_person ? clock.now() - start : base::Duration::zero();
         }
         return *m_credentials;
@@ -150,18 +151,25 @@ private:
             console.warn("--uri: other users of this machine can see the password; use --password-file or "
                          "RMQHA_PASSWORD instead");
         }
+        auto const via = m_configuration.text("via");
+        bool const via_password = config::without_passwords(via) != via;
+        if (via_password && m_options.typed.contains("via")) {
+            console.warn("--via: other users of this machine can see the password; use RMQHA_VIA or a context instead");
+        }
         auto const* const context = m_configuration.context();
         if (context == nullptr || !password_in_file()) {
             return;
         }
-        if (!settings().uri_password.empty() && base::readable_by_others(context->path)) {
+        bool const has_password = !settings().uri_password.empty() || (via_password && !given("via"));
+        if (has_password && base::readable_by_others(context->path)) {
             console.warn(
                 fmt::format("{} contains a password and other users can read it; set its mode to 0600", context->path));
         }
-        if (!settings().password_command.empty() && writable_by_others(context->path)) {
-            console.warn(fmt::format("{} sets password_command, which rmqha runs, and other users can write to the "
+        bool const for_token = !settings().token.command.empty() && !given("token_command");
+        if ((for_token || !settings().password_command.empty()) && writable_by_others(context->path)) {
+            console.warn(fmt::format("{} sets {}_command, which rmqha runs, and other users can write to the "
                                      "file; set its mode to 0600",
-                                     context->path));
+                                     context->path, for_token ? "token" : "password"));
         }
     }
 

@@ -2,6 +2,7 @@
 #include "cmd/cli/options.hpp"
 #include "cmd/cli/own_text.hpp"
 #include "cmd/context/changes.hpp"
+#include "cmd/context/import.hpp"
 
 #include "base/file.hpp"
 #include "config/configuration.hpp"
@@ -276,6 +277,8 @@ void add_context(Command root)
                          {"rmqha context set prod thresholds.memory_usage_max=70", "change a threshold"},
                          {"rmqha context set prod vhost=", "back to the default"}});
     setter.set_action(Effect::plans, [options](Context& c) { return set(c, options->name, options->words); });
+
+    add_context_import(context);
 }
 
 } // namespace rmqha::cmd

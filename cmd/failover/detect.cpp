@@ -48,6 +48,9 @@ void record_changes(Context& context, DetectReport const& report)
 ExitCode detect(Context& context, DetectOptions const& options)
 {
     auto const snapshot = health::take_snapshot(context, {.queues = false});
+    if (snapshot.tunnel_failure) { // nothing was seen
+        fail_unless_reached(snapshot);
+    }
     auto const& settings = context.settings();
     DetectReport report{.context = settings.context,
                         .cluster = snapshot.cluster_name,

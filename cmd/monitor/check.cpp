@@ -96,8 +96,7 @@ std::vector<health::Finding> ask(Context& context, CheckOptions const& options, 
                                         .flow = health::needs_flow(report.checks) ? std::optional(flow) : std::nullopt});
     snapshot.unsynced_since = health::unsynced_since(before);
     if (auto const why = why_not_reached(snapshot)) {
-        return {why->code() == ExitCode::denied ? health::not_checked(*why, report.checks)
-                                                : unreachable(*why, options.unreachable_as, report.checks)};
+        return {unreached(*why, snapshot, options.unreachable_as, report.checks)};
     }
     auto made = health::make_report(snapshot, report.checks, report.rules);
     report.score = std::move(made.score);

@@ -1,10 +1,13 @@
 #include "cmd/cli/options.hpp"
 #include "cmd/monitor/commands.hpp"
+
+#include "base/tunnel.hpp"
 #include "recording/recording.hpp"
 #include "recording/taking.hpp"
 
 #include <algorithm>
 #include <memory>
+#include <utility>
 
 namespace rmqha::cmd {
 namespace {
@@ -49,7 +52,20 @@ private:
     void take_one()
     {
         auto const patience = m_context.settings().deadline.value_or(k_record_time);
-        auto const moment = m_moments.take(m_context.clock.now() + patience);
+        try {
+            write(m_moments.take(m_context.clock.now() + patience));
+        } catch (base::TunnelError const& error) {
+            if (m_written == 0) {
+                throw;
+            }
+            if (std::exchange(m_reason, error.what()) != error.what()) {
+                m_context.console.warn("not recorded: " + m_reason);
+            }
+        }
+    }
+
+    void write(recording::Moment const& moment)
+    {
         auto const& why = m_moments.not_reached();
         if (why && m_written == 0 && why->code() == ExitCode::denied) {
             throw base::Error(*why); // that will not become better

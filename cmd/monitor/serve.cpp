@@ -95,9 +95,7 @@ private:
                                           rules_of(m_context.settings(), m_options.rules));
         report.context = cluster_label(m_context.settings());
         if (why) {
-            report.findings = {why->code() == base::ExitCode::denied
-                                   ? not_checked(*why, report.checks)
-                                   : unreachable(*why, health::Severity::critical, report.checks)};
+            report.findings = {unreached(*why, snapshot, health::Severity::critical, report.checks)};
         } else {
             auto const restarts = health::restarts_of(m_uptimes, snapshot);
             report.findings.insert(report.findings.end(), restarts.begin(), restarts.end());

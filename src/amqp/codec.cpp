@@ -286,6 +286,19 @@ Properties decoded(std::string_view list)
     return Decoder().property_list(list);
 }
 
+void append_update_secret(Buffer& out, std::string_view secret)
+{
+    constexpr std::string_view k_reason = "\015token renewed"; // with its length
+    auto const size = 8 + secret.size() + k_reason.size();
+    char* const frame = out.reserve(size + k_frame_overhead).data();
+    write32(frame + k_envelope, k_update_secret);
+    write32(frame + k_envelope + 4, static_cast<std::uint32_t>(secret.size()));
+    secret.copy(frame + k_envelope + 8, secret.size());
+    k_reason.copy(frame + k_envelope + 8 + secret.size(), k_reason.size());
+    write_envelope(frame, FrameType::method, 0, size);
+    out.commit(size + k_frame_overhead);
+}
+
 void append_heartbeat(Buffer& out)
 {
     write_envelope(out.reserve(k_frame_overhead).data(), FrameType::heartbeat, 0, 0);

@@ -120,4 +120,9 @@ void append_content(Buffer& out, std::uint16_t channel, Properties const& proper
 void append_content(Buffer& out, std::uint16_t channel, Publication const& message, std::uint32_t frame_max);
 void append_heartbeat(Buffer& out);
 
+/// RabbitMQ's connection.update-secret, which rabbitmq-c 0.11 does not have.
+inline constexpr amqp_method_number_t k_update_secret = 0x000A0046;
+inline constexpr amqp_method_number_t k_update_secret_ok = 0x000A0047;
+void append_update_secret(Buffer& out, std::string_view secret);
+
 } // namespace rmqha::amqp

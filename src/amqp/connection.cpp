@@ -2,6 +2,7 @@
 
 #include "amqp/resolver.hpp"
 #include "amqp/session.hpp"
+#include "amqp/tunnelled.hpp"
 
 #include <utility>
 
@@ -46,12 +47,39 @@ Connection::~Connection()
 std::unique_ptr<Connection> Connection::open(Target const& target, OpenOptions const& options, base::TimePoint deadline,
                                              base::Stop const& stop, Timings* timings)
 {
+    constexpr auto k_least_time = std::chrono::milliseconds(500);
     Timings unused;
-    Timings& took = timings != nullptr ? *timings : unused;
+    auto const allowed = deadline - std::chrono::steady_clock::now();
+    auto now = options;
+    auto& login = now.credentials;
+    for (bool last = false;; last = true) {
+        login.password = login.secret();
+        try {
+            return open_once(target, now, deadline, stop, timings != nullptr ? *timings : unused);
+        } catch (Failure const& failure) {
+            if (failure.kind() == FailureKind::tunnel && !last &&
+                std::chrono::steady_clock::now() + k_least_time < deadline) {
+                continue;
+            }
+            if (failure.kind() != FailureKind::denied || failure.reply_code() != AMQP_ACCESS_REFUSED || !login.source) {
+                throw;
+            }
+            if (!last && login.source->replace(login.password, stop)) {
+                deadline = std::chrono::steady_clock::now() + allowed;
+            } else if (auto const why = login.source->why_refused(login.password); !why.empty()) {
+                throw Failure(FailureKind::denied, why, failure.reply_code(), base::k_token_hint);
+            } else {
+                throw;
+            }
+        }
+    }
+}
+
+std::unique_ptr<Connection> Connection::open_once(Target const& target, OpenOptions const& options,
+                                                  base::TimePoint deadline, base::Stop const& stop, Timings& took)
+{
     took = {};
     Stopwatch watch;
-    auto const addresses = resolve(target.host, target.port, deadline, stop);
-    took.dns = watch.lap();
     std::unique_ptr<Impl> impl;
     auto const greet = [&](base::Fd fd, base::TimePoint until) {
         took = {.dns = took.dns, .tcp = watch.lap()};
@@ -64,13 +92,25 @@ std::unique_ptr<Connection> Connection::open(Target const& target, OpenOptions c
         }
         impl = std::make_unique<Impl>(std::move(transport), stop);
         auto& established = impl->session.link().transport();
-        impl->server.address = peer_address(established.fd());
+        impl->server.address =
+            target.tunnel ? fmt::format("{} via {}", target.host, target.tunnel->label()) : peer_address(established.fd());
         impl->server.encryption = established.encryption();
         impl->server.certificate_days_left = established.certificate_days_left();
         impl->session.await_greeting(options, impl->server, until);
     };
-    greet_any(addresses, greet, deadline, stop);
-    impl->session.log_in(options, impl->server, deadline);
+    auto const log_in = [&] { impl->session.log_in(options, impl->server, deadline); };
+    if (target.tunnel) {
+        auto const speak = [&](base::Fd fd) {
+            greet(std::move(fd), deadline);
+            log_in();
+        };
+        speak_through(*target.tunnel, {target.host, target.port}, speak, deadline, stop);
+    } else {
+        auto const addresses = resolve(target.host, target.port, deadline, stop);
+        took.dns = watch.lap();
+        greet_any(addresses, greet, deadline, stop);
+        log_in();
+    }
     took.login = watch.lap();
     return std::unique_ptr<Connection>(new Connection(std::move(impl)));
 }

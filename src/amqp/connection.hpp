@@ -2,6 +2,7 @@
 
 #include "amqp/channel.hpp"
 #include "base/connection_options.hpp"
+#include "base/tunnel.hpp"
 
 #include <cstdint>
 #include <memory>
@@ -19,6 +20,7 @@ struct Target {
     std::string host;
     std::uint16_t port = 5672;
     base::TlsOptions tls;
+    std::shared_ptr<base::Tunnel> tunnel{}; ///< null: directly
 };
 
 struct OpenOptions {
@@ -53,6 +55,8 @@ struct Server {
 class Connection final : public Channel {
 public:
     /// Resolves, connects, encrypts and logs in within `deadline`; `timings` tells the steps, also of a failed attempt.
+    /// Tries once more if the tunnel had to be opened again, or the login was refused and has changed since; testing the
+    /// one and fetching the other may exceed the deadline. A token is kept up to date by pump().
     /// Throws Failure, base::Error(config) for unusable certificate files, Interrupted.
     static std::unique_ptr<Connection> open(Target const& target, OpenOptions const& options, base::TimePoint deadline,
                                             base::Stop const& stop, Timings* timings = nullptr);
@@ -90,6 +94,8 @@ public:
 private:
     class Impl;
     explicit Connection(std::unique_ptr<Impl> impl);
+    static std::unique_ptr<Connection> open_once(Target const& target, OpenOptions const& options,
+                                                 base::TimePoint deadline, base::Stop const& stop, Timings& took);
     std::unique_ptr<Impl> m_impl;
 };
 

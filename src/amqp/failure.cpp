@@ -138,6 +138,9 @@ Failure::Failure(FailureKind kind, std::string const& reason, std::uint16_t repl
 
 Failure failure_of_close(bool on_channel, std::uint16_t reply_code, std::string const& text)
 {
+    if (reply_code == 403 && contains(text, "token has expired")) { // the next login has the next token
+        return {FailureKind::closed, "the token has expired"};
+    }
     if (on_channel) {
         auto const hint = is_consumer_timeout(text)
                               ? "Acknowledge sooner, or raise consumer_timeout on the broker (default: 30 minutes)."

@@ -19,6 +19,7 @@ enum class FailureKind {
     closed,         ///< connection.close with another reason
     channel_closed, ///< channel.close: the connection lives on, the channel must be reopened
     cancelled,      ///< basic.cancel: the consumer is no more, what it held goes back when the channel is reopened
+    tunnel,         ///< the tunnel failed, so nothing is known about the node
 };
 
 /// Why the broker closed a channel, where one reply code stands for several things.

@@ -69,6 +69,7 @@ bool Link::pump(Wait const& wait)
         m_last_received = now; // the silence is ours
     }
     keep_heartbeat(now);
+    renew_token(now);
     if (given || sent || wait.deadline <= now) {
         return given;
     }
@@ -138,7 +139,7 @@ Readiness Link::readiness() const
     short const writing = m_out.empty() ? 0 : POLLOUT;
     return {.fd = m_transport->fd(),
             .events = static_cast<short>(POLLIN | writing | m_transport->wanted_events()),
-            .until = next_heartbeat()};
+            .until = std::min(next_heartbeat(), m_next_token_check)};
 }
 
 /// The peer takes nothing any more, but confirms and the reason it gave for closing may still be on their way to us.
@@ -205,6 +206,26 @@ bool Link::dispatch()
         given = offer() || given;
     }
     return given;
+}
+
+void Link::keep_token(base::Credentials const& login)
+{
+    m_login = login;
+    m_next_token_check = SteadyClock::now();
+}
+
+void Link::renew_token(base::TimePoint now)
+{
+    constexpr auto k_interval = std::chrono::milliseconds(500);
+    if (now < m_next_token_check) {
+        return;
+    }
+    m_next_token_check = now + k_interval;
+    if (auto token = m_login.secret(); token != m_login.password) {
+        append_update_secret(m_out, token);
+        m_login.password = std::move(token);
+        send();
+    }
 }
 
 base::TimePoint Link::next_heartbeat() const

@@ -40,6 +40,9 @@ public:
     void agree(std::uint32_t frame_max, std::uint16_t channel_max, base::milliseconds heartbeat);
     std::uint32_t frame_max() const noexcept { return m_frame_max; }
 
+    /// From now on pump() hands the broker each new token of this login, whose password is the one that it has.
+    void keep_token(base::Credentials const& login);
+
     /// Channel::pump, on frames: true when the sink was given any.
     bool pump(Wait const& wait);
     /// Sends what the peer takes at once, for who will not pump at once, or at all; throws nothing.
@@ -53,6 +56,7 @@ private:
     bool dispatch();
     bool offer();
     void keep_heartbeat(base::TimePoint now);
+    void renew_token(base::TimePoint now);
     base::TimePoint next_heartbeat() const;
     [[noreturn]] void finish_reading();
 
@@ -67,6 +71,8 @@ private:
     base::milliseconds m_heartbeat{};
     base::TimePoint m_last_sent;
     base::TimePoint m_last_received;
+    base::Credentials m_login;
+    base::TimePoint m_next_token_check = base::k_never;
     std::optional<Failure> m_write_failure;
     bool m_first_frame = true;
     std::vector<pollfd> m_waiting;

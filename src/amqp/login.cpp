@@ -126,6 +126,9 @@ void Session::log_in(OpenOptions const& options, Server& server, base::TimePoint
     amqp_connection_open_t open{.virtual_host = bytes_of(options.vhost), .capabilities = {}, .insist = 0};
     write_method(0, AMQP_CONNECTION_OPEN_METHOD, &open);
     await_reply(AMQP_CONNECTION_OPEN_OK_METHOD, deadline, AMQP_CONNECTION_OPEN_METHOD);
+    if (credentials.bearer) {
+        m_link.keep_token(credentials);
+    }
     open_channel(deadline);
 }
 

@@ -96,6 +96,8 @@ void Session::on_connection_method(amqp_method_number_t id, std::span<char const
         m_link.send_some();
         throw failure_of_close(false, close.reply_code, text(close.reply_text));
     }
+    case k_update_secret_ok:
+        return;
     case AMQP_CONNECTION_BLOCKED_METHOD:
         m_blocked = true;
         if (m_listener != nullptr) {

@@ -107,7 +107,7 @@ Child::Child(Command command, Errors errors) : m_input(std::move(command.input))
         reap();
         fail(ExitCode::unavailable, "cannot watch {}: {}", command.argv[0], std::generic_category().message(error));
     }
-    m_in = std::move(in.write);
+    (command.input_stays_open ? m_held_input : m_in) = std::move(in.write);
     m_out = std::move(out.read);
     m_err = std::move(err.read);
     for (auto const* const fd : {&m_in, &m_out, &m_err}) {

@@ -50,6 +50,7 @@ private:
     std::string m_input;
     std::size_t m_given = 0; ///< of the input
     Fd m_in;
+    Fd m_held_input;
     Fd m_out;
     Fd m_err;
     pid_t m_pid = -1;

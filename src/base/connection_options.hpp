@@ -1,5 +1,8 @@
 #pragma once
 
+#include "base/secret_source.hpp"
+
+#include <memory>
 #include <string>
 
 namespace rmqha::base {
@@ -19,6 +22,11 @@ struct Credentials {
     std::string user;
     std::string password;
     bool external = false;
+    bool bearer = false;                    ///< the password is a token
+    std::shared_ptr<SecretSource> source{}; ///< null: the password never changes
+
+    /// The password or token to send now.
+    std::string secret() const { return source ? source->current() : password; }
 };
 
 } // namespace rmqha::base

@@ -3,6 +3,8 @@
 #include <fmt/format.h>
 #include <openssl/evp.h>
 
+#include <charconv>
+
 namespace rmqha::base {
 
 namespace {
@@ -67,6 +69,25 @@ std::string percent_encoded(std::string_view text)
         }
     }
     return encoded;
+}
+
+std::optional<std::string> percent_decoded(std::string_view text)
+{
+    std::string clear;
+    for (std::size_t i = 0; i < text.size(); ++i) {
+        if (text[i] != '%') {
+            clear += text[i];
+            continue;
+        }
+        unsigned value = 0;
+        auto const* const from = text.data() + i + 1;
+        if (i + 2 >= text.size() || std::from_chars(from, from + 2, value, 16).ptr != from + 2) {
+            return std::nullopt;
+        }
+        clear += static_cast<char>(value);
+        i += 2;
+    }
+    return clear;
 }
 
 std::string hashed(Hash hash, std::string_view bytes)

@@ -13,6 +13,8 @@ std::optional<std::string> from_base64(std::string_view text);
 
 /// `text` as a part of a URI: everything but letters, digits and -._~ becomes %XX.
 std::string percent_encoded(std::string_view text);
+/// Nothing when a % is not followed by two hexadecimal digits.
+std::optional<std::string> percent_decoded(std::string_view text);
 
 enum class Hash { md5, sha256, sha512 };
 /// The digest's bytes.

@@ -9,7 +9,7 @@ namespace rmqha::base {
 
 namespace {
 
-constexpr std::array<char const*, 3> k_names{"RMQHA_PASSWORD", "RMQHA_URI", "AMQP_URL"};
+constexpr std::array<char const*, 4> k_names{"RMQHA_PASSWORD", "RMQHA_URI", "AMQP_URL", "RMQHA_VIA"};
 
 } // namespace
 

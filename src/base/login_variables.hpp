@@ -6,8 +6,8 @@
 
 namespace rmqha::base {
 
-// RMQHA_PASSWORD, RMQHA_URI and AMQP_URL hold our own logins. A Command gets them only when its environment names them,
-// or when RMQHA_PASS_LOGIN is true.
+// RMQHA_PASSWORD, RMQHA_URI, AMQP_URL and RMQHA_VIA hold our own logins. A Command gets them only when its environment
+// names them, or when RMQHA_PASS_LOGIN is true.
 
 /// Whether `name` is one of them.
 bool holds_login(std::string_view name);

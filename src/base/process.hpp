@@ -22,6 +22,7 @@ struct Command {
     /// Variables of this process's own whose names begin so are not passed on; empty: all are.
     std::string hidden_variables;
     bool own_session = false; ///< has no terminal, so that it can ask nothing there
+    bool input_stays_open = false; ///< instead of `input`: nothing, until the Child or this process is gone
 };
 
 struct Finished {

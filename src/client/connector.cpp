@@ -1,5 +1,6 @@
 #include "client/connector.hpp"
 
+#include "amqp/tunnelled.hpp"
 #include "base/process.hpp"
 #include "base/stop.hpp"
 #include "base/units.hpp"
@@ -43,6 +44,11 @@ bool is_refusal(Attempt const& attempt)
     return attempt.failure->retry() == amqp::Retry::never;
 }
 
+bool is_of_tunnel(Attempt const& attempt)
+{
+    return attempt.failure->kind() == amqp::FailureKind::tunnel;
+}
+
 } // namespace
 
 Dial make_dial(config::Settings const& settings, base::Credentials const& credentials, std::string const& command)
@@ -56,8 +62,8 @@ Dial make_dial(config::Settings const& settings, base::Credentials const& creden
                                                    base::Stop const& stop) {
         Attempt attempt{.node = node};
         try {
-            auto connection = amqp::Connection::open({.host = node.host, .port = node.port, .tls = tls}, options,
-                                                     deadline, stop, &attempt.timings);
+            auto connection = amqp::Connection::open({.host = node.host, .port = node.port, .tls = tls, .tunnel = node.tunnel},
+                                                     options, deadline, stop, &attempt.timings);
             attempt.server = connection->server();
             attempt.channel = std::move(connection);
         } catch (amqp::Failure const& failure) {
@@ -143,7 +149,7 @@ void Connector::record(Attempt const& attempt)
         return;
     }
     tell(ConnectionEvent::Kind::failed, label, attempt.failure->what());
-    if (attempt.failure->retry() != amqp::Retry::never) {
+    if (attempt.failure->retry() != amqp::Retry::never && !is_of_tunnel(attempt)) {
         bool const timed_out = attempt.failure->kind() == amqp::FailureKind::timed_out;
         update_state([&](SharedState& state) {
             record_failure(state, label, attempt.failure->what(), timed_out, m_world.clock.wall());
@@ -154,6 +160,15 @@ void Connector::record(Attempt const& attempt)
 void Connector::lost(config::Node const& node, amqp::Failure const& failure)
 {
     auto const label = config::label(node);
+    if (node.tunnel && !m_world.stop.requested()) {
+        auto const cause = amqp::diagnosed(*node.tunnel, {node.host, node.port}, failure, m_connected_at, m_world.stop);
+        if (cause.kind() == amqp::FailureKind::tunnel) {
+            if (m_world.observer) {
+                m_world.observer({ConnectionEvent::Kind::lost, label, cause.what(), true});
+            }
+            return;
+        }
+    }
     tell(ConnectionEvent::Kind::lost, label, failure.what());
     bool const silent =
         failure.kind() == amqp::FailureKind::timed_out || failure.kind() == amqp::FailureKind::heartbeat;
@@ -254,6 +269,7 @@ Attempt Connector::connect(base::TimePoint deadline)
         auto attempt = by_health ? connect_to_healthiest(deadline, failed) : connect_by_order(deadline, failed);
         if (attempt) {
             m_login_taken = true;
+            m_connected_at = std::chrono::steady_clock::now();
             tell(ConnectionEvent::Kind::connected, config::label(attempt->node),
                  reason_of(m_settings.strategy, *attempt, failed.size()));
             return std::move(*attempt);
@@ -288,6 +304,9 @@ base::Error error_of_failures(std::vector<Attempt> const& failed)
 {
     if (failed.empty()) {
         return {base::ExitCode::timeout, "no node answered before the deadline", "Allow more time with --deadline."};
+    }
+    if (std::ranges::all_of(failed, is_of_tunnel)) {
+        return *failed.back().failure;
     }
     auto const refusal = std::ranges::find_if(failed, is_refusal);
     auto const& decisive = *(refusal != failed.end() ? refusal : failed.begin())->failure;

@@ -33,6 +33,7 @@ struct ConnectionEvent {
     Kind kind;
     std::string node; ///< label; empty for waiting and forgetful
     std::string text; ///< why this node, the failure's reason, how long the wait is, why the state file is of no use
+    bool of_tunnel = false; ///< lost: the node is not to blame
 };
 using Observer = std::function<void(ConnectionEvent const&)>;
 
@@ -98,6 +99,7 @@ private:
     std::mt19937_64 m_random;
     std::set<std::string> m_left; ///< labels
     bool m_login_taken = false;   ///< a node has let us in before
+    base::TimePoint m_connected_at = std::chrono::steady_clock::now();
     bool m_told_forgetful = false;
 };
 

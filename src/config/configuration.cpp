@@ -99,14 +99,19 @@ std::optional<base::milliseconds> deadline_in(std::vector<Source> sources)
     return resolve(sources).deadline;
 }
 
+Environment without(std::vector<std::string> const& hidden, Environment const& given)
+{
+    return [hidden, given](std::string const& variable) {
+        return std::ranges::count(hidden, variable) > 0 ? std::nullopt : given(variable);
+    };
+}
+
 /// The context that would be in force if no nodes were given, if it names a user. Empty: there is none.
 std::string context_with_login(Inputs inputs)
 {
     inputs.flags.erase("node");
     inputs.flags.erase("uri");
-    inputs.environment = [given = inputs.environment](std::string const& name) {
-        return name == "RMQHA_NODE" || name == "RMQHA_URI" ? std::nullopt : given(name);
-    };
+    inputs.environment = without({"RMQHA_NODE", "RMQHA_URI"}, inputs.environment);
     try {
         Configuration without_nodes(std::move(inputs));
         auto const* const entry = without_nodes.context();
@@ -210,20 +215,23 @@ Configuration Configuration::other_context(std::string const& name, std::string 
     Merged const own({named->source});
     std::string way;
     auto const* const user = own.find("user");
+    if (own.find("via") != nullptr) {
+        other.m_inputs.flags.erase("via");
+        other.m_inputs.environment = without({"RMQHA_VIA"}, other.m_inputs.environment);
+    }
     if (own.password(way) == nullptr && own.find("cert") == nullptr &&
         (user == nullptr || login_of.empty() || user->text() == login_of)) {
         return other;
     }
     std::vector<std::string> hidden{"RMQHA_PASSWORD"};
-    for (std::string const option : {"user", "password_file", "password_command", "cert", "key"}) {
+    for (std::string const option : {"user", "password_file", "password_command", "token_file", "token_command",
+                                     "token_endpoint", "token_scope", "token_audience", "token_cacert", "cert", "key"}) {
         if (own.find("cert") != nullptr || (option != "cert" && option != "key")) {
             other.m_inputs.flags.erase(option);
             hidden.push_back(variable_name(option));
         }
     }
-    other.m_inputs.environment = [hidden, given = m_inputs.environment](std::string const& variable) {
-        return std::ranges::count(hidden, variable) > 0 ? std::nullopt : given(variable);
-    };
+    other.m_inputs.environment = without(hidden, other.m_inputs.environment);
     return other;
 }
 

@@ -61,6 +61,8 @@ public:
     std::optional<base::milliseconds> given_deadline() const;
     /// What --context names; empty when it is not given.
     std::string const& given_context() const noexcept { return m_inputs.context; }
+    /// The options() that were given as flags.
+    Values const& flags() const noexcept { return m_inputs.flags; }
     /// Whether --node or --uri is given.
     bool nodes_given() const;
     /// What environment (RMQHA_QUEUE_DECLARE_TYPE) or files ([queue.declare] type, the context's before the top

@@ -85,31 +85,31 @@ std::optional<std::string> first_line_in(std::string const& path, base::TimePoin
     return read_line(fd.get(), path, deadline, stop);
 }
 
-std::string from_file(Settings const& settings, CredentialSources const& sources, base::TimePoint deadline,
+std::string from_file(SecretPlace const& place, CredentialSources const& sources, base::TimePoint deadline,
                       base::Stop const& stop)
 {
-    auto const& path = settings.password_file;
+    auto const& [noun, path, command] = place;
     if (path == "-") {
         auto password = read_line(STDIN_FILENO, "standard input", deadline, stop);
         if (password.empty()) {
-            throw Error(ExitCode::config, "standard input: no password in the first line",
-                        "Write the password and a newline to standard input.");
+            throw Error(ExitCode::config, fmt::format("standard input: no {} in the first line", noun),
+                        fmt::format("Write the {} and a newline to standard input.", noun));
         }
         return password;
     }
     auto const password = first_line_in(path, deadline, stop);
     if (!password) {
-        throw Error(ExitCode::config, fmt::format("password file {}: no such file", path),
-                    "Write the password into its first line and give it mode 0600.");
+        throw Error(ExitCode::config, fmt::format("{} file {}: no such file", noun, path),
+                    fmt::format("Write the {} into its first line and give it mode 0600.", noun));
     }
     if (password->empty()) {
-        throw Error(ExitCode::config, fmt::format("password file {}: the first line is empty", path),
-                    "Write the password into its first line.");
+        throw Error(ExitCode::config, fmt::format("{} file {}: the first line is empty", noun, path),
+                    fmt::format("Write the {} into its first line.", noun));
     }
     if (sources.warn && base::readable_by_others(path)) {
-        sources.warn(fmt::format("password file {} is accessible to other users; set its mode to 0600", path));
+        sources.warn(fmt::format("{} file {} is accessible to other users; set its mode to 0600", noun, path));
     }
-    if (sources.warn && (is_blank(password->front()) || is_blank(password->back()))) {
+    if (sources.warn && noun == "password" && (is_blank(password->front()) || is_blank(password->back()))) {
         sources.warn(fmt::format(
             "password file {}: the password begins or ends with a space; the space counts as part of the password",
             path));
@@ -117,8 +117,9 @@ std::string from_file(Settings const& settings, CredentialSources const& sources
     return *password;
 }
 
-std::string from_command(std::string const& command, base::TimePoint deadline, base::Stop const& stop)
+std::string from_command(SecretPlace const& place, base::TimePoint deadline, base::Stop const& stop)
 {
+    auto const& [noun, path, command] = place;
     base::Finished finished;
     try {
         finished = base::run({.argv = {"sh", "-c", command},
@@ -130,20 +131,20 @@ std::string from_command(std::string const& command, base::TimePoint deadline, b
         if (error.code() != ExitCode::timeout) {
             throw;
         }
-        throw Error(ExitCode::timeout, fmt::format("password command \"{}\": did not finish in time", command),
+        throw Error(ExitCode::timeout, fmt::format("{} command \"{}\": did not finish in time", noun, command),
                     "Allow more time with --deadline.");
     }
     if (finished.status != 0) {
         auto const reason = first_line(finished.errors);
         throw Error(ExitCode::config,
-                    fmt::format("password command \"{}\": exited with status {}{}{}", command, finished.status,
+                    fmt::format("{} command \"{}\": exited with status {}{}{}", noun, command, finished.status,
                                 reason.empty() ? "" : ": ", reason),
-                    "It must print the password as its first line and exit with status 0.");
+                    fmt::format("It must print the {} as its first line and exit with status 0.", noun));
     }
     auto password = first_line(finished.output);
     if (password.empty()) {
-        throw Error(ExitCode::config, fmt::format("password command \"{}\": printed no password", command),
-                    "It must print the password as its first line.");
+        throw Error(ExitCode::config, fmt::format("{0} command \"{1}\": printed no {0}", noun, command),
+                    fmt::format("It must print the {} as its first line.", noun));
     }
     return password;
 }
@@ -178,6 +179,26 @@ private:
 
 } // namespace
 
+std::string to_string(SecretPlace const& place)
+{
+    return place.file.empty() ? place.noun + " command" : fmt::format("{} file {}", place.noun, place.file);
+}
+
+std::string read_secret(SecretPlace const& place, CredentialSources const& sources, base::TimePoint deadline,
+                        base::Stop const& stop)
+{
+    return place.file.empty() ? from_command(place, deadline, stop) : from_file(place, sources, deadline, stop);
+}
+
+std::optional<SecretPlace> password_place(Settings const& settings, CredentialSources const& sources)
+{
+    bool const overruled = (sources.variable_first && !sources.variable.empty()) || !settings.uri_password.empty();
+    if (overruled || (settings.password_file.empty() && settings.password_command.empty())) {
+        return std::nullopt;
+    }
+    return SecretPlace{.file = settings.password_file, .command = settings.password_command};
+}
+
 base::Credentials find_credentials(Settings const& settings, CredentialSources const& sources, base::TimePoint deadline,
                                    base::Stop const& stop)
 {
@@ -186,10 +207,8 @@ base::Credentials find_credentials(Settings const& settings, CredentialSources c
         found.password = sources.variable;
     } else if (!settings.uri_password.empty()) {
         found.password = settings.uri_password;
-    } else if (!settings.password_file.empty()) {
-        found.password = from_file(settings, sources, deadline, stop);
-    } else if (!settings.password_command.empty()) {
-        found.password = from_command(settings.password_command, deadline, stop);
+    } else if (auto const place = password_place(settings, sources)) {
+        found.password = read_secret(*place, sources, deadline, stop);
     } else if (!sources.variable.empty()) {
         found.password = sources.variable;
     } else if (!settings.tls.cert.empty() && !settings.login_given) {

@@ -24,6 +24,23 @@ struct CredentialSources {
     std::function<void(std::string const&)> warn; ///< told of a password file that others may read
 };
 
+/// A file or a command whose first line is a secret.
+struct SecretPlace {
+    std::string noun = "password"; ///< or "token"
+    std::string file{};            ///< "-" is standard input; empty: the command
+    std::string command{};
+};
+
+/// "password file /etc/rmqha/prod.password", "token command".
+std::string to_string(SecretPlace const& place);
+
+/// Never empty. Of `sources` it only uses `warn`. Throws as find_credentials() does.
+std::string read_secret(SecretPlace const& place, CredentialSources const& sources, base::TimePoint deadline,
+                        base::Stop const& stop);
+
+/// Where find_credentials() reads the password; nothing if it has it from elsewhere. Pure.
+std::optional<SecretPlace> password_place(Settings const& settings, CredentialSources const& sources);
+
 /// Who logs in: RMQHA_PASSWORD when it comes first, else the password from the URI, else password_file, else
 /// password_command, else RMQHA_PASSWORD, else "guest" for guest, else by asking. With a client certificate and neither
 /// user nor password given: SASL EXTERNAL. Throws Error(config) saying how to give a password; Error(timeout) or

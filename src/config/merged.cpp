@@ -72,7 +72,7 @@ Value const* Merged::find(std::string const& name) const
 Value const* Merged::password(std::string& name) const
 {
     Value const* strongest = nullptr;
-    for (auto const* const way : {"password_file", "password_command", "uri_password"}) {
+    for (auto const* const way : {"password_file", "password_command", "uri_password", "token_file", "token_command"}) {
         auto const* const value = find(way);
         if (value == nullptr || (strongest != nullptr && value->rank > strongest->rank)) {
             continue;
@@ -86,7 +86,28 @@ Value const* Merged::password(std::string& name) const
     auto const* const user = find("user");
     bool const of_another = strongest != nullptr && user != nullptr && !m_users[strongest->rank].empty() &&
                             m_users[strongest->rank] != user->text();
+    if (strongest != nullptr && name.starts_with("token_")) { // a token names its own user
+        auto const* const endpoint = find("token_endpoint");
+        if (endpoint != nullptr && endpoint->rank == strongest->rank) {
+            endpoint->refuse("cannot be combined with " + strongest->place, "Give only one of them.");
+        }
+        auto const overrules = [&](Value const* other) { return other != nullptr && other->rank < strongest->rank; };
+        return overrules(user) || overrules(endpoint) ? nullptr : strongest;
+    }
     return of_another ? nullptr : strongest;
+}
+
+Value const* Merged::token_endpoint() const
+{
+    auto const* const endpoint = find("token_endpoint");
+    auto const* const user = find("user");
+    std::string way;
+    if (endpoint == nullptr || (password(way) != nullptr && way.starts_with("token_"))) {
+        return nullptr;
+    }
+    // The password of a broker's user must not be sent there.
+    auto const& client = m_users[endpoint->rank];
+    return user != nullptr && !client.empty() && client != user->text() ? nullptr : endpoint;
 }
 
 bool Merged::tls() const
@@ -155,8 +176,15 @@ std::vector<std::string> given_flags(std::vector<Source> const& sources)
     add("user", merged.find("user"));
     std::string way;
     auto const* const password = merged.password(way);
-    if (way == "password_file" && password != nullptr && password->text() != "-") {
+    if (way.ends_with("_file") && password != nullptr && password->text() != "-") {
         add(way, password);
+    }
+    add("token_endpoint", merged.token_endpoint());
+    for (auto const* const name : {"token_scope", "token_audience", "token_cacert"}) {
+        add(name, merged.find(name));
+    }
+    if (auto const* const via = merged.find("via"); via != nullptr && without_passwords(via->text()) == via->text()) {
+        add("via", via);
     }
     add_switch("tls", merged.tls());
     for (auto const* const name : {"cacert", "cert", "key", "server_name"}) {

@@ -33,8 +33,10 @@ public:
 
     /// Null when no source names it.
     Value const* find(std::string const& name) const;
-    /// The strongest source's way to the password, if it was given for the user who logs in.
+    /// The strongest source's way to the password or token, if it was given for the user who logs in.
     Value const* password(std::string& name) const;
+    /// Null also if a token is given otherwise, or the endpoint was given for another client.
+    Value const* token_endpoint() const;
     /// Whether TLS is on: as said, or because an option that needs it comes from a stronger source.
     bool tls() const;
     /// What was taken another way than written.

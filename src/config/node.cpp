@@ -3,6 +3,7 @@
 #include "base/digest.hpp"
 #include "base/error.hpp"
 #include "base/spelling.hpp"
+#include "base/tunnel.hpp"
 #include "base/units.hpp"
 #include "config/node_login.hpp"
 
@@ -196,9 +197,15 @@ std::vector<std::string> labels(std::vector<Node> const& nodes)
     return all;
 }
 
+std::string full_address(Node const& node)
+{
+    return node.tunnel ? fmt::format("{} via {}", label(node), node.tunnel->label()) : label(node);
+}
+
 std::string file_name(std::vector<Node> const& nodes)
 {
-    auto all = labels(nodes);
+    std::vector<std::string> all(nodes.size());
+    std::ranges::transform(nodes, all.begin(), full_address);
     std::ranges::sort(all);
     return fmt::format("{:016x}.json", base::digest(fmt::format("{}", fmt::join(all, "\n"))));
 }

@@ -1,10 +1,15 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
+
+namespace rmqha::base {
+class Tunnel;
+}
 
 namespace rmqha::config {
 
@@ -31,6 +36,7 @@ struct Node {
     std::string ssh{};    ///< where its own tools are run, as [USER@]HOST[:PORT]; empty: at `host`
     Service management{}; ///< its path stands before "/api"
     Service prometheus{}; ///< its path stands in place of "/metrics"
+    std::shared_ptr<base::Tunnel> tunnel{}; ///< to all its ports; null: they are reached directly
 
     bool operator==(Node const&) const = default;
 };
@@ -38,6 +44,9 @@ struct Node {
 /// "host:port", with brackets around IPv6: how messages name a node. Without ":port" when the port is 0.
 std::string label(Node const& node);
 std::vector<std::string> labels(std::vector<Node> const& nodes);
+
+/// label(), and its tunnel if it has one: equal addresses behind different tunnels are different nodes.
+std::string full_address(Node const& node);
 
 /// What files about these nodes are called: the same in whatever order they are given.
 std::string file_name(std::vector<Node> const& nodes);

@@ -6,6 +6,7 @@
 #include "config/home_path.hpp"
 #include "config/merged.hpp"
 #include "config/node_login.hpp"
+#include "tunnel/via.hpp"
 
 #include <fmt/format.h>
 
@@ -187,6 +188,22 @@ void read_runner(Merged const& merged, Reader const& read, RunnerSettings& runne
     read.text("runner.home", runner.home);
 }
 
+/// The client's secret is sent there.
+void check_token_endpoint(Value const& endpoint)
+{
+    auto const& url = endpoint.text();
+    auto const begin = std::min(url.find("://"), url.size()) + 3;
+    auto const authority = begin < url.size() ? url.substr(begin, url.find_first_of("/?#", begin) - begin) : "";
+    auto const host = authority.substr(0, authority.ends_with(']') ? authority.size() : authority.rfind(':'));
+    if (authority.find('@') != std::string::npos) {
+        endpoint.refuse("must not contain a login", "Give the client's ID with --user, and its secret as the password.");
+    }
+    bool const is_here = host == "localhost" || host == "127.0.0.1" || host == "[::1]";
+    if (host.empty() || !(url.starts_with("https://") || (url.starts_with("http://") && is_here))) {
+        endpoint.refuse("must be an https:// URL", "The client's secret is sent to it; http:// is only for localhost.");
+    }
+}
+
 void read_login(Merged const& merged, Reader const& read, Settings& settings)
 {
     read.text("user", settings.user);
@@ -196,12 +213,42 @@ void read_login(Merged const& merged, Reader const& read, Settings& settings)
         if (password->text().empty() && way != "uri_password") { // a URI may well say that it is empty
             password->refuse("must not be empty");
         }
-        (way == "password_file"      ? settings.password_file
-         : way == "password_command" ? settings.password_command
-                                     : settings.uri_password) =
-            way == "password_file" ? with_home(password->text()) : password->text();
+        std::map<std::string, std::string*> const targets{{"password_file", &settings.password_file},
+                                                          {"password_command", &settings.password_command},
+                                                          {"uri_password", &settings.uri_password},
+                                                          {"token_file", &settings.token.file},
+                                                          {"token_command", &settings.token.command}};
+        *targets.at(way) = way.ends_with("_file") ? with_home(password->text()) : password->text();
     }
+    if (auto const* const endpoint = merged.token_endpoint()) {
+        check_token_endpoint(*endpoint);
+        settings.token.endpoint = endpoint->text();
+    }
+    read.text("token_scope", settings.token.scope);
+    read.text("token_audience", settings.token.audience);
+    read.text("token_cacert", settings.token.cacert);
     settings.login_given = password != nullptr || merged.find("user") != nullptr;
+}
+
+void read_via(Merged const& merged, Reader const& read, Settings& settings)
+{
+    auto const* const value = merged.find("via");
+    if (value == nullptr || value->text() == "none") {
+        return;
+    }
+    tunnel::Via via;
+    try {
+        via = tunnel::parse_via(value->text());
+    } catch (Error const& error) {
+        value->refuse(error.what(), error.hint());
+    }
+    via.ssh_config = settings.runner.ssh_config;
+    read.text("runner.context", via.kube_context);
+    read.text("runner.namespace", via.kube_namespace);
+    auto const shared = tunnel::make_tunnel(via);
+    for (auto& node : settings.nodes) {
+        node.tunnel = shared;
+    }
 }
 
 } // namespace
@@ -238,6 +285,7 @@ Settings resolve(std::vector<Source> const& sources)
         settings.thresholds.queues.insert(settings.thresholds.queues.end(), source.queues.begin(), source.queues.end());
     }
     read_runner(merged, read, settings.runner);
+    read_via(merged, read, settings);
     return settings;
 }
 

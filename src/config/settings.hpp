@@ -42,6 +42,16 @@ struct RunnerSettings {
     std::string home = "/var/lib/rabbitmq"; ///< holds .erlang.cookie and the databases
 };
 
+/// Where OAuth 2 tokens come from. At most one of the first three is set.
+struct TokenSettings {
+    std::string file; ///< "-" is standard input
+    std::string command;
+    std::string endpoint; ///< the settings' user and password are those of the client there
+    std::string scope;
+    std::string audience;
+    std::string cacert;
+};
+
 /// Everything the connection-related options decide, after flag, environment, context file and default were merged.
 struct Settings {
     std::vector<Node> nodes;
@@ -51,6 +61,7 @@ struct Settings {
     std::string password_file;    ///< "-" is standard input
     std::string password_command; ///< run by sh -c, its first output line is the password
     std::string uri_password;     ///< from a URI; never printed
+    TokenSettings token;
     std::string vhost = "/";
     base::TlsOptions tls;
     Strategy strategy = Strategy::health_based;
@@ -85,7 +96,7 @@ std::string place(Source const& source, std::string const& name);
 /// Merges the sources, the first having the last word, over the defaults; reads every value and fills in default ports.
 /// A URI counts in its source as if its parts had been given there one by one, unless they were; nodes of several
 /// sources are not mixed, and a URI whose nodes are overruled says nothing at all. A password is only used with the
-/// user it was given with. Pure. Throws Error: usage for flags and environment, config for files, quoting value, place
+/// user it was given with. The nodes share one tunnel, which is not open yet. Pure. Throws Error: usage for flags and environment, config for files, quoting value, place
 /// and what is allowed.
 Settings resolve(std::vector<Source> const& sources);
 

@@ -1,5 +1,6 @@
 #include "config/uri.hpp"
 
+#include "base/encoding.hpp"
 #include "base/error.hpp"
 #include "base/spelling.hpp"
 #include "base/units.hpp"
@@ -8,7 +9,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <charconv>
 
 namespace rmqha::config {
 
@@ -36,22 +36,12 @@ std::vector<std::string> const& query_keys()
 /// The part of a URI in clear. `what` names it; the part itself is not quoted, for it may be a password.
 std::string decoded(std::string_view text, std::string_view what)
 {
-    std::string clear;
-    for (std::size_t i = 0; i < text.size(); ++i) {
-        if (text[i] != '%') {
-            clear += text[i];
-            continue;
-        }
-        unsigned value = 0;
-        auto const* const from = text.data() + i + 1;
-        if (i + 2 >= text.size() || std::from_chars(from, from + 2, value, 16).ptr != from + 2) {
-            refuse_uri(fmt::format("{}: % must be followed by two hexadecimal digits", what),
-                       "Write a literal percent sign as %25.");
-        }
-        clear += static_cast<char>(value);
-        i += 2;
+    auto const clear = base::percent_decoded(text);
+    if (!clear) {
+        refuse_uri(fmt::format("{}: % must be followed by two hexadecimal digits", what),
+                   "Write a literal percent sign as %25.");
     }
-    return clear;
+    return *clear;
 }
 
 /// Splits at commas and blanks that a new URI follows; a password may hold other commas.

@@ -115,7 +115,7 @@ void Actor::look_at_login(health::Snapshot const& snapshot)
 {
     auto const why = why_not_reached(snapshot);
     bool const refused = why && why->code() == base::ExitCode::denied;
-    trouble("login", refused ? "access denied on all nodes; restart this command to use a changed password" : "");
+    trouble("login", refused ? "access denied on all nodes; a password file or command is read again" : "");
 }
 
 void Actor::quarantine(Watched const& node)

@@ -72,7 +72,9 @@ Look Watch::look(health::Snapshot const& snapshot)
         std::ranges::count_if(snapshot.nodes, [](auto const& node) { return !node.address.empty(); });
     auto const answering =
         std::ranges::count_if(snapshot.nodes, [](auto const& node) { return !node.address.empty() && node.answers(); });
-    if (2 * answering <= configured) {
+    if (snapshot.tunnel_failure) {
+        look.held = snapshot.tunnel_failure->what();
+    } else if (2 * answering <= configured) {
         look.held =
             fmt::format("only {} of {} nodes answer: this host may be the one that is cut off", answering, configured);
     }

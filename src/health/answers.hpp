@@ -21,6 +21,7 @@ struct Login {
     std::string cluster_name;
     std::optional<int> certificate_days_left{}; ///< see http::Response
     std::optional<EndToEnd> end_to_end{};       ///< see Node
+    bool no_tunnel = false;                     ///< that is why it failed
 };
 
 /// Everything one configured node answered, each question on its own: any may be a Problem while others are fine.
@@ -69,6 +70,7 @@ struct Answers {
     ClusterAnswers cluster;
     std::uint64_t received = 0; ///< bytes of all that came over HTTP, without headers
     base::milliseconds added{}; ///< to the time there was, by CollectOptions::per_queue
+    std::optional<base::Error> tunnel_failure{}; ///< see Snapshot
 };
 
 /// Makes one picture of all answers: which address is which member, what state each node is in, whose figures to

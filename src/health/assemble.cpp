@@ -315,6 +315,7 @@ Snapshot assemble(Answers answers)
 {
     Snapshot snapshot;
     snapshot.received = answers.received;
+    snapshot.tunnel_failure = answers.tunnel_failure;
     snapshot.khepri = khepri_of(answers);
     auto members = members_told(answers);
     auto const names = names_of(answers, members);

@@ -7,6 +7,7 @@
 #include "health/members.hpp"
 #include "health/questions.hpp"
 #include "health/stream_coordinator.hpp"
+#include "health/tunnels.hpp"
 #include "health/witnesses.hpp"
 
 #include <algorithm>
@@ -208,6 +209,17 @@ base::TimePoint half_way_to(base::TimePoint deadline)
     return std::max(now, now + (deadline - now) / 2);
 }
 
+/// Returns the time that it took, if the deadline may move by that.
+base::milliseconds time_for_tunnels(CollectOptions const& options, base::Stop const& stop)
+{
+    constexpr std::chrono::seconds k_longest_opening{10};
+    bool const extends = options.per_queue > base::milliseconds::zero();
+    auto const start = std::chrono::steady_clock::now();
+    open_tunnels(options.nodes, extends ? start + k_longest_opening : half_way_to(options.deadline), stop);
+    return extends ? std::chrono::floor<base::milliseconds>(std::chrono::steady_clock::now() - start)
+                   : base::milliseconds::zero();
+}
+
 } // namespace
 
 Answers collect(CollectOptions options, http::Transport& transport, base::Stop const& stop)
@@ -218,6 +230,8 @@ Answers collect(CollectOptions options, http::Transport& transport, base::Stop c
     for (config::Node const& node : options.nodes) {
         answers.nodes.emplace_back().node = node;
     }
+    answers.added = time_for_tunnels(options, stop);
+    options.deadline += answers.added;
     auto const until = options.cluster ? half_way_to(options.deadline) : options.deadline;
     std::vector<std::future<Login>> logins;
     std::vector<NodeChecks> checks(answers.nodes.size());
@@ -236,7 +250,8 @@ Answers collect(CollectOptions options, http::Transport& transport, base::Stop c
             ask_all_metrics(answers.nodes[i], more);
         }
     }
-    if (!more.empty()) {
+    discard_if_tunnel_failed(answers);
+    if (!more.empty() && !answers.tunnel_failure) {
         answers.received += more.perform(transport, half_way_to(options.deadline), stop);
     }
     if (!options.cluster) {
@@ -245,8 +260,9 @@ Answers collect(CollectOptions options, http::Transport& transport, base::Stop c
         return answers;
     }
     if (options.queues) {
-        answers.added = options.per_queue * queues_counted(answers);
-        options.deadline += answers.added;
+        base::milliseconds const for_queues = options.per_queue * queues_counted(answers);
+        answers.added += for_queues;
+        options.deadline += for_queues;
     }
     ask_cluster(answers, options, transport, stop);
     ask_for_hidden_vhosts(answers, options, transport, stop);

@@ -51,6 +51,9 @@ std::string remedy_for(Problem const* problem, Answers const& answers)
     if (problem == nullptr) {
         return {};
     }
+    if (problem->cause == Problem::Cause::tunnel) {
+        return problem->hint;
+    }
     switch (problem->kind) {
     case Problem::Kind::permission:
         return tag_remedy(answers);

@@ -18,6 +18,7 @@ Asked asked_of_failure(amqp::Failure const& failure, amqp::Timings const& timing
         break;
     case amqp::FailureKind::denied:
         asked.outcome = Asked::Outcome::denied;
+        asked.hint = failure.hint() == base::k_token_hint ? failure.hint() : "";
         break;
     case amqp::FailureKind::refused:
     case amqp::FailureKind::lost:
@@ -39,8 +40,8 @@ LogIn amqp_login(LogInOptions const& options, base::Stop const& stop)
         Login login;
         amqp::Timings timings;
         try {
-            auto const connection =
-                amqp::Connection::open({node.host, node.port, options.tls}, options.open, deadline, stop, &timings);
+            auto const connection = amqp::Connection::open({node.host, node.port, options.tls, node.tunnel},
+                                                           options.open, deadline, stop, &timings);
             login.asked.outcome = Asked::Outcome::answered;
             login.version = connection->server().version;
             login.cluster_name = connection->server().cluster_name;
@@ -52,6 +53,7 @@ LogIn amqp_login(LogInOptions const& options, base::Stop const& stop)
             connection->close(deadline);
         } catch (amqp::Failure const& failure) {
             login.asked = asked_of_failure(failure, timings);
+            login.no_tunnel = failure.kind() == amqp::FailureKind::tunnel;
             login.asked.took = std::chrono::steady_clock::now() - start;
             if (failure.what() == std::string_view(amqp::k_certificate_expired)) {
                 login.certificate_days_left = -1; // how long ago a failed handshake does not tell

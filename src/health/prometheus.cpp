@@ -213,7 +213,7 @@ std::string prometheus_text(Report const& report, PrometheusOptions const& optio
 {
     Exposition out(report.context);
     add_run(out, report, report.snapshot && options.reached);
-    if (report.snapshot) {
+    if (report.snapshot && !report.snapshot->tunnel_failure) {
         auto const& snapshot = *report.snapshot;
         if (!snapshot.cluster_name.empty()) {
             out.family("cluster_info", "gauge", "Name of the cluster.");

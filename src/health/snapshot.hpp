@@ -214,6 +214,8 @@ struct Snapshot {
     std::vector<Gap> gaps;
     std::shared_ptr<flow::Report const> flow{}; ///< null when it was not asked for
     base::Reach reach{}; ///< for the remedies of all findings about it
+    /// Why the nodes could not be asked. They then look like nodes that nobody reached, but must not be shown as down.
+    std::optional<base::Error> tunnel_failure{};
 };
 
 /// Makes the commands in remedies, of findings or gaps, work when typed. Pure but for them.

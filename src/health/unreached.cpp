@@ -1,5 +1,6 @@
 #include "health/unreached.hpp"
 
+#include "base/secret_source.hpp"
 #include "health/report.hpp"
 
 #include <fmt/format.h>
@@ -12,6 +13,9 @@ namespace rmqha::health {
 std::optional<base::Error> why_not_reached(Snapshot const& snapshot)
 {
     using Outcome = Asked::Outcome;
+    if (snapshot.tunnel_failure) {
+        return snapshot.tunnel_failure;
+    }
     bool answered = false;
     bool alive = false;
     bool denied = false;
@@ -52,7 +56,9 @@ std::optional<base::Error> why_not_reached(Snapshot const& snapshot)
     std::string const why = fmt::format("{}", fmt::join(told, "; "));
     if (denied) {
         return base::Error(base::ExitCode::denied, fmt::format("access denied on all nodes: {}", why),
-                           "Set the login with --user and --password-file, or RMQHA_PASSWORD.");
+                           hint == base::k_token_hint
+                               ? hint
+                               : "Set the login with --user and --password-file, or RMQHA_PASSWORD.");
     }
     auto const code = !in_time            ? base::ExitCode::timeout
                       : codes.size() == 1 ? *codes.begin()
@@ -79,12 +85,15 @@ Finding not_checked(base::Error const& error, std::vector<Check> const& checks)
     return finding;
 }
 
-Finding unreachable(base::Error const& error, Severity severity, std::vector<Check> const& checks)
+Finding unreached(base::Error const& error, Snapshot const& snapshot, Severity severity,
+                  std::vector<Check> const& checks)
 {
     auto finding = not_checked(error, checks);
-    finding.code = "UNREACHABLE";
-    finding.object = "cluster";
-    finding.severity = severity;
+    if (error.code() != base::ExitCode::denied && !snapshot.tunnel_failure) {
+        finding.code = "UNREACHABLE";
+        finding.object = "cluster";
+        finding.severity = severity;
+    }
     return finding;
 }
 

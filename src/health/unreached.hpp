@@ -17,8 +17,10 @@ std::optional<base::Error> why_not_reached(Snapshot const& snapshot);
 /// Throws it: the error that ends a command.
 void fail_unless_reached(Snapshot const& snapshot);
 
-/// A finding of that: a fault of the service, says Nagios' guideline. Concerns all these checks.
-Finding unreachable(base::Error const& error, Severity severity, std::vector<Check> const& checks);
+/// A finding of that, which concerns all these checks: a fault of the service with this severity, says Nagios'
+/// guideline; not_checked() if the login or the tunnel is the reason.
+Finding unreached(base::Error const& error, Snapshot const& snapshot, Severity severity,
+                  std::vector<Check> const& checks);
 
 /// That there is nothing to tell for a reason of the check's own. Concerns all these checks.
 Finding not_checked(base::Error const& error, std::vector<Check> const& checks);

@@ -39,9 +39,9 @@ std::string server_of(CURL* transfer)
 
 } // namespace
 
-std::optional<int> Certificates::days_left(CURL* transfer)
+std::optional<int> Certificates::days_left(CURL* transfer, std::string const& tunnel_target)
 {
-    auto const server = server_of(transfer);
+    auto const server = tunnel_target.empty() ? server_of(transfer) : tunnel_target;
     if (auto const expiry = expiry_told_by(transfer)) {
         m_expiries[server] = *expiry;
     }

@@ -15,7 +15,8 @@ class Certificates {
 public:
     /// Takes note of what the transfer, which must have had CURLOPT_CERTINFO and be finished, tells of its server;
     /// returns the whole days until that server's certificate expires, negative once it has. Nothing without TLS.
-    std::optional<int> days_left(CURL* transfer);
+    /// Through a tunnel, curl knows only the address of that: `tunnel_target` then names the server.
+    std::optional<int> days_left(CURL* transfer, std::string const& tunnel_target);
 
 private:
     std::map<std::string, std::time_t> m_expiries; ///< by address and port

@@ -119,6 +119,8 @@ Fault fault_of(CURL* easy, CURLcode code, std::string const& details, base::mill
         }
         return {FaultKind::lost, system_text(error, "no connection"), {}};
     }
+    case CURLE_PROXY: // the request was not sent
+        return {FaultKind::refused, "refused, or no route from the far end of the tunnel", {}};
     case CURLE_GOT_NOTHING:
         return {FaultKind::lost, "connection closed without an answer", {}};
     case CURLE_PARTIAL_FILE:

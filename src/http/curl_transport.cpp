@@ -4,7 +4,7 @@
 #include "http/curl.hpp"
 #include "http/curl_certificate.hpp"
 #include "http/curl_fault.hpp"
-#include "http/transport.hpp"
+#include "http/layers.hpp"
 
 #include <sys/socket.h>
 
@@ -98,6 +98,7 @@ private:
     base::TimePoint m_start = std::chrono::steady_clock::now();
     base::milliseconds m_connect_timeout;
     std::string m_request_body;
+    std::string m_tunnel_target; ///< empty without a tunnel
     List m_headers;
     List m_connect_to;
     std::string m_body;
@@ -108,14 +109,19 @@ private:
 Transfer::Transfer(CURLM* multi, Request const& request)
     : m_multi(multi),
       m_connect_timeout(std::max(request.connect_timeout, base::milliseconds(1))),
-      m_request_body(request.body)
+      m_request_body(request.body),
+      m_tunnel_target(request.route.tunnel
+                          ? request.route.target.host + " " + std::to_string(request.route.target.port)
+                          : "")
 {
     set(CURLOPT_ERRORBUFFER, m_error.data());
     set(CURLOPT_PRIVATE, static_cast<void*>(this));
     set(CURLOPT_NOSIGNAL, 1L);
     set(CURLOPT_QUICK_EXIT, 1L); // else giving up waits for a resolver that may take 30 s
     set(CURLOPT_OPENSOCKETFUNCTION, &open_socket);
-    set(CURLOPT_PROXY, "");
+    set(CURLOPT_PROXY, request.route.entry.proxy.c_str());
+    set(CURLOPT_NOPROXY, "");
+    set(CURLOPT_HTTPPROXYTUNNEL, request.route.entry.proxy.starts_with("http") ? 1L : 0L);
     set(CURLOPT_PROTOCOLS_STR, "http,https");
     set(CURLOPT_HTTP_VERSION, static_cast<long>(CURL_HTTP_VERSION_1_1));
     set(CURLOPT_USERAGENT, "rmqha");
@@ -124,14 +130,14 @@ Transfer::Transfer(CURLM* multi, Request const& request)
     set(CURLOPT_WRITEFUNCTION, &take_body);
     set(CURLOPT_WRITEDATA, &m_body);
     set(CURLOPT_MAXFILESIZE_LARGE, static_cast<curl_off_t>(k_body_limit));
-    if (!request.credentials.user.empty()) {
+    auto const& token = request.credentials.bearer ? request.credentials.password : request.bearer_token;
+    if (!token.empty()) {
+        set(CURLOPT_HTTPAUTH, static_cast<long>(CURLAUTH_BEARER));
+        set(CURLOPT_XOAUTH2_BEARER, token.c_str());
+    } else if (!request.credentials.user.empty()) {
         set(CURLOPT_HTTPAUTH, static_cast<long>(CURLAUTH_BASIC));
         set(CURLOPT_USERNAME, request.credentials.user.c_str());
         set(CURLOPT_PASSWORD, request.credentials.password.c_str());
-    }
-    if (!request.bearer_token.empty()) {
-        set(CURLOPT_HTTPAUTH, static_cast<long>(CURLAUTH_BEARER));
-        set(CURLOPT_XOAUTH2_BEARER, request.bearer_token.c_str());
     }
     set_method(request);
     set_tls(request.tls);
@@ -142,7 +148,7 @@ Transfer::Transfer(CURLM* multi, Request const& request)
 void Transfer::set_method(Request const& request)
 {
     append(m_headers, "Expect:"); // no round trip before a body
-    append(m_headers, request.body.empty() ? "Content-Type:" : "Content-Type: application/json");
+    append(m_headers, request.body.empty() ? "Content-Type:" : "Content-Type: " + request.content_type);
     set(CURLOPT_HTTPHEADER, m_headers.get());
     if (!m_request_body.empty() || request.method == "POST" || request.method == "PUT") {
         set(CURLOPT_POSTFIELDSIZE_LARGE, static_cast<curl_off_t>(m_request_body.size()));
@@ -181,6 +187,10 @@ void Transfer::set_tls(base::TlsOptions const& tls)
 
 void Transfer::set_url(Request const& request)
 {
+    if (auto const port = request.route.entry.local_port; port != 0) { // of several, curl takes the first
+        append(m_connect_to, "::127.0.0.1:" + std::to_string(port));
+        set(CURLOPT_CONNECT_TO, m_connect_to.get());
+    }
     if (request.tls.server_name.empty() || request.url.rfind("https:", 0) != 0) {
         set(CURLOPT_URL, request.url.c_str());
         return;
@@ -200,7 +210,8 @@ void Transfer::finish(CURLcode code, Certificates& certificates)
     if (code == CURLE_OK) {
         long status = 0;
         curl_easy_getinfo(m_easy.get(), CURLINFO_RESPONSE_CODE, &status);
-        m_result = Response{static_cast<int>(status), std::move(m_body), took(), certificates.days_left(m_easy.get())};
+        m_result = Response{static_cast<int>(status), std::move(m_body), took(),
+                            certificates.days_left(m_easy.get(), m_tunnel_target)};
         return;
     }
     Fault fault = fault_of(m_easy.get(), code, m_error.data(), m_connect_timeout);
@@ -280,7 +291,7 @@ std::unique_ptr<Transport> make_curl_transport()
     if (k_ready != CURLE_OK) {
         base::fail(base::ExitCode::internal, "curl: {}", curl_easy_strerror(k_ready));
     }
-    return std::make_unique<CurlTransport>();
+    return with_renewed_logins(with_tunnels(std::make_unique<CurlTransport>()));
 }
 
 } // namespace rmqha::http

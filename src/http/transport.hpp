@@ -2,6 +2,7 @@
 
 #include "base/clock.hpp"
 #include "base/connection_options.hpp"
+#include "base/tunnel.hpp"
 
 #include <memory>
 #include <optional>
@@ -15,14 +16,22 @@ class Stop;
 
 namespace rmqha::http {
 
+struct Route {
+    std::shared_ptr<base::Tunnel> tunnel{}; ///< null: straight to the host of the URL
+    base::Tunnel::Target target{};          ///< host and port of the URL
+    base::Tunnel::Entry entry{};            ///< filled in by the transport
+};
+
 struct Request {
     std::string method = "GET";
     std::string url{};               ///< http or https, already percent-encoded
-    std::string body{};              ///< sent as application/json when not empty
-    base::Credentials credentials{}; ///< Basic; not sent when the user is empty
+    std::string body{};              ///< sent as content_type when not empty
+    base::Credentials credentials{}; ///< Basic or Bearer; not sent when the user is empty
     std::string bearer_token{};      ///< sent in place of them when not empty
     base::TlsOptions tls{};
     base::milliseconds connect_timeout{3000};
+    std::string content_type = "application/json";
+    Route route{};
 };
 
 struct Response {
@@ -31,15 +40,17 @@ struct Response {
     base::Duration took{};
     std::optional<int>
         certificate_days_left{}; ///< whole days until the server's expires, negative after; none without TLS
+    std::string refusal{};       ///< of a 401: see base::SecretSource::why_refused()
 };
 
-/// Why there is no response.
-enum class FaultKind { unknown_host, refused, timed_out, tls, protocol, lost };
+/// Why there is no response. `tunnel` says nothing about the server, nor whether the request has reached it.
+enum class FaultKind { unknown_host, refused, timed_out, tls, protocol, lost, tunnel };
 
 struct Fault {
     FaultKind kind = FaultKind::lost;
     std::string reason; ///< "refused", "no answer within 2.0s", ...: lower case, no final stop, no URL
     base::Duration took{};
+    std::string hint{}; ///< for a tunnel
 };
 
 using Result = std::variant<Response, Fault>;
@@ -60,8 +71,9 @@ public:
 
 /// The real one, over curl_multi: HTTP/1.1, redirects not followed, a body above 128 MiB is a Fault. Keeps connections
 /// open; when a kept one turns out closed (RabbitMQ 4 closes idle ones after 5 s) the request is sent again on a new
-/// one. POST and DELETE are sent once, on a new one. Goes straight to the node, past http_proxy and its like: a health
-/// answer from behind a proxy would be about the proxy, and credentials stay between the two ends.
+/// one. POST and DELETE are sent once, on a new one. Goes straight to the node or by the request's route, past
+/// http_proxy and its like: a health answer from behind a proxy would be about the proxy, and credentials stay between
+/// the two ends. Has the layers of layers.hpp, which may exceed the deadline to test a tunnel or to renew a login.
 std::unique_ptr<Transport> make_curl_transport();
 
 /// Loads libcurl ahead of the first transport. Throws as make_curl_transport().

@@ -30,10 +30,13 @@ struct Problem {
         in_use,              ///< failed: a queue or exchange was to be deleted only if it is unused
         statistics_disabled, ///< failed: the management plugin collects no statistics
         not_administrator,   ///< permission: the user lacks the administrator tag
+        tunnel,              ///< unreachable: the tunnel failed, so nothing is known about the node
+        token,               ///< credentials: a token was refused, or has expired
     };
     Kind kind = Kind::failed;
     std::string reason; ///< lower case, no final stop: "refused", "user lacks the tag monitoring", ...
     Cause cause = Cause::other;
+    std::string hint{}; ///< for a tunnel
 };
 
 template <typename Value>

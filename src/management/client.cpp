@@ -98,6 +98,7 @@ config::Node const& Client::choose(base::TimePoint deadline)
     std::vector<base::Duration> waited(m_nodes.size());
     std::size_t distrusted = 0;
     bool in_time = true;
+    std::optional<http::Fault> no_tunnel;
     for (int round = 0; round < 2; ++round) { // the silent get the rest of the time in the second
         std::vector<std::size_t> silent;
         for (std::size_t place = 0; place < order.size(); ++place) {
@@ -121,12 +122,21 @@ config::Node const& Client::choose(base::TimePoint deadline)
                 reasons[i] = fmt::format("{} {}", management_label(m_nodes[i]), fault->reason);
                 waited[i] = fault->took;
             }
-            if (is_silent) {
+            if (fault->kind == http::FaultKind::tunnel) { // it may still be opening
+                no_tunnel = *fault;
+            }
+            if (is_silent || fault->kind == http::FaultKind::tunnel) {
                 silent.push_back(i);
             }
         }
         in_time = silent.empty();
         order = silent;
+        if (round == 0) {
+            no_tunnel.reset();
+        }
+    }
+    if (no_tunnel) {
+        throw base::TunnelError(base::TunnelError::Cause::tunnel, no_tunnel->reason, no_tunnel->hint);
     }
     auto const what =
         fmt::format("cannot reach the management API{}: {}",

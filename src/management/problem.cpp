@@ -13,7 +13,8 @@ Problem problem_of_fault(http::Fault const& fault)
     auto const kind = fault.kind == http::FaultKind::timed_out      ? Problem::Kind::silent
                       : fault.kind == http::FaultKind::unknown_host ? Problem::Kind::unknown_host
                                                                     : Problem::Kind::unreachable;
-    return {kind, fault.reason};
+    return {kind, fault.reason, fault.kind == http::FaultKind::tunnel ? Problem::Cause::tunnel : Problem::Cause::other,
+            fault.hint};
 }
 
 std::string text_of(nlohmann::json const& body, char const* key)
@@ -80,7 +81,8 @@ std::optional<Problem> problem_in(http::Result const& result, int also_fine)
     }
     auto const body = base::parsed_json<nlohmann::json>(response.body);
     if (response.status == 401) {
-        return problem_of_401(body);
+        return response.refusal.empty() ? problem_of_401(body)
+                                        : Problem{Problem::Kind::credentials, response.refusal, Problem::Cause::token};
     }
     if (response.status == 404) {
         return problem_of_404(body);

@@ -25,6 +25,7 @@ http::Request request(bool tls, config::Node const& node, config::Service const&
         made.tls.server_name.clear(); // a URL says itself for which name the certificate must be
     }
     made.connect_timeout = access.connect_timeout;
+    made.route = {.tunnel = node.tunnel, .target = {host, port}};
     return made;
 }
 

@@ -1,5 +1,6 @@
 #include "recording/taking.hpp"
 
+#include "base/tunnel.hpp"
 #include "health/unreached.hpp"
 
 namespace rmqha::recording {
@@ -12,6 +13,9 @@ Moments::Moments(session::Session& session, Options const& options)
 Moment Moments::take(base::TimePoint deadline)
 {
     auto const snapshot = m_snapshots.take(deadline);
+    if (auto const& failure = snapshot.tunnel_failure) {
+        throw base::TunnelError(base::TunnelError::Cause::tunnel, failure->what(), failure->hint());
+    }
     m_not_reached.reset();
     if (auto const why = why_not_reached(snapshot)) {
         m_not_reached.emplace(*why);

@@ -19,7 +19,7 @@ public:
     };
     Moments(session::Session& session, Options const& options);
 
-    /// Throws as health::Snapshots does.
+    /// Throws as health::Snapshots does, and base::TunnelError: no node was seen, so there is no moment.
     Moment take(base::TimePoint deadline);
     /// Why nobody could be asked the last time; nothing when somebody answered.
     std::optional<base::Error> const& not_reached() const noexcept { return m_not_reached; }

@@ -18,7 +18,7 @@ std::string text_of(client::ConnectionEvent const& event)
     case Kind::failed:
         return fmt::format("{}: {}", event.node, event.text);
     case Kind::lost:
-        return fmt::format("lost {}: {}", event.node, event.text);
+        return event.of_tunnel ? event.text : fmt::format("lost {}: {}", event.node, event.text);
     case Kind::left:
         return fmt::format("leaving {}: {}", event.node, event.text);
     case Kind::waiting:

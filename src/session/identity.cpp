@@ -44,7 +44,7 @@ bool share_a_node(config::Settings const& a, config::Settings const& b)
 {
     return a.vhost == b.vhost && std::ranges::any_of(a.nodes, [&](config::Node const& node) {
                return std::ranges::any_of(b.nodes, [&](config::Node const& other) {
-                   return node.host == other.host && node.port == other.port;
+                   return config::full_address(node) == config::full_address(other);
                });
            });
 }

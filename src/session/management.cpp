@@ -106,9 +106,13 @@ void Management::allow(Session& session, base::milliseconds time)
 
 void Management::fail(management::Problem const& problem, std::string const& subject) const
 {
+    if (problem.cause == management::Problem::Cause::tunnel) {
+        throw base::Error(base::ExitCode::unavailable, fmt::format("{}: {}", subject, problem.reason), problem.hint);
+    }
     throw base::Error(code_of(problem.kind),
                       fmt::format("{}: {} answered: {}", subject, m_client.asked(), problem.reason),
-                      hint_of(problem.kind, m_external));
+                      problem.cause == management::Problem::Cause::token ? base::k_token_hint
+                                                                         : hint_of(problem.kind, m_external));
 }
 
 } // namespace rmqha::session

@@ -1,10 +1,19 @@
 """What operators do with a cluster in containers or pods. Each scenario begins and ends with a healthy cluster."""
+import os
 import re
+import shlex
+import subprocess
+import sys
 from pathlib import Path
+from unittest import mock
 
 import engines
 from deployments import rmqha
 from sandbox import Failure, sh, until
+
+TESTS = Path(__file__).resolve().parent.parent
+sys.path.append(str(TESTS / "guides"))
+from page import read_page
 
 SCENARIOS = {"docker": {}, "kubernetes": {}}
 
@@ -160,3 +169,51 @@ def recover_by_new_volume(cluster):
     for line in re.findall(r"^ *(?:\$ )?(kubectl .*)$", said, re.MULTILINE):
         sh(line, timeout=300)
     rmqha("failover", "recover", "rabbitmq-2", "--yes")
+
+
+def from_outside(cluster):
+    """Without the context of `cluster init`."""
+    return mock.patch.dict(os.environ, {"XDG_CONFIG_HOME": str(cluster.work / "outside"), "RMQHA_CONFIG": ""})
+
+
+@scenario()
+def import_as_printed(cluster):
+    """The blocks of the guide for this platform."""
+    platform = cluster.target[0].replace("compose", "docker")
+    before = runs_of(cluster)
+    with from_outside(cluster):
+        for command in read_page((TESTS.parent / "docs/reaching-your-cluster.md").read_text(), platform)[0]:
+            output = rmqha(*shlex.split(command.text, comments=True)[1:], status=command.exit_code)
+            if missing := command.missing_line(output):
+                raise Failure(f"{command.text}: expected {missing!r} in:\n{output}")
+    if cluster.password() in (cluster.work / "outside/rmqha/config.toml").read_text():
+        raise Failure("the context holds the password")
+    if platform == "kubernetes" and set(before) & set(runs_of(cluster)):
+        raise Failure("a node was not restarted")
+    if left := subprocess.run(["pgrep", "-af", "port-forward"], capture_output=True, text=True, check=False).stdout:
+        raise Failure(f"left behind: {left}")
+
+
+@scenario("kubernetes")
+def forwards_follow_their_pods(cluster):
+    with from_outside(cluster):
+        rmqha("context", "import", "kubernetes")
+        rmqha("queue", "declare", "numbers")
+        publisher = subprocess.Popen(["rmqha", "publish", "-r", "numbers", "--lines", "--strategy", "in_order"],
+                                     stdin=subprocess.PIPE, text=True, bufsize=1)
+        channel = cluster.channel()
+        with channel.connection:
+            publisher.stdin.writelines(f"{number}\n" for number in range(100))
+            until("they arrive", lambda: channel.queue_declare("numbers", passive=True).method.message_count == 100)
+        rmqha("cluster", "drain", "rabbitmq-0")
+        expect("draining", rmqha("monitor", "status", status=(0, 1, 3)))
+        sh("kubectl -n mq delete pod rabbitmq-0 --timeout 180s")
+        expect("NODE-(DOWN|UNREACHABLE) rabbit@rabbitmq-0", rmqha("monitor", "status", status=1))
+        publisher.communicate("".join(f"{number}\n" for number in range(100, 200)))
+        cluster.await_health()
+        channel = cluster.channel()
+        with channel.connection:
+            found = set(iter(lambda: channel.basic_get("numbers", auto_ack=True)[2], None))
+            channel.queue_delete("numbers")
+        if publisher.returncode != 0 or len(found) != 200:
+            raise Failure(f"publish ended with {publisher.returncode}, and {len(found)} of 200 messages arrived")

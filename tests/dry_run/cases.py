@@ -75,6 +75,8 @@ CASES = [
     reads("context show"),
     plans("context use four"),
     plans("context set new node=mq9"),
+    plans("context import kubernetes orders"),
+    plans("context import docker"),
 
     reads("monitor status"),
     reads("monitor views"),

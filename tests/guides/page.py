@@ -76,19 +76,23 @@ def read_block(language, first, lines):
     return commands
 
 
-def read_page(text):
-    """Returns the steps, and the rmqha commands that the prose only names, such as "monitor check"."""
+def read_page(text, platform=""):
+    """Returns the steps, and the rmqha commands that the prose only names, such as "monitor check". With a `platform`, the steps
+    are those of the blocks that name it: ```console docker."""
     steps, prose, block = [], [], None
     for number, line in enumerate(text.splitlines(), 1):
         if block is None and line.startswith("```"):
             block = (line[3:], number + 1, [])
         elif block and line == "```":
-            steps += read_block(*block)
+            language, _, needs = block[0].partition(" ")
+            if needs not in ("", "docker", "kubernetes"):
+                raise PageError(f'line {block[1]}: no test runs blocks for "{needs}"')
+            steps += read_block(language, *block[1:]) if needs == platform else []
             block = None
         elif block:
             block[2].append(line)
         elif event := re.fullmatch(r"<!-- test: (.+) -->", line):
-            steps.append(Event(number, event[1]))
+            steps += [] if platform else [Event(number, event[1])]
         elif re.match(r" {4}|\t|[ >]*(\$ |```|~~~)", line) or re.search(r"<(pre|code|!-- test)", line) or line.count("`") % 2:
             raise PageError(f"line {number}: code that the test would not run")
         else:
@@ -96,12 +100,12 @@ def read_page(text):
     if block:
         raise PageError(f"line {block[1]}: the block has no end")
     typed = [step.text for step in steps if isinstance(step, Command)]
-    if not typed:
+    if not typed and not platform:
         raise PageError("no commands")
     names = set()
     for number, code in prose:
         if RMQHA_COMMAND.match(code) and re.fullmatch(r"[a-z]+( [a-z][a-z-]*)?", code):
             names.add(code)
-        elif (PROGRAMS.match(code) or RMQHA_COMMAND.match(code)) and not any(code in command for command in typed):
+        elif (PROGRAMS.match(code) or RMQHA_COMMAND.match(code)) and not any(code in one for one in typed) and not platform:
             raise PageError(f"line {number}: the command `{code}` is in no block, so it would not be run")
     return steps, sorted(names)

@@ -48,6 +48,20 @@ class Scene:
         self.as_operator(f"umask 077; echo {PASSWORD} >ops.password")
         return servers
 
+    def hide_behind_bastion(self, servers):
+        """From now on the operator has no route to them. Returns the host bastion."""
+        bastion = self.network.add_host("bastion")
+        self.open_gateways(bastion)
+        for server in servers:
+            self.operator.run(f"ip route add unreachable {server.address}")
+        return bastion
+
+    def open_gateways(self, host):
+        """sshd, and a SOCKS proxy on port 1080."""
+        host.run('mkdir -p /run/sshd; /usr/sbin/sshd -f /dev/null -h "$KEY"; microsocks >/dev/null 2>&1 &',
+                 KEY=self.network.directory / "host")
+        wait_until("the proxy listens", lambda: host.run("ss -Hltn sport = 1080"))
+
     def running_nodes(self, host):
         try:
             return sum(node["running"] for node in self.api(host, "GET", "nodes"))
@@ -244,6 +258,33 @@ class MigrateToQuorumQueues(Scene):
         self.expect_messages("new1", dict.fromkeys(self.MESSAGES, 0))
 
 
+class ReachingYourCluster(Scene):
+    def __init__(self, network, program):
+        super().__init__(network, program)
+        login = network.add_host("login.example.com")
+        login.run("openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=login.example.com -addext subjectAltName=DNS:login.example.com "
+                  '-keyout "$DISK/tls.pem" -out "$DISK/ca.pem" 2>/dev/null; cat "$DISK/ca.pem" >>"$DISK/tls.pem"\n'
+                  '/usr/bin/python3 -B "$ISSUER" "$DISK" >/dev/null 2>&1 &', DISK=login.disk, ISSUER=HERE.parent / "access/issuer.py")
+        wait_until("the issuer listens", lambda: login.run("ss -Hltn sport = 443"))
+        self.operator.run('cat "$CA" >>/etc/ssl/certs/ca-certificates.crt', CA=login.disk / "ca.pem")
+        self.operator.run(f"umask 077; install -o {OPERATOR} -m 600 $SECRET /home/{OPERATOR}/ops-tool.secret", SECRET=login.disk / "secret")
+
+        def start(server):
+            server.run('cp "$DISK/issuer.pem" /etc/rabbitmq; cat "$DISK/oauth.conf" >>/etc/rabbitmq/rabbitmq.conf', DISK=login.disk)
+            server.start_broker()
+
+        self.servers = self.start_cluster("prod", ["rabbit1", "rabbit2", "rabbit3"], CURRENT, start=start,
+                                          plugins=["rabbitmq_auth_backend_oauth2"])
+        self.bastion = self.hide_behind_bastion(self.servers)
+
+    def the_bastion_goes_down(self):
+        self.bastion.power_off()
+
+    def the_bastion_returns(self):
+        self.bastion.boot()
+        self.open_gateways(self.bastion)
+
+
 SCENES = {"getting-started": GettingStarted, "monitoring": Monitoring, "incidents": Incidents,
-          "messages-do-not-flow": MessagesDoNotFlow, "dead-letters": DeadLetters,
+          "messages-do-not-flow": MessagesDoNotFlow, "dead-letters": DeadLetters, "reaching-your-cluster": ReachingYourCluster,
           "cluster-lifecycle": ClusterLifecycle, "upgrading": Upgrading, "migrate-to-quorum-queues": MigrateToQuorumQueues}

@@ -23,6 +23,12 @@ name = "prod"
 plugins = ["rabbitmq_management"]
 """
 
+COUNT_NUMBERS = f"""import pika
+login = pika.PlainCredentials("ops", "{PASSWORD}")
+channel = pika.BlockingConnection(pika.ConnectionParameters(credentials=login)).channel()
+print(len({{int(body) for body in iter(lambda: channel.basic_get("jobs", auto_ack=True)[2], None)}}))
+"""
+
 
 def installs(version):
     return f"ssh admin@$RMQHA_NODE_HOST sudo apt-get install -y rabbitmq-server={version}.\\*"
@@ -126,3 +132,67 @@ def test_hosts_that_never_ran_rabbitmq_become_a_secure_cluster(site):
 
     servers[1].run("rm /etc/systemd/system/*.wants/rabbitmq-server.service")
     assert "1 difference" in site.rmqha("cluster status prod.toml", exits=1)
+
+
+def test_restart_fails_while_a_link_stays_down(site):
+    first, *_ = site.three_nodes("4.2", plugins=["rabbitmq_shovel", "rabbitmq_shovel_management"])
+    for queue in ("from", "to"):
+        site.declare("rabbit1", queue, "quorum")
+    first.run("rabbitmqctl add_user mover old && rabbitmqctl set_permissions mover '.*' '.*' '.*'")
+    site.api("rabbit1", "PUT", "parameters/shovel/%2F/mover",
+             {"value": {"src-uri": "amqp://", "src-queue": "from", "dest-uri": "amqp://mover:old@rabbit3", "dest-queue": "to"}})
+    wait_until("the shovel runs", lambda: [one.get("state") for one in site.api("rabbit1", "GET", "shovels")] == ["running"])
+    site.rmqha("cluster rolling-restart --only rabbit3 --yes")
+
+    site.wait_until_spare("rabbit3")
+    first.run("rabbitmqctl change_password mover new")  # its connection lasts until the node stops
+    assert 'shovel "mover"' in site.rmqha("cluster rolling-restart --only rabbit3 --yes", exits=1)
+
+
+def test_tunnels_from_a_host_without_a_route(site):
+    servers = site.three_nodes("4.2", "strategy=in_order")
+    first, witness, _ = servers
+    site.declare("rabbit2", "jobs", "quorum")
+    bastion = site.hide_behind_bastion(servers)
+    site.rmqha("monitor status", exits=69)
+    errors = site.network.directory / "errors"
+
+    def messages():
+        return {queue["name"]: queue["messages"] for queue in ctl(witness, "list_queues name messages")}["jobs"]
+
+    for via in ("ssh://admin@bastion", "socks5://bastion"):
+        site.rmqha(f"context set prod via={via} -q")
+        site.wait_until_spare("rabbit1")
+        site.rmqha("monitor status")
+        controller = subprocess.Popen(site.operator.argv(["rmqha", "failover", "run", "--alone", "--interval", "1s", "--on-down",
+                                                          "echo $RMQHA_NODE_NAME >>down"], OPERATOR), stdin=subprocess.DEVNULL)
+        with open(errors, "w") as file:
+            publisher = subprocess.Popen(site.operator.argv(["rmqha", "publish", "-r", "jobs", "--lines", "--connection-attempts", "0"],
+                                                            OPERATOR), stdin=subprocess.PIPE, stderr=file, text=True, bufsize=1)
+
+        def publish(thousand):
+            publisher.stdin.writelines(f"{number}\n" for number in range(1000 * thousand, 1000 * thousand + 1000))
+
+        publish(0)
+        wait_until("they arrive", lambda: messages() == 1000)
+        publish(1)
+        bastion.run("pkill -KILL 'sshd|microsocks'")
+        publish(2)
+        assert "the tunnel (" in site.rmqha("monitor check", exits=3)
+        wait_until("the publisher has tried three times", lambda: errors.read_text().count("trying again") >= 3)
+        site.open_gateways(bastion)
+        wait_until("they arrive", lambda: messages() >= 3000)
+        assert "rabbit" not in errors.read_text() and site.as_operator("cat down || :") == "", "a node was blamed"
+
+        publish(3)
+        first.kill_broker()
+        publish(4)
+        publisher.communicate()
+        assert publisher.returncode == 0, errors.read_text()
+        wait_until("the dead node is named", lambda: "NODE-DOWN rabbit@rabbit1" in site.as_operator("rmqha monitor status || :"))
+        wait_until("the controller acts", lambda: site.as_operator("cat down || :").split() == ["rabbit@rabbit1"])
+        assert witness.run('/usr/bin/python3 -c "$CODE"', CODE=COUNT_NUMBERS).strip() == "5000"
+        site.as_operator("pkill -x rmqha; rm down")
+        controller.wait()
+        site.as_operator("rm -r .local/state/rmqha")
+        start_and_wait(first)

@@ -82,6 +82,9 @@ add_test(NAME ${newest}/clients COMMAND ${PROJECT_SOURCE_DIR}/tests/flow/cases $
 set_tests_properties(${newest}/flow ${newest}/clients PROPERTIES LABELS live TIMEOUT 1800 ENVIRONMENT XDG_STATE_HOME=${RMQHA_LIVE_STATE}
     FIXTURES_REQUIRED cluster-${newest}-live RESOURCE_LOCK cluster-${newest}-live)
 
+add_test(NAME ${newest}/access COMMAND ${PROJECT_SOURCE_DIR}/tests/access/cases $<TARGET_FILE:rmqha> ${newest})
+set_tests_properties(${newest}/access PROPERTIES LABELS cluster TIMEOUT 1800 COST 15)
+
 foreach(version IN LISTS RMQHA_LIVE_VERSIONS)
     add_test(NAME ${version}/catalog COMMAND ${PROJECT_SOURCE_DIR}/tests/upgrade/compare_catalog ${version})
     set_tests_properties(${version}/catalog PROPERTIES LABELS live TIMEOUT 600)

@@ -15,6 +15,11 @@ std::string recorded(std::string const& name)
     return {std::istreambuf_iterator<char>(file), {}};
 }
 
+std::string tool_output(std::string const& name)
+{
+    return recorded("../discovery/" + name);
+}
+
 std::filesystem::path recorded_log(std::string const& name)
 {
     return std::filesystem::path(RMQHA_TEST_DATA) / "logs" / name;

@@ -15,6 +15,8 @@ std::string recorded(std::string const& name);
 /// A log that nodes of that version wrote, or a folder of several: "3.10/events.log" of tests/data/logs.
 std::filesystem::path recorded_log(std::string const& name);
 
+/// What kubectl or docker would print: "containers.json" of tests/data/discovery.
+std::string tool_output(std::string const& name);
 /// A file that is installed with the program: "prometheus-rules.yml" of share/.
 std::filesystem::path shared_file(std::string const& name);
 

@@ -156,7 +156,9 @@ TEST_CASE("every option of the table is honoured, and the stronger of two source
             bool const tested =
                 std::any_of(rows().begin(), rows().end(), [&](Row const& row) { return row.name == option.name; });
             std::set<std::string> const elsewhere{"runner.start", "runner.stop", "runner.container", "runner.pod",
-                                                  "runner.namespace", "runner.context"}; // Configuration
+                                                  "runner.namespace", "runner.context", // Configuration
+                                                  "via", "token_file", "token_command", "token_endpoint", "token_scope",
+                                                  "token_audience", "token_cacert"}; // test_tunnel, test_login
             bool const is_elsewhere = elsewhere.contains(option.name);
             CHECK((tested || is_elsewhere || option.name == "key")); // below: a key needs its certificate
         }

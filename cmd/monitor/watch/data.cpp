@@ -27,8 +27,7 @@ std::vector<Finding> WatchHistory::judged(WatchCollection const& collection)
 {
     std::vector<Finding> findings;
     if (auto const& why = collection.why_not_reached) {
-        findings = {why->code() == base::ExitCode::denied ? not_checked(*why, m_checks)
-                                                          : unreachable(*why, Severity::critical, m_checks)};
+        findings = {unreached(*why, collection.snapshot, Severity::critical, m_checks)};
     } else {
         auto const all = health::findings_of(collection.snapshot, m_rules);
         findings = health::findings_for(m_checks, collection.snapshot, health::score_of(collection.snapshot, all), all,
@@ -89,6 +88,9 @@ WatchData WatchHistory::add(WatchCollection collection)
     data.queues_at = m_queues_at;
     data.status.snapshot = snapshot;
     data.status.snapshot.queues.reset();
+    if (snapshot.tunnel_failure) {
+        data.status.snapshot.nodes.clear();
+    }
     data.told_at = m_told_at;
     data.told = m_told;
     data.moments.assign(m_trend.moments().begin(), m_trend.moments().end());

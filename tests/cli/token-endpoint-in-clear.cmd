@@ -1,0 +1,2 @@
+64
+--token-endpoint http://login.example.com/token connect
