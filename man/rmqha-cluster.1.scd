@@ -245,16 +245,8 @@ refuses to replace files that were changed.
 	label _topology.kubernetes.io/zone_.
 
 *--monitor-image* _IMAGE_
-	@help. There is no public image. To build one, put the Debian package of rmqha into an empty directory, with this
-	Dockerfile:
-
-```
-FROM debian:trixie-slim
-COPY rmqha_*.deb /tmp/
-RUN apt-get update && apt-get install -y /tmp/rmqha_*.deb && rm -rf /tmp/* /var/lib/apt/lists/*
-USER nobody
-ENTRYPOINT ["rmqha"]
-```
+	@help. There is no public image. In the source of rmqha, *scripts/package* makes one, _rmqha:VERSION_, as a file that
+	ends in _.oci.tar_. Load it with *docker load -i* _FILE_, then use it on that host or push it to your registry.
 
 *--clients* _ADDRESS,NETWORK_
 	@help.
