@@ -8,7 +8,6 @@ from pathlib import Path
 import pika
 
 import engines
-from images import MONITOR
 from sandbox import Failure, sh, until
 
 MESSAGES = 100
@@ -30,9 +29,9 @@ class Deployment:
     target = ()  # the arguments of cluster init
     nodes = ()
 
-    def __init__(self, work, series):
+    def __init__(self, work, series, monitor):
         self.work = work
-        self.init = ["cluster", "init", *self.target, "--release", series, "--memory", "1GiB", "--monitor-image", MONITOR,
+        self.init = ["cluster", "init", *self.target, "--release", series, "--memory", "1GiB", "--monitor-image", monitor,
                      "--output", "."]
 
     def deploy(self):

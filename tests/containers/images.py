@@ -45,6 +45,11 @@ def pack(layer, name, settings):
     return image
 
 
+def name_of(image):
+    with tarfile.open(image) as archive:
+        return json.load(archive.extractfile("manifest.json"))[0]["RepoTags"][0]
+
+
 def broker_image(work, root, series):
     """Debian's RabbitMQ from the tree `root`, laid out like the official image."""
     layer = work / "broker.tar"
@@ -81,7 +86,7 @@ def program_image(work, name, program, settings, libraries=()):
 
 
 def monitor_image(work, program):
-    """Runs as nobody, like the image that the manual describes."""
+    """Runs as nobody, like the image of scripts/package."""
     loaded_later = re.findall(r"=> (\S+/lib(?:curl|microhttpd)\.so\.\d+)$", sh("/sbin/ldconfig -p"), re.MULTILINE)
     return program_image(work, MONITOR, program, {"Entrypoint": ["/program"], "User": "65534:65534"}, loaded_later)
 
