@@ -43,7 +43,8 @@ std::string rolling_page(RollingReport const& report)
                    "No further node was stopped; {} restarted by this call. Run the same command again to continue.\n",
                    report.restarted.size());
     }
-    text += fmt::format("all {} nodes are restarted and up to date\n", report.nodes);
+    text += report.nodes == 1 ? "the node is restarted and up to date\n"
+                              : fmt::format("all {} nodes are restarted and up to date\n", report.nodes);
     text += report.next_step.empty() ? "" : "→ next: " + report.next_step + "\n";
     return report.rebalance_problem.empty()
                ? text

@@ -67,6 +67,11 @@ ExitCode check_users(Context& context, session::Management& api)
     return wrong ? ExitCode::no : audit.findings.empty() ? ExitCode::ok : ExitCode::partial;
 }
 
+bool is_guest(config::Settings const& settings)
+{
+    return settings.user == "guest" && settings.token.file.empty() && settings.token.command.empty();
+}
+
 /// Once guest is gone, a context that logged in as guest logs in as the administrator.
 void replace_guest_login(Context& context, setup::Account const& admin)
 {
@@ -74,13 +79,13 @@ void replace_guest_login(Context& context, setup::Account const& admin)
     auto const* const entry = configuration.context();
     auto const file = std::filesystem::absolute(admin.file).string();
     if (entry == nullptr || entry->local) {
-        if (context.settings().user == "guest") {
+        if (is_guest(context.settings())) {
             context.console.note(fmt::format("from now on, log in with: --user {} --password-file {}",
                                              base::shell_word(admin.name), base::shell_word(file)));
         }
         return;
     }
-    if (config::resolve({entry->source}).user != "guest") {
+    if (!is_guest(config::resolve({entry->source}))) {
         return;
     }
     auto const by_hand = [&](std::string const& reason) {

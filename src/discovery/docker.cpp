@@ -128,7 +128,7 @@ config::Node container_node(Container const& container, std::string const& docke
 std::string container_pattern(std::vector<Container> const& containers)
 {
     auto const host_of = [](Container const& one) { return one.node_name().substr(one.node_name().find('@') + 1); };
-    auto const first = containers.front().name();
+    auto first = containers.front().name();
     if (containers.size() == 1) {
         return first;
     }

@@ -122,7 +122,8 @@ public:
             }
         }
         std::erase(names, "");
-        std::ranges::stable_partition(names, [](std::string const& one) { return one.ends_with("-default-user"); });
+        std::stable_partition(names.begin(), names.end(),
+                              [](std::string const& one) { return one.ends_with("-default-user"); });
         return names;
     }
 

@@ -6,6 +6,7 @@
 #include "flow/answers.hpp"
 #include "flow/phrases.hpp"
 #include "management/fields.hpp"
+#include "management/problem.hpp"
 #include "session/management.hpp"
 #include "topology/collect.hpp"
 

@@ -57,7 +57,7 @@ struct MoveReport {
     std::vector<topology::Difference> differences{}; ///< known beforehand
     Tally tally{};
     Alterations alterations{};
-    std::string hazard_key{}; ///< of --accept, if a message failed because the target would have lost it
+    std::string hazard_key{};                ///< of --accept, if a message failed because the target would have lost it
     std::string hazard_text{};               ///< how
     std::vector<std::string> full_origins{}; ///< whose length limit explains why dead letters were refused
     std::uint64_t reconnects = 0;

@@ -98,7 +98,7 @@ private:
     {
         auto const state = m_ssh.open(deadline, stop);
         if (!state.address) {
-            throw state.running ? broken(m_label, "ssh did not log in in time",
+            throw state.running ? broken(m_label, "ssh takes too long to connect and log in",
                                          "Allow more time with --connection-timeout and --deadline. " + hint())
                                 : ended(state);
         }

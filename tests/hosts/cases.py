@@ -146,7 +146,7 @@ def test_restart_fails_while_a_link_stays_down(site):
 
     site.wait_until_spare("rabbit3")
     first.run("rabbitmqctl change_password mover new")  # its connection lasts until the node stops
-    assert 'shovel "mover"' in site.rmqha("cluster rolling-restart --only rabbit3 --yes", exits=1)
+    assert 'shovel "mover"' in site.rmqha("cluster rolling-restart --only rabbit3 --yes --wait 90s", exits=1)
 
 
 def test_tunnels_from_a_host_without_a_route(site):
