@@ -625,7 +625,8 @@ takes the user's name, tags and permissions from the token. There are three sour
 rmqha fetches the next token when a third of the current one's time is left, and at least every hour; every minute if
 the token does not say when it expires. It hands the new token to open AMQP connections, so they go on without a break.
 If fetching fails, rmqha warns, keeps the old token, and tries again at shrinking intervals. An expired token is
-reported with its time, and exit code 77. *monitor serve* keeps running, and recovers with the next valid token.
+reported with its time, and exit code 77. A command that has lost its connection waits for a valid token for as
+many rounds as *--connection-attempts* allows; *monitor serve* keeps running, and recovers with the next one.
 
 Like passwords, tokens never appear in the output, in the arguments of a process, or in rmqha's files. Before RabbitMQ
 4.1, a token of about 4 KB or more needs a larger _initial\_frame\_max_ on the broker.

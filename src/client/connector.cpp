@@ -255,7 +255,10 @@ std::optional<Attempt> Connector::connect_to_best_of(std::vector<Candidate> cons
 bool Connector::login_is_wrong(std::vector<Attempt> const& failed, int rounds) const
 {
     constexpr int k_most_rounds = 5;
-    auto const refusals = std::ranges::count_if(failed, is_refusal);
+    // A token locks no account, and the next one may come at any moment.
+    auto const refusals = std::ranges::count_if(failed, [this](Attempt const& one) {
+        return is_refusal(one) && !(m_login_taken && one.failure->hint() == base::k_token_hint);
+    });
     return refusals > 0 && (!m_login_taken || refusals == std::ssize(failed) || rounds + 1 >= k_most_rounds);
 }
 

@@ -121,6 +121,8 @@ std::string from_command(SecretPlace const& place, base::TimePoint deadline, bas
 {
     auto const& [noun, path, command] = place;
     base::Finished finished;
+    bool const for_token = noun == "token"; // such a command often holds the secret of a client
+    auto const name = for_token ? to_string(place) : fmt::format("password command \"{}\"", command);
     try {
         finished = base::run({.argv = {"sh", "-c", command},
                               .environment = base::login_variables(), // it is part of the login
@@ -131,19 +133,20 @@ std::string from_command(SecretPlace const& place, base::TimePoint deadline, bas
         if (error.code() != ExitCode::timeout) {
             throw;
         }
-        throw Error(ExitCode::timeout, fmt::format("{} command \"{}\": did not finish in time", noun, command),
+        throw Error(ExitCode::timeout, name + ": did not finish in time",
                     "Allow more time with --deadline.");
     }
     if (finished.status != 0) {
-        auto const reason = first_line(finished.errors);
+        auto const errors = finished.errors.substr(0, finished.errors.find_last_not_of("\r\n") + 1);
+        auto const reason = first_line(for_token ? errors.substr(errors.rfind('\n') + 1) : errors);
         throw Error(ExitCode::config,
-                    fmt::format("{} command \"{}\": exited with status {}{}{}", noun, command, finished.status,
+                    fmt::format("{}: exited with status {}{}{}", name, finished.status,
                                 reason.empty() ? "" : ": ", reason),
                     fmt::format("It must print the {} as its first line and exit with status 0.", noun));
     }
     auto password = first_line(finished.output);
     if (password.empty()) {
-        throw Error(ExitCode::config, fmt::format("{0} command \"{1}\": printed no {0}", noun, command),
+        throw Error(ExitCode::config, fmt::format("{}: printed no {}", name, noun),
                     fmt::format("It must print the {} as its first line.", noun));
     }
     return password;

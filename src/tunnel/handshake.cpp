@@ -97,10 +97,12 @@ void Handshake::connect_socks(base::Tunnel::Target const& target)
 {
     constexpr char k_connect = 1;
     constexpr char k_not_allowed = 2;
-    static std::map<char, char const*> const k_about_node{{3, "cannot connect: network is unreachable"},
-                                                          {4, "cannot connect: no route to host"},
-                                                          {5, "connection refused"},
-                                                          {6, "connecting timed out"}};
+    static std::map<char, char const*> const k_about_node{
+        {1, "the proxy cannot connect, or does not know the host name"},
+        {3, "cannot connect: network is unreachable"},
+        {4, "cannot connect: no route to host"},
+        {5, "connection refused"},
+        {6, "connecting timed out"}};
     if (target.host.size() > UINT8_MAX) {
         fail("the host name is too long for SOCKS");
     }

@@ -77,7 +77,17 @@ public:
         if (!state.address || state.last_end >= symptom.began) {
             return ended(state);
         }
-        return m_probe.after(symptom.ended, [&] { return test(symptom, stop); });
+        std::lock_guard const lock(m_testing);
+        if (auto found = m_probe.after(symptom.ended, [&] { return test(symptom, stop); })) {
+            return found;
+        }
+        if (!symptom.timed_out && is_prohibited(*state.address, symptom.target, stop)) {
+            return broken(m_label,
+                          "the ssh server does not allow forwarding to " +
+                              authority(symptom.target.host, symptom.target.port),
+                          "Check AllowTcpForwarding and PermitOpen on that server.");
+        }
+        return std::nullopt;
     }
 
 private:
@@ -145,13 +155,30 @@ private:
         }
     }
 
+    /// ssh logs why a connection failed, but not where it led: so its line counts only if it is the only one.
+    bool is_prohibited(std::string const& path, Target const& target, base::Stop const& stop)
+    {
+        constexpr int k_most_tries = 5;
+        constexpr std::string_view k_failure = "open failed";
+        std::string errors;
+        for (int tries = 0; tries < k_most_tries; ++tries) {
+            m_ssh.clear_errors();
+            try {
+                connect_by(path, target, std::chrono::steady_clock::now() + k_probe_time, stop);
+                return false;
+            } catch (base::TunnelError const&) {
+                errors = m_ssh.state().errors;
+            }
+            if (errors.find(k_failure) == errors.rfind(k_failure)) {
+                break;
+            }
+        }
+        return errors.find("administratively prohibited") != std::string::npos;
+    }
+
     std::optional<base::TunnelError> test(Symptom const& symptom, base::Stop const& stop)
     {
         auto const before = m_ssh.state();
-        if (before.errors.find("administratively prohibited") != std::string::npos) {
-            return broken(m_label, "the ssh server does not allow forwarding to all ports of the nodes",
-                          "Check AllowTcpForwarding and PermitOpen on that server.");
-        }
         bool const answered = server_answers(before.address.value_or(""), stop);
         if (auto const after = m_ssh.state(); after.last_end >= symptom.began) {
             return ended(after);
@@ -160,13 +187,13 @@ private:
             m_ssh.close(symptom.began);
             return broken(m_label, "the ssh server does not answer", hint());
         }
-        m_ssh.clear_errors();
         return std::nullopt;
     }
 
     Via const m_via;
     std::string const m_label;
     Forwarder m_ssh;
+    std::mutex m_testing; ///< each test reads what ssh logs meanwhile
     Probe m_probe;
 };
 

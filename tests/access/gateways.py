@@ -63,12 +63,12 @@ class Ssh(Gateway):
                           f"IdentityFile {self.key}\nIdentitiesOnly yes\nUserKnownHostsFile {known}\n")
         self.options = ["--via", "ssh://bastion", "--runner-ssh-config", str(config)]
 
-    def command(self, forbids=False):
+    def command(self, forbids=False, permits="any"):
         if os.geteuid() == 0:
             os.makedirs("/run/sshd", exist_ok=True)
         return [shutil.which("sshd", path="/usr/sbin"), "-D", "-f", "/dev/null", "-h", self.key, "-o", "StrictModes=no",
                 "-o", f"ListenAddress=127.0.0.1:{self.port}", "-o", f"AuthorizedKeysFile={self.key}.pub", "-o", "UsePAM=no",
-                "-o", "PidFile=none", "-o", f"AllowTcpForwarding={'no' if forbids else 'yes'}"]
+                "-o", "PidFile=none", "-o", f"PermitOpen={permits}", "-o", f"AllowTcpForwarding={'no' if forbids else 'yes'}"]
 
 
 class Socks(Gateway):
