@@ -72,8 +72,10 @@ public:
         auto const number = [&](char const* pointer, int otherwise) {
             return at(*m_set, pointer).is_number() ? at(*m_set, pointer).get<int>() : otherwise;
         };
+        auto const replicas = std::max(number("/spec/replicas", 1), 0);
         std::vector<config::Node> nodes;
-        for (int i = 0; i < number("/spec/replicas", 1); ++i) {
+        nodes.reserve(static_cast<std::size_t>(replicas));
+        for (int i = 0; i < replicas; ++i) {
             nodes.push_back(node_of(fmt::format("{}-{}", own_name(), number("/spec/ordinals/start", 0) + i)));
         }
         return nodes;
