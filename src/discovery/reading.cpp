@@ -1,9 +1,9 @@
 #include "discovery/reading.hpp"
 
 #include "base/json.hpp"
+#include "base/last_line.hpp"
 #include "base/process.hpp"
 #include "base/shell.hpp"
-#include "runner/tool.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -19,7 +19,7 @@ Tool make_tool(base::TimePoint deadline, base::Stop const& stop)
     return [deadline, &stop](std::vector<std::string> const& argv) {
         auto finished = base::run({.argv = argv}, deadline, stop);
         if (finished.status != 0) {
-            auto const reason = runner::last_line(finished.errors);
+            auto const reason = base::last_line(finished.errors);
             throw Error(reason.find("(Forbidden)") == std::string::npos ? ExitCode::unavailable : ExitCode::denied,
                         fmt::format("{}: {}", argv.front(), reason),
                         "Make sure that this works: " + base::shell_line(argv));

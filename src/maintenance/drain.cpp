@@ -2,6 +2,7 @@
 
 #include "base/error.hpp"
 #include "base/json.hpp"
+#include "base/last_line.hpp"
 #include "base/units.hpp"
 #include "management/fields.hpp"
 #include "runner/tool.hpp"
@@ -48,7 +49,7 @@ std::uint64_t stream_connections_on(std::string const& node, DrainWorld const& w
     auto const deadline = std::max(world.deadline, world.clock.now() + k_least_tool_time);
     auto const counted = world.runner.run(
         node, {.argv = {"rabbitmqctl", "eval", k_count}, .input = {}, .deadline = deadline}, world.stop);
-    auto const count = base::parse_integer(runner::last_line(counted.output), 0, INT64_MAX);
+    auto const count = base::parse_integer(base::last_line(counted.output), 0, INT64_MAX);
     return counted.status == 0 && count ? static_cast<std::uint64_t>(*count) : 0;
 }
 

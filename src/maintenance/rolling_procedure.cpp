@@ -1,6 +1,7 @@
 #include "maintenance/rolling_procedure.hpp"
 
 #include "base/error.hpp"
+#include "base/last_line.hpp"
 #include "base/stop.hpp"
 #include "base/units.hpp"
 #include "maintenance/drain.hpp"
@@ -283,7 +284,7 @@ private:
     std::optional<release::Version> installed_on(std::string const& node) const
     {
         try {
-            return release::parse_version(runner::last_line(runner::run_well(
+            return release::parse_version(base::last_line(runner::run_well(
                 m_world.runner, node,
                 {.argv = {"rabbitmqctl", "version"}, .input = {}, .deadline = m_world.clock.now() + k_stop_time},
                 m_world.stop)));

@@ -1,6 +1,7 @@
 #include "membership/forming.hpp"
 
 #include "base/error.hpp"
+#include "base/last_line.hpp"
 #include "base/random.hpp"
 #include "membership/host_file.hpp"
 #include "runner/tool.hpp"
@@ -75,7 +76,7 @@ public:
         if (auto const known = old.versions.find(name); host.version.empty() && known != old.versions.end()) {
             host.version = known->second;
         } else if (host.version.empty()) {
-            host.version = runner::last_line(ask({"rabbitmqctl", "version"}));
+            host.version = base::last_line(ask({"rabbitmqctl", "version"}));
         }
         if (holdings != old.holdings.end()) {
             host.holdings = holdings->second;

@@ -1,5 +1,6 @@
 #include "membership/procedure.hpp"
 
+#include "base/last_line.hpp"
 #include "base/units.hpp"
 #include "membership/work.hpp"
 #include "runner/tool.hpp"
@@ -44,7 +45,7 @@ private:
                                                  .input = {},
                                                  .deadline = m_world.clock.now() + k_count_time},
                                                 m_world.stop);
-        auto const number = base::parse_integer(runner::last_line(counted.output), 0, INT64_MAX);
+        auto const number = base::parse_integer(base::last_line(counted.output), 0, INT64_MAX);
         return counted.status == 0 && number ? base::Told<std::uint64_t>(*number) : std::nullopt;
     }
 

@@ -1,5 +1,6 @@
 #include "recover/backup.hpp"
 
+#include "base/last_line.hpp"
 #include "base/units.hpp"
 #include "runner/tool.hpp"
 
@@ -15,7 +16,7 @@ using CommandWords = std::vector<std::string>;
 /// The number in that column of the last line; nothing if there is none.
 std::optional<std::uint64_t> kibibytes_in(std::string const& output, int column)
 {
-    std::istringstream words(runner::last_line(output));
+    std::istringstream words(base::last_line(output));
     std::string word;
     for (int i = 0; i <= column; ++i) {
         word.clear();

@@ -1,5 +1,6 @@
 #include "runner/broker_process.hpp"
 
+#include "base/last_line.hpp"
 #include "runner/tool.hpp"
 
 #include <fmt/format.h>
@@ -17,7 +18,7 @@ std::string live_pid_in(HostQuery const& ask, std::string const& node, std::stri
 {
     auto const found = ask({"pgrep", "-F", file, "beam"});
     if (found.errors.find("pidfile") == std::string::npos) {
-        return found.status == 0 ? last_line(found.output) : "";
+        return found.status == 0 ? base::last_line(found.output) : "";
     }
     try {
         require_read(ask(in_english(tail_of(file, UINT64_MAX))), node, file);

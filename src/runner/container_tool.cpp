@@ -1,6 +1,7 @@
 #include "runner/container_tool.hpp"
 
 #include "base/error.hpp"
+#include "base/last_line.hpp"
 #include "runner/tool.hpp"
 #include "runner/words.hpp"
 
@@ -52,7 +53,7 @@ std::optional<Error> ContainerTool::error_by(std::string const& node, base::Fini
         auto const found = finished.status == 0 ? std::string::npos : errors.find(trouble.said);
         if (found != std::string::npos) {
             return Error(trouble.code,
-                         fmt::format("{}: {}", node, last_line(errors.substr(0, errors.find('\n', found)))),
+                         fmt::format("{}: {}", node, base::last_line(errors.substr(0, errors.find('\n', found)))),
                          trouble.hint);
         }
     }

@@ -1,5 +1,6 @@
 #include "runner/host_access.hpp"
 
+#include "base/last_line.hpp"
 #include "base/shell.hpp"
 #include "runner/command_stream.hpp"
 #include "runner/ssh.hpp"
@@ -31,7 +32,7 @@ void settle(base::Finished& finished, std::string const& node, std::optional<std
     if (destination) {
         settle_ssh(finished, node, *destination);
     }
-    auto const last = last_line(finished.errors); // before it sudo may warn, and run the program all the same
+    auto const last = base::last_line(finished.errors); // before it sudo may warn, and run the program all the same
     bool const no_sudo = finished.status == 1 && last.starts_with("sudo: ");
     if (finished.status == 127 || (no_sudo && last.ends_with("command not found"))) {
         throw no_program(node, program);

@@ -1,5 +1,6 @@
 #include "runner/service.hpp"
 
+#include "base/last_line.hpp"
 #include "base/stop.hpp"
 #include "runner/broker_process.hpp"
 #include "runner/tool.hpp"
@@ -70,7 +71,7 @@ public:
     {
         Job const job{.argv = {"systemctl", "is-enabled", m_settings.service}, .input = {}, .deadline = deadline};
         try {
-            auto const state = last_line(m_access.run(node, job, stop).output);
+            auto const state = base::last_line(m_access.run(node, job, stop).output);
             if (state == "enabled" || state == "disabled" || state == "enabled-runtime") {
                 return Autostart{.enabled = state == "enabled", .enable = {"systemctl", "enable", m_settings.service}};
             }
@@ -138,7 +139,7 @@ private:
         if (pid.find_first_not_of("0123456789") != std::string::npos) { // it would be in all that is read there, too
             throw Error(ExitCode::unavailable,
                         fmt::format("{}: a login on its host prints \"{}\" into the output", node,
-                                    last_line(pid.substr(0, pid.rfind(k_name)))),
+                                    base::last_line(pid.substr(0, pid.rfind(k_name)))),
                         "Make sure that .bashrc and other login scripts there print nothing without a terminal.");
         }
         return pid == "0" ? "" : pid;

@@ -1,5 +1,6 @@
 #include "runner/ssh.hpp"
 
+#include "base/last_line.hpp"
 #include "runner/tool.hpp"
 
 #include "base/shell.hpp"
@@ -155,7 +156,7 @@ void settle_ssh(base::Finished& finished, std::string const& node, std::string c
     }
     auto const known =
         std::ranges::find_if(k_failures, [&](auto const& one) { return errors.find(one.said) != std::string::npos; });
-    auto reason = last_line(errors);
+    auto reason = base::last_line(errors);
     reason.erase(0, reason.starts_with("ssh: ") ? 5 : 0);
     if (known == k_failures.end()) {
         throw Error(ExitCode::unavailable, fmt::format("{}: ssh {}: {}", node, destination,

@@ -1,6 +1,7 @@
 #include "runner/tool.hpp"
 
 #include "base/error.hpp"
+#include "base/last_line.hpp"
 #include "base/shell.hpp"
 
 #include <fmt/format.h>
@@ -73,7 +74,7 @@ void require_read(base::Finished const& finished, std::string const& node, std::
         return;
     }
     // "cat: FILE: No such file or directory", "tail: cannot open 'FILE' for reading: Permission denied"
-    auto const said = last_line(finished.errors);
+    auto const said = base::last_line(finished.errors);
     auto const colon = said.rfind(": ");
     auto const reason = colon == std::string::npos ? said : said.substr(colon + 2);
     auto const what = fmt::format("{}: cannot read {}: {}", node, path, reason);
@@ -100,18 +101,10 @@ std::string complaint_in(base::Finished const& finished)
             line.erase(0, colon + 1);
         }
         if (auto const start = line.find_first_not_of(" \r"); begun && start != std::string::npos) {
-            return last_line(line.substr(start));
+            return base::last_line(line.substr(start));
         }
     }
-    return last_line(text);
-}
-
-std::string last_line(std::string text)
-{
-    while (!text.empty() && (text.back() == '\n' || text.back() == '\r' || text.back() == '.')) {
-        text.pop_back();
-    }
-    return text.substr(text.find_last_of('\n') + 1); // all of it when there is none
+    return base::last_line(text);
 }
 
 } // namespace rmqha::runner

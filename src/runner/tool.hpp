@@ -36,7 +36,4 @@ void require_read(base::Finished const& finished, std::string const& node, std::
 /// on with advice or their usage; of others it is the last line. Pure.
 std::string complaint_in(base::Finished const& finished);
 
-/// Without its end, be that a full stop or a line's. Pure.
-std::string last_line(std::string text);
-
 } // namespace rmqha::runner

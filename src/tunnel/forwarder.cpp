@@ -133,10 +133,4 @@ void Forwarder::close(base::TimePoint time)
     }
 }
 
-std::string last_words(std::string const& errors)
-{
-    auto const text = errors.substr(0, errors.find_last_not_of("\r\n .") + 1);
-    return text.substr(text.rfind('\n') + 1);
-}
-
 } // namespace rmqha::tunnel

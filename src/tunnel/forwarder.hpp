@@ -62,7 +62,4 @@ private:
     base::Duration m_pause{};
 };
 
-/// The last line that is not empty.
-std::string last_words(std::string const& errors);
-
 } // namespace rmqha::tunnel

@@ -1,3 +1,4 @@
+#include "base/last_line.hpp"
 #include "base/shell.hpp"
 #include "base/units.hpp"
 #include "tunnel/forwarder.hpp"
@@ -107,7 +108,7 @@ private:
         if (says(fmt::format("error forwarding port {} ", target.port)) && (says("refused") || says("Refused"))) {
             return {k_node, "connection refused"};
         }
-        auto reason = last_words(errors);
+        auto reason = base::last_line(errors);
         reason.erase(0, reason.starts_with("error: ") ? 7 : 0);
         return broken(m_label, fmt::format("port-forward to {}: {}", pod, reason.empty() ? "connection lost" : reason),
                       hint());

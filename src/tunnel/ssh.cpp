@@ -1,3 +1,4 @@
+#include "base/last_line.hpp"
 #include "base/shell.hpp"
 #include "tunnel/forwarder.hpp"
 #include "tunnel/handshake.hpp"
@@ -99,7 +100,7 @@ private:
 
     base::TunnelError ended(Forwarder::State const& state) const
     {
-        auto reason = last_words(state.last_errors);
+        auto reason = base::last_line(state.last_errors);
         reason.erase(0, reason.starts_with("ssh: ") ? 5 : 0);
         return broken(m_label, reason.empty() || reason.starts_with("channel ") ? "ssh has ended" : reason, hint());
     }
