@@ -291,7 +291,7 @@ Settings resolve(std::vector<Source> const& sources)
 
 std::string cluster_label(config::Settings const& settings)
 {
-    return settings.context.empty() ? label(settings.nodes.front()) : settings.context;
+    return settings.context.empty() ? full_address(settings.nodes.front()) : settings.context;
 }
 
 } // namespace rmqha::config

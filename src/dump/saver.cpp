@@ -29,6 +29,8 @@ FileHeader header_for(session::Session& session, SaveOptions const& options)
 {
     check_destination(options.file);
     std::set<std::string> const queues(options.queues.begin(), options.queues.end());
+    std::vector<std::string> addresses(session.settings().nodes.size());
+    std::ranges::transform(session.settings().nodes, addresses.begin(), config::full_address);
     return {.id = base::random_name(),
             .created = base::format_time(session.clock.wall()),
             .command = options.command,
@@ -36,7 +38,7 @@ FileHeader header_for(session::Session& session, SaveOptions const& options)
             .vhost = session.settings().vhost,
             .where = options.where,
             .queues = {queues.begin(), queues.end()},
-            .nodes = config::labels(session.settings().nodes)};
+            .nodes = addresses};
 }
 
 /// Whether the command takes out of the queues what it saves.

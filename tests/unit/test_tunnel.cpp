@@ -67,6 +67,7 @@ TEST_CASE("equal addresses behind different tunnels are different clusters")
     CHECK(prod.nodes[0].tunnel == prod.nodes[1].tunnel);
     CHECK(session::share_a_node(prod, settings_via("kubectl", "prod")));
     CHECK_FALSE(session::share_a_node(prod, settings_via("kubectl", "staging")));
+    CHECK(config::cluster_label(prod) != config::cluster_label(settings_via("kubectl", "staging")));
     CHECK(config::file_name(prod.nodes) != config::file_name(settings_via("none").nodes));
 }
 
