@@ -68,6 +68,9 @@ public:
         try {
             return connect_by(path, target, deadline, stop);
         } catch (base::TunnelError const& error) {
+            if (error.cause() == base::TunnelError::Cause::node_silent) { // the caller diagnoses every timeout
+                throw;
+            }
             throw diagnose({target, began, std::chrono::steady_clock::now()}, stop).value_or(error);
         }
     }
