@@ -120,7 +120,7 @@ base::ExitCode close_clients(Context& context, CloseOptions const& options)
     if (!open.empty()) {
         throw base::Error(base::ExitCode::timeout,
                           fmt::format("the broker still lists {}", flow::connection_text(open.front())),
-                          "It was told to close it. Check again with `rmqha client list`.");
+                          "The broker has accepted the request. Check again with `rmqha client list`.");
     }
     return base::ExitCode::ok;
 }

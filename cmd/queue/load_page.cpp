@@ -61,7 +61,6 @@ nlohmann::ordered_json loaded_json(LoadReport const& report)
 {
     auto const& transfer = report.transfer;
     auto const& tally = transfer.tally;
-    auto const& altered = transfer.alterations;
     bool const stopped = transfer.remaining > 0 && tally.ending == transfer::Ending::complete;
     auto json = load_head(report);
     json["loaded"] = tally.done;
@@ -73,10 +72,7 @@ nlohmann::ordered_json loaded_json(LoadReport const& report)
     json["elapsed_ms"] = base::in_ms(transfer.elapsed);
     json["first_failure"] = tally.failed > 0 ? nlohmann::ordered_json(tally.first_failure) : nlohmann::ordered_json();
     json["ending"] = tally.failed > 0 ? "failed" : stopped ? "stopped" : name_of(tally.ending);
-    json["altered"] = {{"routing_key", altered.routing_key},
-                       {"cc", altered.cc},
-                       {"user_id", altered.user_id},
-                       {"amqp10", altered.amqp10}};
+    json["altered"] = alterations_json(transfer);
     return json;
 }
 

@@ -84,7 +84,7 @@ void explain_ending(output::Console& console, MoveReport const& report)
     }
 }
 
-/// The messages may have stayed for several reasons, of which the error tells only the first.
+/// The messages may have stayed for several reasons, and the error names only the first.
 std::string failure_hint(MoveReport const& report)
 {
     std::vector<std::string> sentences;
@@ -134,6 +134,15 @@ transfer::MoveProgress progress_line(output::Console& console, std::size_t windo
     };
 }
 
+nlohmann::ordered_json alterations_json(MoveReport const& report)
+{
+    auto const& altered = report.alterations;
+    return {{"routing_key", altered.routing_key},
+            {"cc", altered.cc},
+            {"user_id", altered.user_id},
+            {"amqp10", altered.amqp10}};
+}
+
 std::string report_text(MoveReport const& report, output::Format format)
 {
     auto const& tally = report.tally;
@@ -152,11 +161,7 @@ std::string report_text(MoveReport const& report, output::Format format)
             tally.first_failure.empty() ? nlohmann::ordered_json(nullptr) : nlohmann::ordered_json(tally.first_failure);
         json["ending"] = tally.failed > 0 ? "failed" : name_of(tally.ending);
         json["redelivered"] = tally.redelivered;
-        auto const& altered = report.alterations;
-        json["altered"] = {{"routing_key", altered.routing_key},
-                           {"cc", altered.cc},
-                           {"user_id", altered.user_id},
-                           {"amqp10", altered.amqp10}};
+        json["altered"] = alterations_json(report);
         json["differences"] = differences_json(report.differences, {});
         return output::to_text(json, format == output::Format::json);
     }

@@ -4,6 +4,8 @@
 #include "output/console.hpp"
 #include "transfer/move.hpp"
 
+#include <nlohmann/json_fwd.hpp>
+
 #include <cstdint>
 #include <string>
 
@@ -17,6 +19,9 @@ char const* name_of(transfer::Ending ending);
 
 /// Shows the progress line of a move with this window.
 transfer::MoveProgress progress_line(output::Console& console, std::size_t window);
+
+/// The value of "altered" in JSON.
+nlohmann::ordered_json alterations_json(transfer::MoveReport const& report);
 
 std::string report_text(transfer::MoveReport const& report, output::Format format);
 

@@ -25,7 +25,7 @@ Option add_where(Command command, std::vector<std::string>& conditions)
 void note_without_age(output::Console& console, std::uint64_t messages)
 {
     if (messages > 0) {
-        console.warn(fmt::format("not selected: {} without a timestamp or x-death header to tell the age by",
+        console.warn(fmt::format("not selected: {} of unknown age, with no timestamp or x-death header",
                                  base::counted(messages, "message")));
     }
 }
