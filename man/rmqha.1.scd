@@ -45,6 +45,9 @@ _incidents.md_
 _cluster-lifecycle.md_
 	Form, secure, maintain and dissolve a cluster.
 
+_zones.md_
+	One cluster over three zones.
+
 _upgrading.md_
 	Upgrade a cluster, from 3.12 to 4.3.
 
@@ -460,6 +463,9 @@ file, each is a key of the node.
 |  ssh=_[USER@]HOST[:PORT]_
 :  ssh
 :  Where to run RabbitMQ's tools
+|  zone=_NAME_
+:  zone
+:  See *ZONES*
 
 _WHERE_ is a port, an address, a path, or a URL. Missing parts are taken from the node:
 
@@ -475,6 +481,25 @@ a port means port 80 or 443. The scheme of a URL overrides *--tls*.
 
 A proxy in front of the management API must pass on _%2F_ unchanged, because it stands for the vhost _/_.
 Otherwise, commands for a vhost or queue with a slash in its name fail with an error that mentions the proxy.
+
+# ZONES
+
+A zone is a group of nodes that can be lost together, such as an availability zone or a data centre. A node's zone
+comes from these sources:
+
+- Its setting _zone_ in *--node*, the context, or the file of *rmqha cluster form*: letters, digits, "-", "\_" and ".".
+- Its node tag _zone_ or, without that, _az_: _node\_tags.zone = NAME_ in rabbitmq.conf, from RabbitMQ 4.0.4. Only
+  the node itself reports its tags, so it must be among the given nodes, and running.
+- The label _topology.kubernetes.io/zone_ of the Kubernetes node that runs its pod. rmqha reads it each time if
+  *--runner-kind* is _kubectl_ and *--runner-context* is set, as after *rmqha context import kubernetes*. This needs the
+  right to get pods and nodes.
+
+No source overrules another. If they disagree, or if only other nodes have a zone, the node's zone is not known. Then
+nothing is said to survive the loss of a zone, and nothing is moved for the sake of zones. If no node has a zone, the
+cluster has no zones.
+
+Zones are used by *monitor audit*, *failover can-stop* and *drill*, *queue repair* and *rebalance*, and
+*cluster rolling-restart* and *rolling-upgrade*.
 
 # TUNNELS
 
@@ -747,6 +772,9 @@ The exit code depends on what is missing, and on the command:
 :  1
 |  Node
 :  cluster drain, revive, rolling-restart; failover can-stop, recover, drill
+:  65
+|  Zone
+:  failover can-stop, drill
 :  65
 |  Local cluster, or its node
 :  cluster kill, stop, forget and the like

@@ -121,9 +121,12 @@ config::Values with_absolute_paths(config::Values values)
 config::Values node_changes(config::ContextEntry const& existing, config::ContextEntry const& file,
                             std::filesystem::path const& own_file)
 {
-    auto const before = config::labels(config::resolve({existing.source}).nodes);
-    auto const after = config::labels(config::resolve({file.source}).nodes);
-    if (before == after) {
+    auto const old_nodes = config::resolve({existing.source}).nodes;
+    auto const new_nodes = config::resolve({file.source}).nodes;
+    auto const before = config::labels(old_nodes);
+    auto const after = config::labels(new_nodes);
+    auto const keeps_zone = [](auto const& was, auto const& is) { return is.zone.empty() || is.zone == was.zone; };
+    if (before == after && std::ranges::equal(old_nodes, new_nodes, keeps_zone)) {
         return {};
     }
     if (std::ranges::find_first_of(before, after) == before.end()) {

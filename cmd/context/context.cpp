@@ -84,6 +84,9 @@ ordered_json to_json(std::vector<config::Node> const& nodes)
         if (!node.ssh.empty()) {
             one["ssh"] = node.ssh;
         }
+        if (!node.zone.empty()) {
+            one["zone"] = node.zone;
+        }
         array.push_back(std::move(one));
     }
     return array;

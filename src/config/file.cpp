@@ -201,7 +201,8 @@ private:
                                 "prometheus_tls",
                                 "weight",
                                 "name",
-                                "ssh"};
+                                "ssh",
+                                "zone"};
         std::map<std::string, std::string> values;
         for (auto const& [key, value] : table) {
             if (std::ranges::find(keys, key.str()) == keys.end()) {
@@ -221,7 +222,7 @@ private:
             auto const where = service_text(values, name, host, port);
             text += where.empty() ? "" : fmt::format(",{}={}", name, where);
         }
-        for (auto const* const key : {"weight", "name", "ssh"}) {
+        for (auto const* const key : {"weight", "name", "ssh", "zone"}) {
             text += values.contains(key) ? fmt::format(",{}={}", key, values[key]) : "";
         }
         try {

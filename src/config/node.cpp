@@ -24,7 +24,7 @@ constexpr int k_most_weight = 1000;
 
 std::vector<std::string> const& node_keys()
 {
-    static std::vector<std::string> const keys{"management", "prometheus", "weight", "name", "ssh"};
+    static std::vector<std::string> const keys{"management", "prometheus", "weight", "name", "ssh", "zone"};
     return keys;
 }
 
@@ -149,7 +149,8 @@ void read_part(std::string_view part, Node& node)
     auto const equals = part.find('=');
     auto const key = part.substr(0, equals);
     if (equals == std::string_view::npos || std::ranges::find(node_keys(), key) == node_keys().end()) {
-        refuse(fmt::format("node option \"{}\": must be one of management=, prometheus=, weight=, name=, ssh=", key),
+        refuse(fmt::format("node option \"{}\": must be one of management=, prometheus=, weight=, name=, ssh=, zone=",
+                           key),
                equals == std::string_view::npos
                    ? "Repeat the option for each node."
                    : "The form is HOST[:PORT][,management=PORT][,weight=N]." + base::did_you_mean(key, node_keys()));
@@ -173,6 +174,12 @@ void read_part(std::string_view part, Node& node)
         Node host; // checked as a node's address is
         read_address(at == std::string_view::npos ? value : value.substr(at + 1), host);
         node.ssh = value;
+    } else if (key == "zone") {
+        constexpr auto* k_allowed = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_-.";
+        if (value.empty() || value.find_first_not_of(k_allowed) != std::string_view::npos) {
+            refuse(fmt::format(R"(zone "{}": must consist of letters, digits, "-", "_" and ".")", value), {});
+        }
+        node.zone = value;
     } else {
         auto const at = value.find('@');
         if (at == 0 || at == std::string_view::npos || at + 1 == value.size()) {
@@ -256,6 +263,9 @@ std::string to_text(Node const& node)
     }
     if (!node.ssh.empty()) {
         text += fmt::format(",ssh={}", node.ssh);
+    }
+    if (!node.zone.empty()) {
+        text += fmt::format(",zone={}", node.zone);
     }
     return text;
 }

@@ -37,6 +37,7 @@ struct Node {
     Service management{}; ///< its path stands before "/api"
     Service prometheus{}; ///< its path stands in place of "/metrics"
     std::shared_ptr<base::Tunnel> tunnel{}; ///< to all its ports; null: they are reached directly
+    std::string zone{};                     ///< empty when not given
 
     bool operator==(Node const&) const = default;
 };
@@ -51,8 +52,9 @@ std::string full_address(Node const& node);
 /// What files about these nodes are called: the same in whatever order they are given.
 std::string file_name(std::vector<Node> const& nodes);
 
-/// Reads HOST[:PORT][,management=WHERE][,prometheus=WHERE][,weight=N][,name=rabbit@host][,ssh=[USER@]HOST[:PORT]]; IPv6
-/// in brackets. WHERE is PORT[/PATH], HOST[:PORT][/PATH], /PATH, or a URL: http[s]://HOST[:PORT][/PATH].
+/// Reads HOST[:PORT][,management=WHERE][,prometheus=WHERE][,weight=N][,name=rabbit@host][,ssh=[USER@]HOST[:PORT]]
+/// [,zone=NAME]; IPv6 in brackets. WHERE is PORT[/PATH], HOST[:PORT][/PATH], /PATH, or a URL:
+/// http[s]://HOST[:PORT][/PATH].
 /// Throws Error(usage) quoting the offending part, unless that may hold a password.
 Node parse_node(std::string_view text);
 

@@ -144,6 +144,7 @@ void take_own_word(Node& node, NodeAnswers const& answers)
     if (auto const* overview = value_of(answers.overview)) {
         node.version = overview->version;
         node.erlang = overview->erlang;
+        node.tagged_zone = overview->node == node.name ? overview->zone : "";
         node.cluster_name = overview->cluster_name;
     }
     if (auto const* listening = value_of(answers.listening)) {
@@ -227,6 +228,7 @@ Node configured_node(NodeAnswers const& answers, std::string const& name, Hearsa
     node.address = config::label(answers.node);
     node.name = name;
     node.weight = answers.node.weight;
+    node.configured_zone = answers.node.zone;
     node.amqp = answers.login.asked;
     node.version = answers.login.version;
     node.cluster_name = answers.login.cluster_name;

@@ -104,6 +104,8 @@ struct Node {
     std::optional<EndToEnd> end_to_end;    ///< nothing when nobody asked for it; of a node not let in, how that went
     base::Told<int> amqp_certificate_days; ///< whole days until it expires, negative after; nothing without TLS
     base::Told<int> management_certificate_days;
+    std::string configured_zone{}; ///< this and the next are sources of zones::layout_of(); empty: none
+    std::string tagged_zone{};
 
     bool up() const noexcept { return state != NodeState::silent && state != NodeState::down; }
     /// Something there said something, if only that we may not ask.

@@ -32,6 +32,7 @@ struct Overview {
     std::string cluster_name; ///< "<node>@<host name>" of the asked node unless one was set
     std::vector<Listener> listeners;
     std::string erlang{}; ///< "27.3.4"
+    std::string zone{};   ///< its node tag "zone", else "az" (RabbitMQ 4.0.4 and later); empty without
 };
 
 /// One entry of /api/nodes: what the asked node says of this one.

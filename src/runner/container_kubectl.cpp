@@ -77,6 +77,12 @@ public:
         return found->inspection;
     }
 
+    Words zone_of(std::string const& machine) const override
+    {
+        return kubectl(
+            {{"get", "node/" + machine, "-o", R"(jsonpath={.metadata.labels.topology\.kubernetes\.io/zone})"}});
+    }
+
     Words status(std::string const& node) const override { return kubectl({{"describe", "pod", pod(node)}}); }
 
     Words logs(std::string const& node, std::uint64_t most, Log which) const override

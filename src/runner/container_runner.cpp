@@ -123,6 +123,12 @@ public:
         return inspect(node, deadline, stop).container;
     }
 
+    std::string zone(std::string const& node, base::TimePoint deadline, base::Stop const& stop) override
+    {
+        auto const machine = m_pods ? run_tool(m_tool->inspect(node, "{.spec.nodeName}"), node, deadline, stop) : "";
+        return machine.empty() ? "" : run_tool(m_tool->zone_of(machine), node, deadline, stop);
+    }
+
     Places places(std::string const& node) const override
     {
         bool const is_output = m_containers.log_folder.empty();

@@ -45,6 +45,8 @@ public:
     virtual Words inspect(std::string const& node, std::string const& field) const = 0;
     /// Throws Error(unavailable) when the output is not what the tool usually prints.
     virtual Inspection inspection_of(std::string const& node, std::string_view output) const = 0;
+    /// Prints the zone of a machine that runs containers. Empty if the tool knows no zones.
+    virtual Words zone_of(std::string const& /*machine*/) const { return {}; }
     /// Shows a person how the container is doing.
     virtual Words status(std::string const& node) const = 0;
     /// What the node has written to its standard output: its log, unless it is configured to have a file. About the

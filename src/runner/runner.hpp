@@ -115,6 +115,11 @@ public:
     {
         return std::nullopt;
     }
+    /// The zone of the Kubernetes node that runs its pod. Empty on other platforms, or if there is no such label.
+    virtual std::string zone(std::string const& /*node*/, base::TimePoint /*deadline*/, base::Stop const& /*stop*/)
+    {
+        return {};
+    }
     /// The end of what a recent start printed outside the log, where Places::output names no file. Empty: not known.
     virtual std::string startup_output(std::string const& /*node*/, base::TimePoint /*deadline*/,
                                        base::Stop const& /*stop*/)
