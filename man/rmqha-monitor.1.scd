@@ -583,7 +583,12 @@ named and all are counted.
 A rule is UNKNOWN if this user may not see the data it needs, and SKIPPED if this broker does not report that data.
 The rules about clients are also UNKNOWN or SKIPPED when management statistics are disabled. The rules about users
 need the tag _administrator_; for all others, the tag _monitoring_ and a permission in each vhost are enough. The
-deadline is 20s (*--deadline*).
+deadline is 20s, or 1m with zones (*--deadline*).
+
+If the nodes have zones (see *ZONES* in *rmqha*(1)), the output begins with what would keep serving if each zone were
+lost now, by the rules of *rmqha failover can-stop --strict*. It lists up to 20 queues and streams that may not survive
+every zone. JSON has all, under _zones_, _zone\_queues_ and _round\_trips_; _survives_ is "yes", "no" or "unknown".
+Exclusive queues are left out. Without zones, the rules AUDIT-ZONE-\* are not applied.
 
 *--skip* _CODE_
 	@help.
@@ -614,6 +619,24 @@ Rules:
 
 *AUDIT-NODE-CORES*
 	A node has a single CPU core.
+
+*AUDIT-ZONE-UNKNOWN*
+	UNKNOWN: a node has no zone, or its sources disagree. SKIPPED if Kubernetes could not be asked.
+
+*AUDIT-ZONE-CLUSTER*
+	Without a zone, no node would be left, Khepri would have no majority, or the other nodes would pause.
+
+*AUDIT-ZONE-QUEUES*
+	Quorum queues, streams or mirrored queues would be unavailable without a zone.
+
+*AUDIT-ZONE-UNREPLICATED*
+	Classic queues without mirrors would be unavailable without a zone.
+
+*AUDIT-ZONE-ROUND-TRIP*
+	A round trip between two nodes takes 10 ms or more; critical above 100 ms. It is the median of 11 calls over their
+	Erlang connection, so it includes their load, and shows neither rare delays nor packet loss. *rabbitmqctl eval*
+	measures all pairs from one host. SKIPPED unless the cluster is local, a node has _ssh_, or *--runner-kind*,
+	*--runner-user*, *--runner-ssh-config* or *--runner-sudo* is set.
 
 *AUDIT-HA-ALL*
 	A policy has _ha-mode: all_ on three or more nodes, where two replicas are enough.

@@ -1,10 +1,12 @@
 #include "cmd/cli/environment_files.hpp"
 #include "cmd/cli/options.hpp"
 #include "cmd/cli/runner.hpp"
+#include "cmd/cli/zones.hpp"
 #include "cmd/failover/can_stop_page.hpp"
 #include "cmd/failover/commands.hpp"
 #include "maintenance/brokers.hpp"
 #include "queues/listing.hpp"
+#include "safety/zone_loss.hpp"
 #include "session/connection.hpp"
 
 #include "health/named_node.hpp"
@@ -25,23 +27,11 @@ constexpr base::milliseconds k_can_stop_time = std::chrono::seconds(20);
 
 struct CanStopOptions {
     std::vector<std::string> nodes;
+    std::vector<std::string> zones;
     safety::StopQuestion question;
     std::vector<std::string> environments;
     std::size_t limit = 10;
 };
-
-/// The one that matters most: a cluster's nodes should not differ, but if one pauses, that counts.
-std::optional<std::string> partition_handling(std::vector<audit::Environment> const& environments)
-{
-    std::optional<std::string> handling;
-    for (auto const& environment : environments) {
-        bool const pauses = environment.partition_handling.value_or("").find("pause") != std::string::npos;
-        if (environment.partition_handling && (!handling || pauses)) {
-            handling = environment.partition_handling;
-        }
-    }
-    return handling;
-}
 
 /// What one of the broker's tools prints on a node that runs. Of a cluster that `cluster up` made they are at hand.
 std::optional<std::string> ask_local_node(Context& context, health::Snapshot const& snapshot,
@@ -91,10 +81,11 @@ bool depends_on_partition_handling(safety::Survival const& survival, std::vector
 }
 
 /// Which nodes are asked about, each set of them on its own.
-std::vector<std::set<std::string>> chosen_nodes(health::Snapshot const& snapshot, CanStopOptions const& options)
+std::vector<std::set<std::string>> chosen_nodes(health::Snapshot const& snapshot, zones::Layout const& layout,
+                                                CanStopOptions const& options)
 {
     std::vector<std::set<std::string>> chosen;
-    if (options.nodes.empty()) {
+    if (options.nodes.empty() && options.zones.empty()) {
         for (health::Node const& node : snapshot.nodes) {
             std::set<std::string> const alone{node.label()};
             if (std::ranges::find(chosen, alone) == chosen.end()) { // two addresses may lead to one node
@@ -104,19 +95,23 @@ std::vector<std::set<std::string>> chosen_nodes(health::Snapshot const& snapshot
         return chosen;
     }
     chosen.emplace_back();
+    for (std::string const& zone : options.zones) {
+        chosen.front().merge(zones::nodes_in(layout, zone));
+    }
     for (std::string const& word : options.nodes) {
         chosen.front().insert(health::named_node(snapshot, word).label());
     }
     return chosen;
 }
 
-void judge(CanStopReport& report, safety::StopFacts const& facts, CanStopOptions const& options)
+void judge(CanStopReport& report, safety::StopFacts const& facts, zones::Layout const& layout,
+           CanStopOptions const& options)
 {
     auto question = options.question;
     report.answers.clear();
-    for (auto const& nodes : chosen_nodes(facts.snapshot, options)) {
+    for (auto const& nodes : chosen_nodes(facts.snapshot, layout, options)) {
         question.nodes = nodes;
-        report.answers.push_back(safety::answer_of(facts, question));
+        report.answers.push_back(safety::zone_answer_of(facts, question, layout));
     }
     report.survival = safety::survival_of(facts, options.question);
 }
@@ -134,24 +129,25 @@ ExitCode can_stop(Context& context, CanStopOptions const& options)
     auto const taken = context.clock.wall();
     auto facts = safety::collect_stop_facts(collecting, context.transport(), context.stop);
     fail_unless_reached(facts.snapshot);
-    facts.partition_handling = partition_handling(environments);
+    facts.partition_handling = audit::partition_handling(environments);
     ask_for_stream_members(context, facts.snapshot);
 
     CanStopReport report{.context = context.settings().context,
                          .cluster = facts.snapshot.cluster_name,
                          .taken = taken,
-                         .each = options.nodes.empty(),
+                         .each = options.nodes.empty() && options.zones.empty(),
                          .strict = options.question.strict,
                          .answers = {},
                          .survival = {},
                          .limit = options.limit,
                          .reach = health::reach_of(context)};
-    judge(report, facts, options);
+    auto const layout = options.zones.empty() ? zones::Layout{} : zone_locator(context)(facts.snapshot);
+    judge(report, facts, layout, options);
     if (!facts.partition_handling && !facts.snapshot.running.empty() && runs_local_cluster(context) &&
         depends_on_partition_handling(report.survival, report.answers)) {
         facts.partition_handling = maintenance::ask_for_partition_handling(
             *make_runner(context), *facts.snapshot.running.begin(), context.deadline(k_can_stop_time), context.stop);
-        judge(report, facts, options);
+        judge(report, facts, layout, options);
     }
     report.took = context.clock.now() - start;
     auto& console = context.console;
@@ -171,6 +167,7 @@ void add_failover_can_stop(Command failover)
     command.add_text("node", options->nodes, "NODE",
                      "node to stop: Erlang name, host, or host:port; several nodes are stopped together (default: each "
                      "node on its own)");
+    command.add_text("--zone", options->zones, "ZONE", "check all nodes of this zone together; repeat for more");
     command.add_flag("--strict", options->question.strict, "treat queues without replicas as a reason not to stop");
     command.add_number("--replica-lag-max", options->question.lag_max, {.low = 0},
                        "log entries a member may lag behind its leader and still count (default 100000)");
@@ -180,6 +177,7 @@ void add_failover_can_stop(Command failover)
     command.set_examples(
         {{"rmqha failover can-stop rabbit@b", "exits 0 for yes, 1 for no, 3 if not all data was available"},
          {"rmqha failover can-stop rabbit@b rabbit@c", "both nodes at the same time"},
+         {"rmqha failover can-stop --zone eu-1a", "all nodes of a zone"},
          {"rmqha failover can-stop", "each node on its own"},
          {"until rmqha failover can-stop b >/dev/null; do sleep 10; done",
           "wait before the next node of a rolling restart"}});

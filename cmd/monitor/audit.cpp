@@ -1,12 +1,17 @@
 #include "audit/collect.hpp"
 #include "cmd/cli/environment_files.hpp"
 #include "cmd/cli/options.hpp"
+#include "cmd/cli/runner.hpp"
+#include "cmd/cli/zones.hpp"
 #include "cmd/monitor/commands.hpp"
 #include "cmd/page/audit.hpp"
 #include "session/connection.hpp"
 
 #include "health/snapshots.hpp"
 #include "health/unreached.hpp"
+#include "maintenance/brokers.hpp"
+#include "safety/zone_loss.hpp"
+#include "zones/round_trips.hpp"
 
 #include <algorithm>
 #include <memory>
@@ -20,6 +25,7 @@ using health::Severity;
 
 /// Listing ten thousand queues, connections and consumers takes longer than a question of health.
 constexpr base::milliseconds k_audit_time = std::chrono::seconds(20);
+constexpr base::milliseconds k_zone_audit_time = std::chrono::minutes(1); ///< for all of it, with tools on a host
 
 struct AuditOptions {
     std::vector<std::string> skipped;
@@ -37,6 +43,32 @@ ExitCode code_of(std::vector<audit::Finding> const& findings)
     }
     // Nothing is known to be wrong, but not everything is known: neither yes nor no.
     return any([](Severity severity) { return severity == Severity::unknown; }) ? ExitCode::partial : ExitCode::ok;
+}
+
+zones::Report zone_report(Context& context, audit::Facts const& facts, AuditOptions const& options)
+{
+    zones::Report report{.layout = zone_locator(context)(facts.snapshot)};
+    if (report.layout.nodes.empty()) {
+        return report;
+    }
+    auto const deadline = context.deadline(k_zone_audit_time) - health::k_last_words;
+    auto collecting = health::collect_options(context, {.extends = true});
+    collecting.deadline = std::min(deadline, context.clock.now() + k_audit_time);
+    auto replicas = safety::collect_stop_facts(collecting, context.transport(), context.stop);
+    replicas.partition_handling = audit::partition_handling(facts.environments);
+    if (has_host_access(context)) {
+        auto const runner = make_runner(context);
+        if (std::ranges::count(options.skipped, audit::k_zone_round_trip) == 0) {
+            report.round_trips = zones::measure_round_trips(replicas.snapshot, *runner, deadline, context.stop);
+        }
+        auto const* const khepri = value_of(replicas.snapshot.khepri);
+        if (!replicas.partition_handling && khepri != nullptr && !*khepri && !replicas.snapshot.running.empty()) {
+            replicas.partition_handling = maintenance::ask_for_partition_handling(
+                *runner, *replicas.snapshot.running.begin(), deadline, context.stop);
+        }
+    }
+    report.survival = safety::zone_survival_of(replicas, report.layout);
+    return report;
 }
 
 ExitCode run(Context& context, AuditOptions const& options)
@@ -59,10 +91,13 @@ ExitCode run(Context& context, AuditOptions const& options)
     facts.now = audit.time = context.clock.wall();
     facts.environments = std::move(environments);
     facts.deep = static_cast<std::uint64_t>(settings.thresholds.queue_backlog_max.warning);
+    facts.zones = zone_report(context, facts, options);
 
     audit.context = settings.context;
     audit.cluster = facts.snapshot.cluster_name;
+    audit.rules = audit::applicable_rules(audit.rules, facts.zones.layout);
     audit.findings = audit::findings_of(facts, audit.rules);
+    audit.zones = std::move(facts.zones);
     audit.took = context.clock.now() - start;
     auto& console = context.console;
     switch (context.format()) {

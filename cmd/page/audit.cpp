@@ -1,6 +1,7 @@
 #include "cmd/page/audit.hpp"
 
 #include "cmd/page/parts.hpp"
+#include "cmd/page/zones.hpp"
 
 #include "base/units.hpp"
 #include "output/json.hpp"
@@ -81,7 +82,7 @@ Json finding_json(audit::Finding const& finding)
 std::string audit_page(Audit const& audit, output::Layout const& options)
 {
     constexpr std::size_t k_indent = 10;
-    std::string text;
+    auto text = zones_page(audit.zones, options);
     for (auto const& [codes, first] : alike(audit.findings)) {
         auto const& finding = *first;
         std::string const severity(to_string(finding.severity));
@@ -108,13 +109,17 @@ std::string audit_json(Audit const& audit)
     for (auto const& finding : audit.findings) {
         findings.push_back(finding_json(finding));
     }
-    return output::to_text(output::document({{"time", base::format_time(audit.time)},
-                                             {"took_ms", std::chrono::duration<double, std::milli>(audit.took).count()},
-                                             {"cluster", audit.cluster},
-                                             {"context", audit.context},
-                                             {"rules", rules},
-                                             {"left_out", audit.left_out},
-                                             {"findings", findings}}));
+    auto json = output::document({{"time", base::format_time(audit.time)},
+                                  {"took_ms", std::chrono::duration<double, std::milli>(audit.took).count()},
+                                  {"cluster", audit.cluster},
+                                  {"context", audit.context},
+                                  {"rules", rules},
+                                  {"left_out", audit.left_out},
+                                  {"findings", findings}});
+    if (audit.zones.layout.in_use()) {
+        json.update(zones_json(audit.zones));
+    }
+    return output::to_text(json);
 }
 
 std::string audit_ndjson(Audit const& audit)

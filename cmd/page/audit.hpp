@@ -18,6 +18,7 @@ struct Audit {
     std::vector<audit::Rule> rules; ///< those that were looked at
     std::vector<audit::Finding> findings;
     std::vector<std::string> left_out; ///< codes given with --skip
+    zones::Report zones{};
 };
 
 /// Findings with what to do next, then how many rules came out how. Pure.

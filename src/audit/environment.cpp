@@ -39,4 +39,16 @@ Environment parse_environment(std::string const& text, std::string const& origin
     return environment;
 }
 
+std::optional<std::string> partition_handling(std::vector<Environment> const& environments)
+{
+    std::optional<std::string> handling;
+    for (auto const& environment : environments) {
+        bool const pauses = environment.partition_handling.value_or("").find("pause") != std::string::npos;
+        if (environment.partition_handling && (!handling || pauses)) {
+            handling = environment.partition_handling;
+        }
+    }
+    return handling;
+}
+
 } // namespace rmqha::audit

@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <vector>
 
 /// A cluster's configuration held against what keeps clusters available. Facts -> findings, rule by rule.
 namespace rmqha::audit {
@@ -17,5 +18,8 @@ struct Environment {
 
 /// Reads what `rabbitmqctl environment --formatter json` prints. Throws Error(data) naming `origin`.
 Environment parse_environment(std::string const& text, std::string const& origin);
+
+/// The one that matters most: a cluster's nodes should not differ, but if one pauses, that counts.
+std::optional<std::string> partition_handling(std::vector<Environment> const& environments);
 
 } // namespace rmqha::audit

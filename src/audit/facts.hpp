@@ -5,6 +5,7 @@
 #include "health/snapshot.hpp"
 #include "management/users.hpp"
 #include "policy/targets.hpp"
+#include "zones/report.hpp"
 
 #include <chrono>
 #include <cstdint>
@@ -54,6 +55,7 @@ struct Facts {
 
     std::vector<Environment> environments;
     std::uint64_t deep = 1000; ///< messages from which on a queue is deep: queue_backlog_max
+    zones::Report zones{};
 };
 
 } // namespace rmqha::audit

@@ -62,6 +62,12 @@ Findings disk_limit(Facts const& facts);
 Findings version_ended(Facts const& facts);
 Findings few_cores(Facts const& facts);
 
+Findings zone_unknown(Facts const& facts);
+Findings zone_cluster(Facts const& facts);
+Findings zone_queues(Facts const& facts);
+Findings zone_unreplicated(Facts const& facts);
+Findings zone_round_trips(Facts const& facts);
+
 Findings ha_mode_all(Facts const& facts);
 Findings ha_sync(Facts const& facts);
 Findings policy_keys(Facts const& facts);

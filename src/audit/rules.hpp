@@ -37,6 +37,12 @@ std::vector<Rule> const& rules();
 /// Those but the ones skipped. Throws Error(usage) for a code there is not, naming the nearest.
 std::vector<Rule> rules_without(std::vector<std::string> const& skipped);
 
+inline constexpr char const* k_zone_unknown = "AUDIT-ZONE-UNKNOWN";
+inline constexpr char const* k_zone_round_trip = "AUDIT-ZONE-ROUND-TRIP";
+
+/// Without the rules on zones if the cluster has none: it has not passed them. Pure.
+std::vector<Rule> applicable_rules(std::vector<Rule> chosen, zones::Layout const& layout);
+
 /// What these rules find, the worst first. What could not be asked is UNKNOWN, what this broker does not tell is
 /// SKIPPED; a rule that says nothing has looked and found nothing. Pure.
 std::vector<Finding> findings_of(Facts const& facts, std::vector<Rule> const& chosen);
