@@ -162,6 +162,10 @@ anyway. A node that is already down, according to its peers, can be stopped.
 The last line shows whether the cluster would now survive the loss of any one running node: that is, whether the
 queues, the metadata store and the remaining nodes would all stay available. Alarms do not matter for this.
 
+*--zone* _ZONE_
+	@help. They are added to any _NODE_. While the zone of a node is not known, the answer is never yes. See *ZONES*
+	in *rmqha*(1).
+
 *--strict*
 	@help.
 
@@ -339,6 +343,13 @@ not passed.
 
 *--on* _leader|follower|random|NODE_
 	@help.
+
+*--zone* _ZONE_
+	@help. A partition cuts the zone off from the other nodes. *--exec* and *--exec-mend* run once for each node, at the
+	same time. The test queue is declared on a node of the zone and, as a quorum queue, has a member on every node: the
+	drill shows what the loss costs clients, and *can-stop --zone* whether your own queues survive it. The drill exits
+	with 1 before any fault if the zone has half of the nodes or more, or if the zone of a node is not known. In JSON, a
+	round has the _zone_, and its _node_ lists the nodes, separated by commas. See *ZONES* in *rmqha*(1).
 
 *--rounds* _N_
 	@help.

@@ -1,10 +1,12 @@
 #include "cmd/cli/drill_question.hpp"
 #include "cmd/cli/options.hpp"
 #include "cmd/cli/runner.hpp"
+#include "cmd/cli/zones.hpp"
 #include "cmd/failover/commands.hpp"
 #include "cmd/failover/drill_page.hpp"
 
 #include "base/file.hpp"
+#include "base/shell.hpp"
 #include "base/stop.hpp"
 #include "base/units.hpp"
 #include "drill/queue.hpp"
@@ -12,6 +14,7 @@
 #include "drill/round.hpp"
 #include "drill/target.hpp"
 #include "drill/verdict.hpp"
+#include "drill/zone.hpp"
 #include "session/management.hpp"
 
 #include <fmt/format.h>
@@ -32,6 +35,7 @@ namespace {
 struct DrillOptions {
     std::vector<std::string> faults;
     drill::TargetOptions target;
+    std::optional<std::string> zone;
     std::optional<int> rounds;
     drill::QueueOptions queue;
     drill::RoundOptions round;
@@ -82,11 +86,32 @@ std::string await_leader(Context& context, drill::Queue const& queue)
                 "Check the health of the cluster: rmqha monitor status");
 }
 
+/// Empty without --zone. Asked before each round: a pod may come back in another zone.
+std::vector<std::string> zone_nodes(Context& context, DrillOptions const& options, drill::Target const& target)
+{
+    return options.zone ? drill::zone_to_break(zone_locator(context)(target.cluster()), *options.zone)
+                        : std::vector<std::string>{};
+}
+
+/// For a zone: led there, and with a member on every node, because the broker might put two of three into that zone.
+drill::QueueOptions drill_queue_for(drill::QueueOptions queue, health::Snapshot const& cluster,
+                                    std::vector<std::string> const& zone)
+{
+    for (std::size_t i = 0; i < cluster.nodes.size() && !zone.empty(); ++i) {
+        queue.members = cluster.nodes.size();
+        if (!cluster.nodes[i].address.empty() && std::ranges::count(zone, cluster.nodes[i].name) > 0) {
+            queue.leader = i;
+        }
+    }
+    return queue;
+}
+
 drill::RoundResult run_round(Context& context, session::Management& api, DrillOptions const& options,
                              drill::Target& target, drill::FaultKind kind, std::string const& what)
 {
     drill::Remains remains(context);
-    drill::Queue const queue(context, api, options.queue);
+    auto nodes = zone_nodes(context, options, target);
+    drill::Queue const queue(context, api, drill_queue_for(options.queue, target.cluster(), nodes));
     remains.set({queue.left_behind()});
     auto round = options.round;
     round.deadline = context.deadline(base::milliseconds::max());
@@ -103,20 +128,24 @@ drill::RoundResult run_round(Context& context, session::Management& api, DrillOp
         round.patience = std::min<base::milliseconds>(round.patience, drill::k_longest_pause);
     }
     auto const leader = await_leader(context, queue);
-    auto const node = target.choose(leader);
+    if (nodes.empty()) {
+        nodes = {target.choose(leader)};
+    }
+    auto const node = fmt::format("{}", fmt::join(nodes, ", "));
+    std::vector<std::string> while_broken;
+    for (auto const& one : nodes) {
+        while_broken.push_back(drill::broken_behind(kind, one));
+    }
+    while_broken.push_back(queue.left_behind());
     auto& console = context.console;
     console.note(fmt::format("{}: {} of {}", what, to_string(kind), node));
-    auto const fault = target.fault(kind, node);
+    auto const fault = target.group_fault(kind, nodes);
     drill::RoundObserver observer{
         .note = [&](auto const& text) { console.warn(text); },
         .progress = [&](auto const& text) { console.progress(what + ", " + text); },
-        .broken =
-            [&](bool broken) {
-                remains.set(broken ? std::vector{drill::broken_behind(kind, node), queue.left_behind()}
-                                   : std::vector{queue.left_behind()});
-            },
+        .broken = [&](bool broken) { remains.set(broken ? while_broken : std::vector{queue.left_behind()}); },
         .leader = {}};
-    if (node == leader) {
+    if (std::ranges::count(nodes, leader) > 0) {
         observer.leader = [&] { return queue.leader(); };
     }
     drill::Memory const memory;
@@ -125,6 +154,7 @@ drill::RoundResult run_round(Context& context, session::Management& api, DrillOp
     console.clear_progress();
     result.fault = kind;
     result.node = node;
+    result.zone = options.zone.value_or("");
     return result;
 }
 
@@ -174,10 +204,19 @@ base::ExitCode drill(Context& context, DrillOptions const& options)
     for (int i = 0; i < rounds; ++i) {
         names.emplace_back(to_string(faults[static_cast<std::size_t>(i) % faults.size()]));
     }
-    auto const node = target.meant(); // throws for an unknown node, in a dry run too
+    // These throw for an unknown zone or node, in a dry run too.
+    auto const zone = zone_nodes(context, options, target);
+    auto const node =
+        options.zone ? fmt::format("{} in zone {}", fmt::join(zone, " and "), *options.zone) : target.meant();
+    if (options.zone) {
+        context.console.note(base::as_typed("queues whose majority depends on this zone are unavailable during the "
+                                            "fault; to list them: rmqha failover can-stop --zone " +
+                                                base::shell_word(*options.zone),
+                                            health::reach_of(context)));
+    }
     if (context.dry_run()) {
         context.console.answer_line(fmt::format("would break nodes of cluster {} ({}): {}", report.cluster,
-                                                options.target.on, fmt::join(names, ", ")));
+                                                options.zone ? node : options.target.on, fmt::join(names, ", ")));
         return ExitCode::ok;
     }
     auto const shown = static_cast<int>(faults.size());
@@ -259,8 +298,9 @@ void add_failover_drill(Command failover)
     sub.add_text("--exec-mend", options->target.exec_mend, "COMMAND",
                  "repair the damage of --exec with this shell command")
         .needs(exec);
-    sub.add_text("--on", options->target.on, "leader|follower|random|NODE",
-                 "node to break: the queue's leader (default), a follower, a random node, or a name");
+    auto const on = sub.add_text("--on", options->target.on, "leader|follower|random|NODE",
+                                 "node to break: the queue's leader (default), a follower, a random node, or a name");
+    sub.add_text("--zone", options->zone, "ZONE", "break all nodes of this zone at once").excludes(on);
     sub.add_number("--rounds", options->rounds, {.low = 1, .high = 10'000},
                    "number of rounds (default: one per fault)");
     sub.add_duration("--hold", options->round.hold, "keep the node broken for at least this long (default 5s)");

@@ -76,6 +76,7 @@ ordered_json round_json(DrillReport const& report, drill::RoundResult const& rou
     auto const& account = round.account;
     return {{"fault", to_string(round.fault)},
             {"node", round.node},
+            {"zone", round.zone.empty() ? ordered_json() : ordered_json(round.zone)},
             {"mending_ms", in_ms(round.phases.mending - origin)},
             {"whole_ms", in_ms(round.phases.whole - origin)},
             {"went_on", round.went_on},

@@ -48,8 +48,8 @@ std::string rounds_table(DrillReport const& report, output::Layout layout)
     std::size_t number = 0;
     for (auto const& round : report.rounds) {
         auto const& account = round.account;
-        table.add({std::to_string(++number), std::string(to_string(round.fault)), round.node,
-                   or_dash(first_detected(round)),
+        table.add({std::to_string(++number), std::string(to_string(round.fault)),
+                   round.zone.empty() ? round.node : "zone " + round.zone, or_dash(first_detected(round)),
                    Cell(or_dash(report.by_confirms(drill::longest_downtime(round.outages))),
                         round.went_on ? Style::plain : Style::warning),
                    or_dash(report.by_confirms(drill::broker_downtime(round.outages))),

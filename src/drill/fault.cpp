@@ -11,6 +11,8 @@
 
 #include <algorithm>
 #include <array>
+#include <future>
+#include <list>
 #include <utility>
 
 namespace rmqha::drill {
@@ -50,16 +52,43 @@ auto in_time(Work const& work)
     }
 }
 
-class NodeFault final : public Fault {
+/// Does `work` for all items at the same time. Waits for all, and throws what the first has thrown.
+template <typename Items, typename Work>
+void for_all_at_once(Items& items, Work const& work)
+{
+    std::vector<std::future<void>> results;
+    for (auto& item : items) {
+        results.push_back(
+            std::async(items.size() == 1 ? std::launch::deferred : std::launch::async, [&] { work(item); }));
+    }
+    for (auto& result : results) {
+        result.get();
+    }
+}
+
+/// "['rabbit@a', 'rabbit@b']"
+std::string erlang_list(std::vector<std::string> const& nodes)
+{
+    return nodes.empty() ? "[]" : fmt::format("['{}']", fmt::join(nodes, "', '"));
+}
+
+std::vector<std::string> nodes_outside(std::vector<std::string> const& group, Site const& site)
+{
+    auto others = site.nodes;
+    std::erase_if(others, [&](auto const& node) { return std::ranges::count(group, node) > 0; });
+    return others;
+}
+
+/// What a fault does to one node.
+class BrokenNode {
 public:
-    NodeFault(FaultKind kind, std::string node, Site site)
-        : m_kind(kind), m_node(std::move(node)), m_site(std::move(site))
+    BrokenNode(FaultKind kind, std::string node, Site const& site) : m_kind(kind), m_node(std::move(node)), m_site(site)
     {
     }
 
-    void begin() override
+    /// `group`: all nodes that are broken, this one too.
+    void begin(std::vector<std::string> const& group)
     {
-        m_begun = true;
         auto const& stop = m_site.stop;
         switch (m_kind) {
         case FaultKind::kill:
@@ -78,7 +107,9 @@ public:
         case FaultKind::partition:
             // Neither side takes the other's cookie any more; clients notice nothing of that.
             // All peers at once, or nearly: those who still see the node while others do not act on that.
-            eval("[erlang:set_cookie(N, wrong) || N <- nodes()], [erlang:disconnect_node(N) || N <- nodes()].", stop);
+            eval(fmt::format("[erlang:set_cookie(N, wrong) || N <- {0}], [erlang:disconnect_node(N) || N <- {0}].",
+                             group.size() == 1 ? "nodes()" : erlang_list(nodes_outside(group, m_site))),
+                 stop);
             return;
         case FaultKind::close_connections:
             // connections_local() is what 3.8's first releases call it.
@@ -101,11 +132,9 @@ public:
         throw std::logic_error("not a fault of a node");
     }
 
-    void mend() override
+    /// All but a partition, and what revive() does.
+    void undo()
     {
-        if (!m_begun) {
-            return;
-        }
         switch (m_kind) {
         case FaultKind::stop_app:
             start_app();
@@ -115,9 +144,6 @@ public:
             break;
         case FaultKind::drain:
             tool({"rabbitmq-upgrade", "revive"}, m_never);
-            break;
-        case FaultKind::partition:
-            rejoin();
             break;
         case FaultKind::restart:
             if (m_restarting) { // its process may still be about to end
@@ -129,9 +155,27 @@ public:
         default:
             break;
         }
-        revive();
-        make_whole();
-        m_begun = false; // else it is to be tried again
+    }
+
+    /// A node that stands still goes on, one without a process is started.
+    void revive()
+    {
+        switch (in_time([&] { return m_site.runner.state(m_node, m_site.clock.now() + k_act_time, m_never); })) {
+        case runner::ProcessState::stopped:
+            return act(m_node, Act::start, m_never);
+        case runner::ProcessState::paused:
+            return act(m_node, Act::resume, m_never);
+        case runner::ProcessState::running:
+            break;
+        }
+    }
+
+    void reconnect(std::vector<std::string> const& peers) const
+    {
+        eval(fmt::format("Peers = {}, [erlang:set_cookie(N, erlang:get_cookie()) || N <- Peers], "
+                         "[net_kernel:connect_node(N) || N <- Peers].",
+                         erlang_list(peers)),
+             m_never);
     }
 
 private:
@@ -199,11 +243,55 @@ private:
         }
     }
 
-    void restart(std::string const& node)
+    FaultKind const m_kind;
+    std::string const m_node;
+    Site const& m_site;
+    base::Stop m_never;
+    std::string m_watermark; ///< before the alarm
+    bool m_restarting = false;
+};
+
+class NodeFault final : public Fault {
+public:
+    NodeFault(FaultKind kind, std::vector<std::string> nodes, Site site)
+        : m_kind(kind), m_nodes(std::move(nodes)), m_site(std::move(site))
     {
-        act(node, Act::stop, m_never);
-        act(node, Act::start, m_never);
-        m_site.await({node}, k_boot_time);
+        for (auto const& node : m_nodes) {
+            m_broken.emplace_back(kind, node, m_site);
+        }
+    }
+
+    void begin() override
+    {
+        m_begun = true;
+        for_all_at_once(m_broken, [this](BrokenNode& node) { node.begin(m_nodes); });
+    }
+
+    void mend() override
+    {
+        if (!m_begun) {
+            return;
+        }
+        if (m_kind == FaultKind::partition) {
+            rejoin();
+        }
+        for_all_at_once(m_broken, [](BrokenNode& node) {
+            node.undo();
+            node.revive();
+        });
+        make_whole();
+        m_begun = false; // else it is to be tried again
+    }
+
+private:
+    void restart(std::vector<std::string> const& nodes)
+    {
+        for (auto const act : {Act::stop, Act::start}) {
+            for (auto const& node : nodes) {
+                in_time([&] { m_site.runner.act(node, act, m_site.clock.now() + k_act_time, m_never); });
+            }
+        }
+        m_site.await(nodes, k_boot_time);
     }
 
     /// The nodes take each other's cookie again, and start afresh one after the other: a partition stays until the
@@ -211,34 +299,11 @@ private:
     /// it is.
     void rejoin()
     {
-        std::vector<std::string> peers;
-        std::vector<std::string> quoted;
-        for (auto const& node : m_site.nodes) {
-            if (node != m_node) {
-                peers.push_back(node);
-                quoted.push_back("'" + node + "'");
-            }
-        }
-        eval(fmt::format("Peers = [{}], [erlang:set_cookie(N, erlang:get_cookie()) || N <- Peers], "
-                         "[net_kernel:connect_node(N) || N <- Peers].",
-                         fmt::join(quoted, ", ")),
-             m_never);
-        restart(m_node);
+        auto const peers = nodes_outside(m_nodes, m_site);
+        for_all_at_once(m_broken, [&](BrokenNode const& node) { node.reconnect(peers); });
+        restart(m_nodes);
         for (std::size_t i = 1; i < peers.size(); ++i) {
-            restart(peers[i]);
-        }
-    }
-
-    /// A node that stands still goes on, one without a process is started.
-    void revive()
-    {
-        switch (in_time([&] { return m_site.runner.state(m_node, m_site.clock.now() + k_act_time, m_never); })) {
-        case runner::ProcessState::stopped:
-            return act(m_node, Act::start, m_never);
-        case runner::ProcessState::paused:
-            return act(m_node, Act::resume, m_never);
-        case runner::ProcessState::running:
-            break;
+            restart({peers[i]});
         }
     }
 
@@ -246,7 +311,7 @@ private:
     void make_whole()
     {
         if (m_kind != FaultKind::pause) {
-            m_site.await({m_node}, k_boot_time); // it may still be starting
+            m_site.await(m_nodes, k_boot_time); // they may still be starting
         }
         constexpr auto k_by_itself = 45s;
         try {
@@ -258,11 +323,10 @@ private:
     }
 
     FaultKind const m_kind;
-    std::string const m_node;
+    std::vector<std::string> const m_nodes;
     Site const m_site;
+    std::list<BrokenNode> m_broken;
     base::Stop m_never;
-    std::string m_watermark; ///< before the alarm
-    bool m_restarting = false;
     bool m_begun = false;
 };
 
@@ -294,9 +358,16 @@ public:
 private:
     void run(std::string const& command, base::Stop const& stop) const
     {
+        auto nodes = m_own.more_nodes;
+        nodes.push_back(m_own.node);
+        for_all_at_once(nodes, [&](std::string const& node) { run_for(node, command, stop); });
+    }
+
+    void run_for(std::string const& node, std::string const& command, base::Stop const& stop) const
+    {
         base::Command shell;
         shell.argv = {"/bin/sh", "-c", command};
-        shell.environment = {"RMQHA_DRILL_NODE=" + m_own.node};
+        shell.environment = {"RMQHA_DRILL_NODE=" + node};
         auto const finished = in_time([&] { return base::run(shell, m_clock.now() + m_own.patience, stop); });
         if (finished.status != 0) {
             throw Error(ExitCode::unavailable,
@@ -352,7 +423,12 @@ std::vector<FaultKind> node_faults()
 
 std::unique_ptr<Fault> make_node_fault(FaultKind kind, std::string const& node, Site const& site)
 {
-    return std::make_unique<NodeFault>(kind, node, site);
+    return make_group_fault(kind, {node}, site);
+}
+
+std::unique_ptr<Fault> make_group_fault(FaultKind kind, std::vector<std::string> const& nodes, Site const& site)
+{
+    return std::make_unique<NodeFault>(kind, nodes, site);
 }
 
 std::unique_ptr<Fault> make_own_fault(OwnFault own, base::Clock& clock, base::Stop const& stop,

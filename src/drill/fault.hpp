@@ -66,6 +66,8 @@ struct Site {
 };
 /// Breaks and mends a node with what its host has for that.
 std::unique_ptr<Fault> make_node_fault(FaultKind kind, std::string const& node, Site const& site);
+/// The same for several nodes at once, such as those of a zone. A partition leaves them connected to each other.
+std::unique_ptr<Fault> make_group_fault(FaultKind kind, std::vector<std::string> const& nodes, Site const& site);
 
 /// How others break and mend: commands for /bin/sh, run with RMQHA_DRILL_NODE in their environment.
 struct OwnFault {
@@ -73,6 +75,7 @@ struct OwnFault {
     std::string mend; ///< empty: nothing is to be done
     std::string node;
     base::milliseconds patience = std::chrono::minutes(3); ///< for either
+    std::vector<std::string> more_nodes{};                 ///< the commands run for these too, at the same time
 };
 /// `whole` waits until the cluster is whole again after mending, also when no command mends; it throws base::Error when
 /// it does not become so.

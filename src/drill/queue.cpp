@@ -1,5 +1,6 @@
 #include "drill/queue.hpp"
 
+#include "drill/target.hpp"
 #include "session/connection.hpp"
 #include "workload/mirror_policy.hpp"
 
@@ -87,8 +88,15 @@ void Queue::declare()
 {
     amqp::QueueSpec spec{.name = m_name, .durable = !m_options.transient};
     spec.arguments.push_back({"x-queue-type", {m_options.type == workload::QueueType::quorum ? "quorum" : "classic"}});
+    if (m_options.members && m_options.type == workload::QueueType::quorum) {
+        spec.arguments.push_back({"x-quorum-initial-group-size", {static_cast<std::int64_t>(*m_options.members)}});
+    }
     auto const deadline = m_session.clock.now() + k_patience;
-    auto connector = make_connector(m_session, "failover drill");
+    Memory const memory;
+    // By default, the node that a queue is declared on leads it.
+    auto connector = m_options.leader
+                         ? make_connect(m_session, memory)(*m_options.leader, m_session.stop, [](auto const&) {})
+                         : make_connector(m_session, "failover drill");
     auto attempt = connector.connect(deadline);
     m_asked_for = true;
     try {

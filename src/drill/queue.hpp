@@ -5,6 +5,7 @@
 #include "workload/queue_type.hpp"
 
 #include <memory>
+#include <optional>
 #include <string>
 
 namespace rmqha::workload {
@@ -16,6 +17,8 @@ namespace rmqha::drill {
 struct QueueOptions {
     workload::QueueType type = workload::QueueType::quorum; ///< no stream
     bool transient = false;                                 ///< classic and mirrored: not durable
+    std::optional<std::size_t> members{};                   ///< of a quorum queue; nothing: the broker's default
+    std::optional<std::size_t> leader{};                    ///< index of the settings' node that should lead it
 };
 
 /// The queue a drill publishes to, with the policy that mirrors it where asked for: made, and removed at the end. Its

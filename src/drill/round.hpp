@@ -25,7 +25,7 @@ struct RoundOptions {
 /// What one fault did.
 struct RoundResult {
     FaultKind fault{};
-    std::string node; ///< that was broken
+    std::string node; ///< that was broken; of a zone all, with commas
     Phases phases;
     bool went_on = false; ///< all publishers, while the cluster was broken
     /// From the fault until another node was seen to lead the queue.
@@ -34,6 +34,7 @@ struct RoundResult {
     std::vector<Outage> outages; ///< of each publisher
     std::vector<Consumed> consumers;
     Account account;
+    std::string zone{}; ///< that was broken; empty: a single node was
 };
 
 /// Who is told how a round goes, and what a round asks. Must not throw.

@@ -120,16 +120,24 @@ std::string Target::choose(std::string const& leader)
 
 std::unique_ptr<Fault> Target::fault(FaultKind kind, std::string const& node)
 {
+    return group_fault(kind, {node});
+}
+
+std::unique_ptr<Fault> Target::group_fault(FaultKind kind, std::vector<std::string> const& nodes)
+{
     if (kind == FaultKind::command) {
-        return make_own_fault({.begin = m_options.exec, .mend = m_options.exec_mend, .node = node}, m_session.clock,
-                              m_session.stop, [this] { await(m_nodes, k_whole); });
+        return make_own_fault({.begin = m_options.exec,
+                               .mend = m_options.exec_mend,
+                               .node = nodes.front(),
+                               .more_nodes = {nodes.begin() + 1, nodes.end()}},
+                              m_session.clock, m_session.stop, [this] { await(m_nodes, k_whole); });
     }
-    return make_node_fault(kind, node,
-                           {.runner = *m_runner,
-                            .nodes = m_nodes,
-                            .await = [this](auto const& nodes, auto patience) { await(nodes, patience); },
-                            .clock = m_session.clock,
-                            .stop = m_session.stop});
+    return make_group_fault(kind, nodes,
+                            {.runner = *m_runner,
+                             .nodes = m_nodes,
+                             .await = [this](auto const& some, auto patience) { await(some, patience); },
+                             .clock = m_session.clock,
+                             .stop = m_session.stop});
 }
 
 void Target::await(std::vector<std::string> const& nodes, base::milliseconds patience)

@@ -42,6 +42,11 @@ public:
     /// The name of the node that is meant, for a queue that `leader` leads. Throws Error: usage or data.
     std::string choose(std::string const& leader);
     std::unique_ptr<Fault> fault(FaultKind kind, std::string const& node);
+    /// Of several nodes at once; there must be at least one.
+    std::unique_ptr<Fault> group_fault(FaultKind kind, std::vector<std::string> const& nodes);
+
+    /// The nodes, when they were last seen to be healthy.
+    health::Snapshot const& cluster() const noexcept { return m_cluster; }
 
 private:
     void await(std::vector<std::string> const& nodes, base::milliseconds patience);

@@ -12,6 +12,8 @@
 
 #include <fmt/format.h>
 
+#include <mutex>
+
 namespace rmqha::runner {
 
 namespace {
@@ -34,6 +36,7 @@ public:
 
     void act(std::string const& node, Act act, base::TimePoint /*deadline*/, base::Stop const& stop) override
     {
+        std::lock_guard const lock(m_acting); // starts and stops rewrite the manifest
         auto cluster = local::require_manifest(m_name);
         auto& one = local::find_node(cluster, node);
         local::World const world{m_clock, stop, *m_transport};
@@ -112,6 +115,7 @@ private:
     }
 
     std::string const m_name;
+    std::mutex m_acting;
     base::SystemClock m_clock;
     std::unique_ptr<http::Transport> m_transport = http::make_curl_transport();
 };

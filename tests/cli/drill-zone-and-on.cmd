@@ -1,0 +1,2 @@
+64
+failover drill --zone a --on leader
