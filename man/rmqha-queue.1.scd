@@ -280,6 +280,15 @@ The command refuses while leaders are already moving, because the broker would s
 also refuses if a mirror is not synchronised, because RabbitMQ 3 might promote that mirror and lose the messages that
 it lacks: run *sync* first.
 
+If the nodes have zones (see *ZONES* in *rmqha*(1)), each zone should lead its share: with two of five running nodes,
+two fifths of the queues, rounded up or down. Where the broker's rebalance does not achieve that, rmqha moves leaders of
+quorum queues itself, with RabbitMQ's tools (see *NODE HOSTS* in *rmqha*(1)); the default deadline is then 10 minutes.
+A leader can only move to a member, so run *repair* first. The exit code is 3 if a zone does not have its share in the
+end, or if the zone of a node is not known.
+
+*--ignore-zones*
+	@help.
+
 ## repair
 
 Adds missing members to quorum queues and streams, and removes those on nodes that left the cluster; asks first. It adds
@@ -298,6 +307,20 @@ restarts a stream whenever its replicas change, which interrupts its clients bri
 
 Only RabbitMQ's own tools can change the members of a stream, and before RabbitMQ 3.13 those of a quorum queue. rmqha
 runs them on the leader's host (see *NODE HOSTS* in *rmqha*(1)). If it cannot, it prints the commands for you to run.
+
+If the nodes have zones (see *ZONES* in *rmqha*(1)), a new member goes to the zone that has the fewest. If the majority
+of a queue depends on one zone, members are moved: one is added in another zone, and then a follower is removed. Before
+each of these steps, all members must be online and have caught up; for quorum queues, RabbitMQ reports that from
+3.13.7, and older versions move none. Replicas of streams are moved only if the tools can be run.
+An interrupted move leaves an even number of members. The next run removes one if
+that protects the queue, but never goes below *--target* or the group size in the queue's arguments.
+
+With three zones or more, a queue that still depends on one counts as not repaired; in JSON, _critical\_zones_ names
+the zones. If the zone of a node is not known, missing members are added as without zones, none is moved, and the exit
+code is 3.
+
+*--ignore-zones*
+	@help.
 
 *--all*
 	@help.

@@ -1,6 +1,9 @@
 #include "queues/rebalance.hpp"
 
 #include "cmd/cli/options.hpp"
+#include "cmd/cli/own_nodes.hpp"
+#include "cmd/cli/runner.hpp"
+#include "cmd/cli/zones.hpp"
 #include "cmd/queue/commands.hpp"
 
 #include "base/units.hpp"
@@ -17,7 +20,12 @@ namespace {
 
 using queues::Leaders;
 
-constexpr base::milliseconds k_rebalance_time = std::chrono::minutes(2); ///< when no --deadline says otherwise
+constexpr base::milliseconds k_rebalance_time = std::chrono::minutes(2);       ///< when no --deadline says otherwise
+constexpr base::milliseconds k_zone_rebalance_time = std::chrono::minutes(10); ///< a tool runs for each leader
+
+struct RebalanceOptions {
+    bool ignore_zones = false;
+};
 
 std::string table_of(Context& context, Leaders const& before, std::map<std::string, std::size_t> const& after,
                      char const* heading)
@@ -43,16 +51,50 @@ nlohmann::ordered_json json_of(Leaders const& before, std::map<std::string, std:
     return json;
 }
 
-void answer(Context& context, Leaders const& before, std::map<std::string, std::size_t> const& after,
-            std::string const& outcome, char const* heading)
+/// What is shown at the end.
+struct RebalanceResult {
+    Leaders before;
+    Leaders after;
+    std::string outcome;
+    char const* heading; ///< of `after`
+};
+
+void answer_rebalance(Context& context, RebalanceResult const& result, zones::Layout const& layout)
 {
-    answer(context, table_of(context, before, after, heading) + outcome + "\n", json_of(before, after, outcome));
+    auto page = table_of(context, result.before, result.after.of_node, result.heading);
+    auto json = json_of(result.before, result.after.of_node, result.outcome);
+    auto after = leaders_by_zone(result.after, layout);
+    output::Table table({{"ZONE"}, {"LEADS", output::Align::right}, {result.heading, output::Align::right}});
+    for (auto const& [name, zone] : leaders_by_zone(result.before, layout)) {
+        table.add({name, base::format_count(zone.leads), base::format_count(after[name].leads)});
+        json["zones"].push_back({{"name", name}, {"leads", zone.leads}, {"leads_after", after[name].leads}});
+    }
+    page += after.empty() ? "" : "\n" + table.render(context.console.layout());
+    answer(context, page + result.outcome + "\n", json);
 }
 
-base::ExitCode rebalance(Context& context)
+/// A failure is only reported: the leaders that the broker has moved are still to be shown.
+void spread_leaders(Context& context, queues::Rebalancer& rebalancer)
+{
+    try {
+        auto const runner = make_runner(context);
+        require_own_nodes(context, *runner);
+        rebalancer.spread_over_zones(*runner, context.deadline(k_zone_rebalance_time));
+    } catch (base::Error const& error) {
+        if (error.code() == base::ExitCode::timeout) {
+            throw;
+        }
+        context.console.clear_progress();
+        context.console.error(fmt::format("cannot move leaders to other zones: {}", error.what()),
+                              "This needs RabbitMQ's tools: see NODE HOSTS in rmqha(1), or use --ignore-zones.");
+    }
+}
+
+base::ExitCode rebalance(Context& context, RebalanceOptions const& options)
 {
     auto const deadline = deadline_after_login(context, k_rebalance_time);
-    queues::Rebalancer rebalancer(context, deadline);
+    queues::Rebalancer rebalancer(context, deadline, options.ignore_zones ? nullptr : zone_locator(context));
+    auto const& layout = rebalancer.layout();
     auto const before = rebalancer.leaders();
     auto& console = context.console;
     if (!rebalancer.down().empty()) {
@@ -63,46 +105,67 @@ base::ExitCode rebalance(Context& context)
         console.warn(fmt::format("in maintenance mode, and left out: {}; rebalance again after rmqha cluster revive",
                                  fmt::join(rebalancer.drained(), ", ")));
     }
-    if (before.moves() == 0) {
-        answer(context, before, before.of_node, "already balanced", "AFTER");
-        return base::ExitCode::ok;
+    if (!layout.unknown.empty()) {
+        console.error("leaders are not spread over zones: " + layout.unknown_text(),
+                      fmt::format("Use --ignore-zones, or {}.", zones::k_zone_remedy));
     }
-    auto const plan = fmt::format("about {} of {} leaders would move", base::format_count(before.moves()),
-                                  base::format_count(before.total));
+    auto const success = layout.unknown.empty() ? base::ExitCode::ok : base::ExitCode::partial;
+    auto const finish = [&](std::string outcome, char const* heading) {
+        auto const& after = rebalancer.leaders();
+        bool const is_skewed = zone_skew(after, layout) > 0;
+        if (!after.even()) {
+            outcome = fmt::format("partly balanced: {} more leaders should move, but the broker could not move them",
+                                  after.moves());
+        } else if (is_skewed) {
+            outcome = "partly balanced: not every zone has its share of the leaders";
+        }
+        if (is_skewed && rebalancer.transfers().empty()) {
+            console.note("no quorum queue has an online member where a leader is missing: see rmqha queue repair");
+        }
+        answer_rebalance(context, {before, after, outcome, heading}, layout);
+        return after.even() && !is_skewed ? success : base::ExitCode::partial;
+    };
+    auto const moves = std::max(before.moves(), rebalancer.transfers().size());
+    if (moves == 0) {
+        return finish("already balanced", "AFTER");
+    }
+    auto const share =
+        fmt::format("about {} of {} leaders", base::format_count(moves), base::format_count(before.total));
+    auto const expected = balanced_over_zones(before, layout);
     if (context.dry_run()) {
-        answer(context, before, before.balanced(), plan, "AFTER (ABOUT)");
-        return base::ExitCode::ok;
+        answer_rebalance(context, {before, expected, share + " would move", "AFTER (ABOUT)"}, layout);
+        return success;
     }
     rebalancer.check();
-    console.note(plan + ":\n" + table_of(context, before, before.balanced(), "AFTER (ABOUT)"));
-    if (!context.confirmed(fmt::format("move about {} of {} leaders", base::format_count(before.moves()),
-                                       base::format_count(before.total)))) {
+    console.note(share + " would move:\n" + table_of(context, before, expected.of_node, "AFTER (ABOUT)"));
+    if (!context.confirmed("move " + share)) {
         console.note("nothing moved");
         return base::ExitCode::no;
     }
-    auto const after = rebalancer.run(k_rebalance_time);
-    if (after.even()) {
-        auto const nearly = fmt::format("nearly balanced: the broker does not move the last {}",
-                                        after.moves() == 1 ? "leader" : base::counted(after.moves(), "leader"));
-        answer(context, before, after.of_node, after.moves() == 0 ? "balanced" : nearly, "NOW");
-        return base::ExitCode::ok;
+    if (before.moves() > 0) {
+        rebalancer.run(k_rebalance_time);
     }
-    answer(
-        context, before, after.of_node,
-        fmt::format("partly balanced: {} more leaders should move, but the broker could not move them", after.moves()),
-        "NOW");
-    return base::ExitCode::partial;
+    if (!rebalancer.transfers().empty()) {
+        spread_leaders(context, rebalancer);
+    }
+    auto const left = rebalancer.leaders().moves();
+    return finish(left == 0 ? "balanced"
+                            : fmt::format("nearly balanced: the broker does not move the last {}",
+                                          left == 1 ? "leader" : base::counted(left, "leader")),
+                  "NOW");
 }
 
 } // namespace
 
 void add_queue_rebalance(Command queue)
 {
+    auto const options = std::make_shared<RebalanceOptions>();
     auto const sub = queue.add_command(
         "rebalance", "Spread the leaders of replicated queues in all vhosts evenly over the nodes; asks first");
+    sub.add_flag("--ignore-zones", options->ignore_zones, "do not spread the leaders over the zones of the nodes");
     sub.set_examples({{"rmqha queue rebalance --dry-run", "show the leaders of each node and how many would move"},
                       {"rmqha queue rebalance --yes", "after a node has come back"}});
-    sub.set_action(Effect::plans, rebalance);
+    sub.set_action(Effect::plans, rebalance, options);
 }
 
 } // namespace rmqha::cmd

@@ -1,6 +1,7 @@
 #include "cmd/cli/options.hpp"
 #include "cmd/cli/own_nodes.hpp"
 #include "cmd/cli/runner.hpp"
+#include "cmd/cli/zones.hpp"
 #include "cmd/queue/commands.hpp"
 
 #include "base/units.hpp"
@@ -24,6 +25,7 @@ constexpr char const* k_complete = "whole"; ///< the JSON's outcome when nothing
 struct RepairOptions {
     queues::Choice choice;
     std::size_t target = 3;
+    bool ignore_zones = false;
 };
 
 void tell(Context& context, management::Queue const& queue, std::string const& outcome,
@@ -42,6 +44,9 @@ void tell(Context& context, management::Queue const& queue, std::string const& o
     if (!repair.down.empty()) {
         json["down"] = repair.down;
     }
+    if (!repair.members.empty()) {
+        json["critical_zones"] = repair.critical_zones;
+    }
     for (auto const& step : repair.steps) {
         json["steps"].push_back({{"kind", step.kind == RepairStep::Kind::add ? "add" : "remove"}, {"node", step.node}});
     }
@@ -55,11 +60,28 @@ std::string steps_text(std::vector<RepairStep> const& steps)
     return fmt::format("{}", fmt::join(words, ", then "));
 }
 
+void warn_of_zones(output::Console& console, zones::Layout const& layout)
+{
+    if (!layout.unknown.empty()) {
+        console.error("members are not spread over zones: " + layout.unknown_text(),
+                      fmt::format("Use --ignore-zones, or {}.", zones::k_zone_remedy));
+    } else if (layout.nodes.size() == 2) {
+        console.warn("the cluster has only two zones: each queue loses its majority with one of them");
+    }
+}
+
 base::ExitCode repair(Context& context, RepairOptions const& options)
 {
     check_queue_choice(options.choice);
-    auto const jobs = queues::plan_repairs(context, options.choice, options.target);
+    auto const plan = queues::plan_repairs(
+        context, options.choice,
+        {.target = options.target, .locate = options.ignore_zones ? nullptr : zone_locator(context)});
+    auto const& jobs = plan.jobs;
     auto& console = context.console;
+    warn_of_zones(console, plan.zones);
+    auto const depends_on_zone = [&](queues::RepairJob const& job) {
+        return plan.zones.nodes.size() > 2 && !job.repair.critical_zones.empty();
+    };
     if (jobs.empty()) {
         console.note("no quorum queue or stream matches, or none that this user may see: nothing to do");
     }
@@ -81,6 +103,11 @@ base::ExitCode repair(Context& context, RepairOptions const& options)
                                       job.repair.short_of, job.repair.short_of == 1 ? "member is" : "members are",
                                       job.repair.short_of == 1 ? "it" : "them"),
                           "Bring back nodes (also from maintenance) or add new ones, or lower --target.");
+        } else if (depends_on_zone(job)) {
+            ++not_done;
+            console.error(fmt::format("{}: it will not survive the loss of zone {}: {}", label,
+                                      fmt::join(job.repair.critical_zones, " or "), job.repair.zone_obstacle),
+                          "Bring back or add nodes in other zones, or choose a higher, odd --target.");
         }
     }
     for (auto const& job : jobs) {
@@ -110,8 +137,8 @@ base::ExitCode repair(Context& context, RepairOptions const& options)
                         tell(context, job.listed.queue, "repaired", job.repair);
                     }
                     done += repaired ? 1U : 0U;
-                    // One that is short of nodes is counted already.
-                    not_done += !repaired && job.repair.short_of == 0 ? 1U : 0U;
+                    // One that is short of nodes or zones is counted already.
+                    not_done += !repaired && job.repair.short_of == 0 && !depends_on_zone(job) ? 1U : 0U;
                 }
             }
         } catch (...) {
@@ -120,6 +147,9 @@ base::ExitCode repair(Context& context, RepairOptions const& options)
             throw;
         }
         changed = repairer.changed();
+    }
+    if (not_done == 0 && !plan.zones.unknown.empty()) {
+        return base::ExitCode::partial;
     }
     return not_done == 0                         ? base::ExitCode::ok
            : not_done == jobs.size() && !changed ? base::ExitCode::no
@@ -135,6 +165,7 @@ void add_queue_repair(Command queue)
         "repair", "Add missing members to quorum queues and streams, and remove those on former nodes; asks first");
     add_queue_choice(sub, options->choice, "all quorum queues and streams of the vhost");
     sub.add_number("--target", options->target, {.low = 1, .high = 99}, "number of members (default 3)");
+    sub.add_flag("--ignore-zones", options->ignore_zones, "do not spread the members over the zones of the nodes");
     sub.set_examples({{"rmqha queue repair orders --dry-run", "show which members are missing"},
                       {"rmqha queue repair --all --target 3 --yes", "after replacing a node"}});
     sub.set_action(Effect::plans, repair, options);

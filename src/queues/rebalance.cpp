@@ -3,12 +3,14 @@
 #include "base/units.hpp"
 #include "output/console.hpp"
 #include "queues/view.hpp"
+#include "runner/tool.hpp"
 #include "session/management.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <iterator>
+#include <utility>
 
 namespace rmqha::queues {
 namespace {
@@ -57,8 +59,12 @@ std::vector<std::string> rebalance_command(health::Snapshot const& snapshot)
     return {"rabbitmq-queues", "rebalance", may_rebalance(snapshot) ? "all" : "quorum"};
 }
 
-Rebalancer::Rebalancer(session::Session& session, base::TimePoint deadline)
-    : m_session(session), m_deadline(deadline), m_rules(health::rules_of(session.settings())), m_snapshots(session, {})
+Rebalancer::Rebalancer(session::Session& session, base::TimePoint deadline, zones::Locator locate)
+    : m_session(session),
+      m_deadline(deadline),
+      m_rules(health::rules_of(session.settings())),
+      m_snapshots(session, {}),
+      m_locate(std::move(locate))
 {
     refresh(deadline);
 }
@@ -82,13 +88,28 @@ Leaders Rebalancer::run(base::milliseconds default_timeout)
     require_safe();
     session::Management api(m_session, default_timeout);
     rebalance(api);
-    return await_settled(api.deadline());
+    return await_settled(api.deadline(), [this] { return m_leaders.moves(); });
+}
+
+void Rebalancer::spread_over_zones(runner::Runner& runner, base::TimePoint deadline)
+{
+    refresh(deadline);
+    for (auto const& transfer : m_transfers) {
+        m_session.console.progress(fmt::format("moving the leader of \"{}\" to {}", transfer.queue, transfer.to));
+        runner::run_well(runner, transfer.from, {.argv = command_of(transfer), .input = {}, .deadline = deadline},
+                         m_session.stop);
+    }
+    auto const total = m_leaders.total; // a queue is not counted while it elects
+    await_settled(deadline, [&] { return m_transfers.size() + total - std::min(total, m_leaders.total); });
 }
 
 void Rebalancer::refresh(base::TimePoint deadline)
 {
     auto snapshot = m_snapshots.take(std::min(deadline, m_session.clock.now() + k_leaders_timeout));
     m_verdict = may_rebalance(snapshot);
+    if (m_locate) {
+        m_layout = std::exchange(m_locate, nullptr)(snapshot);
+    }
     auto const view = view_of(std::move(snapshot), m_rules);
     check_all_visible(view);
     std::vector<health::Queue const*> queues;
@@ -104,6 +125,7 @@ void Rebalancer::refresh(base::TimePoint deadline)
     m_drained = view.drained;
     std::erase_if(running, [&](auto const& node) { return m_drained.contains(node); });
     m_leaders = leaders_of(queues, running);
+    m_transfers = zone_transfers(queues, m_leaders, m_layout);
 }
 
 void Rebalancer::require_safe() const
@@ -113,7 +135,7 @@ void Rebalancer::require_safe() const
     }
 }
 
-Leaders Rebalancer::await_settled(base::TimePoint deadline)
+Leaders Rebalancer::await_settled(base::TimePoint deadline, std::function<std::size_t()> const& to_move)
 {
     auto& clock = m_session.clock;
     auto& console = m_session.console;
@@ -124,8 +146,8 @@ Leaders Rebalancer::await_settled(base::TimePoint deadline)
         if (m_leaders.of_node != last) {
             moved = clock.now();
         }
-        console.progress(fmt::format("{} of {} leaders still to move", m_leaders.moves(), m_leaders.total));
-        if (m_leaders.moves() == 0 || clock.now() - moved >= k_leaders_settled) {
+        console.progress(fmt::format("{} of {} leaders still to move", to_move(), m_leaders.total));
+        if (to_move() == 0 || clock.now() - moved >= k_leaders_settled) {
             console.clear_progress();
             return m_leaders;
         }

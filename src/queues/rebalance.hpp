@@ -3,10 +3,14 @@
 #include "health/findings.hpp"
 #include "health/snapshots.hpp"
 #include "queues/balance.hpp"
+#include "queues/zone_leaders.hpp"
 
 #include <string>
 #include <vector>
 
+namespace rmqha::runner {
+class Runner;
+}
 namespace rmqha::session {
 class Management;
 }
@@ -38,24 +42,31 @@ std::vector<std::string> rebalance_command(health::Snapshot const& snapshot);
 class Rebalancer {
 public:
     /// Reads the current leaders. `deadline` limits this, check(), and the last check in run().
-    Rebalancer(session::Session& session, base::TimePoint deadline);
+    /// Without `locate`, zones are ignored.
+    Rebalancer(session::Session& session, base::TimePoint deadline, zones::Locator locate = {});
 
     Leaders const& leaders() const noexcept { return m_leaders; }
     /// Cluster members that are not running.
     std::vector<std::string> const& down() const noexcept { return m_down; }
     /// Nodes in maintenance mode, which get no leaders.
     std::set<std::string> const& drained() const noexcept { return m_drained; }
+    zones::Layout const& layout() const noexcept { return m_layout; }
+    /// What spread_over_zones() would do now.
+    std::vector<LeaderTransfer> const& transfers() const noexcept { return m_transfers; }
 
     /// Throws Error(unavailable) unless may_rebalance(), and if leaders are moving already.
     void check();
     /// Checks may_rebalance() again, rebalances, and returns the leaders once they have stopped moving.
     /// `default_timeout` applies without --deadline. Throws Error(timeout) if they still move then.
     Leaders run(base::milliseconds default_timeout);
+    /// Makes the transfers(), which the broker's rebalance does not, as it knows no zones. Afterwards leaders() is what
+    /// the broker reports. Throws Error if a tool cannot be run, and as run() does.
+    void spread_over_zones(runner::Runner& runner, base::TimePoint deadline);
 
 private:
     void refresh(base::TimePoint deadline);
     void require_safe() const;
-    Leaders await_settled(base::TimePoint deadline);
+    Leaders await_settled(base::TimePoint deadline, std::function<std::size_t()> const& to_move);
 
     session::Session& m_session;
     base::TimePoint m_deadline;
@@ -65,6 +76,9 @@ private:
     std::vector<std::string> m_down;
     std::set<std::string> m_drained;
     RebalanceVerdict m_verdict;
+    zones::Locator m_locate; ///< null once it was asked
+    zones::Layout m_layout;
+    std::vector<LeaderTransfer> m_transfers;
 };
 
 } // namespace rmqha::queues

@@ -1,6 +1,7 @@
 #include "queues/repair.hpp"
 
 #include "health/queues.hpp"
+#include "queues/spread.hpp"
 
 #include <fmt/format.h>
 
@@ -44,15 +45,17 @@ Repair repair_of(health::Queue const& queue, RepairWorld const& world)
                          [&](auto const& node) { return !world.members.contains(node); });
     std::ranges::copy_if(queue.members, std::back_inserter(repair.down),
                          [&](auto const& node) { return world.members.contains(node) && !runs(node); });
-    std::size_t kept = queue.members.size() - gone.size();
-    for (auto const& node : world.running) {
-        bool const has = std::ranges::find(queue.members, node) != queue.members.end();
-        if (kept < world.target && !has && runs(node) && !world.drained.contains(node)) {
-            repair.steps.push_back({.kind = RepairStep::Kind::add, .node = node});
-            ++kept;
+    auto kept = queue.members;
+    std::erase_if(kept, [&](auto const& node) { return !world.members.contains(node); });
+    while (kept.size() < world.target) {
+        auto const node = node_for_new_member(kept, world);
+        if (node.empty()) {
+            repair.short_of = world.target - kept.size();
+            break;
         }
+        repair.steps.push_back({.kind = RepairStep::Kind::add, .node = node});
+        kept.push_back(node);
     }
-    repair.short_of = world.target > kept ? world.target - kept : 0;
     for (auto const& node : gone) {
         repair.steps.push_back({.kind = RepairStep::Kind::remove, .node = node});
     }
@@ -65,6 +68,9 @@ Repair repair_of(health::Queue const& queue, RepairWorld const& world)
             fmt::format("its members on {} do not take part, though their nodes run", fmt::join(useless, ", "));
         repair.remedy = "See what they report with `rmqha queue status`: one that has stopped comes back when its node "
                         "restarts.";
+    } else if (world.zones.allows_spreading()) {
+        repair.members = std::move(kept);
+        spread_members(queue, world, repair);
     }
     return repair;
 }

@@ -5,6 +5,7 @@
 #include "base/units.hpp"
 #include "output/console.hpp"
 #include "queues/members.hpp"
+#include "queues/move_guard.hpp"
 #include "queues/raft.hpp"
 
 #include <fmt/format.h>
@@ -105,6 +106,21 @@ bool is_yet_to_settle(base::Error const& problem)
            text.find("out_of_sync_replica") != std::string_view::npos;
 }
 
+/// False only if the broker says that it has no such resource.
+bool has_raft_status(session::Session& session, View const& view)
+{
+    auto const one =
+        std::ranges::find_if(view.queues, [](Listed const& listed) { return listed.queue.type == "quorum"; });
+    if (one == view.queues.end()) {
+        return true;
+    }
+    session::Management api(session, k_repair_time);
+    auto const answer =
+        management::read_raft(api.get(members_path_of(one->queue) + "/status", std::chrono::seconds(2)));
+    auto const* const problem = management::problem_of(answer);
+    return problem == nullptr || problem->kind != management::Problem::Kind::not_supported;
+}
+
 } // namespace
 
 std::string step_text(RepairStep const& step)
@@ -112,20 +128,33 @@ std::string step_text(RepairStep const& step)
     return step.kind == RepairStep::Kind::add ? "add a member on " + step.node : "remove the member on " + step.node;
 }
 
-std::vector<RepairJob> plan_repairs(session::Session& session, Choice const& choice, std::size_t target)
+RepairPlan plan_repairs(session::Session& session, Choice const& choice, RepairGoal const& goal)
 {
-    auto const view = read_view(session, k_repair_time, is_replicated);
-    auto const& members = members_of(view);
+    auto const view = read_view(session, k_repair_time, is_replicated, goal.locate);
+    RepairWorld world{.running = view.running,
+                      .members = members_of(view),
+                      .target = goal.target,
+                      .drained = view.drained,
+                      .zones = view.zones,
+                      .reports_raft = !view.zones.allows_spreading() || has_raft_status(session, view)};
+    for (auto const& one : view.queues) {
+        for (auto const& node : one.queue.members) {
+            ++world.load[node];
+        }
+    }
     std::vector<RepairJob> jobs;
     for (auto const& one : chosen_queues(session, view, choice)) {
-        auto repair = repair_of(
-            one.queue, {.running = view.running, .members = members, .target = target, .drained = view.drained});
+        auto repair = repair_of(one.queue, world);
         if (choice.names.empty() && !is_replicated(one.queue)) {
             continue; // all, or by pattern: those it is about
         }
+        for (auto const& step : repair.steps) {
+            auto& load = world.load[step.node];
+            load = step.kind == RepairStep::Kind::add ? load + 1 : load - 1;
+        }
         jobs.push_back({.listed = one, .repair = std::move(repair)});
     }
-    return jobs;
+    return {.jobs = std::move(jobs), .zones = view.zones};
 }
 
 std::vector<RepairJob> plan_replicas_on(View const& view, std::string const& node)
@@ -157,14 +186,27 @@ Repairer::Repairer(session::Session& session, runner::Runner& runner)
 bool Repairer::take_steps(RepairJob const& job)
 {
     auto const& queue = job.listed.queue;
+    std::set<std::string> members(queue.members.begin(), queue.members.end());
+    auto const progress = [&] {
+        return queue.type == "stream" ? progress_of(m_changer.replicas_of(queue)) : progress_of(raft_of(m_api, queue));
+    };
     for (auto const& step : job.repair.steps) {
         m_session.stop.throw_if_requested();
         m_session.console.progress(fmt::format("{}: {}", health::queue_label(queue), step_text(step)));
+        auto const take = [&] {
+            if (step.spreads) {
+                await_members_in_sync(
+                    m_session,
+                    {.subject = health::queue_label(queue), .members = members, .deadline = m_api.deadline()},
+                    progress);
+            }
+            return m_changer.take(queue, step);
+        };
         bool const reports_raft = !raft_of(m_api, queue).empty(); // then also of a member that is added
-        auto problem = m_changer.take(queue, step);
+        auto problem = take();
         while (problem && is_yet_to_settle(*problem)) {
             pause_repair(m_session, m_api, queue, step);
-            problem = m_changer.take(queue, step);
+            problem = take();
         }
         if (problem) {
             m_session.console.clear_progress();
@@ -182,6 +224,11 @@ bool Repairer::take_steps(RepairJob const& job)
             return false;
         }
         m_changed = true;
+        if (step.kind == RepairStep::Kind::add) {
+            members.insert(step.node);
+        } else {
+            members.erase(step.node);
+        }
         if (queue.type == "stream") {
             await_stream(m_session, m_api, m_changer, queue, step);
             continue;

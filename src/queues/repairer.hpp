@@ -19,8 +19,18 @@ struct RepairJob {
 /// "add a member on rabbit@b". Pure.
 std::string step_text(RepairStep const& step);
 
-/// Plans `target` members for each chosen queue; classic queues are included only if named. Throws Error.
-std::vector<RepairJob> plan_repairs(session::Session& session, Choice const& choice, std::size_t target);
+struct RepairGoal {
+    std::size_t target = 3;  ///< members
+    zones::Locator locate{}; ///< null: zones are ignored
+};
+
+struct RepairPlan {
+    std::vector<RepairJob> jobs;
+    zones::Layout zones;
+};
+
+/// Plans the members for each chosen queue; classic queues are included only if named. Throws Error.
+RepairPlan plan_repairs(session::Session& session, Choice const& choice, RepairGoal const& goal);
 
 /// Plans a member on `node` for the quorum queues and streams of all vhosts that have fewer than three, and none there.
 /// The node is in the cluster, or about to join it.

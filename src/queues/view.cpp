@@ -65,12 +65,15 @@ std::set<std::string> const& members_of(View const& view)
     return *view.members;
 }
 
-View read_view(session::Session& session, base::milliseconds default_deadline, Test stream_members)
+View read_view(session::Session& session, base::milliseconds default_deadline, Test stream_members,
+               zones::Locator const& locate)
 {
-    return view_of(health::take_snapshot(session, {.default_deadline = default_deadline,
-                                                   .extends = true,
-                                                   .stream_members = std::move(stream_members)}),
-                   health::rules_of(session.settings()));
+    auto snapshot = health::take_snapshot(
+        session, {.default_deadline = default_deadline, .extends = true, .stream_members = std::move(stream_members)});
+    auto layout = locate ? locate(snapshot) : zones::Layout{};
+    auto view = view_of(std::move(snapshot), health::rules_of(session.settings()));
+    view.zones = std::move(layout);
+    return view;
 }
 
 void check_visible(session::Session& session, View const& view)

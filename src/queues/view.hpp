@@ -2,6 +2,7 @@
 
 #include "base/clock.hpp"
 #include "queues/listing.hpp"
+#include "zones/layout.hpp"
 
 #include <functional>
 #include <optional>
@@ -24,12 +25,13 @@ struct View {
     std::set<std::string> drained;                ///< and of those among them that are in maintenance
     std::optional<std::set<std::string>> members; ///< and of all members of the cluster; nothing: not known
     std::set<std::string> hidden_vhosts;          ///< whose queues this user may not see
+    zones::Layout zones{};                        ///< only if a locator was given
 };
 
 /// Asks the nodes as `monitor status` does, so that a node that hangs costs no more than half of the time. Throws Error
 /// when nobody could be asked, or no node reported queues. `stream_members`: see health::CollectOptions.
 View read_view(session::Session& session, base::milliseconds default_deadline = std::chrono::seconds(10),
-               Test stream_members = {});
+               Test stream_members = {}, zones::Locator const& locate = {});
 /// The same from a snapshot taken.
 View view_of(health::Snapshot&& snapshot, health::Rules const& rules);
 /// Whether nodes answer and do not report queues yet, as while they start: a refusal is not final then. Pure.
