@@ -550,6 +550,9 @@ Restarts all nodes, one at a time, each only when the cluster can spare it. For 
 . checks again, then stops and starts the node,
 . waits until the node accepts clients and its replicas have caught up.
 
+If the nodes have zones (see *ZONES* in *rmqha*(1)), it finishes one zone before it begins the next, still one node at
+a time. Nodes whose zone is not known come last.
+
 At the end, it waits for the shovels and federation links that ran before (*--wait*), and does not succeed while one of
 them is down. Then it rebalances queue leaders. If anything is in doubt, it stops no further node, says why and how to
 continue, and exits with 1. Run it again within a day to continue: nodes that have been restarted since the first run

@@ -2,6 +2,7 @@
 #include "cmd/cli/procedures.hpp"
 #include "cmd/cli/runner.hpp"
 #include "cmd/cli/typed_hints.hpp"
+#include "cmd/cli/zones.hpp"
 #include "cmd/cluster/commands.hpp"
 #include "cmd/cluster/rolling_page.hpp"
 #include "cmd/cluster/script.hpp"
@@ -279,8 +280,15 @@ ExitCode roll(Context& context, RollingOptions const& options)
     auto const facts = access.brokers().ask();
     fail_unless_reached(facts.snapshot);
     require_all_members(facts, access.names());
-    auto const plan =
-        planned(access, facts, wanted, options, inspect_containers(context, access.runner(), wanted.nodes));
+    auto const layout = zone_locator(context)(facts.snapshot);
+    if (!layout.unknown.empty()) {
+        console.warn(layout.unknown_text() + "; such nodes come last");
+    }
+    wanted.nodes = zones::zone_by_zone(wanted.nodes, layout);
+    auto plan = planned(access, facts, wanted, options, inspect_containers(context, access.runner(), wanted.nodes));
+    for (auto& node : plan.plan) {
+        node.zone = layout.zone_of(node.node);
+    }
     if (!options.emit.empty()) {
         answer(context, script_for(access, plan, facts, options));
         return ExitCode::ok;

@@ -22,7 +22,8 @@ std::string rolling_page(RollingReport const& report)
     std::string text;
     std::size_t number = 0;
     for (auto const& planned : report.plan) {
-        text += fmt::format("{}. {}: {}\n", ++number, planned.node,
+        text += fmt::format("{}. {}{}: {}\n", ++number, planned.node,
+                            planned.zone.empty() ? "" : " in zone " + planned.zone,
                             planned.done               ? "nothing to do"
                             : planned.obstacle.empty() ? "can be stopped now"
                                                        : "cannot be spared now: " + planned.obstacle);
@@ -65,6 +66,9 @@ std::string rolling_json(RollingReport const& report, bool indented)
                  {"obstacle", planned.obstacle.empty() ? ordered_json(nullptr) : ordered_json(planned.obstacle)},
                  {"commands", planned.commands},
                  {"unreplicated_queues", planned.unreplicated}});
+            if (!planned.zone.empty()) {
+                json["plan"].back()["zone"] = planned.zone;
+            }
         }
     }
     if (!report.rebalance_problem.empty()) {

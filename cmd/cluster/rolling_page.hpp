@@ -16,6 +16,7 @@ struct RollingReport {
         std::string obstacle{};            ///< why the cluster cannot spare it now; empty: it can
         std::vector<std::string> commands; ///< as a person would type them
         std::size_t unreplicated = 0;      ///< queues that have no replica on another node
+        std::string zone{};                ///< empty: not known
     };
     bool dry_run = false;
     std::vector<Planned> plan;          ///< of a dry run
