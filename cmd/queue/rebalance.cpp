@@ -27,7 +27,7 @@ struct RebalanceOptions {
     bool ignore_zones = false;
 };
 
-std::string table_of(Context& context, Leaders const& before, std::map<std::string, std::size_t> const& after,
+std::string table_of(output::Layout layout, Leaders const& before, std::map<std::string, std::size_t> const& after,
                      char const* heading)
 {
     output::Table table(
@@ -36,7 +36,7 @@ std::string table_of(Context& context, Leaders const& before, std::map<std::stri
         auto const then = after.find(node);
         table.add({node, base::format_count(count), base::format_count(then == after.end() ? 0 : then->second)});
     }
-    return table.render(context.console.layout());
+    return table.render(layout);
 }
 
 nlohmann::ordered_json json_of(Leaders const& before, std::map<std::string, std::size_t> const& after,
@@ -61,7 +61,7 @@ struct RebalanceResult {
 
 void answer_rebalance(Context& context, RebalanceResult const& result, zones::Layout const& layout)
 {
-    auto page = table_of(context, result.before, result.after.of_node, result.heading);
+    auto page = table_of(context.console.layout(), result.before, result.after.of_node, result.heading);
     auto json = json_of(result.before, result.after.of_node, result.outcome);
     auto after = leaders_by_zone(result.after, layout);
     output::Table table({{"ZONE"}, {"LEADS", output::Align::right}, {result.heading, output::Align::right}});
@@ -137,7 +137,8 @@ base::ExitCode rebalance(Context& context, RebalanceOptions const& options)
         return success;
     }
     rebalancer.check();
-    console.note(share + " would move:\n" + table_of(context, before, expected.of_node, "AFTER (ABOUT)"));
+    console.note(share + " would move:\n" +
+                 table_of({.width = console.width()}, before, expected.of_node, "AFTER (ABOUT)"));
     if (!context.confirmed("move " + share)) {
         console.note("nothing moved");
         return base::ExitCode::no;
