@@ -126,6 +126,29 @@ for hangs in (True, False):  # it reconnects, as most clients do
         self.expect_messages("rabbit1", dict.fromkeys(self.MESSAGES, 0))
 
 
+class Zones(Scene):
+    MEMBERS = {"orders": ["rabbit1", "rabbit4", "rabbit2"], "mail": ["rabbit4", "rabbit5", "rabbit3"]}  # the first leads
+
+    def __init__(self, network, program):
+        super().__init__(network, program)
+
+        def start(server):
+            if server.name == "rabbit5":
+                server.run("echo 'node_tags.zone = b' >>/etc/rabbitmq/rabbitmq.conf")
+            server.start_broker()
+
+        self.start_cluster("prod", [f"rabbit{i}" for i in range(1, 6)], CURRENT, start=start)
+        for queue, (leader, *others) in self.MEMBERS.items():
+            self.api(leader, "PUT", f"queues/%2F/{queue}",
+                     {"durable": True, "arguments": {"x-queue-type": "quorum", "x-quorum-initial-group-size": 1}})
+            for host in others:
+                network.hosts[leader].run(f"rabbitmq-queues add_member {queue} rabbit@{host} --membership voter")
+            self.publish(leader, queue, 100)
+
+    def no_message_is_lost(self):
+        self.expect_messages("rabbit3", dict.fromkeys(self.MEMBERS, 100))
+
+
 class DeadLetters(Scene):
     def __init__(self, network, program):
         super().__init__(network, program)
@@ -285,6 +308,6 @@ class ReachingYourCluster(Scene):
         self.open_gateways(self.bastion)
 
 
-SCENES = {"getting-started": GettingStarted, "monitoring": Monitoring, "incidents": Incidents,
+SCENES = {"getting-started": GettingStarted, "monitoring": Monitoring, "incidents": Incidents, "zones": Zones,
           "messages-do-not-flow": MessagesDoNotFlow, "dead-letters": DeadLetters, "reaching-your-cluster": ReachingYourCluster,
           "cluster-lifecycle": ClusterLifecycle, "upgrading": Upgrading, "migrate-to-quorum-queues": MigrateToQuorumQueues}
