@@ -41,9 +41,11 @@ CASES = [
     plans("cluster dissolve"),
     plans(f"failover recover rabbit4 {FOUR}"),
     plans("failover drill --report drill.html"),
+    plans("failover drill --zone b --context zoned"),
     plans(f"failover run --once --alone --down-after 1 --on-down 'touch down' --exec 'touch told' {FOUR}"),
     plans("failover run --interval 1s", endless=True),
     reads("failover can-stop rabbit2"),
+    reads("failover can-stop --zone b --context zoned"),
     reads(f"failover detect {FOUR}"),
     reads("failover diagnose"),
     reads("failover history"),
@@ -81,6 +83,7 @@ CASES = [
     reads("monitor status"),
     reads("monitor views"),
     reads("monitor audit"),
+    reads("monitor audit --context zoned"),
     reads("monitor watch --interval 1s", endless=True, terminal=True),
     plans("monitor check --textfile metrics.prom"),
     plans("monitor check --state-file seen.json"),
@@ -133,6 +136,8 @@ CASES = [
     plans("setup restore definitions.json", needs="export_with_one_more_vhost"),
 
     plans("queue rebalance", needs="make_leaders_uneven"),
+    plans("queue rebalance --context zoned", needs="make_leaders_uneven"),
     plans("queue repair lonely --target 3", needs="make_lonely_queue"),
+    plans("queue repair lonely --context zoned", needs="make_lonely_queue"),
     plans("queue sync mirrored", needs="make_unsynchronised_mirror", mirrors=True),
 ]

@@ -97,9 +97,11 @@ class Scene:
                       witness.proxy(one["management_port"], http_requests),
                       witness.proxy(one["prometheus_port"], http_requests)) for i, one in enumerate(self.nodes)]
         down = node(4, *[self.refusing.getsockname()[1]] * 3)
+        zoned = [f'{one[:-1]}, zone = "{zone}"}}' for one, zone in zip(nodes, "abc")]
         login = f'user = "rmqha"\npassword_file = "{self.folder}/password"\nvhost = "{self.vhost}"\n'
         files = {
             ".config/rmqha/config.toml": f'current = "three"\n[contexts.three]\n{login}nodes = [{", ".join(nodes)}]\n'
+                                         f'[contexts.zoned]\n{login}nodes = [{", ".join(zoned)}]\n'
                                          f'[contexts.four]\n{login}nodes = [{", ".join(nodes + [down])}]\n',
             "cluster.toml": '[cluster]\nname = "formed"\n',
             **{f"tls/{name}": "text\n" for name in ("ca.pem", "tls.conf", "127.0.0.1/cert.pem", "127.0.0.1/key.pem")},

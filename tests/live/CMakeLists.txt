@@ -90,6 +90,11 @@ foreach(version IN LISTS RMQHA_LIVE_VERSIONS)
     set_tests_properties(${version}/catalog PROPERTIES LABELS live TIMEOUT 600)
 endforeach()
 
+if(RMQHA_LIVE_CHOICE STREQUAL "all" AND newest VERSION_GREATER_EQUAL 3.13)
+    add_test(NAME ${newest}/zones COMMAND ${PROJECT_SOURCE_DIR}/tests/zones/cases $<TARGET_FILE:rmqha> ${newest})
+    set_tests_properties(${newest}/zones PROPERTIES LABELS cluster TIMEOUT 3600 RESOURCE_LOCK guides)
+endif()
+
 # Each guide makes its own hosts, with the RabbitMQ versions that it shows.
 if(RMQHA_LIVE_CHOICE STREQUAL "all")
     file(GLOB guides CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/docs/*.md)
