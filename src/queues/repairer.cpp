@@ -115,10 +115,10 @@ bool has_raft_status(session::Session& session, View const& view)
         return true;
     }
     session::Management api(session, k_repair_time);
-    auto const answer =
-        management::read_raft(api.get(members_path_of(one->queue) + "/status", std::chrono::seconds(2)));
-    auto const* const problem = management::problem_of(answer);
-    return problem == nullptr || problem->kind != management::Problem::Kind::not_supported;
+    auto const result = api.get(members_path_of(one->queue) + "/status", std::chrono::seconds(2));
+    auto const* const response = std::get_if<http::Response>(&result);
+    // An unknown path goes to the handler of static files, which answers without a body: 400 if the path has %2F.
+    return response == nullptr || response->status / 100 != 4 || !response->body.empty();
 }
 
 } // namespace
