@@ -40,6 +40,9 @@ Forwarder::Forwarder(Router& router, ForwardOptions options)
 
 std::string Forwarder::forward(amqp::Delivery& delivery, messaging::Message& into)
 {
+    if (m_options.edit_properties != nullptr) {
+        delivery.encoded_properties = m_options.edit_properties(delivery.encoded_properties);
+    }
     amqp::PropertyList const properties(delivery.encoded_properties);
     auto const marks = marks_of(properties);
     std::optional<Death> origin;

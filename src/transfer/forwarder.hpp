@@ -34,6 +34,7 @@ struct ForwardOptions {
     OriginRoom::Gauges gauges{}; ///< for dead letters that go back, when there is a model
     /// Unless null, dead letters go only to the queue where they died, and stay if this says that it is gone.
     std::function<bool(std::string const& queue)> origin_exists{};
+    std::string (*edit_properties)(std::string const& encoded) = nullptr; ///< see MoveOrder
 };
 
 /// Makes of a delivery the message that is published, with its encoded properties as they came wherever the broker

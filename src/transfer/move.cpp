@@ -41,6 +41,9 @@ Move::Run::Run(session::Session& here, session::Session& there, MoveOrder order)
 {
     m_report.retry = m_order.retry;
     m_report.where = m_order.selection.texts();
+    if (!m_order.relay.empty()) {
+        m_router.use_relay(m_order.to, m_order.relay);
+    }
     check_source();
     if (!m_order.to.empty()) {
         auto connector = make_connector(there, fmt::format("queue {}", m_order.verb()));

@@ -101,7 +101,8 @@ void Move::Run::pump_all(MoveProgress const& progress)
                                    .checks_expiry = !m_order.compared,
                                    .accepted = m_order.accepted,
                                    .gauges = origin_gauges(),
-                                   .origin_exists = exists});
+                                   .origin_exists = exists,
+                                   .edit_properties = m_order.edit_properties});
     auto const sum_up = [&] {
         m_report.alterations = forwarder.alterations();
         m_report.hazard_key = forwarder.hazard_key();
@@ -282,7 +283,7 @@ PumpOptions Move::Run::pump_options(Forwarder& forwarder, Quota const& quota)
     if (is_selective()) {
         add_filter(options);
     }
-    if (m_target && m_router.may_relay(m_order.to)) {
+    if (m_target && m_order.relay.empty() && m_router.may_relay(m_order.to)) {
         options.target.prepare = m_router.take_declaration(m_order.to);
     }
     if (m_target && !m_target->behavior && !m_order.compared && !accepts(k_unknown_target)) {

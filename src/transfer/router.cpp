@@ -42,6 +42,11 @@ Router::Relay& Router::relay_of(std::string const& queue)
     return m_relays[queue] = {.name = std::move(name), .permitted = permitted};
 }
 
+void Router::use_relay(std::string const& queue, std::string exchange)
+{
+    m_relays[queue] = {.name = std::move(exchange), .permitted = true, .declared = true, .temporary = false};
+}
+
 bool Router::may_relay(std::string const& queue)
 {
     return relay_of(queue).permitted;
@@ -59,6 +64,9 @@ Control::Request Router::take_declaration(std::string const& queue)
 
 Router::Way Router::way_to(std::string const& queue, Message const& message)
 {
+    if (auto const given = m_relays.find(queue); given != m_relays.end() && !given->second.temporary) {
+        return Way::relay;
+    }
     bool const is_name = message.routing_key == queue;
     if (is_name && !message.has_cc) {
         return Way::by_name;
@@ -101,7 +109,7 @@ void Router::remove_relays()
 {
     for (auto& entry : m_relays) {
         auto& relay = entry.second;
-        if (relay.permitted) {
+        if (relay.permitted && relay.temporary) {
             m_control.attempt([&](amqp::Channel& channel, base::TimePoint deadline) {
                 channel.delete_exchange(relay.name, deadline);
             });

@@ -40,6 +40,9 @@ public:
     /// that is needed.
     Router(Control& control, std::string source, std::function<topology::Model const*()> model);
 
+    /// Takes the caller's exchange as the relay to this queue, and never declares or removes it.
+    void use_relay(std::string const& queue, std::string exchange);
+
     /// Whether the user may have a relay to this queue. Changes nothing.
     bool may_relay(std::string const& queue);
     std::string const& relay_name(std::string const& queue) { return relay_of(queue).name; }
@@ -58,6 +61,7 @@ private:
         std::string name;
         bool permitted = false;
         bool declared = false;
+        bool temporary = true;
     };
     Relay& relay_of(std::string const& queue);
     bool may_name_queue(std::string const& key);
