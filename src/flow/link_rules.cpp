@@ -3,6 +3,7 @@
 #include "flow/diagnosis.hpp"
 #include "flow/links.hpp"
 #include "flow/phrases.hpp"
+#include "management/site_objects.hpp"
 
 #include <fmt/format.h>
 
@@ -65,7 +66,8 @@ Problem upstream_problem(std::vector<Link const*> const& links)
 void add_abandoned_upstream_queues(Facts const& facts, std::vector<Problem>& out)
 {
     for (auto const& [key, messages] : facts.unconsumed) {
-        if (topology::owner_of({.name = key.second}) == topology::Owner::federation) {
+        if (topology::owner_of({.name = key.second}) == topology::Owner::federation &&
+            !management::is_site_object(key.second)) {
             out.push_back({.code = k_link_down,
                            .critical = true,
                            .queue = key,

@@ -1,5 +1,7 @@
 #include "flow/selection.hpp"
 
+#include "management/site_objects.hpp"
+
 #include <algorithm>
 #include <tuple>
 
@@ -28,6 +30,9 @@ std::optional<Candidate> candidate_of(management::Queue const& listed, Selection
     bool const may_have_dropped = basis.has_new_drops && listed.type == "quorum";
     bool const consumed = listed.consumers > 0U;
     if (!listed.messages || (listed.messages == 0U && !may_have_dropped)) {
+        return std::nullopt;
+    }
+    if (management::is_site_object(listed.name)) { // `site run` holds their messages on purpose
         return std::nullopt;
     }
     Candidate candidate{.queue = behaviors.queue_of(listed)};

@@ -2,6 +2,7 @@
 #include "flow/phrases.hpp"
 #include "flow/thresholds.hpp"
 #include "health/findings.hpp"
+#include "management/site_objects.hpp"
 
 #include <fmt/format.h>
 
@@ -95,6 +96,9 @@ void add_backlog_findings(Queue const& queue, flow::Thresholds const& thresholds
 {
     if (queue.type == "stream" || !queue.messages) {
         return; // a stream keeps what was consumed: its length is no backlog
+    }
+    if (management::is_site_object(queue.name)) {
+        return; // `site status` judges the copies at a standby
     }
     auto const limits = thresholds.of(queue.vhost, queue.name);
     bool const needs_consumers = limits.needs_consumers.value_or(!queue.delays);

@@ -2,6 +2,7 @@
 
 #include "base/error.hpp"
 #include "base/spelling.hpp"
+#include "management/site_objects.hpp"
 
 #include <fmt/format.h>
 
@@ -143,7 +144,8 @@ std::vector<Policy> not_in_file(Desired const& desired, std::vector<Policy> cons
     std::ranges::transform(desired.policies, std::inserter(wanted, wanted.end()), identity_of);
     std::vector<Policy> rest;
     std::ranges::copy_if(actual, std::back_inserter(rest), [&](Policy const& there) {
-        return !wanted.contains(identity_of(there)) && std::ranges::binary_search(desired.vhosts, there.vhost);
+        return !wanted.contains(identity_of(there)) && std::ranges::binary_search(desired.vhosts, there.vhost) &&
+               !management::is_site_object(there.name);
     });
     return rest;
 }
@@ -167,7 +169,8 @@ std::vector<Change> changes_to(Desired const& desired, std::vector<Policy> const
     auto changes = changes_between(actual, desired.policies);
     std::erase_if(changes, [&](Change const& change) {
         return change.kind == ChangeKind::remove &&
-               (!prune || !std::ranges::binary_search(desired.vhosts, change.before.vhost));
+               (!prune || !std::ranges::binary_search(desired.vhosts, change.before.vhost) ||
+                management::is_site_object(change.before.name));
     });
     return changes;
 }

@@ -1,5 +1,6 @@
 #include "setup/ownership.hpp"
 
+#include "management/site_objects.hpp"
 #include "setup/pruning.hpp"
 #include "setup/topologies.hpp"
 
@@ -16,6 +17,11 @@ bool has_internal_purpose(Object const& object)
 {
     auto const arguments = object.fields.find("arguments");
     return arguments != object.fields.end() && arguments->second.find("\"x-internal-purpose\":") != std::string::npos;
+}
+
+bool is_of_site_pair(Identity const& id)
+{
+    return !id.names.empty() && management::is_site_object(id.names.back());
 }
 
 Owner owner_by_name(Identity const& id)
@@ -46,9 +52,9 @@ void set_aside_unmanaged(Desired& state, Listing listing)
                (listing == Listing::complete && end.kind == Kind::queue && find_object(state.objects, end) == nullptr);
     };
     for (auto const& object : state.objects) {
-        if (object.id.kind == Kind::binding
-                ? std::ranges::any_of(needs_of(object.id), is_theirs)
-                : has_internal_purpose(object) || owner_by_name(object.id) != Owner::nobody) {
+        if (object.id.kind == Kind::binding ? std::ranges::any_of(needs_of(object.id), is_theirs)
+                                            : has_internal_purpose(object) || is_of_site_pair(object.id) ||
+                                                  owner_by_name(object.id) != Owner::nobody) {
             theirs.insert(object.id);
         }
     }

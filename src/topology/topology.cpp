@@ -1,6 +1,7 @@
 #include "topology/topology.hpp"
 
 #include "base/json.hpp"
+#include "management/site_objects.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -67,7 +68,7 @@ Owner owner_of(Queue const& queue)
         return Owner::stomp;
     }
     auto const purpose = queue.arguments.find("x-internal-purpose");
-    if (queue.name.starts_with("federation: ") ||
+    if (queue.name.starts_with("federation: ") || management::is_site_object(queue.name) ||
         (purpose != queue.arguments.end() && string_in(purpose->second) == "federation")) {
         return Owner::federation;
     }
