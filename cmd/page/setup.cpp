@@ -157,6 +157,49 @@ std::string usage_text(Change const& change)
     }
 }
 
+std::string deletions_text(setup::SetupComparison const& compared)
+{
+    constexpr std::size_t k_most = 5;
+    std::vector<setup::Change const*> deletions;
+    for (auto const& change : compared.plan.changes) {
+        if (is_deletion(change)) {
+            deletions.push_back(&change);
+        }
+    }
+    auto const is_unknown = [](setup::Change const* change) {
+        auto const kind = change->before.id.kind;
+        return !change->messages.number && (kind == setup::Kind::queue || kind == setup::Kind::vhost);
+    };
+    std::ranges::stable_sort(deletions, std::greater(), [&](setup::Change const* change) {
+        return std::pair(is_unknown(change), change->messages.number.value_or(0));
+    });
+    std::vector<std::string> names;
+    std::size_t count = 0;
+    std::uint64_t more_messages = 0;
+    bool more_unknown = false;
+    for (auto const* const change : deletions) {
+        if (++count <= k_most) {
+            auto const usage = usage_text(*change);
+            names.push_back(title_of(change->before.id) + (usage.empty() ? "" : fmt::format(" ({})", usage)));
+        } else {
+            more_messages += change->messages.number.value_or(0);
+            more_unknown = more_unknown || is_unknown(change);
+        }
+    }
+    for (auto const& change : compared.policies.changes) {
+        if (change.kind == policy::ChangeKind::remove && ++count <= k_most) {
+            names.push_back(policy::title_of(change.before));
+        }
+    }
+    auto text = count == 0 ? "" : fmt::format("delete {}", fmt::join(names, ", "));
+    text += count > k_most ? " and " + base::counted(count - k_most, "other object") : "";
+    if (more_unknown || more_messages > 0) {
+        text +=
+            fmt::format(" ({})", more_unknown ? "unknown number of messages" : base::counted(more_messages, "message"));
+    }
+    return text;
+}
+
 std::string setup_page(setup::SetupComparison const& compared, std::vector<topology::Difference> const& objections,
                        output::Layout const& layout)
 {

@@ -18,6 +18,10 @@ char const* action_word(setup::Action action);
 /// What goes with a deletion: "12 messages, 1 consumer"; empty when there is nothing to say.
 std::string usage_text(setup::Change const& change);
 
+/// "delete vhost "a" (12 messages, 1 connection), queue "b" in vhost "/" (...) and 30 other objects"; empty when
+/// nothing goes. What holds messages comes first, and the messages of the rest are added up.
+std::string deletions_text(setup::SetupComparison const& compared);
+
 /// What would be done, a line each, what that does to messages, and how much of it there is. `objections` are the
 /// differences that still need --accept.
 std::string setup_page(setup::SetupComparison const& compared, std::vector<topology::Difference> const& objections,
