@@ -111,7 +111,7 @@ set_source_files_properties(src/serve/http_server.cpp PROPERTIES COMPILE_DEFINIT
 if(NOT CMAKE_BUILD_TYPE STREQUAL "Debug") # whoever works on one file builds that
     set_source_files_properties(src/serve/http_server.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON) # g++ would warn of its types
     compile_together(rmqha_fast src/ "base|output|config|http" "amqp|client|management" tunnel messaging "bench|agents" logs)
-    compile_together(rmqha_lib src/ "queues|safety|failover|drill|workload" "release|policy|zones|audit" "login|discovery" setup topology flow "session|health|alerts|recording|serve" "transfer|migration|dump"
+    compile_together(rmqha_lib src/ "queues|safety|failover|drill|workload" "release|policy|zones|audit" "login|discovery" setup topology flow site "session|health|alerts|recording|serve" "transfer|migration|dump"
         "local|runner|procedure|recover|maintenance|membership|deploy")
 endif()
 
@@ -143,7 +143,7 @@ target_link_libraries(rmqha_cmd PUBLIC rmqha_lib PRIVATE CLI11::CLI11)
 target_compile_options(rmqha_lib PRIVATE $<$<CONFIG:Release>:-O1>)
 target_compile_options(rmqha_cmd PRIVATE $<$<CONFIG:Release>:-Og>) # options and pages: a fifth less time than -O1
 if(NOT CMAKE_BUILD_TYPE STREQUAL "Debug")
-    compile_together(rmqha_cmd cmd/ cli page bench monitor failover queue policy setup "connect|publish|consume|client" "cluster|context")
+    compile_together(rmqha_cmd cmd/ cli page bench monitor failover queue policy setup site "connect|publish|consume|client" "cluster|context")
 endif()
 
 # Reading the same headers again for each group takes a sixth of the time. A compiler cache would not know what they hold.
@@ -160,7 +160,7 @@ target_link_libraries(rmqha PRIVATE rmqha_cmd)
 
 install(TARGETS rmqha DESTINATION ${CMAKE_INSTALL_BINDIR})
 add_subdirectory(man)
-foreach(unit rmqha-monitor.service rmqha-failover.service)
+foreach(unit rmqha-monitor.service rmqha-failover.service rmqha-site.service)
     configure_file(share/${unit} ${CMAKE_CURRENT_BINARY_DIR}/${unit} @ONLY)
     install(FILES ${CMAKE_CURRENT_BINARY_DIR}/${unit} DESTINATION lib/systemd/system)
 endforeach()

@@ -582,7 +582,7 @@ files of a stopped container through a temporary one. Kubernetes cannot keep a p
 ## history
 
 Shows the events of all clusters that *run*, *recover* and *detect* have recorded for this user, oldest first. It
-includes the steps of *rmqha cluster* commands, and of *rmqha queue migrate* as "migration _VHOST_".
+includes the steps of *rmqha cluster* commands and of site switches, and those of *rmqha queue migrate* as "migration _VHOST_".
 
 *--since* _TIME|DURATION_
 	@help. For example 2026-01-31T12:00:00Z or 2h.

@@ -100,6 +100,9 @@ answer narrower questions:
 *rmqha-policy*(1)
 	Show, plan and change policies.
 
+*rmqha-site*(1)
+	Keep a warm standby at a second site, and switch to it.
+
 *rmqha-bench*(1)
 	Measure throughput, latency and losses under load.
 
@@ -813,5 +816,5 @@ These are the exceptions:
 # SEE ALSO
 
 *rmqha-connect*(1), *rmqha-publish*(1), *rmqha-consume*(1), *rmqha-setup*(1), *rmqha-policy*(1),
-*rmqha-queue*(1), *rmqha-client*(1), *rmqha-monitor*(1), *rmqha-failover*(1), *rmqha-bench*(1),
+*rmqha-queue*(1), *rmqha-client*(1), *rmqha-monitor*(1), *rmqha-failover*(1), *rmqha-site*(1), *rmqha-bench*(1),
 *rmqha-cluster*(1), *rmqha-context*(1), *rmqha-completion*(1), *rabbitmqctl*(8)

@@ -311,3 +311,21 @@ groups:
         annotations:
           summary: "{{ $labels.object }} takes the disk space that a node of {{ $labels.cluster }} is short of"
           description: Run "rmqha monitor check flow" for the remedy.
+
+  # From "rmqha site status --textfile", run at least every five minutes.
+  - name: rmqha-sites
+    rules:
+      - alert: RabbitmqStandbyUnusable
+        expr: rmqha_site_state >= 2 or time() - rmqha_site_check_timestamp_seconds > 900
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "The sites {{ $labels.cluster }} are not known to protect each other"
+          description: Run "rmqha site status".
+      - alert: RabbitmqStandbyBehind
+        expr: rmqha_site_state == 1
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "The standby of {{ $labels.cluster }} lags, has drifted, or is not trimmed"
+          description: Run "rmqha site status".

@@ -79,6 +79,7 @@ void add_queue(Command root);
 void add_client(Command root);
 void add_monitor(Command root);
 void add_failover(Command root);
+void add_site(Command root);
 void add_bench(Command root);
 void add_cluster(Command root);
 void add_context(Command root);

@@ -63,6 +63,7 @@ void build(CLI::App& root, SharedOptions& options, Behaviours& behaviours)
     add_client(program);
     add_monitor(program);
     add_failover(program);
+    add_site(program);
     add_bench(program);
     add_cluster(program);
     add_context(program);

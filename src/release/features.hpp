@@ -49,6 +49,7 @@ enum class Feature {
     small_default_message_size, ///< max_message_size is 16 MiB, not 128 MiB
     large_minimum_frame,        ///< AMQP 0-9-1 clients need a frame_max of 8192, not 4096
     // Management
+    federation_queue_type,  ///< queue-type and resource-cleanup-mode in federation upstreams
     vhost_metadata_updates, ///< the description and tags of a vhost can be changed
     vhost_default_queue_type,
     vhost_deletion_protection,

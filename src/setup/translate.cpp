@@ -129,8 +129,8 @@ void translate_mirrored(Desired& state, TranslateOptions const& options, std::ve
             make_quorum(object, notes);
             converted = converted || !is_classic(object);
         } else {
-            notes.push_back(title_of(object.id) +
-                            ": was mirrored, and becomes a classic queue with one replica; see --quorum");
+            notes.push_back(title_of(object.id) + ": was mirrored, and becomes a classic queue with one replica" +
+                            (options.offers_quorum ? "; see --quorum" : ""));
         }
     }
     if (converted) {

@@ -8,9 +8,10 @@
 namespace rmqha::setup {
 
 struct TranslateOptions {
-    std::string from;    ///< version of the broker that the set-up is of
-    std::string to;      ///< version that shall take it
-    bool quorum = false; ///< queues that were mirrored become quorum queues, as far as they can
+    std::string from;          ///< version of the broker that the set-up is of
+    std::string to;            ///< version that shall take it
+    bool quorum = false;       ///< queues that were mirrored become quorum queues, as far as they can
+    bool offers_quorum = true; ///< the command has --quorum
 };
 
 /// Makes of a set-up what a newer version takes: without the keys and arguments that it refuses, or with those that

@@ -27,6 +27,11 @@ def refuses(line):
     return Case(line, "refuses")
 
 
+def needs_two_clusters(line):
+    """tests/sites/cases runs it with --dry-run."""
+    return Case(line, "elsewhere")
+
+
 FOUR = "--context four"  # has a fourth node, which is down
 
 CASES = [
@@ -49,6 +54,9 @@ CASES = [
     reads(f"failover detect {FOUR}"),
     reads("failover diagnose"),
     reads("failover history"),
+
+    *(needs_two_clusters(f"site {name}") for name in ("plan", "setup", "status", "switch", "rejoin", "remove")),
+    refuses("site run --active three --standby four"),
 
     reads("cluster status"),
     reads("cluster list"),

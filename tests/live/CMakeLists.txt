@@ -62,13 +62,13 @@ add_test(NAME ${oldest}/dry-run
 set_tests_properties(${oldest}/dry-run PROPERTIES LABELS live TIMEOUT 1800 COST 25
     FIXTURES_REQUIRED cluster-${oldest}-live RESOURCE_LOCK cluster-${oldest}-live)
 
-set(moving_cases "")
+set(chosen_cases "")
 if(RMQHA_LIVE_CHOICE STREQUAL "main")
-    set(moving_cases Main)
+    set(chosen_cases Main)
 endif()
 foreach(version IN LISTS RMQHA_LIVE_VERSIONS)
     add_test(NAME ${version}/moving
-        COMMAND ${PROJECT_SOURCE_DIR}/tests/moving/cases $<TARGET_FILE:rmqha> test-${version}-live ${moving_cases})
+        COMMAND ${PROJECT_SOURCE_DIR}/tests/moving/cases $<TARGET_FILE:rmqha> test-${version}-live ${chosen_cases})
     set_tests_properties(${version}/moving PROPERTIES LABELS live TIMEOUT 1800 ENVIRONMENT XDG_STATE_HOME=${RMQHA_LIVE_STATE}
         FIXTURES_REQUIRED cluster-${version}-live RESOURCE_LOCK cluster-${version}-live)
 endforeach()
@@ -84,6 +84,15 @@ set_tests_properties(${newest}/flow ${newest}/clients PROPERTIES LABELS live TIM
 
 add_test(NAME ${newest}/access COMMAND ${PROJECT_SOURCE_DIR}/tests/access/cases $<TARGET_FILE:rmqha> ${newest})
 set_tests_properties(${newest}/access PROPERTIES LABELS cluster TIMEOUT 1800 COST 15)
+
+# From the oldest version that can be a site to the newest.
+foreach(version IN LISTS RMQHA_LIVE_VERSIONS)
+    if(version VERSION_GREATER_EQUAL 3.13)
+        add_test(NAME ${newest}/sites COMMAND ${PROJECT_SOURCE_DIR}/tests/sites/cases $<TARGET_FILE:rmqha> ${version} ${newest} ${chosen_cases})
+        set_tests_properties(${newest}/sites PROPERTIES LABELS cluster TIMEOUT 3600 COST 25)
+        break()
+    endif()
+endforeach()
 
 foreach(version IN LISTS RMQHA_LIVE_VERSIONS)
     add_test(NAME ${version}/catalog COMMAND ${PROJECT_SOURCE_DIR}/tests/upgrade/compare_catalog ${version})

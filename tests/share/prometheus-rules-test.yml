@@ -257,3 +257,19 @@ tests:
         exp_samples:
           - {labels: '{alertname="RabbitmqClusterUnmonitored",cluster="b",severity="critical"}', value: 1}
           - {labels: '{alertname="RabbitmqExporterGone",cluster="a",instance="2",severity="warning"}', value: 1}
+
+  - name: pairs of sites that are fine, behind, broken, and no longer checked
+    interval: 1m
+    input_series:
+      - {series: 'rmqha_site_state{cluster="fine"}', values: 0x30}
+      - {series: 'rmqha_site_check_timestamp_seconds{cluster="fine"}', values: 0+60x30}
+      - {series: 'rmqha_site_state{cluster="behind"}', values: 1x30}
+      - {series: 'rmqha_site_state{cluster="broken"}', values: 2x30}
+      - {series: 'rmqha_site_check_timestamp_seconds{cluster="stale"}', values: 0x30}
+    promql_expr_test:
+      - expr: count by (alertname, cluster) (ALERTS{alertstate="firing",alertname=~"RabbitmqStandby.*"})
+        eval_time: 25m
+        exp_samples:
+          - {labels: '{alertname="RabbitmqStandbyBehind",cluster="behind"}', value: 1}
+          - {labels: '{alertname="RabbitmqStandbyUnusable",cluster="broken"}', value: 1}
+          - {labels: '{alertname="RabbitmqStandbyUnusable",cluster="stale"}', value: 1}

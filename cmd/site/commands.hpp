@@ -1,0 +1,27 @@
+#pragma once
+
+#include "cmd/cli/options.hpp"
+
+#include "site/pair.hpp"
+
+namespace rmqha::cmd {
+
+void add_site_setup(Command site);
+void add_site_status(Command site);
+void add_site_run(Command site);
+void add_site_switch(Command site);
+void add_site_remove(Command site);
+
+/// --active and --standby.
+void add_pair(Command command, site::PairNames& names);
+
+/// Throws Error(usage) unless two different contexts are named, and no option names a single cluster or vhost.
+site::PairNames const& checked(Context& context, site::PairNames const& names);
+
+/// Throws Error(usage) for a key of --accept that is not among `known`.
+std::set<std::string> accepted_keys(std::vector<std::string> const& words, std::vector<std::string> const& known);
+
+/// Wrapped text with a line end. Lines after the first are indented by `indent`.
+std::string site_paragraph(std::string const& text, output::Layout layout, std::size_t indent = 0);
+
+} // namespace rmqha::cmd

@@ -1,0 +1,174 @@
+#include "cmd/page/setup.hpp"
+
+#include "cmd/cli/differences.hpp"
+#include "cmd/site/commands.hpp"
+#include "cmd/site/plan_page.hpp"
+
+#include "base/units.hpp"
+#include "output/json.hpp"
+#include "site/setup.hpp"
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+
+namespace rmqha::cmd {
+namespace {
+
+using base::ExitCode;
+
+struct SiteSetupOptions {
+    site::PairNames names;
+    site::SetupOptions setup;
+    Accepted accepted;
+    bool only_plans = false;
+};
+
+/// Empty when nothing is deleted or revoked.
+std::string setup_question(site::Plan const& plan)
+{
+    std::vector<std::string> parts;
+    if (plan.replaces_standby) {
+        parts.push_back(fmt::format("make \"{}\" the standby in place of the earlier one", plan.standby.name));
+    }
+    if (auto const deletions = deletions_text(plan.definitions.compared); !deletions.empty()) {
+        parts.push_back(deletions + " at the standby");
+    }
+    if (auto const queues = deleted_queues_text(plan.links); !queues.empty()) {
+        parts.push_back("delete " + queues);
+    }
+    if (!plan.revoked.empty()) {
+        parts.push_back(fmt::format("revoke {} at the standby", base::counted(plan.revoked.size(), "permission")));
+    }
+    return fmt::format("{}", fmt::join(parts, ", and "));
+}
+
+ExitCode set_up_sites(Context& context, SiteSetupOptions const& options)
+{
+    auto wanted = options.setup;
+    wanted.accepted = options.accepted.keys();
+    site::check(wanted);
+    site::Pair pair(context, checked(context, options.names), "site setup");
+    pair.refresh();
+    if (pair.active().name() != options.names.active) {
+        throw base::Error(ExitCode::no,
+                          fmt::format("{} has been the active one since {}", pair.active().title(),
+                                      base::format_time(pair.record().decided)),
+                          "Swap --active and --standby.");
+    }
+    auto plan = site::plan_setup(pair, wanted);
+    plan.definitions.options.within_counts = !context.assumes_yes();
+    auto const& compared = plan.definitions.compared;
+    auto const objections =
+        topology::unaccepted(compared.consequences.objections, topology::Impact::change, wanted.accepted);
+    auto const page = site_plan_page(plan, objections, context.console.layout());
+    bool const is_possible = plan.obstacles.empty() && compared.plan.obstacles.empty() && objections.empty();
+    if (options.only_plans || context.dry_run() || !is_possible) {
+        answer(context, page, site_plan_json(plan, objections));
+        if (!options.only_plans && !context.dry_run()) {
+            throw base::Error(ExitCode::no, "nothing changed: the plan names what is not possible, or needs --accept");
+        }
+        return !is_possible ? ExitCode::partial : options.only_plans && !plan.empty() ? ExitCode::no : ExitCode::ok;
+    }
+    if (context.wants_table()) {
+        context.console.answer(page);
+        context.console.flush();
+    }
+    if (auto const question = setup_question(plan); !question.empty() && !context.confirmed(question)) {
+        context.console.note("nothing changed");
+        return ExitCode::no;
+    }
+    site::apply_setup(pair, plan);
+    auto const covered = static_cast<std::size_t>(std::ranges::count_if(plan.queues, &site::QueueCoverage::is_covered));
+    auto const result = covered == 0
+                            ? "no queue is covered"
+                            : fmt::format("probes for {} passed in both directions", base::counted(covered, "queue"));
+    answer(context,
+           "\n" +
+               site_paragraph(fmt::format("{} is the standby of {}; {}", plan.standby.name, plan.active.name, result),
+                              context.console.layout()),
+           site_plan_json(plan, objections));
+    return ExitCode::ok;
+}
+
+ExitCode remove_pair(Context& context, site::PairNames const& names)
+{
+    site::Pair pair(context, checked(context, names), "site remove");
+    pair.refresh();
+    auto const changes = site::plan_removal(pair);
+    std::vector<std::string> members;
+    for (auto const* const one : {&pair.active(), &pair.standby()}) {
+        if (pair.is_member(*one)) {
+            members.push_back(one->name());
+        }
+    }
+    if (!pair.is_member(pair.active())) {
+        context.console.warn(
+            pair.active().title() +
+            " is no longer part of the pair; if it was rebuilt, the copies are all that is left of its messages");
+    }
+    auto const queues = deleted_queues_text(changes);
+    auto const what =
+        fmt::format("the links{} at {}", queues.empty() ? "" : " and " + queues, fmt::join(members, " and "));
+    if (auto const& failure = pair.failure(pair.standby())) {
+        context.console.warn(
+            fmt::format("{}; it keeps its part, and may have taken over without this site knowing", failure->what()));
+    }
+    if (!context.dry_run()) {
+        if (!context.confirmed("delete " + what)) {
+            context.console.note("nothing changed");
+            return ExitCode::no;
+        }
+        site::apply_removal(pair, changes);
+    }
+    answer(context, site_paragraph((context.dry_run() ? "would delete " : "deleted ") + what, context.console.layout()),
+           output::document({{"dry_run", context.dry_run()}, {"objects", changes.size()}, {"sites", members}}));
+    return pair.failure(pair.standby()) ? ExitCode::partial : ExitCode::ok;
+}
+
+void add_setup_options(Command command, SiteSetupOptions& options)
+{
+    add_pair(command, options.names);
+    command.add_text("--vhosts", options.setup.vhosts, "PATTERN",
+                     "cover the vhosts that match this regular expression (default: as before, or all)");
+    command.add_text("--queues", options.setup.queues, "PATTERN",
+                     "copy the messages of the queues that match (default: as before, or all)");
+    command.add_text("--active-uri", options.setup.active_uris, "URI",
+                     "address at which the standby reaches a node of the active site; repeatable (default: as before, "
+                     "or the context's nodes)");
+    command.add_text("--standby-uri", options.setup.standby_uris, "URI",
+                     "address at which the active site reaches a node of the standby; repeatable");
+    add_accept(command, options.accepted);
+}
+
+} // namespace
+
+void add_site_setup(Command site)
+{
+    auto planned = std::make_shared<SiteSetupOptions>(SiteSetupOptions{.only_plans = true});
+    auto const plan = site.add_command("plan", "Show what a standby would cover, and what setup would change");
+    add_setup_options(plan, *planned);
+    plan.set_examples(
+        {{"rmqha site plan --active east --standby west", "exits 0 if there is nothing to change, else 1"}});
+    plan.set_action(Effect::reads, set_up_sites, planned);
+
+    auto options = std::make_shared<SiteSetupOptions>();
+    auto const setup = site.add_command("setup", "Copy definitions to the standby, and link the sites");
+    add_setup_options(setup, *options);
+    setup.set_examples(
+        {{"rmqha site setup --active east --standby west", "the first time, and after each change of definitions"},
+         {"rmqha site setup --active east --standby west --vhosts '^shop$'", "only one vhost"}});
+    setup.set_action(Effect::plans, set_up_sites, options);
+}
+
+void add_site_remove(Command site)
+{
+    auto names = std::make_shared<site::PairNames>();
+    auto const command = site.add_command("remove", "Delete the links, buffers and copies at both sites");
+    add_pair(command, *names);
+    command.set_examples({{"rmqha site remove --active east --standby west", "east goes on without a standby"}});
+    command.set_action(Effect::plans, remove_pair, names);
+}
+
+} // namespace rmqha::cmd

@@ -1,0 +1,61 @@
+#include "cmd/page/parts.hpp"
+#include "cmd/site/commands.hpp"
+
+#include "config/configuration.hpp"
+#include "output/text.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace rmqha::cmd {
+
+void add_pair(Command command, site::PairNames& names)
+{
+    command.add_text("--active", names.active, "CONTEXT", "site that serves the clients");
+    command.add_text("--standby", names.standby, "CONTEXT", "site that keeps the copies");
+}
+
+site::PairNames const& checked(Context& context, site::PairNames const& names)
+{
+    if (names.active.empty() || names.standby.empty() || names.active == names.standby) {
+        throw base::Error(base::ExitCode::usage, "--active and --standby must name two different contexts",
+                          "`rmqha context list` shows them.");
+    }
+    if (context.configuration().nodes_given()) {
+        throw base::Error(base::ExitCode::usage, "--node and --uri do not apply to two sites",
+                          "Put the nodes into the contexts of the sites.");
+    }
+    if (context.configuration().flags().contains("vhost")) {
+        throw base::Error(base::ExitCode::usage, "--vhost does not apply to two sites",
+                          "Choose their vhosts with `rmqha site setup --vhosts PATTERN`.");
+    }
+    return names;
+}
+
+std::set<std::string> accepted_keys(std::vector<std::string> const& words, std::vector<std::string> const& known)
+{
+    for (auto const& word : words) {
+        if (std::ranges::count(known, word) == 0) {
+            base::fail(base::ExitCode::usage, "--accept: \"{}\" is not one of {}", word, fmt::join(known, ", "));
+        }
+    }
+    return {words.begin(), words.end()};
+}
+
+std::string site_paragraph(std::string const& text, output::Layout layout, std::size_t indent)
+{
+    return wrapped(output::escaped(text), layout.width, indent) + "\n";
+}
+
+void add_site(Command root)
+{
+    auto const site = root.add_command("site", "Keep a warm standby at a second site, and switch to it");
+    add_site_setup(site);
+    add_site_status(site);
+    add_site_run(site);
+    add_site_switch(site);
+    add_site_remove(site);
+}
+
+} // namespace rmqha::cmd

@@ -1,0 +1,191 @@
+#include "cmd/cli/procedures.hpp"
+#include "cmd/site/commands.hpp"
+
+#include "base/units.hpp"
+#include "output/json.hpp"
+#include "output/or_null.hpp"
+#include "site/switchover.hpp"
+
+#include <nlohmann/json.hpp>
+#include <unistd.h>
+
+namespace rmqha::cmd {
+namespace {
+
+using base::ExitCode;
+using nlohmann::ordered_json;
+
+struct SiteSwitchOptions {
+    site::PairNames names;
+    site::SwitchOptions wanted;
+    std::vector<std::string> accepted;
+    bool resume = false;
+};
+
+std::string bounds_page(Context& context, site::Bounds const& bounds)
+{
+    std::vector<std::string> lines;
+    if (auto const& seen = bounds.last_seen) {
+        auto const age = std::max<base::Duration>(context.clock.wall() - seen->time, {});
+        lines.push_back(fmt::format(
+            "Lost until the site returns: what had not crossed the links. At its last check, {} ago, that was {} in "
+            "buffers and {} "
+            "without coverage{}. Later messages, and those sent through the default exchange, can add to it.",
+            base::format_duration(age), base::counted(seen->buffered, "message"), base::format_count(seen->uncovered),
+            seen->is_complete ? "" : ", not counting queues that did not answer"));
+    } else {
+        lines.emplace_back("Lost until the site returns: what had not crossed the links. How much is not known, as "
+                           "`rmqha site run` has left no report.");
+    }
+    lines.push_back(
+        bounds.copies
+            ? fmt::format("Repeated: at most {}, the number of copies{}.", base::counted(*bounds.copies, "message"),
+                          bounds.last_seen
+                              ? fmt::format("; the last backlog was {}", base::format_count(bounds.last_seen->backlog))
+                              : "")
+            : "Repeated: not known, as a copy queue does not answer.");
+    if (bounds.running_links > 0) {
+        lines.push_back(
+            fmt::format("Caution: the site may be alive, and more copies may come. The standby reports {} to it.",
+                        base::counted(bounds.running_links, "running link")));
+    }
+    std::string page;
+    for (auto const& line : lines) {
+        page += site_paragraph(line, context.console.layout(), 2);
+    }
+    return page;
+}
+
+ordered_json switch_json(Context& context, site::Switch const& planned, site::Outcome const& outcome)
+{
+    auto steps = ordered_json::array();
+    for (auto const& step : planned.procedure.steps) {
+        steps.push_back({{"name", step.name}, {"text", step.text}});
+    }
+    ordered_json bounds;
+    if (planned.bounds) {
+        auto const& seen = planned.bounds->last_seen;
+        bounds = {{"repeats_max", output::or_null<ordered_json>(planned.bounds->copies)},
+                  {"running_links", planned.bounds->running_links},
+                  {"last_check", seen ? ordered_json{{"time", base::format_time(seen->time)},
+                                                     {"buffered", seen->buffered},
+                                                     {"uncovered", seen->uncovered},
+                                                     {"backlog", seen->backlog},
+                                                     {"complete", seen->is_complete}}
+                                      : ordered_json()}};
+    }
+    return output::document({{"active", planned.procedure.target},
+                             {"dry_run", context.dry_run()},
+                             {"bounds", bounds},
+                             {"steps", steps},
+                             {"moved", outcome.moved},
+                             {"set_aside", outcome.set_aside}});
+}
+
+std::string outcome_text(site::Pair& pair, site::Outcome const& outcome)
+{
+    auto const& standby = pair.standby().name();
+    auto text = fmt::format("{} is active, and this run moved {} into its queues. ", pair.active().name(),
+                            base::counted(outcome.moved, "message"));
+    if (pair.record().phase == site::Phase::promoted) {
+        return text + fmt::format("There is no standby now. Keep clients away from {}, and when it is back, run: {}",
+                                  standby, pair.command("rejoin"));
+    }
+    text += standby + " is the standby";
+    return text + (outcome.set_aside == 0
+                       ? "."
+                       : fmt::format(", and keeps {} in queues named QUEUE{}.",
+                                     base::counted(outcome.set_aside, "message"), site::k_set_aside_suffix));
+}
+
+ExitCode run_switch(Context& context, site::Pair& pair, site::Switch const& planned)
+{
+    auto& console = context.console;
+    auto const& procedure = planned.procedure;
+    auto page = planned.bounds ? bounds_page(context, *planned.bounds) : "";
+    if (procedure.steps.empty() || context.dry_run()) {
+        for (auto const& step : procedure.steps) {
+            page += site_paragraph("would " + step.text, console.layout(), 2);
+        }
+        auto const idle = fmt::format("nothing to do: {} is active, and {} is the standby", pair.active().name(),
+                                      pair.standby().name());
+        answer(context, procedure.steps.empty() ? site_paragraph(idle, console.layout()) : page,
+               switch_json(context, planned, {}));
+        return ExitCode::ok;
+    }
+    if (planned.bounds) {
+        if (context.assumes_yes() || ::isatty(STDIN_FILENO) == 0) {
+            throw base::Error(
+                ExitCode::usage, "--disaster needs a person at a terminal, and does not take --yes",
+                "No program can tell a dead site from a cut line. --dry-run shows what the switch would cost.");
+        }
+        console.warn("a switch after a disaster can lose and repeat messages\n" + page.substr(0, page.size() - 1));
+    }
+    if (!procedure.question.empty() && !context.confirmed(procedure.question)) {
+        console.note("nothing changed");
+        return ExitCode::no;
+    }
+    auto const outcome = site::run(pair, procedure);
+    answer(context, site_paragraph(outcome_text(pair, outcome), console.layout()),
+           switch_json(context, planned, outcome));
+    return ExitCode::ok;
+}
+
+ExitCode switch_sites(Context& context, SiteSwitchOptions const& options)
+{
+    auto wanted = options.wanted;
+    wanted.accepted = accepted_keys(options.accepted, {"stream", "transient", site::k_foreign_links_key,
+                                                       site::k_unfenced_key, "max-length", "max-length-bytes"});
+    site::Pair pair(context, checked(context, options.names), "site switch");
+    pair.refresh();
+    if (options.resume && pair.record().phase == site::Phase::steady && !pair.has_stale_record()) {
+        throw nothing_to_resume();
+    }
+    wanted.target = options.resume ? pair.active().name() : options.names.standby;
+    return run_switch(context, pair, site::plan_switch(pair, wanted));
+}
+
+ExitCode rejoin_site(Context& context, SiteSwitchOptions const& options)
+{
+    auto const accepted = accepted_keys(options.accepted, {"max-length", "max-length-bytes"});
+    site::Pair pair(context, checked(context, options.names), "site rejoin");
+    pair.refresh();
+    return run_switch(context, pair, {site::plan_rejoin(pair, accepted)});
+}
+
+} // namespace
+
+void add_site_switch(Command site)
+{
+    constexpr char const* k_accept_help = "go ahead despite the problem with this key; repeatable";
+    auto options = std::make_shared<SiteSwitchOptions>();
+    auto& wanted = options->wanted;
+    auto const command = site.add_command("switch", "Make the standby the active site");
+    add_pair(command, options->names);
+    auto const disaster = command.add_flag("--disaster", wanted.disaster,
+                                           "the active site is lost: go on with the copies; asks at a terminal");
+    command.add_flag("--force", wanted.force, "give the active site up even if it answers").needs(disaster);
+    command.add_text("--fence-hook", wanted.fence_hook, "COMMAND",
+                     "shell command to run before the old site is fenced");
+    command.add_text("--hook", wanted.hook, "COMMAND",
+                     "shell command that moves the clients, run once the new site admits them");
+    command.add_duration("--hook-timeout", wanted.hook_timeout, "longest time for each hook (default 5m)");
+    command.add_text("--accept", options->accepted, "KEY", k_accept_help).delimiter(',');
+    add_resume(command, options->resume);
+    command.set_examples({{"rmqha site switch --active east --standby west --hook ./move-dns",
+                           "planned: west takes over, and nothing is lost"},
+                          {"rmqha site switch --active west --standby east --hook ./move-dns", "and back"},
+                          {"rmqha site switch --active east --standby west --disaster --dry-run",
+                           "east is gone: what would a switch cost?"}});
+    command.set_action(Effect::plans, switch_sites, options);
+
+    auto rejoining = std::make_shared<SiteSwitchOptions>();
+    auto const rejoin = site.add_command("rejoin", "Make a site that is back after a disaster the standby");
+    add_pair(rejoin, rejoining->names);
+    rejoin.add_text("--accept", rejoining->accepted, "KEY", k_accept_help).delimiter(',');
+    rejoin.set_examples(
+        {{"rmqha site rejoin --active west --standby east", "fence east, and deliver its late messages at west"}});
+    rejoin.set_action(Effect::plans, rejoin_site, rejoining);
+}
+
+} // namespace rmqha::cmd

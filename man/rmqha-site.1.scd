@@ -1,0 +1,296 @@
+rmqha-site(1)
+
+# NAME
+
+rmqha-site - keep a warm standby at a second site, and switch to it
+
+# SYNOPSIS
+
+*rmqha site plan*|*setup* *--active* _CONTEXT_ *--standby* _CONTEXT_ [_options_]++
+*rmqha site status*|*run* *--active* _CONTEXT_ *--standby* _CONTEXT_ [_options_]++
+*rmqha site switch* *--active* _CONTEXT_ *--standby* _CONTEXT_ [*--disaster*] [_options_]++
+*rmqha site rejoin*|*remove* *--active* _CONTEXT_ *--standby* _CONTEXT_ [_options_]
+
+# DESCRIPTION
+
+Two separate clusters form a pair. The _active_ site serves the clients. The _standby_ has the same definitions, admits no
+clients, and receives a copy of each message over exchange federation. Copying is asynchronous: a publisher confirm does
+not mean that the standby has the message.
+
+Both sites need RabbitMQ 3.13.1 or later, with the plugins rabbitmq_federation and rabbitmq_federation_management on
+every node, and management statistics. Their versions may differ.
+Each context needs an administrator with all permissions in the covered vhosts, and
+no application may share that login. A cluster can be in one pair.
+
+*--active* _CONTEXT_
+	The site that serves the clients.
+
+*--standby* _CONTEXT_
+	The site that keeps the copies.
+
+The brokers keep the state of the pair, so the commands work from any host. *status*, *run*, *rejoin* and *remove* take the
+roles from there, and need no change after a switch.
+
+## How messages are copied
+
+Each covered queue has its own federation link. An exchange with the same bindings as the queue feeds a _buffer_, a quorum
+queue at the active site. The link empties the buffer into a _copy queue_ at the standby, named rmqha.site.copy._QUEUE_. The
+applications' own queues at the standby stay empty until a switch. The links of the other direction are always in place.
+
+So a copy is made however the message was routed: through other exchanges, an alternate exchange, or as a dead letter. No
+length limit or TTL of a queue applies to its copies.
+
+Each message is written once more at the active site, and its confirm waits for the buffer too. A message for three queues
+crosses the line three times. While the standby is unreachable, buffers grow without a limit.
+
+When a binding or a queue is deleted, rmqha's binding stays until the next *setup*. Until then its messages still count as routed:
+they are not returned, and do not go to an alternate exchange. Leave queues whose bindings often change out with *--queues*.
+
+All that rmqha declares has "rmqha.site" in its name. The *--prune* of *setup apply* and *policy apply* leaves it alone.
+
+## What is not covered
+
+*default-exchange*
+	Messages that are published or dead-lettered through the default exchange, which cannot be federated.
+
+*exchange-type*
+	Messages that reach a queue straight from a plugin's exchange, such as x-consistent-hash.
+
+*stream*
+	The messages and offsets of streams. The stream itself is declared at the standby.
+
+*transient*
+	Queues that are exclusive, auto-delete, not durable or expiring, and those of MQTT and STOMP subscribers.
+
+*name*
+	Queues whose name is longer than 130 bytes.
+
+Nor are messages that came before *setup* saw their queue or binding. Shovels, your own federation upstreams, global
+parameters and rabbitmq.conf are not copied. At most 500 queues can be covered.
+
+# COMMANDS
+
+## plan, setup
+
+*plan* shows what is covered and what would change. *setup* shows the same, and then copies vhosts, their users, exchanges,
+queues, bindings and policies to the standby. It stores the users' permissions for a switch, and links the sites. It succeeds
+once a probe has passed through every link in both directions. A cluster without a name gets its current one for good.
+
+Run *setup* again after each change of definitions, or from cron. Before it deletes anything at the standby or revokes a
+permission there, it asks; without a terminal it then needs *--yes*. A vhost that has clients does not become a standby. To
+replace a site that is gone for good, run *setup* with an empty cluster as *--standby*.
+
+Definitions are translated for a newer standby as *setup restore* does. An older standby keeps its mirroring policies.
+
+*--vhosts* _PATTERN_
+	@help. Other vhosts are left alone at both sites.
+
+*--queues* _PATTERN_
+	@help. Other queues are still declared at the standby, and moved by a planned switch.
+
+*--active-uri* _URI_
+	@help. The form is amqp[s]://_HOST_[:_PORT_][?_PARAMETERS_], without login and vhost. It is required if the context uses TLS
+	or *--via*. Files in parameters such as cacertfile are those on the nodes of the other site.
+
+*--standby-uri* _URI_
+	@help.
+
+*--accept* _KEY_
+	@help. _lost-data_ gives up the copies after the finding SITE-DATA-LOST. _standby-in-use_ takes a cluster as the
+	standby although it holds messages, or is the only one that admits some user.
+
+## status
+
+Sends a probe through each link, which no application sees, and compares the sites. *--dry-run* sends none.
+
+LAG is the time that the probe took. Without one, it is the age of the oldest message in the buffer, from the broker's
+samples of the last ten minutes. BUFFER, MESSAGES and COPIES are the lengths of the buffer, of the queue at the active site,
+and of its copy queue. AT RISK is what has no copy at the standby. Lengths are up to five seconds old, so the messages lost and
+repeated are estimates. "?" means not known.
+
+*SITE-DOWN*
+	A site does not answer, or has been rebuilt.
+
+*SITE-LINK-DOWN*, *SITE-PROBE*
+	A link is not running, or is running and delivers no probe.
+
+*SITE-UNFENCED*
+	Clients can use the standby.
+
+*SITE-DATA-LOST*
+	The active site has its queues, but seems to have lost their messages.
+
+*SITE-SWITCHING*, *SITE-NO-STANDBY*
+	A switch is not finished, or a lost site has not rejoined.
+
+These are critical, except for a probe behind a backlog. The following are warnings.
+
+*SITE-LAG*, *SITE-REPEATS*
+	A threshold is exceeded.
+
+*SITE-DRIFT*, *SITE-ORPHAN*
+	*setup* has something to change, or a buffer is left from an earlier cluster name.
+
+*SITE-UNCOVERED*, *SITE-NOT-COPIED*
+	There are messages of a kind that is not covered, or a covered queue has more messages than copies.
+
+*SITE-DEFAULT-EXCHANGE*
+	The default exchange was used in the last minute. The moves of a planned switch can count too.
+
+*SITE-STRAY*
+	An application's queue at the standby holds messages.
+
+*SITE-NOT-TRIMMED*
+	*run* is not running, or has not completed a round for five minutes.
+
+*SITE-NOT-CHECKED* is UNKNOWN, and names what could not be seen.
+
+*--format* _FORMAT_
+	table (default), json, ndjson, nagios or prometheus.
+
+*--textfile* _FILE_
+	@help, for the node exporter. The names of the metrics begin with rmqha_site, and each has its help text. What is not
+	known has no sample. /usr/share/rmqha/prometheus-rules.yml has alerts.
+
+*--lag-max* _DURATION_
+	@help.
+
+*--repeats-max* _N_
+	@help.
+
+*--probe-timeout* _DURATION_
+	@help.
+
+*--accept* _KEY_
+	@help. The keys are under "What is not covered". _default-exchange_ also silences SITE-NOT-COPIED.
+
+## run
+
+Runs until it is stopped, or until *--deadline*, and prints a line when its state changes; *--verbose* adds what it trims.
+Run it at the standby site, or at both: one instance acts, and the others wait. rmqha-site.service is its systemd unit. Messages
+are copied without it, but the copy queues then only grow. After a disaster, it fences the lost site once that answers.
+
+*--interval* _DURATION_
+	@help.
+
+*--max-hold* _DURATION_
+	@help. If a consumer takes longer, and the active site is lost meanwhile, that message is lost with it.
+
+## switch
+
+Makes *--standby* the active site. A planned switch loses nothing:
+
+- It checks for drift, alarms at the standby, queues that are down, and clients that it cannot fence. Then it asks.
+- It _fences_ the old site: it revokes the applications' permissions, and closes their connections.
+- It moves the messages of all durable queues, covered or not, as *queue move* does.
+- It grants the permissions at the new site, and runs *--hook*.
+- It moves what did not fit into a queue before, checks that the old site is empty, and discards the old copies.
+
+Clients are out from the fence until the grant, which takes as long as the backlog needs to cross the line. What consumers had not
+acknowledged is delivered again.
+
+To continue an interrupted switch, run the same command again, with its hooks; up to 1,000 messages may then arrive twice. To undo
+it, or to switch back, swap *--active* and *--standby*. After an undo, the standby has two copies of each moved message until they
+are trimmed. *--dry-run* makes the checks, and lists the steps.
+
+Messages keep their body, properties and routing key. They arrive from the exchange rmqha.site.to._QUEUE_, or from a temporary
+one if the queue is not covered. TTLs and delivery counts start again, and repeats are not marked as redelivered. A user-id is
+kept only if rmqha's login has the tag impersonator. Messages published over AMQP 1.0 lose the fields that 0-9-1 lacks.
+
+*--disaster*
+	@help, and refuses *--yes*: at two sites, no program can tell a dead site from a cut line. It first shows how many messages
+	were at risk when *run* last saw the site, and the most that can be repeated. Then it moves the copies into their queues,
+	grants the permissions of the last *setup*, and runs *--hook*. Continuing needs no terminal.
+
+*--force*
+	@help. rmqha then tries to fence it.
+
+*--fence-hook* _COMMAND_
+	@help. Use it to stop clients, or to block a lost site at the load balancer.
+
+*--hook* _COMMAND_
+	@help. Both hooks get RMQHA_FROM_SITE and RMQHA_TO_SITE, the names of the contexts, and RMQHA_SWITCH_KIND, which is
+	planned or disaster. A hook that fails stops the switch. Hooks may run again when a switch is continued.
+
+*--hook-timeout* _DURATION_
+	@help.
+
+*--accept* _KEY_
+	@help. _stream_ and _transient_ leave the messages of such queues behind. _links_ leaves shovels and federation upstreams
+	behind. _unfenced-clients_ starts despite clients that use LDAP, tokens or rmqha's login; the switch only finishes once they are
+	gone. _max-length_ and _max-length-bytes_ make room in a full drop-head queue by dropping what it holds, including
+	what clients have published since the switch. Without them, the switch stays unfinished until consumers make room, the limit is
+	raised, or you purge the queue in which the rest waits.
+
+*--resume*
+	@help, in whichever direction it was started.
+
+## rejoin
+
+A lost site comes back with its old permissions. Keep clients away from it until *run* or *rejoin* has fenced it.
+
+*rejoin* fences the site, and moves what its queues still hold to queues named _QUEUE_.before-switch. It waits for the _late_
+messages in its buffers, and delivers them at the active site. Some of these are repeats: those that had been consumed, and up to
+1,000 per queue that a link had sent without recording it. The site is then the standby; *status* shows when it has
+caught up, and a planned switch leads back to it. What was declared there after the last *setup* is not carried over, and the next
+*setup* asks to delete it.
+
+Most messages in a before-switch queue have been delivered from their copies, but not those that were not covered. Check them
+with *queue inspect*, then move or delete them. A message with its own TTL still expires there.
+
+*--accept* _KEY_
+	@help: _max-length_ or _max-length-bytes_, as for *switch*.
+
+## remove
+
+Asks, and deletes the links, buffers, copies and the state of the pair. The standby keeps its definitions, and stays fenced until you
+grant permissions there. If
+the standby does not answer, only the active site is cleaned up, which stops its buffers from growing; run it again when the
+standby is back.
+
+# TRIMMING
+
+*run* consumes the copies, and leaves them unacknowledged until their originals are known to be finished. If it is killed, or
+cut off from either site, the copies stay. It holds up to a million per queue; later ones wait their turn.
+
+The length of a queue does not show which messages are finished: a consumer can hold or requeue an old message while it
+acknowledges newer ones. So a copy is deleted only in these cases:
+
+- The queue was empty after the message came. Copies then go after 10 to 30 seconds.
+- The queue has moved past the message, nothing has been redelivered, and the delivery must have ended: there was a moment
+  without unacknowledged messages, or the broker's consumer timeout has passed. That is 30 minutes by default, and RabbitMQ 4.3 has
+  it only for quorum queues.
+- With *--max-hold*: the queue has moved past the message, and has had consumers for that long since.
+
+A queue that is never empty and often redelivers is therefore only trimmed with *--max-hold*. In a backlog, progress is measured
+against newer messages. So a backlog that nothing is added to keeps its copies until it is worked off, as does one with mixed
+priorities, or in a queue that rejects publishes when it is full.
+
+Copies also go when a queue is purged, or a classic queue loses its messages in a restart. The queue rmqha.site.anchor holds one message, which shows that a site still has its
+data: without it, nothing is trimmed.
+
+# EXIT STATUS
+
+*status* exits with 0 for OK, 1 for WARNING, 2 for CRITICAL and 3 for UNKNOWN. The other commands:
+
+*0*
+	Done, or nothing to do.
+
+*1*
+	Refused or declined, and nothing has changed. *plan*: there is something to change.
+
+*3*
+	Done in part; run the same command again. *plan*: something is not possible, or needs *--accept*. *remove*: the
+	standby does not answer.
+
+*64*
+	Wrong usage, or a question without a terminal and without *--yes*.
+
+*69*
+	A site does not answer, or another command is changing the pair.
+
+Other exit codes, and the options common to all commands, are described in *rmqha*(1).
+
+# SEE ALSO
+
+*rmqha*(1), *rmqha-setup*(1), *rmqha-queue*(1), and the guide /usr/share/doc/rmqha/surviving-the-loss-of-a-site.md

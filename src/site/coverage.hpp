@@ -1,0 +1,42 @@
+#pragma once
+
+#include "topology/model.hpp"
+
+#include <string>
+#include <vector>
+
+namespace rmqha::site {
+
+/// Each covered queue takes a federation link, a connection of `site run`, and two or three quorum queues at each site.
+inline constexpr std::size_t k_most_covered_queues = 500;
+
+/// Why messages of a queue have no copy at the standby.
+enum class Gap { none, default_exchange, exchange_type, stream, transient, name, excluded };
+
+/// "default-exchange", "stream", ...: what --accept names.
+std::string_view to_string(Gap gap);
+
+struct QueueCoverage {
+    std::string vhost;
+    std::string name;
+    Gap gap = Gap::none;
+    std::string note{};                        ///< the gap in words, or a limit of the coverage
+    std::vector<topology::Binding> bindings{}; ///< those that are repeated for its link exchange
+    topology::QueueBehavior behavior{};
+    bool movable = false;     ///< a planned switch takes its messages along
+    bool is_draining = false; ///< it has lost its last binding, and keeps its copies until it is empty
+
+    /// With a gap, only in part.
+    bool is_covered() const { return !bindings.empty() || is_draining; }
+};
+
+/// The queues of the applications in a vhost, sorted by name. Only those that match `pattern` are covered. Pure.
+std::vector<QueueCoverage> coverage_of(topology::Model const& model, std::string const& pattern);
+
+/// Whether the queue can be declared for clients that are not there yet.
+bool outlives_clients(topology::Queue const& queue);
+
+/// Whether the broker or a client deletes the queue in the normal course of things.
+bool is_transient(topology::Queue const& queue, topology::QueueBehavior const& behavior);
+
+} // namespace rmqha::site

@@ -1,0 +1,171 @@
+#include "output/console.hpp"
+#include "setup/counts.hpp"
+#include "site/fence.hpp"
+#include "site/switch_steps.hpp"
+
+#include <algorithm>
+
+namespace rmqha::site {
+namespace {
+
+std::optional<std::uint64_t> count_copies(Handover const& handover)
+{
+    pause(handover.pair.session(), setup::k_tick_time); // the last copies show only after a tick
+    std::uint64_t sum = 0;
+    for (auto const& entry : inspect_all(handover.to, handover.pair.record()).vhosts) {
+        auto const copies = copies_in(entry.second);
+        if (!copies) {
+            return std::nullopt;
+        }
+        sum += *copies;
+    }
+    return sum;
+}
+
+Bounds bounds_of(Handover const& handover)
+{
+    Bounds bounds{.copies = count_copies(handover),
+                  .last_seen = read_trim_report(handover.to, handover.pair.record().epoch)};
+    if (auto const links = get_links(handover.to, handover.pair.slot_of(handover.from))) {
+        bounds.running_links = static_cast<std::size_t>(
+            std::ranges::count_if(*links, [](auto const& link) { return link.second.is_running(); }));
+    }
+    return bounds;
+}
+
+/// A site that refuses the login is alive too.
+void require_lost(Handover const& handover)
+{
+    auto const& failure = handover.pair.failure(handover.from);
+    if (handover.options.force) {
+        return;
+    }
+    if (handover.pair.is_member(handover.from)) {
+        throw base::Error(
+            base::ExitCode::no, handover.from.title() + " still answers",
+            "Without --disaster, the switch loses nothing. To give the site up all the same, add --force.");
+    }
+    if (failure && (failure->code() == base::ExitCode::denied || failure->code() == base::ExitCode::config)) {
+        throw base::Error(failure->code(), failure->what(),
+                          "This does not show that the site is lost. To give it up all the same, add --force.");
+    }
+}
+
+/// A site that is given up may answer, and yet be unable to change anything.
+Step attempted_fence(Handover const& handover)
+{
+    auto step = fence_step(handover.pair, handover.from);
+    step.work = [handover, work = step.work](Outcome& outcome) {
+        try {
+            work(outcome);
+        } catch (base::Error const& error) {
+            handover.pair.session().console.warn(
+                fmt::format("{} is not fenced: {}", handover.from.title(), error.what()));
+        }
+    };
+    return step;
+}
+
+/// The active site has had copies of most of them, but not of those that are not covered.
+void set_messages_aside(Pair& pair, Outcome& outcome)
+{
+    constexpr std::size_t k_longest_name = 255 - k_set_aside_suffix.size();
+    auto& site = pair.standby();
+    auto const queues = coverage_of(inspect_all(site, pair.record()), pair.record());
+    std::vector<Route> routes;
+    for (auto const& queue : queues) {
+        if (queue.movable) {
+            routes.push_back({.vhost = queue.vhost,
+                              .from = queue.name,
+                              .to = queue.name.substr(0, k_longest_name) + std::string(k_set_aside_suffix),
+                              .declares_target = true});
+        }
+    }
+    Drain drain(site, site, {});
+    drain.finish(routes);
+    outcome.set_aside += drain.moved();
+}
+
+} // namespace
+
+Switch plan_disaster_switch(Handover const& handover)
+{
+    auto& pair = handover.pair;
+    auto const phase = pair.record().phase;
+    bool const is_active = &pair.active() == &handover.to;
+    bool const is_decided = is_active && is_after_disaster(phase);
+    if (is_active && phase == Phase::steady && pair.is_member(handover.from)) {
+        return {};
+    }
+    Switch result{.procedure = {.sites = {&handover.to}}};
+    auto& steps = result.procedure.steps;
+    if (!is_decided) {
+        require_lost(handover);
+        result.bounds = bounds_of(handover);
+        result.procedure.question =
+            fmt::format("give up {}, and make {} the active site", handover.from.title(), handover.to.title());
+        steps.push_back(decision_step(handover, Phase::promoting));
+    }
+    bool const is_open = is_decided && phase == Phase::promoted;
+    if (!is_open) {
+        add_fence_hook(handover, steps);
+    }
+    if (pair.is_member(handover.from)) {
+        steps.push_back(attempted_fence(handover));
+    }
+    if (!is_open) {
+        steps.push_back({"deliver", "deliver the copies to their queues", [handover](Outcome& outcome) {
+                             close_trimmers(handover.to);
+                             Drain drain(handover.to, handover.to, handover.options.accepted);
+                             drain.start(routes_of_copies(inspect_all(handover.to, handover.pair.record())));
+                             outcome.moved += drain.moved();
+                         }});
+        add_opening(handover, steps);
+    }
+    steps.push_back({"deliver-rest", "deliver the rest, until no copy is left", [handover](Outcome& outcome) {
+                         deliver_all_copies(handover.pair, handover.options.accepted, outcome);
+                     }});
+    steps.push_back(
+        phase_step(pair, Phase::promoted, fmt::format("record that {} has to rejoin", handover.from.title())));
+    return result;
+}
+
+Procedure plan_rejoin(Pair& pair, std::set<std::string> const& accepted)
+{
+    auto const phase = pair.record().phase;
+    auto& active = pair.active();
+    auto& lost = pair.standby();
+    pair.require_member(active);
+    pair.require_member(lost);
+    Procedure procedure{.target = active.name(), .sites = {&active, &lost}};
+    auto const last = phase_step(pair, Phase::steady, fmt::format("record that {} is the standby", lost.title()));
+    if (phase == Phase::steady) {
+        if (pair.has_stale_record()) {
+            procedure.steps.push_back(last);
+        }
+        return procedure;
+    }
+    if (phase != Phase::promoted) {
+        throw base::Error(base::ExitCode::no, fmt::format("the switch to {} is not finished", active.title()),
+                          fmt::format("Run `{}`.", pair.command("switch --resume")));
+    }
+    procedure.question = fmt::format("fence {}, set its messages aside, and make it the standby", lost.title());
+    procedure.steps = {fence_step(pair, lost),
+                       {"set-aside", fmt::format("move its messages to queues named QUEUE{}", k_set_aside_suffix),
+                        [&](Outcome& outcome) {
+                            require_no_clients(pair, lost);
+                            set_messages_aside(pair, outcome);
+                        }},
+                       {"flush", "wait until its buffers have crossed the links",
+                        [&](Outcome& /*outcome*/) {
+                            await_empty(
+                                buffers_of(lost, inspect_all(lost, pair.record()), inspect_all(active, pair.record())),
+                                Emptying::wait);
+                        }},
+                       {"deliver-late", "deliver these late messages at " + active.title(),
+                        [&pair, accepted](Outcome& outcome) { deliver_all_copies(pair, accepted, outcome); }},
+                       last};
+    return procedure;
+}
+
+} // namespace rmqha::site

@@ -1,0 +1,82 @@
+#include "site/facts.hpp"
+
+#include "policy/pattern.hpp"
+#include "site/fence.hpp"
+#include "site/site.hpp"
+#include "topology/collect.hpp"
+
+#include <algorithm>
+
+namespace rmqha::site {
+
+SiteFacts inspect(Site& site, Record const& record)
+{
+    SiteFacts facts{
+        .name = site.name(),
+        .user = site.user(),
+        .cluster_name =
+            site.api().get(management::path::k_overview, management::read_overview, site.title()).cluster_name,
+        .has_cluster_name = site.parameter("cluster_name").has_value(),
+        .state = setup::get_exact_setup(site.session(), site.api())};
+    facts.state.abilities = setup::get_abilities(site.api());
+    policy::Pattern const pattern(record.vhost_pattern);
+    auto names = setup::vhosts_of(facts.state.setup);
+    std::erase_if(names, [&](auto const& name) { return !pattern.matches(name) && !record.vhosts.contains(name); });
+    for (auto const& name : accessible_vhosts(site, names)) {
+        VhostFacts vhost{.model = std::make_shared<topology::Model const>(topology::get_topology(site.api(), name)),
+                         .readings = get_readings(site, name)};
+        vhost.is_anchored = total_of(vhost.readings, k_anchor) > 0U;
+        if (!vhost.is_anchored && vhost.model->queue(k_anchor) != nullptr) { // before its first tick
+            auto const state = site.queue_state(name, k_anchor);
+            vhost.is_anchored = state && state->messages > 0;
+        }
+        facts.vhosts.emplace(name, std::move(vhost));
+    }
+    return facts;
+}
+
+SiteFacts inspect_all(Site& site, Record const& record)
+{
+    auto facts = inspect(site, record);
+    for (auto const& vhost : setup::vhosts_of(facts.state.setup)) {
+        if (record.vhosts.contains(vhost) && !facts.vhosts.contains(vhost)) {
+            base::fail(base::ExitCode::denied, R"({}: user "{}" does not have all permissions in vhost "{}")",
+                       site.title(), facts.user, vhost);
+        }
+    }
+    return facts;
+}
+
+std::vector<QueueCoverage> coverage_of(SiteFacts const& site, Record const& record)
+{
+    std::vector<QueueCoverage> queues;
+    for (auto const& [name, vhost] : site.vhosts) {
+        if (record.vhosts.contains(name)) {
+            std::ranges::move(coverage_of(*vhost.model, record.queue_pattern), std::back_inserter(queues));
+        }
+    }
+    for (auto& queue : queues) {
+        auto const& vhost = site.vhosts.at(queue.vhost);
+        queue.is_draining = !queue.is_covered() && queue.gap == Gap::default_exchange &&
+                            vhost.model->exchange(inlet_exchange(queue.name)) != nullptr &&
+                            total_of(vhost.readings, queue.name) != 0U;
+    }
+    return queues;
+}
+
+std::optional<std::uint64_t> copies_in(VhostFacts const& vhost)
+{
+    std::uint64_t copies = 0;
+    for (auto const& queue : vhost.model->topology().queues) {
+        if (!original_queue(queue.name).empty()) {
+            auto const total = total_of(vhost.readings, queue.name);
+            if (!total) {
+                return std::nullopt;
+            }
+            copies += *total;
+        }
+    }
+    return copies;
+}
+
+} // namespace rmqha::site

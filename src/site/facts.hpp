@@ -1,0 +1,41 @@
+#pragma once
+
+#include "setup/state.hpp"
+#include "site/coverage.hpp"
+#include "site/readings.hpp"
+#include "site/record.hpp"
+
+#include <map>
+#include <memory>
+
+namespace rmqha::site {
+
+struct VhostFacts {
+    std::shared_ptr<topology::Model const> model;
+    Readings readings{};
+    bool is_anchored = false; ///< see k_anchor
+};
+
+/// What one site has.
+struct SiteFacts {
+    std::string name; ///< of its context
+    std::string user{};
+    std::string cluster_name{};
+    bool has_cluster_name = false; ///< else each node uses a name of its own
+    setup::ClusterState state{};
+    std::map<std::string, VhostFacts> vhosts{}; ///< only those in which `user` has all permissions
+};
+
+/// Looks into the vhosts of the record, and those that its pattern matches. Throws Error.
+SiteFacts inspect(Site& site, Record const& record);
+
+/// inspect(), which must reach every vhost of the record that the site has. Throws Error.
+SiteFacts inspect_all(Site& site, Record const& record);
+
+/// The queues of the record's vhosts, as far as the site has them. Pure.
+std::vector<QueueCoverage> coverage_of(SiteFacts const& site, Record const& record);
+
+/// The copies that a site holds in a vhost; nothing if a copy queue does not answer. Pure.
+std::optional<std::uint64_t> copies_in(VhostFacts const& vhost);
+
+} // namespace rmqha::site

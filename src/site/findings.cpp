@@ -1,0 +1,213 @@
+#include "site/findings.hpp"
+
+#include "base/units.hpp"
+#include "site/plan.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace rmqha::site {
+namespace {
+
+using health::Severity;
+
+class Judge {
+public:
+    Judge(Status const& status, StatusLimits const& limits) : m_status(status), m_limits(limits) {}
+
+    std::vector<health::Finding> findings()
+    {
+        judge_site(m_status.active,
+                   fmt::format("if it is lost, and not only cut off: {}", command("switch --disaster")));
+        judge_site(m_status.standby, "bring it back; until then, the buffers at the active site grow");
+        judge_phase();
+        if (m_status.record.phase == Phase::steady) {
+            judge_setup();
+            judge_trimmer();
+            for (auto const& queue : m_status.queues) {
+                judge_queue(queue);
+            }
+        }
+        std::ranges::stable_sort(m_findings, std::greater(), &health::Finding::severity);
+        return std::move(m_findings);
+    }
+
+private:
+    static health::Object object_of(SiteStatus const& site)
+    {
+        return health::Object::described_as(fmt::format("site \"{}\"", site.name));
+    }
+    static health::Object vhost_object(std::string const& name)
+    {
+        return health::Object::described_as(fmt::format("vhost \"{}\"", name));
+    }
+    std::string command(std::string const& words) const
+    {
+        return fmt::format("rmqha site {} {}", words, m_status.options);
+    }
+    bool has_both() const { return m_status.active.failure.empty() && m_status.standby.failure.empty(); }
+
+    void add(health::Finding finding)
+    {
+        finding.cause = finding.code;
+        m_findings.push_back(std::move(finding));
+    }
+
+    void judge_site(SiteStatus const& site, std::string const& remedy)
+    {
+        if (site.failure.empty()) {
+            return;
+        }
+        auto const object = object_of(site);
+        auto const evidence = site.failure.starts_with(object.text() + ": ")
+                                  ? site.failure.substr(object.text().size() + 2)
+                                  : site.failure;
+        add({site.is_down ? "SITE-DOWN" : "SITE-NOT-CHECKED", site.is_down ? Severity::critical : Severity::unknown,
+             object, evidence, site.remedy.empty() && site.is_down ? remedy : site.remedy});
+    }
+
+    void judge_phase()
+    {
+        auto const phase = m_status.record.phase;
+        auto const since = base::format_time(m_status.record.decided);
+        if (phase == Phase::promoted) {
+            add({"SITE-NO-STANDBY", Severity::critical, object_of(m_status.standby),
+                 fmt::format("it was given up at {}, and has not rejoined", since),
+                 "when it is back: " + command("rejoin")});
+        } else if (phase != Phase::steady) {
+            add({"SITE-SWITCHING", Severity::critical, object_of(m_status.active),
+                 fmt::format("the switch to it began at {}, and is not finished", since),
+                 "unless it is still running: " + command("switch --resume")});
+        }
+        if (!m_status.unfenced.empty()) {
+            add({"SITE-UNFENCED", Severity::critical, object_of(m_status.standby),
+                 "the standby is open to " + first_and_more(m_status.unfenced),
+                 "point its clients at the active site, then: " + command(phase == Phase::steady ? "setup"
+                                                                          : phase == Phase::promoted
+                                                                              ? "rejoin"
+                                                                              : "switch --resume")});
+        }
+    }
+
+    void judge_setup()
+    {
+        for (auto const& vhost : m_status.emptied_vhosts) {
+            add({"SITE-DATA-LOST", Severity::critical, vhost_object(vhost),
+                 fmt::format("queue \"{}\" at the active site shows no message, so its other messages may be lost too",
+                             k_anchor),
+                 "if they are: " + command("switch --disaster --force")});
+        }
+        if (m_status.drift && !m_status.drift->empty()) {
+            add({"SITE-DRIFT", Severity::warning, "definitions", "not up to date: " + first_and_more(*m_status.drift),
+                 command("setup")});
+        }
+        for (auto const& orphan : m_status.orphans) {
+            add({"SITE-ORPHAN", Severity::warning, health::Object::described_as(orphan.title),
+                 "this buffer is for a cluster name that the other site does not have", command("setup")});
+        }
+        if (!m_status.strays.empty()) {
+            add({"SITE-STRAY", Severity::warning, object_of(m_status.standby),
+                 "nobody consumes the messages in " + first_and_more(m_status.strays),
+                 fmt::format("rmqha --context {} queue move QUEUE --to-context {}",
+                             base::shell_word(m_status.standby.name), base::shell_word(m_status.active.name))});
+        }
+        for (auto const& [vhost, count] : m_status.default_exchange) {
+            if (!m_limits.accepted.contains("default-exchange")) {
+                add({"SITE-DEFAULT-EXCHANGE", Severity::warning, vhost_object(vhost),
+                     fmt::format("{} went through the default exchange in the last minute, without a copy",
+                                 base::counted(count, "message")),
+                     "publish to a named exchange, or add --accept default-exchange"});
+            }
+        }
+    }
+
+    void judge_trimmer()
+    {
+        constexpr auto k_stale_after = std::chrono::minutes(5);
+        auto const& report = m_status.trim;
+        if (has_both() && !m_status.is_trimming) {
+            add({"SITE-NOT-TRIMMED", Severity::warning, object_of(m_status.standby), "nothing trims its copies",
+                 command("run")});
+        } else if (has_both() && report && m_status.time - report->time > k_stale_after) {
+            add({"SITE-NOT-TRIMMED", Severity::warning, object_of(m_status.standby),
+                 "the last complete round was at " + base::format_time(report->time),
+                 "read the log of rmqha site run on " + report->process});
+        }
+    }
+
+    void judge_queue(QueueStatus const& queue)
+    {
+        auto const object = health::Object::of_queue(queue.vhost, queue.name);
+        std::string const gap(to_string(queue.gap));
+        if (queue.gap != Gap::none && queue.gap != Gap::excluded && queue.messages > 0U &&
+            !m_limits.accepted.contains(gap)) {
+            add({"SITE-UNCOVERED", Severity::warning, object, queue.note,
+                 "if these messages may be lost with the site, add --accept " + gap});
+        }
+        if (queue.lag && queue.lag->time > m_limits.lag_max) {
+            add({"SITE-LAG", Severity::warning, object,
+                 fmt::format("its copies are more than {} behind", base::format_duration(m_limits.lag_max)),
+                 "check the line between the sites, and the standby for alarms"});
+        }
+        if (!queue.is_covered || !has_both()) {
+            return;
+        }
+        judge_link(queue, object);
+        if (queue.is_set_up && !queue.uncopied()) {
+            add({"SITE-NOT-CHECKED", Severity::unknown, object,
+                 "it, its buffer or its copy queue does not report a length",
+                 "run rmqha monitor status for both sites"});
+        } else if (queue.is_set_up && queue.gap == Gap::none && queue.uncopied() > 0U &&
+                   !m_limits.accepted.contains("default-exchange")) {
+            add({"SITE-NOT-COPIED", Severity::warning, object,
+                 fmt::format("no copy of {}: older than the setup, or sent through the default exchange",
+                             base::counted(*queue.uncopied(), "message")),
+                 fmt::format("wait for its consumers, or: rmqha --context {0} --vhost {1} queue copy {2} {3} "
+                             "--to-context {4} --to-vhost {1} --accept plugin-queue",
+                             base::shell_word(m_status.active.name), base::shell_word(queue.vhost),
+                             base::shell_word(queue.name), base::shell_word(copy_queue(queue.name)),
+                             base::shell_word(m_status.standby.name))});
+        }
+        if (queue.repeated() > m_limits.repeats_max) {
+            auto const why = m_status.why_kept(queue);
+            add({"SITE-REPEATS", Severity::warning, object,
+                 fmt::format("a disaster would repeat about {}{}{}", base::counted(*queue.repeated(), "message"),
+                             why.empty() ? "" : ": ", why),
+                 "see TRIMMING in rmqha-site(1)"});
+        }
+    }
+
+    void judge_link(QueueStatus const& queue, health::Object const& object)
+    {
+        if (queue.link && !queue.link->is_running()) {
+            auto const& link = *queue.link;
+            add({"SITE-LINK-DOWN", Severity::critical, object,
+                 link.error.empty() ? "its link is " + link.status : "its link is down: " + link.error,
+                 queue.is_set_up ? "check that the standby's nodes reach the active site; the link reconnects by itself"
+                                 : command("setup")});
+        } else if (queue.probe == ProbeResult::missing) {
+            bool const is_queued = queue.buffered > 0U;
+            add({"SITE-PROBE", is_queued ? Severity::warning : Severity::critical, object,
+                 is_queued ? "a probe did not get through its buffer in time"
+                           : "its link is running, but a probe did not arrive",
+                 queue.is_set_up ? "check the line between the sites, and the standby for alarms" : command("setup")});
+        } else if (queue.probe == ProbeResult::not_sent) {
+            add({"SITE-NOT-CHECKED", Severity::unknown, object,
+                 "no probe was sent" + (m_status.probe_failure.empty() ? "" : ": " + m_status.probe_failure), ""});
+        }
+    }
+
+    Status const& m_status;
+    StatusLimits const& m_limits;
+    std::vector<health::Finding> m_findings;
+};
+
+} // namespace
+
+std::vector<health::Finding> findings_of(Status const& status, StatusLimits const& limits)
+{
+    return Judge(status, limits).findings();
+}
+
+} // namespace rmqha::site

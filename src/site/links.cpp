@@ -1,0 +1,318 @@
+#include "site/links.hpp"
+
+#include "base/json.hpp"
+#include "management/password.hpp"
+#include "policy/requests.hpp"
+#include "setup/ownership.hpp"
+#include "site/link_objects.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+
+namespace rmqha::site {
+namespace {
+
+using nlohmann::json;
+using BindingKey = std::tuple<std::string, topology::Object, std::string, topology::Arguments>;
+
+constexpr char const* k_upstreams_path = "/api/parameters/federation-upstream";
+
+BindingKey key_of(topology::Binding const& binding)
+{
+    return {binding.source, binding.destination, binding.routing_key, binding.arguments};
+}
+
+json arguments_json(topology::Arguments const& arguments)
+{
+    auto object = json::object();
+    for (auto const& [name, value] : arguments) {
+        object[name] = base::required_json<json>(value);
+    }
+    return object;
+}
+
+std::string policy_path(management::Policy const& policy)
+{
+    bool const is_operators = policy.kind == management::PolicyKind::operator_policy;
+    return management::path_of(is_operators ? management::path::k_operator_policies : management::path::k_policies,
+                               policy.vhost, policy.name);
+}
+
+setup::Object const* find_upstream(SiteFacts const& site, std::string const& vhost)
+{
+    return setup::find_anywhere(
+        site.state.setup,
+        {.kind = setup::Kind::parameter, .vhost = vhost, .names = {"federation-upstream", k_site_name}});
+}
+
+/// Compares one site with what it needs.
+class LinkPlanner {
+public:
+    LinkPlanner(LinkQuestion const& question, Slot slot, std::vector<LinkChange>& changes)
+        : m_question(question), m_slot(slot), m_site(*question.sites.at(slot)), m_changes(changes)
+    {
+    }
+
+    void plan()
+    {
+        plan_cluster();
+        auto vhosts = m_question.record.vhosts;
+        for (auto const& entry : m_site.vhosts) {
+            vhosts.insert(entry.first);
+        }
+        for (auto const& vhost : vhosts) {
+            m_vhost = vhost;
+            auto const found = m_site.vhosts.find(vhost);
+            auto const facts = found != m_site.vhosts.end() ? found->second
+                                                            : VhostFacts{std::make_shared<topology::Model const>(
+                                                                  topology::Topology{m_site.state.version, vhost})};
+            auto const wanted = is_covered() ? link_objects(m_question, m_slot, vhost) : LinkObjects{};
+            plan_access();
+            plan_policies(wanted, *facts.model);
+            plan_queues(wanted, facts);
+            plan_exchanges(wanted, *facts.model);
+            plan_bindings(wanted, *facts.model);
+        }
+    }
+
+private:
+    bool is_covered() const { return m_question.record.vhosts.contains(m_vhost); }
+
+    LinkChange& add(Stage stage, std::string const& title)
+    {
+        return m_changes.emplace_back(
+            LinkChange{.slot = m_slot,
+                       .stage = stage,
+                       .vhost = m_vhost,
+                       .title = m_vhost.empty() ? title : fmt::format("{} in vhost \"{}\"", title, m_vhost)});
+    }
+
+    LinkChange& put(Stage stage, std::string const& title, std::pair<std::string, json> const& request)
+    {
+        auto& change = add(stage, title);
+        change.request = {.method = "PUT", .path = request.first, .body = base::json_text(request.second)};
+        return change;
+    }
+
+    LinkChange& remove(Stage stage, std::string const& title, std::string path)
+    {
+        auto& change = add(stage, title);
+        change.deletes = true;
+        change.request = {.method = "DELETE", .path = std::move(path), .repeatable = true};
+        return change;
+    }
+
+    void plan_cluster()
+    {
+        auto const title = fmt::format("user \"{}\"", k_site_name);
+        auto const path = fmt::format("{}/{}", management::path::k_users, k_site_name);
+        auto const* const user =
+            setup::find_anywhere(m_site.state.setup, {.kind = setup::Kind::user, .names = {k_site_name}});
+        if (m_question.record.vhosts.empty()) {
+            if (user != nullptr) {
+                remove(Stage::stop_links, title, path); // also ends the links of a site that cannot be reached
+            }
+            return;
+        }
+        if (!m_site.has_cluster_name) { // a link that moves to another node would leave its buffer behind
+            put(Stage::access, fmt::format("cluster name \"{}\"", m_site.cluster_name),
+                {"/api/cluster-name", {{"name", m_site.cluster_name}}});
+        }
+        if (user == nullptr || management::has_password({.password_hash = text_of(*user, "password_hash"),
+                                                         .hashing = text_of(*user, "hashing_algorithm")},
+                                                        m_question.password) == false) {
+            put(Stage::access, title, {path, {{"password", m_question.password}, {"tags", ""}}});
+        }
+    }
+
+    void plan_access()
+    {
+        auto const permission_title = fmt::format("permissions of \"{}\"", k_site_name);
+        auto const permission_path = management::path_of("/api/permissions", m_vhost, k_site_name);
+        auto const upstream_title = fmt::format("federation upstream \"{}\"", k_site_name);
+        auto const upstream_path = management::path_of(k_upstreams_path, m_vhost, k_site_name);
+        auto const* const permission = setup::find_anywhere(
+            m_site.state.setup, {.kind = setup::Kind::permission, .vhost = m_vhost, .names = {k_site_name}});
+        auto const* const upstream = find_upstream(m_site, m_vhost);
+        if (!is_covered()) {
+            if (upstream != nullptr) {
+                remove(Stage::stop_links, upstream_title, upstream_path);
+            }
+            if (permission != nullptr && !m_question.record.vhosts.empty()) {
+                remove(Stage::clean_up, permission_title, permission_path);
+            }
+            return;
+        }
+        if (auto const wanted = link_permission(m_vhost);
+            permission == nullptr || text_of(*permission, "configure") != wanted.configure ||
+            text_of(*permission, "write") != wanted.write || text_of(*permission, "read") != wanted.read) {
+            put(Stage::access, permission_title,
+                {permission_path, {{"configure", wanted.configure}, {"write", wanted.write}, {"read", wanted.read}}});
+        }
+        auto const value = base::required_json<json>(upstream_json(m_question, m_slot, m_vhost));
+        if (upstream == nullptr || base::parsed_json<json>(field_of(*upstream, "value")) != value) {
+            put(Stage::start_links, upstream_title, {upstream_path, {{"value", value}}});
+        }
+    }
+
+    void plan_policies(LinkObjects const& wanted, topology::Model const& model)
+    {
+        std::vector<policy::Policy> before;
+        std::ranges::copy_if(model.topology().policies, std::back_inserter(before), [&](auto const& one) {
+            return one.vhost == m_vhost && management::is_site_object(one.name);
+        });
+        std::vector<policy::Policy> after;
+        std::map<std::string, Stage> stages;
+        for (auto const& one : wanted.policies) {
+            after.push_back(one.object);
+            stages[one.object.name] = one.stage;
+        }
+        for (auto const& change : policy::changes_between(before, after)) {
+            auto const& one = policy::subject(change);
+            auto& added = change.kind == policy::ChangeKind::remove
+                              ? remove(Stage::clean_up, "", policy_path(one))
+                              : put(stages.at(one.name), "",
+                                    {policy_path(one),
+                                     {{"pattern", one.pattern},
+                                      {"apply-to", one.apply_to},
+                                      {"priority", k_policy_priority},
+                                      {"definition", arguments_json(one.definition)}}});
+            added.title = policy::title_of(one);
+        }
+    }
+
+    void plan_queues(LinkObjects const& wanted, VhostFacts const& facts)
+    {
+        std::set<std::string> names;
+        for (auto const& [queue, stage, original] : wanted.queues) {
+            names.insert(queue.name);
+            if (facts.model->queue(queue.name) == nullptr) {
+                put(stage, title_of(topology::Object{topology::Kind::queue, queue.name}),
+                    {management::queue_path(m_vhost, queue.name),
+                     {{"durable", true}, {"arguments", arguments_json(queue.arguments)}}})
+                    .queue = original;
+            }
+        }
+        if (is_covered() && !facts.is_anchored) {
+            add(Stage::receive, fmt::format("the message of queue \"{}\"", k_anchor));
+        }
+        for (auto const& queue : facts.model->topology().queues) {
+            bool const is_buffer = queue.name.starts_with(k_buffer_prefix);
+            if ((is_buffer || management::is_site_object(queue.name)) && !queue.exclusive &&
+                !names.contains(queue.name)) {
+                auto& change = remove(queue.name == k_anchor ? Stage::clean_up : Stage::delete_queues,
+                                      title_of(topology::Object{topology::Kind::queue, queue.name}),
+                                      management::queue_path(m_vhost, queue.name));
+                change.messages = total_of(facts.readings, queue.name);
+                change.is_orphan =
+                    is_buffer && is_covered() &&
+                    !queue.name.ends_with(" -> " + m_question.sites.at(other_slot(m_slot))->cluster_name);
+            }
+        }
+    }
+
+    void plan_exchanges(LinkObjects const& wanted, topology::Model const& model)
+    {
+        auto const title = [](std::string const& name) {
+            return title_of(topology::Object{topology::Kind::exchange, name});
+        };
+        auto const path = [&](std::string const& name) { return management::path_of("/api/exchanges", m_vhost, name); };
+        std::set<std::string> names;
+        for (auto const& [exchange, stage, original] : wanted.exchanges) {
+            names.insert(exchange.name);
+            if (model.exchange(exchange.name) == nullptr) {
+                put(stage, title(exchange.name),
+                    {path(exchange.name),
+                     {{"type", exchange.type}, {"durable", true}, {"arguments", arguments_json(exchange.arguments)}}})
+                    .queue = original;
+            }
+        }
+        for (auto const& exchange : model.topology().exchanges) {
+            if (management::is_site_object(exchange.name) && !names.contains(exchange.name)) {
+                bool const is_federated = exchange.name.starts_with(link_exchange(other_slot(m_slot), ""));
+                remove(is_federated ? Stage::stop_links : Stage::delete_exchanges, title(exchange.name),
+                       path(exchange.name));
+            }
+        }
+    }
+
+    void plan_bindings(LinkObjects const& wanted, topology::Model const& model)
+    {
+        auto const add_binding = [&](Stage stage, topology::Binding const& binding) -> LinkChange& {
+            auto& change = add(stage, fmt::format(R"(binding "{}" -> {} with key "{}")", binding.source,
+                                                  title_of(binding.destination), binding.routing_key));
+            change.binding = binding;
+            return change;
+        };
+        std::map<BindingKey, topology::Binding const*> existing;
+        for (auto const& binding : model.topology().bindings) {
+            existing.emplace(key_of(binding), &binding);
+        }
+        std::map<topology::Object, std::string> tapped;
+        for (auto const& [binding, stage, original] : wanted.bindings) {
+            if (binding.destination.name.starts_with(k_link_prefix)) {
+                tapped[binding.destination] = original;
+            }
+            if (existing.erase(key_of(binding)) == 0) {
+                add_binding(stage, binding).queue = original;
+            }
+        }
+        for (auto const& [key, binding] : existing) {
+            if (auto const original = tapped.find(binding->destination); original != tapped.end()) {
+                auto& change = add_binding(Stage::unbind, *binding);
+                change.deletes = true;
+                change.queue = original->second;
+            }
+        }
+    }
+
+    LinkQuestion const& m_question;
+    Slot m_slot;
+    SiteFacts const& m_site;
+    std::vector<LinkChange>& m_changes;
+    std::string m_vhost;
+};
+
+} // namespace
+
+std::vector<LinkChange> plan_links(LinkQuestion const& question)
+{
+    std::vector<LinkChange> changes;
+    for (Slot slot = 0; slot < question.sites.size(); ++slot) {
+        if (question.sites.at(slot) != nullptr) {
+            LinkPlanner(question, slot, changes).plan();
+        }
+    }
+    std::ranges::stable_sort(changes, {}, &LinkChange::stage);
+    return changes;
+}
+
+std::string link_password(SiteFacts const& site)
+{
+    auto const login = fmt::format("://{}:", k_site_name);
+    for (auto const& entry : site.vhosts) {
+        if (auto const* const upstream = find_upstream(site, entry.first)) {
+            auto const& value = field_of(*upstream, "value");
+            if (auto const at = value.find(login); at != std::string::npos) {
+                auto const start = at + login.size();
+                return value.substr(start, value.find('@', start) - start);
+            }
+        }
+    }
+    return {};
+}
+
+bool is_tapped_exactly(topology::Model const& model, Slot slot, std::string const& queue)
+{
+    auto const sources = [&](topology::Object const& destination) {
+        std::set<BindingKey> keys;
+        for (auto const* const binding : model.bindings_to(destination)) {
+            keys.emplace(binding->source, topology::Object{}, binding->routing_key, binding->arguments);
+        }
+        return keys;
+    };
+    return sources({topology::Kind::queue, queue}) == sources({topology::Kind::exchange, link_exchange(slot, queue)});
+}
+
+} // namespace rmqha::site

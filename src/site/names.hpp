@@ -1,0 +1,97 @@
+#pragma once
+
+#include "management/site_objects.hpp"
+
+#include <cstddef>
+#include <string>
+#include <string_view>
+
+namespace rmqha::site {
+
+// What carries the messages of one queue to the other site. Both directions are in place all the time.
+//
+//     active    the queue's bindings --> link exchange --> buffer
+//                                                            | federation link
+//     standby   copy queue <-- link exchange <---------------'
+//                   | at a switch
+//                   '--> inlet --> the queue, and the link exchange of the other direction
+//
+// Federating the applications' own exchanges instead would repeat messages wherever exchanges are bound to each other
+// or receive dead letters, subject the copies to the queues' limits, and deliver probes to applications.
+
+using management::k_site_name; ///< of the record, the upstream and the links' user
+
+inline constexpr char const* k_report_parameter = "rmqha.site.trim";
+inline constexpr char const* k_link_policy = "rmqha.site.links";
+inline constexpr char const* k_queue_policy = "rmqha.site.queues";
+inline constexpr char const* k_probe_exchange = "rmqha.site.probes";
+inline constexpr char const* k_probe_header = "rmqha-site-probe";
+inline constexpr char const* k_run_lock = "rmqha.site.lock.run";
+inline constexpr char const* k_change_lock = "rmqha.site.lock.change";
+/// Holds one message. A cluster that was rebuilt from its definitions has empty queues, but this one is empty too.
+inline constexpr char const* k_anchor = "rmqha.site.anchor";
+
+inline constexpr std::string_view k_copy_prefix = "rmqha.site.copy.";
+inline constexpr std::string_view k_expired_prefix = "rmqha.site.expired.";
+inline constexpr std::string_view k_link_prefix = "rmqha.site.from-";
+inline constexpr std::string_view k_buffer_prefix = "federation: rmqha.site.";
+inline constexpr std::string_view k_set_aside_suffix = ".before-switch";
+
+/// In bytes. The plugin's longest name has both and 36 bytes more, and AMQP allows 255.
+inline constexpr std::size_t k_longest_queue_name = 130;
+inline constexpr std::size_t k_longest_cluster_name = 89;
+
+/// Which of the two sites: 0 or 1. It never changes, unlike a site's role or the name of its context.
+using Slot = std::size_t;
+
+inline Slot other_slot(Slot slot)
+{
+    return 1 - slot;
+}
+
+inline std::string link_exchange(Slot source, std::string const& queue)
+{
+    return std::string(k_link_prefix) + std::to_string(source + 1) + "." + queue;
+}
+
+/// The name is the federation plugin's.
+inline std::string buffer_queue(Slot source, std::string const& queue, std::string const& downstream_cluster)
+{
+    return "federation: " + link_exchange(source, queue) + " -> " + downstream_cluster;
+}
+
+/// Also the name of the exchange in front of it.
+inline std::string copy_queue(std::string const& queue)
+{
+    return std::string(k_copy_prefix) + queue;
+}
+
+/// Keeps the copies whose own TTL has run out, where the queue would dead-letter them. Also its exchange.
+inline std::string expired_queue(std::string const& queue)
+{
+    return std::string(k_expired_prefix) + queue;
+}
+
+inline std::string inlet_exchange(std::string const& queue)
+{
+    return "rmqha.site.to." + queue;
+}
+
+/// The queue whose copies are in this copy queue or expired queue; empty for any other name.
+inline std::string original_queue(std::string const& name)
+{
+    for (auto const prefix : {k_copy_prefix, k_expired_prefix}) {
+        if (name.starts_with(prefix)) {
+            return name.substr(prefix.size());
+        }
+    }
+    return {};
+}
+
+/// Whether a queue or exchange belongs to one site only: those of rmqha and of federation links.
+inline bool is_site_local(std::string_view name)
+{
+    return name.starts_with("rmqha.") || name.starts_with("federation: ") || name.ends_with(k_set_aside_suffix);
+}
+
+} // namespace rmqha::site

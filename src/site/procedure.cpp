@@ -1,0 +1,50 @@
+#include "site/procedure.hpp"
+
+#include "output/console.hpp"
+#include "procedure/journal.hpp"
+#include "site/fence.hpp"
+#include "site/lock.hpp"
+
+namespace rmqha::site {
+
+Outcome run(Pair& pair, Procedure const& procedure)
+{
+    auto& session = pair.session();
+    auto const locks = lock_changes(pair, procedure.sites);
+    rmqha::procedure::Journal const journal(base::History(base::History::default_file()), procedure.target,
+                                            "site-switch");
+    Outcome outcome;
+    std::size_t number = 0;
+    for (auto const& step : procedure.steps) {
+        session.console.note(fmt::format("step {} of {}: {}", ++number, procedure.steps.size(), step.text));
+        try {
+            auto const stored = pair.is_member(pair.active()) ? read_record(pair.active()) : std::nullopt;
+            if (stored && is_newer(stored->record, pair.record())) { // a lock is lost with its connection
+                throw base::Error(base::ExitCode::unavailable, "another rmqha site command has changed the sites");
+            }
+            journal.record(step.name, "", session.clock, [&] { step.work(outcome); });
+        } catch (base::Error const& error) {
+            throw base::Error(error.code(), error.what(),
+                              fmt::format("{}{}To continue, run the same command again.", error.hint(),
+                                          error.hint().empty() ? "" : " "));
+        }
+    }
+    return outcome;
+}
+
+Step phase_step(Pair& pair, Phase phase, std::string text)
+{
+    return {std::string(to_string(phase)), std::move(text), [&pair, phase](Outcome& /*outcome*/) {
+                auto record = pair.record();
+                record.phase = phase;
+                pair.write(record);
+            }};
+}
+
+Step fence_step(Pair& pair, Site& site)
+{
+    return {"fence", "fence the clients of " + site.title(),
+            [&](Outcome& /*outcome*/) { fence(site, fence_scope(pair.record(), pair.slot_of(site), site.user())); }};
+}
+
+} // namespace rmqha::site

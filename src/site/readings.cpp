@@ -1,0 +1,108 @@
+#include "site/readings.hpp"
+
+#include "base/encoding.hpp"
+#include "management/fields.hpp"
+#include "site/site.hpp"
+
+#include <nlohmann/json.hpp>
+
+namespace rmqha::site {
+namespace {
+
+/// The time allowed for a routed message to reach its queue. Its copy may be faster.
+constexpr auto k_routing_delay = std::chrono::seconds(5);
+constexpr auto k_collection_interval = std::chrono::seconds(5);
+
+void add_consumer(nlohmann::json const& consumer, Statistics& queue)
+{
+    queue.has_consumers = true;
+    queue.only_channels =
+        queue.only_channels && management::number(management::object_in(consumer, "channel_details"), "number") > 0U;
+    queue.has_own_timeouts =
+        queue.has_own_timeouts || management::object_in(consumer, "arguments").contains("x-consumer-timeout");
+    if (auto const timeout = management::number(consumer, "consumer_timeout")) {
+        queue.consumer_timeout = base::milliseconds(std::min<std::uint64_t>(*timeout, std::uint64_t{1} << 40U));
+    }
+}
+
+} // namespace
+
+Readings get_readings(Site& site, std::string const& vhost)
+{
+    Readings readings;
+    std::set<std::string> listed;
+    auto const path =
+        fmt::format("/api/queues/{}?disable_stats=true&enable_queue_totals=true&columns=name,type,state,node,messages,"
+                    "messages_ready,messages_unacknowledged",
+                    base::percent_encoded(vhost));
+    auto const problem = management::for_each_item(site.api().get(path), [&](nlohmann::json const& queue) {
+        auto const name = management::text(queue, "name");
+        auto const state = management::text(queue, "state");
+        auto const ready = management::number(queue, "messages_ready");
+        auto const unacknowledged = management::number(queue, "messages_unacknowledged");
+        auto const total = management::number(queue, "messages");
+        if (!listed.insert(name).second) { // two nodes claim to lead it
+            readings.erase(name);
+        } else if ((state == "running" || state == "flow" || state == "idle") && ready && unacknowledged && total) {
+            readings[name] = {.ready = *ready,
+                              .unacknowledged = *unacknowledged,
+                              .total = std::max(*total, *ready + *unacknowledged),
+                              .is_current = management::text(queue, "type") == "classic",
+                              .leader = management::text(queue, "node")};
+        }
+    });
+    if (problem) {
+        site.api().fail(*problem, fmt::format("{}: queues of vhost \"{}\"", site.title(), vhost));
+    }
+    return readings;
+}
+
+std::optional<std::uint64_t> total_of(Readings const& readings, std::string const& queue)
+{
+    auto const found = readings.find(queue);
+    return found == readings.end() ? std::nullopt : std::optional(found->second.total);
+}
+
+std::map<std::string, Statistics> get_statistics(Site& site, std::string const& vhost)
+{
+    std::map<std::string, Statistics> queues;
+    auto const encoded = base::percent_encoded(vhost);
+    auto const add_queue = [&](nlohmann::json const& queue) {
+        auto const& counters = management::object_in(queue, "message_stats");
+        auto const redeliveries = management::number(counters, "redeliver");
+        queues[management::text(queue, "name")] = {.reductions = management::number(queue, "reductions"),
+                                                   .has_counters = !counters.empty(),
+                                                   .redeliveries = redeliveries ? *redeliveries : 0};
+    };
+    bool const failed =
+        management::for_each_item(
+            site.api().get("/api/queues/" + encoded + "?columns=name,reductions,message_stats.redeliver"), add_queue) ||
+        management::for_each_item(site.api().get("/api/consumers/" + encoded), [&](nlohmann::json const& consumer) {
+            add_consumer(consumer, queues[management::text(management::object_in(consumer, "queue"), "name")]);
+        });
+    if (failed) {
+        queues.clear();
+    }
+    return queues;
+}
+
+std::optional<base::TimePoint> Freshness::as_of(Reading const& reading, std::optional<std::uint64_t> reductions,
+                                                base::TimePoint requested)
+{
+    constexpr int k_needed_ticks = 2; // the first may be the last one of the previous leader
+    if (reading.is_current) {
+        return requested - k_routing_delay;
+    }
+    if (reading.leader != m_leader || !reductions || !m_reductions || *reductions < *m_reductions) {
+        m_ticks = 0;
+    } else if (*reductions > *m_reductions) {
+        m_ticks = std::min(m_ticks + 1, k_needed_ticks);
+        m_before_tick = m_previous - k_collection_interval;
+    }
+    m_leader = reading.leader;
+    m_reductions = reductions;
+    m_previous = requested;
+    return m_ticks < k_needed_ticks ? std::nullopt : std::optional(m_before_tick - k_routing_delay);
+}
+
+} // namespace rmqha::site

@@ -1,0 +1,79 @@
+#include "site/record.hpp"
+
+#include "base/json.hpp"
+#include "base/units.hpp"
+
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+
+namespace rmqha::site {
+namespace {
+
+constexpr int k_record_version = 1;
+constexpr std::array<std::string_view, 5> k_phases{"steady", "switching", "opening", "promoting", "promoted"};
+
+} // namespace
+
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Permission, vhost, user, configure, write, read)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Member, id, user, uris)
+
+std::string_view to_string(Phase phase)
+{
+    return k_phases.at(static_cast<std::size_t>(phase));
+}
+
+bool is_newer(Record const& record, Record const& than)
+{
+    return std::tie(record.epoch, record.decided, record.revision) > std::tie(than.epoch, than.decided, than.revision);
+}
+
+std::string record_json(StoredRecord const& stored)
+{
+    auto const& record = stored.record;
+    return base::json_text(nlohmann::json{{"version", k_record_version},
+                                          {"self", stored.self},
+                                          {"members", record.members},
+                                          {"active", record.active},
+                                          {"epoch", record.epoch},
+                                          {"decided", base::format_time(record.decided)},
+                                          {"revision", record.revision},
+                                          {"phase", to_string(record.phase)},
+                                          {"needs_hook", record.needs_hook},
+                                          {"vhost_pattern", record.vhost_pattern},
+                                          {"queue_pattern", record.queue_pattern},
+                                          {"vhosts", record.vhosts},
+                                          {"permissions", record.permissions}});
+}
+
+std::optional<StoredRecord> parse_record(std::string const& text)
+{
+    try {
+        auto const json = base::required_json<nlohmann::json>(text);
+        StoredRecord stored;
+        auto& record = stored.record;
+        json.at("self").get_to(stored.self);
+        json.at("members").get_to(record.members);
+        json.at("active").get_to(record.active);
+        json.at("epoch").get_to(record.epoch);
+        json.at("revision").get_to(record.revision);
+        json.at("needs_hook").get_to(record.needs_hook);
+        json.at("vhost_pattern").get_to(record.vhost_pattern);
+        json.at("queue_pattern").get_to(record.queue_pattern);
+        json.at("vhosts").get_to(record.vhosts);
+        json.at("permissions").get_to(record.permissions);
+        auto const decided = base::parse_time(json.at("decided").get<std::string>());
+        auto const* const phase = std::ranges::find(k_phases, json.at("phase").get<std::string>());
+        if (json.at("version") != k_record_version || stored.self > 1 || record.active > 1 || record.vhosts.empty() ||
+            !decided || phase == k_phases.end()) {
+            return std::nullopt;
+        }
+        record.decided = *decided;
+        record.phase = static_cast<Phase>(phase - k_phases.begin());
+        return stored;
+    } catch (nlohmann::json::exception const&) {
+        return std::nullopt;
+    }
+}
+
+} // namespace rmqha::site

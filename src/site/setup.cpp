@@ -1,0 +1,313 @@
+#include "site/setup.hpp"
+
+#include "base/random.hpp"
+#include "management/problem.hpp"
+#include "output/console.hpp"
+#include "policy/pattern.hpp"
+#include "session/identity.hpp"
+#include "setup/counts.hpp"
+#include "site/fence.hpp"
+#include "site/lock.hpp"
+#include "site/probe.hpp"
+
+#include <algorithm>
+
+namespace rmqha::site {
+namespace {
+
+using base::Error;
+using base::ExitCode;
+
+void check_uris(std::string_view option, std::vector<std::string> const& uris)
+{
+    policy::Pattern const form(R"(^amqps?://([\w.-]+|\[[0-9A-Fa-f:.]+\])(:\d{1,5})?(\?\S+)?\z)");
+    if (!std::ranges::all_of(uris, [&](auto const& uri) { return form.matches(uri); })) {
+        throw Error(ExitCode::usage,
+                    fmt::format("{}: expected amqp://HOST[:PORT] or amqps://HOST[:PORT][?PARAMETERS]", option),
+                    "Leave out the login and the vhost: rmqha adds them.");
+    }
+}
+
+void check_pattern(std::string_view option, std::optional<std::string> const& pattern)
+{
+    try {
+        policy::Pattern const compiled(pattern.value_or(""));
+    } catch (Error const& error) {
+        throw Error(ExitCode::usage, fmt::format("{}: {}", option, error.what()), error.hint());
+    }
+}
+
+void update_member(Member& member, Site& site, std::pair<char const*, std::vector<std::string>> const& given)
+{
+    auto const& [option, uris] = given;
+    auto const& settings = site.session().settings();
+    member.id = member.id.empty() ? base::random_name() : member.id;
+    member.user = member.user.empty() ? site.user() : member.user;
+    member.uris = uris.empty() ? member.uris : uris;
+    if (!member.uris.empty()) {
+        return;
+    }
+    for (auto const& node : settings.nodes) {
+        if (settings.tls.enabled || node.tunnel) {
+            throw Error(ExitCode::usage,
+                        fmt::format("{}: its context uses {}, so it does not show how the other site reaches it",
+                                    site.title(), node.tunnel ? "a tunnel" : "TLS"),
+                        fmt::format("Give {} for each node, such as "
+                                    "amqps://rabbit1?cacertfile=/etc/rabbitmq/ca.pem&verify=verify_peer.",
+                                    option));
+        }
+        member.uris.push_back("amqp://" + config::label(node));
+    }
+}
+
+void require_no_switch(Pair& pair)
+{
+    auto const phase = pair.record().phase;
+    if (phase == Phase::promoted && pair.is_member(pair.standby())) {
+        throw Error(ExitCode::no, pair.standby().title() + " has not rejoined since the disaster",
+                    fmt::format("Run `{}`.", pair.command("rejoin")));
+    }
+    if (phase != Phase::steady && phase != Phase::promoted) {
+        throw Error(ExitCode::no, fmt::format("the switch to {} is not finished", pair.active().title()),
+                    fmt::format("Run `{}`.", pair.command("switch --resume")));
+    }
+}
+
+/// After a disaster, the copies at the active site are late messages of the lost one.
+void require_no_late_messages(Pair& pair, SiteFacts const& active)
+{
+    if (pair.has_record() && pair.record().phase == Phase::promoted &&
+        std::ranges::any_of(active.vhosts, [](auto const& vhost) { return copies_in(vhost.second) != 0U; })) {
+        throw Error(ExitCode::no, pair.active().title() + " holds late messages from the lost site",
+                    fmt::format("Deliver them with `{}`.", pair.command("switch --resume")));
+    }
+}
+
+Record wanted_record(Pair& pair, SetupOptions const& options)
+{
+    auto record = pair.has_record() ? pair.record() : Record{.decided = pair.session().clock.wall()};
+    if (!pair.is_member(pair.standby())) {
+        record.members.at(record.standby()) = {};
+        record.phase = Phase::steady;
+    }
+    record.vhost_pattern = options.vhosts.value_or(record.vhost_pattern);
+    record.queue_pattern = options.queues.value_or(record.queue_pattern);
+    update_member(record.members.at(record.active), pair.active(), {"--active-uri", options.active_uris});
+    update_member(record.members.at(record.standby()), pair.standby(), {"--standby-uri", options.standby_uris});
+    return record;
+}
+
+/// What suggests that these vhosts of the standby serve applications, even though none is connected. Empty if nothing
+/// does.
+std::string sign_of_use(Plan const& plan, std::set<std::string> const& vhosts)
+{
+    for (auto const& queue : coverage_of(plan.standby, {.vhosts = vhosts})) {
+        if (total_of(plan.standby.vhosts.at(queue.vhost).readings, queue.name) != 0U) {
+            return queue_title(queue.vhost, queue.name) + " is not empty";
+        }
+    }
+    for (auto const& one : plan.revoked) {
+        auto const is_same = [&](Permission const& other) {
+            return other.vhost == one.vhost && other.user == one.user && gives_access(other);
+        };
+        if (vhosts.contains(one.vhost) && one.user != plan.active.user &&
+            std::ranges::none_of(plan.record.permissions, is_same) &&
+            setup::find_object(plan.active.state.setup.objects, {.kind = setup::Kind::user, .names = {one.user}}) !=
+                nullptr) {
+            return fmt::format(R"(user "{}" may use vhost "{}" only there, and would be locked out of both sites)",
+                               one.user, one.vhost);
+        }
+    }
+    return {};
+}
+
+void add_live_obstacles(Pair& pair, Plan& plan, SetupOptions const& options)
+{
+    for (auto* const site : {&pair.active(), &pair.standby()}) {
+        if (auto const problem = management::problem_in(site->api().get(management::path::k_channels));
+            problem && problem->cause == management::Problem::Cause::statistics_disabled) {
+            plan.obstacles.push_back(
+                {site->title(), "trimming and fencing need the management statistics, which are disabled",
+                 "Remove management.disable_stats and management_agent.disable_metrics_collector from rabbitmq.conf."});
+        }
+        if (!get_links(*site, 0)) {
+            plan.obstacles.push_back(
+                {site->title(), "the federation plugins are not enabled",
+                 "Run `rabbitmq-plugins enable rabbitmq_federation rabbitmq_federation_management` on each node."});
+        }
+    }
+    if (!pair.has_record() &&
+        (session::share_a_node(pair.active().session().settings(), pair.standby().session().settings()) ||
+         (!plan.active.state.id.empty() && plan.active.state.id == plan.standby.state.id &&
+          plan.active.cluster_name == plan.standby.cluster_name))) {
+        plan.obstacles.push_back(
+            {pair.standby().title(), "it has the cluster ID and name of the active site",
+             "Name another cluster. If it is one, rename it with `rabbitmqctl set_cluster_name`."});
+    }
+    auto const unfenceable =
+        get_clients(pair.active(), fence_scope(plan.record, plan.record.active, plan.active.user)).unfenceable;
+    plan.unfenceable = {unfenceable.begin(), unfenceable.end()};
+    auto scope = fence_scope(plan.record, plan.record.standby(), plan.standby.user);
+    if (pair.is_member(pair.standby())) { // only the vhosts that are new to the pair
+        std::erase_if(scope.vhosts, [&](auto const& vhost) { return pair.record().vhosts.contains(vhost); });
+    }
+    if (auto const clients = get_clients(pair.standby(), scope).with_access; !clients.empty()) {
+        plan.obstacles.push_back(
+            {pair.standby().title(), "it has clients: " + first_and_more({clients.begin(), clients.end()}),
+             "A standby serves no clients. Check --active and --standby, or leave their vhosts out with --vhosts."});
+    }
+    if (auto const sign = sign_of_use(plan, scope.vhosts); !sign.empty() && !options.accepted.contains(k_in_use_key)) {
+        plan.obstacles.push_back(
+            {pair.standby().title(), sign,
+             fmt::format("Check --active and --standby. If they are right, add --accept {}.", k_in_use_key)});
+    }
+    if (!plan.emptied_vhosts.empty() && !options.accepted.contains(k_lost_data_key)) {
+        plan.obstacles.push_back(
+            {fmt::format("vhost \"{}\"", plan.emptied_vhosts.front()),
+             fmt::format("{} seems to have lost its messages, and the standby has copies", pair.active().title()),
+             fmt::format("Use the copies with `{}`, or give them up with --accept {}.",
+                         pair.command("switch --disaster --force"), k_lost_data_key)});
+    }
+}
+
+void apply_links(Pair& pair, std::vector<LinkChange> const& changes)
+{
+    auto& console = pair.session().console;
+    std::size_t done = 0;
+    for (auto const& change : changes) {
+        console.progress(fmt::format("links: {} of {} changes", done++, changes.size()));
+        apply_link_change(change.slot == pair.slot_of(pair.active()) ? pair.active() : pair.standby(), change);
+    }
+    console.clear_progress();
+}
+
+/// The changes that are left, for the queues that were planned. Only queues that the user was asked about are deleted.
+std::vector<LinkChange> remaining_links(Pair& pair, Plan& plan, Record const& inspected)
+{
+    plan.active = inspect(pair.active(), inspected);
+    plan.standby = inspect(pair.standby(), inspected);
+    auto changes = plan_links(plan.link_question());
+    std::erase_if(changes, [&](LinkChange const& change) {
+        return change.deletes_queue() && std::ranges::count(plan.links, change.title, &LinkChange::title) == 0;
+    });
+    return changes;
+}
+
+/// A link that was connected under an earlier cluster name keeps its old buffer until it restarts.
+void restart_renamed_links(Pair& pair, Plan const& plan)
+{
+    std::set<std::pair<Slot, std::string>> places;
+    for (auto const& change : plan.links) {
+        if (change.is_orphan && !plan.replaces_standby) {
+            places.emplace(other_slot(change.slot), change.vhost);
+        }
+    }
+    for (auto const& [slot, vhost] : places) {
+        (slot == plan.record.active ? pair.active() : pair.standby())
+            .send({.method = "DELETE", .path = management::path_of(management::path::k_policies, vhost, k_link_policy)},
+                  "policy of the links");
+    }
+}
+
+} // namespace
+
+void check(SetupOptions const& options)
+{
+    check_pattern("--vhosts", options.vhosts);
+    check_pattern("--queues", options.queues);
+    check_uris("--active-uri", options.active_uris);
+    check_uris("--standby-uri", options.standby_uris);
+}
+
+Plan plan_setup(Pair& pair, SetupOptions const& options)
+{
+    for (auto const* const site : {&pair.active(), &pair.standby()}) {
+        if (auto const& failure = pair.failure(*site)) {
+            throw Error(*failure);
+        }
+    }
+    if (pair.has_record()) {
+        pair.require_member(pair.active());
+        require_no_switch(pair);
+    }
+    auto const record = wanted_record(pair, options);
+    auto plan = plan_of(record, inspect(pair.active(), record), inspect(pair.standby(), record));
+    require_no_late_messages(pair, plan.active);
+    plan.replaces_standby = pair.has_record() && !pair.is_member(pair.standby());
+    plan.changes_record =
+        !pair.has_record() || pair.has_stale_record() || record_json({plan.record}) != record_json({pair.record()});
+    setup::count_deletions(pair.standby().session(), pair.standby().api(), plan.definitions.compared.plan);
+    add_live_obstacles(pair, plan, options);
+    return plan;
+}
+
+void apply_setup(Pair& pair, Plan plan)
+{
+    constexpr int k_passes = 3;
+    auto const locks = lock_changes(pair, {&pair.active(), &pair.standby()});
+    auto inspected = plan.record; // with the vhosts that are no longer covered
+    if (pair.has_record()) {
+        inspected.vhosts.insert(pair.record().vhosts.begin(), pair.record().vhosts.end());
+    }
+    fence(pair.standby(), fence_scope(plan.record, plan.record.standby(), plan.standby.user));
+    apply_definitions(pair.standby(), plan.standby, plan.definitions);
+    if (!pair.is_member(pair.standby())) { // from here on, `site remove` has something to undo
+        pair.write(plan.record);
+    }
+    restart_renamed_links(pair, plan);
+    for (int pass = 0; !plan.empty(); ++pass) {
+        auto const changes = remaining_links(pair, plan, inspected);
+        if (changes.empty()) {
+            break;
+        }
+        if (pass == k_passes) {
+            throw Error(ExitCode::partial,
+                        fmt::format("site \"{}\": {} is not as planned", plan.site_name(changes.front().slot),
+                                    changes.front().title),
+                        "Something else may be changing it. Run the same command again.");
+        }
+        apply_links(pair, changes);
+    }
+    if (plan.changes_record) {
+        plan.record.revision = pair.record().revision;
+        pair.write(plan.record);
+    }
+    require_links({pair.active(), pair.standby(), plan.record.active}, plan.queues);
+    require_links({pair.standby(), pair.active(), plan.record.standby()}, plan.queues);
+}
+
+std::vector<LinkChange> plan_removal(Pair& pair)
+{
+    auto const& record = pair.record();
+    if (auto const& failure = pair.failure(pair.active())) {
+        throw Error(*failure);
+    }
+    require_no_switch(pair);
+    std::array<SiteFacts, 2> facts;
+    std::array<SiteFacts const*, 2> sites{};
+    for (auto* const site : {&pair.active(), &pair.standby()}) {
+        if (auto const slot = pair.slot_of(*site); pair.is_member(*site)) {
+            facts.at(slot) = inspect_all(*site, record);
+            sites.at(slot) = &facts.at(slot);
+        }
+    }
+    require_no_late_messages(pair, facts.at(record.active));
+    return plan_links({.record = {}, .queues = {}, .sites = sites, .password = {}});
+}
+
+void apply_removal(Pair& pair, std::vector<LinkChange> const& changes)
+{
+    auto const locks = lock_changes(pair, {&pair.active(), &pair.standby()});
+    apply_links(pair, changes);
+    if (auto const left = plan_removal(pair); !left.empty()) {
+        throw Error(ExitCode::partial, left.front().title + " is still there", "Run the same command again.");
+    }
+    for (auto* const site : {&pair.standby(), &pair.active()}) {
+        if (pair.is_member(*site)) {
+            site->clear_parameter(k_report_parameter);
+            site->clear_parameter(k_site_name);
+        }
+    }
+}
+
+} // namespace rmqha::site

@@ -1,0 +1,177 @@
+#include "site/site.hpp"
+
+#include "base/json.hpp"
+#include "config/configuration.hpp"
+#include "management/fields.hpp"
+#include "management/problem.hpp"
+#include "session/connection.hpp"
+
+#include <nlohmann/json.hpp>
+
+namespace rmqha::site {
+namespace {
+
+std::string parameter_path(std::string const& name)
+{
+    return "/api/global-parameters/" + name;
+}
+
+} // namespace
+
+struct Site::Vhost {
+    Vhost(session::Session& site, std::string const& name, std::string const& command)
+        : own(site, {.vhost = name, .context = {}}, site.stop),
+          connector(session::make_quiet_connector(own, command, site.stop, {})),
+          control(connector, site.deadline(base::milliseconds::max()))
+    {
+    }
+
+    session::OtherSession own;
+    client::Connector connector;
+    transfer::Control control;
+};
+
+Site::Site(session::Session& session, std::string context, std::string command)
+    : m_parent(session), m_name(std::move(context)), m_command(std::move(command))
+{
+    session.configuration().context(m_name);
+}
+
+Site::~Site() = default;
+
+std::string Site::title() const
+{
+    return fmt::format("site \"{}\"", m_name);
+}
+
+std::string const& Site::user()
+{
+    if (m_user.empty()) {
+        m_user = api().get(management::path::k_whoami, management::read_whoami, title()).name;
+    }
+    return m_user;
+}
+
+session::Session& Site::session()
+{
+    if (!m_session) {
+        m_session = std::make_unique<session::OtherSession>(
+            m_parent, session::Elsewhere{.vhost = {}, .context = m_name}, m_parent.stop);
+    }
+    return *m_session;
+}
+
+Site::Vhost& Site::vhost_of(std::string const& name)
+{
+    auto& vhost = m_vhosts[name];
+    if (!vhost) {
+        vhost = std::make_unique<Vhost>(session(), name, m_command);
+    }
+    return *vhost;
+}
+
+session::Session& Site::session(std::string const& vhost)
+{
+    return vhost_of(vhost).own;
+}
+
+client::Connector& Site::connector(std::string const& vhost)
+{
+    return vhost_of(vhost).connector;
+}
+
+session::Management& Site::api()
+{
+    if (!m_api) {
+        m_api = std::make_unique<session::Management>(session(), m_timeout);
+    }
+    m_api->allow(session(), m_timeout);
+    return *m_api;
+}
+
+void Site::send(management::Write const& request, std::string const& subject)
+{
+    auto const answer = management::read_written(api().write(request));
+    auto const* const problem = management::problem_of(answer);
+    if (problem != nullptr &&
+        (request.method != "DELETE" || problem->kind != management::Problem::Kind::not_supported)) {
+        api().fail(*problem, fmt::format("{}: {}", title(), subject));
+    }
+}
+
+std::optional<amqp::Failure> Site::attempt(std::string const& vhost, transfer::Control::Request const& request)
+{
+    auto& control = vhost_of(vhost).control;
+    try {
+        return control.attempt(request);
+    } catch (base::Error const& error) {
+        control.disconnect();
+        throw base::Error(error.code(), fmt::format("{}: {}", title(), error.what()), error.hint());
+    }
+}
+
+void Site::call(std::string const& vhost, transfer::Control::Request const& request)
+{
+    if (auto const refusal = attempt(vhost, request)) {
+        base::fail(refusal->code(), "{}: {}", title(), refusal->what());
+    }
+}
+
+std::optional<amqp::QueueState> Site::queue_state(std::string const& vhost, std::string const& queue)
+{
+    std::optional<amqp::QueueState> state;
+    auto const refusal = attempt(vhost, [&](amqp::Channel& channel, base::TimePoint deadline) {
+        state = channel.declare_queue({.name = queue, .passive = true}, deadline);
+    });
+    if (refusal && refusal->cause() != amqp::Cause::no_queue) {
+        base::fail(refusal->code(), "{}: {}", title(), refusal->what());
+    }
+    return state;
+}
+
+std::optional<std::string> Site::parameter(std::string const& name)
+{
+    constexpr auto k_timeout = std::chrono::seconds(8); // this is how a dead site is noticed
+    auto& client = api();
+    client.allow(session(), k_timeout);
+    auto const result = client.get(parameter_path(name));
+    if (auto const problem = management::problem_in(result)) {
+        if (problem->kind == management::Problem::Kind::not_supported) {
+            return std::nullopt;
+        }
+        api().fail(*problem, fmt::format("global parameter \"{}\"", name));
+    }
+    auto const answer = base::parsed_json<nlohmann::json>(std::get<http::Response>(result).body);
+    auto const* const value = management::member(answer, "value");
+    if (value == nullptr) {
+        api().fail(management::unreadable("a parameter"), title());
+    }
+    return base::json_text(*value);
+}
+
+void Site::set_parameter(std::string const& name, std::string const& json)
+{
+    send({.method = "PUT", .path = parameter_path(name), .body = fmt::format(R"({{"value":{}}})", json)},
+         fmt::format("global parameter \"{}\"", name));
+}
+
+void Site::clear_parameter(std::string const& name)
+{
+    send({.method = "DELETE", .path = parameter_path(name), .repeatable = true},
+         fmt::format("global parameter \"{}\"", name));
+}
+
+void pause(session::Session& session, base::Duration time)
+{
+    if (session.clock.now() >= session.deadline(base::milliseconds::max())) {
+        throw base::Error(base::ExitCode::timeout, "the deadline has passed");
+    }
+    session.clock.sleep_until(session.clock.now() + time, session.stop);
+}
+
+std::string queue_title(std::string const& vhost, std::string const& queue)
+{
+    return fmt::format(R"(queue "{}" in vhost "{}")", queue, vhost);
+}
+
+} // namespace rmqha::site

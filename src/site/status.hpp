@@ -1,0 +1,72 @@
+#pragma once
+
+#include "site/lag.hpp"
+#include "site/links.hpp"
+#include "site/trim_report.hpp"
+
+namespace rmqha::site {
+
+class Pair;
+
+using Count = std::optional<std::uint64_t>; ///< nothing: not known
+
+enum class ProbeResult { not_sent, passed, missing };
+
+struct QueueStatus {
+    std::string vhost;
+    std::string name;
+    bool is_covered = false;
+    Gap gap = Gap::none;
+    std::string note{};
+    bool is_set_up = true; ///< else some of its messages may not be copied
+    Count messages{};      ///< at the active site
+    Count buffered{};
+    Count copies{};
+    std::optional<Lag> lag{};
+    std::optional<LinkState> link{};
+    ProbeResult probe = ProbeResult::not_sent;
+
+    /// Messages that are neither in the buffer nor at the standby, as far as the lengths show.
+    Count uncopied() const;
+    /// If the active site died now.
+    Count lost() const;
+    Count repeated() const;
+};
+
+struct SiteStatus {
+    std::string name;
+    std::string version{};
+    std::string failure{}; ///< why nothing else is known
+    std::string remedy{};
+    bool is_down = false; ///< the failure is the site's, not that of a login or a tunnel
+};
+
+/// What was seen of both sites.
+struct Status {
+    std::chrono::system_clock::time_point time{};
+    Record record{};
+    std::string options{}; ///< "--active east --standby west", for remedies
+    SiteStatus active{};
+    SiteStatus standby{};
+    std::vector<QueueStatus> queues{};
+    std::optional<std::vector<std::string>> drift{};
+    std::vector<LinkChange> orphans{};
+    std::vector<std::string> emptied_vhosts{};
+    std::vector<std::string> unfenced{}; ///< users and clients that can use the standby
+    std::vector<std::string> strays{};   ///< queues of the applications that hold messages at the standby
+    std::map<std::string, std::uint64_t> default_exchange{}; ///< publishes of the last minute, by vhost
+    std::optional<TrimReport> trim{};
+    bool is_trimming = false; ///< an instance of `site run` has the lock
+    std::string probe_failure{};
+
+    /// Why `site run` keeps copies that may no longer be needed; empty if it has not said.
+    std::string why_kept(QueueStatus const& queue) const;
+    /// Over all queues; nothing if it is not known of one.
+    Count total(std::function<Count(QueueStatus const&)> const& value) const;
+};
+
+/// `probe_timeout`: nothing sends no probes. A site that fails is part of the result. Throws Error if there is no
+/// record.
+Status get_status(Pair& pair, std::optional<base::Duration> probe_timeout);
+
+} // namespace rmqha::site

@@ -1,0 +1,41 @@
+#pragma once
+
+#include "site/procedure.hpp"
+#include "site/trim_report.hpp"
+
+namespace rmqha::site {
+
+// Keys of --accept, besides the gaps of coverage.
+inline constexpr char const* k_foreign_links_key = "links";
+inline constexpr char const* k_unfenced_key = "unfenced-clients";
+
+struct SwitchOptions {
+    std::string target; ///< the context of the site that is to be active
+    bool disaster = false;
+    bool force = false; ///< a disaster, though the old site answers
+    std::set<std::string> accepted{};
+    std::string fence_hook{}; ///< shell commands
+    std::string hook{};
+    base::milliseconds hook_timeout = std::chrono::minutes(5);
+};
+
+/// What a switch after a disaster costs.
+struct Bounds {
+    std::optional<std::uint64_t> copies{}; ///< no more messages are delivered, and so no more can be repeats
+    std::optional<TrimReport> last_seen{};
+    std::size_t running_links = 0; ///< the standby still reaches the site that is given up
+};
+
+struct Switch {
+    Procedure procedure;
+    std::optional<Bounds> bounds{}; ///< of a disaster that is yet to be declared
+};
+
+/// A new switch, or the rest of an interrupted one. Changes nothing. Throws Error(no) if it is not known to be safe.
+/// The options must outlive the result.
+Switch plan_switch(Pair& pair, SwitchOptions const& options);
+
+/// Makes the site that was lost in a disaster the standby. Changes nothing. Throws Error.
+Procedure plan_rejoin(Pair& pair, std::set<std::string> const& accepted);
+
+} // namespace rmqha::site

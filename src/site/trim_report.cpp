@@ -1,0 +1,51 @@
+#include "site/trim_report.hpp"
+
+#include "base/json.hpp"
+#include "base/units.hpp"
+#include "site/site.hpp"
+
+#include <nlohmann/json.hpp>
+
+namespace rmqha::site {
+
+std::optional<TrimReport> read_trim_report(Site& standby, std::uint64_t epoch)
+{
+    auto const text = standby.parameter(k_report_parameter);
+    try {
+        auto const json = base::required_json<nlohmann::json>(text.value_or("{}"));
+        TrimReport report;
+        json.at("process").get_to(report.process);
+        json.at("epoch").get_to(report.epoch);
+        json.at("buffered").get_to(report.buffered);
+        json.at("uncovered").get_to(report.uncovered);
+        json.at("backlog").get_to(report.backlog);
+        json.at("complete").get_to(report.is_complete);
+        json.at("obstacles").get_to(report.obstacles);
+        auto const time = base::parse_time(json.at("time").get<std::string>());
+        if (!time || report.epoch != epoch) {
+            return std::nullopt;
+        }
+        report.time = *time;
+        return report;
+    } catch (nlohmann::json::exception const&) {
+        return std::nullopt;
+    }
+}
+
+void write_trim_report(Site& standby, TrimReport const& report)
+{
+    auto obstacles = nlohmann::json::array();
+    for (auto const& [key, text] : report.obstacles) {
+        obstacles.push_back(nlohmann::json::array({nlohmann::json::array({key.first, key.second}), text}));
+    }
+    standby.set_parameter(k_report_parameter, base::json_text(nlohmann::json{{"process", report.process},
+                                                                             {"epoch", report.epoch},
+                                                                             {"time", base::format_time(report.time)},
+                                                                             {"buffered", report.buffered},
+                                                                             {"uncovered", report.uncovered},
+                                                                             {"backlog", report.backlog},
+                                                                             {"complete", report.is_complete},
+                                                                             {"obstacles", obstacles}}));
+}
+
+} // namespace rmqha::site

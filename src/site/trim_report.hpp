@@ -1,0 +1,23 @@
+#pragma once
+
+#include "site/probe.hpp"
+
+namespace rmqha::site {
+
+/// What `site run` last saw of the active site. It is kept at the standby, so it outlives the active site.
+struct TrimReport {
+    std::string process{}; ///< "host (pid 123)"
+    std::uint64_t epoch = 0;
+    std::chrono::system_clock::time_point time{};
+    std::uint64_t buffered = 0;                  ///< messages that had not crossed the links
+    std::uint64_t uncovered = 0;                 ///< messages that may have no copy for another reason
+    std::uint64_t backlog = 0;                   ///< messages in the covered queues
+    bool is_complete = true;                     ///< every queue reported its length
+    std::map<QueueKey, std::string> obstacles{}; ///< why copies are kept
+};
+
+/// Nothing if there is none of this epoch. Both throw Error.
+std::optional<TrimReport> read_trim_report(Site& standby, std::uint64_t epoch);
+void write_trim_report(Site& standby, TrimReport const& report);
+
+} // namespace rmqha::site

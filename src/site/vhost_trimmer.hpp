@@ -1,0 +1,52 @@
+#pragma once
+
+#include "site/holder.hpp"
+#include "site/pair.hpp"
+#include "site/readings.hpp"
+#include "site/trim_report.hpp"
+#include "site/watermark.hpp"
+
+namespace rmqha::site {
+
+/// The copies of one vhost, and what is known about their originals. Internal to src/site.
+class VhostTrimmer {
+public:
+    VhostTrimmer(Pair& pair, std::string vhost, std::optional<base::milliseconds> max_hold);
+
+    /// Consumes from the copy queues that the standby has now. Throws Error.
+    void subscribe();
+    /// Takes a sample of each queue at the active site. `standby_cluster` is in the names of the buffers. Throws Error,
+    /// also if the site has lost its data.
+    void observe(std::string const& standby_cluster, TrimReport& report);
+    /// After a round in which the active site was not observed.
+    void interrupt();
+    /// Returns how many copies were deleted.
+    std::uint64_t trim();
+
+    /// Takes what has arrived, and adds what to wait for. Returns whether there may be more already.
+    bool receive(std::vector<pollfd>& descriptors);
+
+private:
+    struct Copies {
+        Watermark watermark;
+        std::unique_ptr<Holder> holder;
+        std::unique_ptr<Holder> expired{};
+        Freshness queue{};
+        Freshness buffer{};
+
+        void interrupt();
+    };
+
+    struct Observation;
+    std::optional<Sample> sample_of(Observation& seen, std::string const& name, Copies& copies);
+    void add_to_report(Observation const& seen, TrimReport& report) const;
+    std::unique_ptr<Holder> hold(std::string const& queue);
+
+    Pair& m_pair;
+    std::string m_vhost;
+    std::optional<base::milliseconds> m_max_hold;
+    std::map<std::string, Copies> m_queues; ///< by the application's queue
+    Readings m_standby;
+};
+
+} // namespace rmqha::site

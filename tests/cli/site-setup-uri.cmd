@@ -1,0 +1,2 @@
+64
+site setup --active a --standby b --active-uri amqp://user:secret@host

@@ -1,0 +1,2 @@
+3
+site status --active a --standby a --format nagios

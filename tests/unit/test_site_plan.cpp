@@ -1,0 +1,157 @@
+#include "setup/topologies.hpp"
+#include "site/findings.hpp"
+#include "site/plan.hpp"
+#include "support/catch.hpp"
+#include "support/setup_samples.hpp"
+
+using namespace rmqha;
+using namespace std::chrono_literals;
+
+namespace {
+
+site::SiteFacts site_with(std::string const& name, std::string const& toml, std::string const& version = "4.2.5")
+{
+    site::SiteFacts facts{
+        .name = name,
+        .user = "ops",
+        .cluster_name = name,
+        .state = test::cluster_with("vhosts = [{name = '/', default_queue_type = 'classic'}]\n" + toml, version)};
+    facts.vhosts["/"].model =
+        std::make_shared<topology::Model const>(setup::topologies_of(facts.state.setup, {"/"}, version).at("/"));
+    return facts;
+}
+
+constexpr char const* k_bound_queue =
+    "queues = [{name = 'q'}]\nbindings = [{source = 'amq.direct', destination = 'q'}]\n";
+
+site::Status healthy_pair()
+{
+    return {.record = {.vhosts = {"/"}},
+            .active = {"east"},
+            .standby = {"west"},
+            .queues = {{.vhost = "/",
+                        .name = "q",
+                        .is_covered = true,
+                        .messages = 10,
+                        .buffered = 2,
+                        .copies = 30,
+                        .lag = site::Lag{1s},
+                        .link = site::LinkState{"running"},
+                        .probe = site::ProbeResult::passed}},
+            .is_trimming = true};
+}
+
+std::string findings_after(std::function<void(site::QueueStatus&)> const& change)
+{
+    auto status = healthy_pair();
+    change(status.queues.front());
+    std::string text;
+    for (auto const& finding : site::findings_of(status, {})) {
+        text += fmt::format("{} {}", to_string(finding.severity), finding.code);
+    }
+    return text;
+}
+
+} // namespace
+
+TEST_CASE("the plan names each gap in coverage", "[site]")
+{
+    auto const east = site_with("east", R"(
+        exchanges = [{name = "hash", type = "x-consistent-hash"}]
+        queues = [{name = "plain", arguments = {x-dead-letter-exchange = "", x-dead-letter-routing-key = "dead"}},
+                  {name = "dead"}, {name = "unbound"}, {name = "shard"}, {name = "skip"}, {name = "q.before-switch"},
+                  {name = "log", type = "stream"}, {name = "lease", arguments = {x-expires = 1000}}]
+        bindings = [{source = "amq.direct", destination = "plain"}, {source = "amq.direct", destination = "dead"},
+                    {source = "hash", destination = "shard", routing_key = "1"}])");
+    std::vector<std::string> lines;
+    for (auto const& queue : site::plan_of({.queue_pattern = "^(?!skip)"}, east, site_with("west", "")).queues) {
+        lines.push_back(fmt::format("{} {} {}", queue.name, queue.is_covered(), to_string(queue.gap)));
+    }
+    CHECK(lines == std::vector<std::string>{"dead true default-exchange", "lease false transient", "log false stream",
+                                            "plain true ", "shard false exchange-type", "skip false excluded",
+                                            "unbound false default-exchange"});
+}
+
+TEST_CASE("the standby gets users without their permissions, and keeps what is its own", "[site]")
+{
+    auto const east = site_with("east", "users = [{name = 'shop'}]\npermissions = [{user = 'shop', read = '.*'}]");
+    auto const west = site_with(
+        "west", "users = [{name = 'local'}, {name = 'gone'}]\nqueues = [{name = 'q.before-switch'}, {name = 'old'}]");
+    auto const plan = site::plan_of({.permissions = {{"/", "gone"}}}, east, west);
+    CHECK_THAT(test::changes_in(plan.definitions.compared.plan),
+               Catch::Matchers::UnorderedEquals(std::vector<std::string>{R"(make user "shop")", R"(remove user "gone")",
+                                                                         R"(remove queue "old" in vhost "/")"}));
+    CHECK(plan.record.permissions == std::vector<site::Permission>{{.vhost = "/", .user = "shop", .read = ".*"}});
+}
+
+TEST_CASE("a message is only copied once its whole path exists", "[site]")
+{
+    auto const links = site::plan_of({}, site_with("east", k_bound_queue), site_with("west", "")).links;
+    auto const place = [&](site::Slot slot, std::string const& title) {
+        auto const found = std::ranges::find_if(
+            links, [&](auto const& one) { return one.slot == slot && one.title.starts_with(title); });
+        REQUIRE(found != links.end());
+        return found - links.begin();
+    };
+    CHECK(place(1, R"(binding "rmqha.site.copy.q")") < place(1, R"(exchange "rmqha.site.from-1.q")"));
+    CHECK(place(0, R"(binding "rmqha.site.from-1.q")") < place(0, R"(binding "amq.direct")"));
+    CHECK(place(0, "the message of") < place(0, R"(binding "amq.direct")"));
+}
+
+TEST_CASE("old brokers and policies that would take our upstream are obstacles", "[site]")
+{
+    auto const obstacles = [](site::SiteFacts const& east) {
+        return site::plan_of({}, east, site_with("west", "")).obstacles.size();
+    };
+    CHECK(obstacles(site_with("east", "", "3.13.1")) == 0);
+    CHECK(obstacles(site_with("east", "", "3.13.0")) == 1);
+    CHECK(obstacles(site_with(
+              "east", "policies = [{name = 'f', pattern = 'x', definition = {federation-upstream-set = 'all'}}]")) ==
+          1);
+}
+
+TEST_CASE("a stored record is read whole, and the later of two decisions counts", "[site]")
+{
+    std::string const text =
+        R"({"active":1,"decided":"2026-01-31T12:00:00.123Z","epoch":2,"members":[{"id":"a",)"
+        R"("uris":["amqp://e"],"user":"ops"},{"id":"b","uris":[],"user":"ops"}],"needs_hook":true,)"
+        R"("permissions":[{"configure":"c","read":"r","user":"shop","vhost":"/","write":"w"}],)"
+        R"("phase":"promoted","queue_pattern":"q","revision":7,"self":0,"version":1,)"
+        R"("vhost_pattern":"v","vhosts":["/"]})";
+    auto const stored = site::parse_record(text).value();
+    CHECK(site::record_json(stored) == text);
+    CHECK_FALSE(site::parse_record(R"({"version":2})"));
+    CHECK(site::is_newer({.epoch = 2, .decided = stored.record.decided + 1s}, stored.record));
+    CHECK_FALSE(site::is_newer({.epoch = 1, .decided = stored.record.decided + 1s, .revision = 9}, stored.record));
+}
+
+TEST_CASE("a pair is only OK when its links were probed and its queues counted", "[site]")
+{
+    CHECK(findings_after([](auto&) {}).empty());
+    CHECK(findings_after([](auto& queue) { queue.copies.reset(); }) == "UNKNOWN SITE-NOT-CHECKED");
+    CHECK(findings_after([](auto& queue) { queue.probe = site::ProbeResult::not_sent; }) == "UNKNOWN SITE-NOT-CHECKED");
+    CHECK(findings_after([](auto& queue) { queue.probe = site::ProbeResult::missing; }) == "WARNING SITE-PROBE");
+    CHECK(findings_after([](auto& queue) { queue.link->status = "error"; }) == "CRITICAL SITE-LINK-DOWN");
+    CHECK(findings_after([](auto& queue) { queue.lag->time = 1min; }) == "WARNING SITE-LAG");
+    CHECK(findings_after([](auto& queue) { queue.copies = 1; }) == "WARNING SITE-NOT-COPIED");
+    CHECK(findings_after([](auto& queue) { queue.copies = 200'000; }) == "WARNING SITE-REPEATS");
+}
+
+TEST_CASE("two open sites are reported during a switch too", "[site]")
+{
+    auto status = healthy_pair();
+    status.record.phase = site::Phase::promoting;
+    status.unfenced = {"shop"};
+    CHECK(site::findings_of(status, {}).back().code == "SITE-UNFENCED");
+}
+
+TEST_CASE("the metrics of a pair leave out what is not known", "[site]")
+{
+    auto status = healthy_pair();
+    auto const has = [&](char const* text) { return site::metrics_of(status, {}).find(text) != std::string::npos; };
+    CHECK(has("rmqha_site_at_risk_messages{cluster=\"east+west\"} 2\n"));
+    CHECK(has("rmqha_site_repeat_messages{cluster=\"east+west\"} 22\n"));
+    status.queues.front().buffered.reset();
+    CHECK_FALSE(has("rmqha_site_at_risk_messages"));
+    CHECK_FALSE(has("rmqha_site_lag_messages"));
+}
