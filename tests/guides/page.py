@@ -11,7 +11,7 @@ VARYING = re.compile("|".join([
 ]))
 PATCH_RELEASE = re.compile(r"\b([34]\.\d+)\.\d+\b")
 PROGRAMS = re.compile(r"(rmqha|rabbitmq(ctl|-[a-z]+)|ssh|sudo|systemctl|apt-get|curl) |scripts/")
-RMQHA_COMMAND = re.compile(r"(connect|publish|consume|setup|policy|queue|monitor|failover|bench|cluster|context)( |$)")
+RMQHA_COMMAND = re.compile(r"(connect|publish|consume|setup|policy|queue|monitor|failover|site|bench|cluster|context)( |$)")
 
 
 class PageError(Exception):

@@ -163,6 +163,32 @@ class DeadLetters(Scene):
         self.expect_messages("rabbit1", {"dead": 35, "orders": 0, "mail": 0})
 
 
+class TwoSites(Scene):
+    def __init__(self, network, program):
+        super().__init__(network, program)
+        for name in ("east", "west"):
+            self.start_cluster(name, [name + "1"], CURRENT, plugins=["rabbitmq_federation", "rabbitmq_federation_management"])
+        for queue in ("orders", "mail"):
+            self.declare("east1", queue, "quorum")
+        self.api("east1", "POST", "bindings/%2F/e/amq.direct/q/orders", {"routing_key": "orders"})
+        self.as_operator("echo 'echo $RMQHA_TO_SITE >>moves' >move-clients; chmod +x move-clients")
+
+    def orders_come_in(self):
+        self.as_operator("seq 120 | rmqha --context east publish --exchange amq.direct -r orders --lines")
+
+    def east_is_lost(self):
+        self.network.hosts["east1"].power_off()
+
+    def east_returns(self):
+        self.network.hosts["east1"].boot()
+        self.network.hosts["east1"].start_broker()
+        wait_until("east answers", lambda: self.running_nodes("east1"))
+
+    def east_has_the_orders(self):
+        wait_until("the hook has run twice", lambda: self.as_operator("cat moves").split() == ["west", "east"])
+        wait_until("east has them", lambda: self.api("east1", "GET", "queues/%2F/orders").get("messages") == 120)
+
+
 class Incidents(Monitoring):
     def rabbit2_crashes(self):
         self.network.hosts["rabbit2"].kill_broker()
@@ -310,4 +336,5 @@ class ReachingYourCluster(Scene):
 
 SCENES = {"getting-started": GettingStarted, "monitoring": Monitoring, "incidents": Incidents, "zones": Zones,
           "messages-do-not-flow": MessagesDoNotFlow, "dead-letters": DeadLetters, "reaching-your-cluster": ReachingYourCluster,
-          "cluster-lifecycle": ClusterLifecycle, "upgrading": Upgrading, "migrate-to-quorum-queues": MigrateToQuorumQueues}
+          "cluster-lifecycle": ClusterLifecycle, "upgrading": Upgrading, "migrate-to-quorum-queues": MigrateToQuorumQueues,
+          "surviving-the-loss-of-a-site": TwoSites}
