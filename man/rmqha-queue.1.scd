@@ -303,7 +303,8 @@ is changed only if it has a leader and a majority of its members is online. A me
 node runs is reported; it comes back when that node restarts.
 
 A new replica of a stream has caught up when it has all messages that the leader had when it came online. RabbitMQ
-restarts a stream whenever its replicas change, which interrupts its clients briefly.
+restarts a stream whenever its replicas change, which interrupts its clients briefly. AMQP clients can only consume
+from a stream on a node that has a replica, so those on a node that loses one must connect to another.
 
 Only RabbitMQ's own tools can change the members of a stream, and before RabbitMQ 3.13 those of a quorum queue. rmqha
 runs them on the leader's host (see *NODE HOSTS* in *rmqha*(1)). If it cannot, it prints the commands for you to run.

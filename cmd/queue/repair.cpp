@@ -67,6 +67,8 @@ void warn_of_zones(output::Console& console, zones::Layout const& layout)
                       fmt::format("Use --ignore-zones, or {}.", zones::k_zone_remedy));
     } else if (layout.nodes.size() == 2) {
         console.warn("the cluster has only two zones: each queue loses its majority with one of them");
+    } else if (layout.nodes.size() == 1) {
+        console.warn("all nodes are in one zone: no queue survives its loss");
     }
 }
 
@@ -107,10 +109,18 @@ base::ExitCode repair(Context& context, RepairOptions const& options)
             ++not_done;
             console.error(fmt::format("{}: it will not survive the loss of zone {}: {}", label,
                                       fmt::join(job.repair.critical_zones, " or "), job.repair.zone_obstacle),
-                          "Bring back or add nodes in other zones, or choose a higher, odd --target.");
+                          job.repair.down.empty()
+                              ? "A higher, odd --target or more nodes in other zones may help; see also --ignore-zones."
+                              : "Bring back the nodes that are down, then run the same command again.");
         }
     }
     for (auto const& job : jobs) {
+        for (auto const& step : job.repair.steps) {
+            if (job.listed.queue.type == "stream" && step.spreads && step.kind == RepairStep::Kind::remove) {
+                console.warn(fmt::format("{}: its AMQP consumers on {} will have to connect to another node",
+                                         health::queue_label(job.listed.queue), step.node));
+            }
+        }
         if (!job.repair.steps.empty() && context.dry_run()) {
             tell(context, job.listed.queue, "would " + steps_text(job.repair.steps), job.repair);
         } else if (!job.repair.steps.empty()) {

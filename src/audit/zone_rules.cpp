@@ -28,8 +28,18 @@ std::string zone_queue_remedy(zones::QueueSurvival const& queue)
     return "rmqha queue repair --all" + (queue.vhost == "/" ? "" : " --vhost " + health::shell_word(queue.vhost));
 }
 
-Findings zone_queue_findings(zones::Survival const& survival, ZoneQueueRule const& rule)
+/// "first bring back rabbit@a; then, if needed: ": a node that is down counts as lost along with each zone.
+std::string first_bring_back(Facts const& facts)
 {
+    std::vector<std::string> down;
+    std::ranges::set_difference(facts.snapshot.members.known(), facts.snapshot.running, std::back_inserter(down));
+    return down.empty() ? "" : fmt::format("first bring back {}; then, if needed: ", fmt::join(down, ", "));
+}
+
+Findings zone_queue_findings(Facts const& facts, ZoneQueueRule const& rule)
+{
+    auto const& survival = facts.zones.survival;
+    auto const first = first_bring_back(facts);
     Findings findings;
     for (auto const& [zone, cluster] : survival.cluster) {
         std::map<std::string, Seen> lost;    // by remedy
@@ -39,7 +49,7 @@ Findings zone_queue_findings(zones::Survival const& survival, ZoneQueueRule cons
             if (queue.replicated != rule.replicated || outcome.survives == Survives::yes) {
                 continue;
             }
-            auto const remedy = cluster.survives == Survives::no ? "" : zone_queue_remedy(queue);
+            auto const remedy = cluster.survives == Survives::no ? "" : first + zone_queue_remedy(queue);
             (outcome.survives == Survives::no ? lost[remedy] : unknown[outcome.reason])
                 .add(fmt::format(R"(queue "{}" in vhost "{}")", queue.name, queue.vhost));
         }
@@ -90,12 +100,13 @@ Findings zone_cluster(Facts const& facts)
     Findings findings;
     for (auto const& [zone, outcome] : facts.zones.survival.cluster) {
         if (outcome.survives == Survives::no) {
-            findings.push_back({k_code,
-                                Severity::warning,
-                                {"zone " + zone},
-                                1,
-                                "the cluster does not survive its loss: " + outcome.reason,
-                                "keep nodes running in three zones, with fewer than half of them in each"});
+            findings.push_back(
+                {k_code,
+                 Severity::warning,
+                 {"zone " + zone},
+                 1,
+                 "the cluster does not survive its loss: " + outcome.reason,
+                 first_bring_back(facts) + "keep nodes running in three zones, with fewer than half of them in each"});
         } else if (outcome.survives == Survives::unknown) {
             findings.push_back({k_code,
                                 Severity::unknown,
@@ -110,12 +121,12 @@ Findings zone_cluster(Facts const& facts)
 
 Findings zone_queues(Facts const& facts)
 {
-    return zone_queue_findings(facts.zones.survival, {.code = "AUDIT-ZONE-QUEUES", .replicated = true});
+    return zone_queue_findings(facts, {.code = "AUDIT-ZONE-QUEUES", .replicated = true});
 }
 
 Findings zone_unreplicated(Facts const& facts)
 {
-    return zone_queue_findings(facts.zones.survival, {.code = "AUDIT-ZONE-UNREPLICATED", .replicated = false});
+    return zone_queue_findings(facts, {.code = "AUDIT-ZONE-UNREPLICATED", .replicated = false});
 }
 
 Findings zone_round_trips(Facts const& facts)
@@ -149,7 +160,7 @@ Findings zone_round_trips(Facts const& facts)
     }
     Findings findings{unusable.finding(k_zone_round_trip, Severity::critical,
                                        "a round trip takes more than 100 ms, too long for one cluster",
-                                       "run a cluster at each site, and link them by federation"),
+                                       "run a cluster at each site, and make one the standby: rmqha site --help"),
                       slow.finding(k_zone_round_trip, Severity::warning,
                                    "a round trip takes 10 ms or more, and confirms may wait for one",
                                    "test with your load over several days, and do not lower net_ticktime"),

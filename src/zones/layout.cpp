@@ -4,6 +4,7 @@
 #include "base/spelling.hpp"
 
 #include <fmt/format.h>
+#include <strings.h>
 
 #include <algorithm>
 
@@ -50,6 +51,15 @@ std::string why_zone_is_unknown(health::Snapshot const& snapshot, std::string co
                                        : "the settings name none, and its node tags could not be read";
 }
 
+/// Another of the zones that differs only in letter case, and so may be the same one; empty if there is none.
+std::string other_spelling(std::string const& zone, Layout const& layout)
+{
+    auto const found = std::ranges::find_if(layout.nodes, [&](auto const& other) {
+        return other.first != zone && ::strcasecmp(other.first.c_str(), zone.c_str()) == 0;
+    });
+    return found == layout.nodes.end() ? "" : found->first;
+}
+
 } // namespace
 
 std::string Layout::zone_of(std::string const& node) const
@@ -74,7 +84,11 @@ Layout layout_of(health::Snapshot const& snapshot, std::map<std::string, std::st
         if (snapshot.members && !snapshot.members->contains(node)) {
             continue;
         }
-        if (claims.size() == 1) {
+        if (auto const other = claims.size() == 1 ? other_spelling(claims.begin()->first, layout) : "";
+            !other.empty()) {
+            layout.unknown[node] = fmt::format(R"(it is "{}", which differs from zone "{}" only in letter case)",
+                                               claims.begin()->first, other);
+        } else if (claims.size() == 1) {
             layout.nodes[claims.begin()->first].insert(node);
         } else {
             layout.unknown[node] = why_zone_is_unknown(snapshot, node, claims);

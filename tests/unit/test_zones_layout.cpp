@@ -48,6 +48,13 @@ TEST_CASE("a zone is known if some source names it and none disagrees", "[zones]
     CHECK_FALSE(zones::layout_of(snapshot).allows_spreading());
 }
 
+TEST_CASE("zones that differ only in letter case do not count as two", "[zones]")
+{
+    auto snapshot = test::zone_facts().snapshot;
+    snapshot.nodes[1].configured_zone = "A";
+    CHECK(zones::layout_of(snapshot).unknown.contains("a2"));
+}
+
 TEST_CASE("a pod is in the zone of its Kubernetes node, if that can be read", "[zones]")
 {
     test::TemporaryFolder const folder;
