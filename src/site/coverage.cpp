@@ -76,6 +76,11 @@ std::string_view to_string(Gap gap)
     return k_words.at(static_cast<std::size_t>(gap));
 }
 
+bool has_inlet(topology::Model const& model, std::string const& queue)
+{
+    return model.route({.exchange = inlet_exchange(queue)}).queues.contains(queue);
+}
+
 bool outlives_clients(topology::Queue const& queue)
 {
     return queue.durable && !queue.auto_delete && owner_of(queue) != topology::Owner::connection && !queue.exclusive &&

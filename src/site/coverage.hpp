@@ -33,6 +33,9 @@ struct QueueCoverage {
 /// The queues of the applications in a vhost, sorted by name. Only those that match `pattern` are covered. Pure.
 std::vector<QueueCoverage> coverage_of(topology::Model const& model, std::string const& pattern);
 
+/// Whether the queue's inlet exists, and leads to it.
+bool has_inlet(topology::Model const& model, std::string const& queue);
+
 /// Whether the queue can be declared for clients that are not there yet.
 bool outlives_clients(topology::Queue const& queue);
 

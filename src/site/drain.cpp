@@ -18,8 +18,7 @@ constexpr auto k_poll_interval = std::chrono::milliseconds(500);
 Route route_to(SiteFacts const& target, Route route)
 {
     auto const vhost = target.vhosts.find(route.vhost);
-    if (vhost != target.vhosts.end() &&
-        vhost->second.model->route({.exchange = inlet_exchange(route.to)}).queues.contains(route.to)) {
+    if (vhost != target.vhosts.end() && has_inlet(*vhost->second.model, route.to)) {
         route.inlet = inlet_exchange(route.to);
     }
     return route;

@@ -63,7 +63,7 @@ std::vector<flow::Connection> named_connections(Site& site)
 }
 
 /// A channel caches its permissions, so revoking them does not stop a client that is connected.
-bool close_clients(Site& site, FenceScope const& scope)
+void close_clients(Site& site, FenceScope const& scope)
 {
     constexpr auto k_timeout = std::chrono::seconds(60); // the broker waits 30 s for a client that does not answer
     std::set<std::string> closing;
@@ -78,7 +78,7 @@ bool close_clients(Site& site, FenceScope const& scope)
         auto const open = current_connections(site);
         auto const left = std::ranges::find_if(open, [&](auto const& one) { return closing.contains(one.name); });
         if (left == open.end()) {
-            return true;
+            return;
         }
         if (site.session().clock.now() > end) {
             base::fail(base::ExitCode::timeout, R"({}: connection "{}" of user "{}" does not close)", site.title(),
@@ -86,7 +86,6 @@ bool close_clients(Site& site, FenceScope const& scope)
         }
         pause(site.session(), std::chrono::milliseconds(200));
     }
-    return false;
 }
 
 /// Commands of rmqha that touch no message of an application, and the moves of a switch.
@@ -181,7 +180,7 @@ void grant(Site& site, Permission const& permission)
               permission_title(permission));
 }
 
-bool fence(Site& site, FenceScope const& scope)
+void fence(Site& site, FenceScope const& scope)
 {
     auto const open = open_permissions(site, scope);
     auto const users = open.empty() ? std::vector<management::User>{} : get_users(site);
@@ -196,14 +195,13 @@ bool fence(Site& site, FenceScope const& scope)
                       permission_title(permission));
         }
     }
-    bool const closed = close_clients(site, scope);
+    close_clients(site, scope);
     if (auto const left = open_permissions(site, scope); !left.empty()) {
         throw base::Error(base::ExitCode::partial,
                           fmt::format("{}: the {} were granted again", site.title(), permission_title(left.front())),
                           "Stop whatever applies definitions to this site.");
     }
     close_clients(site, scope); // those that were logging in meanwhile
-    return closed || !open.empty();
 }
 
 std::set<std::string> unfence(Site& site, FenceScope const& scope, std::vector<Permission> const& permissions)

@@ -36,8 +36,8 @@ std::set<std::string> accessible_vhosts(Site& site, std::set<std::string> const&
 void grant(Site& site, Permission const& permission);
 
 /// Revokes the permissions, closes the connections, and returns once both are gone. Users with the tag monitoring keep
-/// empty permissions. Returns whether there was anything to do. Throws Error.
-bool fence(Site& site, FenceScope const& scope);
+/// empty permissions. Throws Error.
+void fence(Site& site, FenceScope const& scope);
 
 /// Grants the permissions, and reads them back. Returns the users that the site does not have. Throws Error.
 std::set<std::string> unfence(Site& site, FenceScope const& scope, std::vector<Permission> const& permissions);

@@ -1,6 +1,5 @@
 #include "site/holder.hpp"
 
-#include "amqp/property_list.hpp"
 #include "base/error.hpp"
 #include "site/copy_headers.hpp"
 
@@ -56,7 +55,7 @@ bool Holder::receive()
 
 void Holder::on_delivery(amqp::Delivery&& delivery)
 {
-    auto const properties = amqp::decoded(delivery.encoded_properties);
+    auto const& properties = delivery.properties;
     if (std::exchange(m_priority, properties.priority) != properties.priority) {
         m_last_of_other_priority = m_last;
     }

@@ -44,7 +44,6 @@ private:
 
     void on_delivery(amqp::Delivery&& delivery) override;
     void on_cancel(std::string const& consumer_tag) override;
-    bool wants_encoded_properties() const override { return true; }
     void subscribe();
     base::TimePoint deadline() const;
 

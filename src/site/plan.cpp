@@ -89,7 +89,6 @@ void add_drift(Plan& plan, Record const& previous)
     for (auto const& one : changed) {
         plan.drift.push_back(fmt::format(R"(permissions of "{}" in vhost "{}")", one.user, one.vhost));
     }
-    plan.changes_record = !changed.empty() || plan.record.vhosts != previous.vhosts;
 }
 
 } // namespace

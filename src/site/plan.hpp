@@ -20,7 +20,7 @@ struct Plan {
     std::vector<std::string> emptied_vhosts{}; ///< the active site has lost its data there, and the standby has copies
     std::vector<std::string> unfenceable{};    ///< clients of the active site; only plan_setup() looks for them
     std::vector<setup::Obstacle> obstacles{};
-    bool changes_record = false;
+    bool changes_record = false; ///< this and the next are set by plan_setup()
     bool replaces_standby = false;
 
     bool empty() const { return definitions.compared.empty() && links.empty() && revoked.empty() && !changes_record; }

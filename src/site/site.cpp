@@ -2,6 +2,7 @@
 
 #include "base/json.hpp"
 #include "config/configuration.hpp"
+#include "health/object.hpp"
 #include "management/fields.hpp"
 #include "management/problem.hpp"
 #include "session/connection.hpp"
@@ -171,7 +172,7 @@ void pause(session::Session& session, base::Duration time)
 
 std::string queue_title(std::string const& vhost, std::string const& queue)
 {
-    return fmt::format(R"(queue "{}" in vhost "{}")", queue, vhost);
+    return health::Object::of_queue(vhost, queue).text();
 }
 
 } // namespace rmqha::site

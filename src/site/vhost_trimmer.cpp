@@ -78,8 +78,7 @@ std::optional<Sample> VhostTrimmer::sample_of(Observation& seen, std::string con
     auto const* const queue = seen.model.queue(name);
     auto const reading = seen.readings.find(name);
     // A queue that was deleted and declared again has lost its inlet, and its messages were not consumed.
-    if (queue == nullptr || reading == seen.readings.end() ||
-        !seen.model.route({.exchange = inlet_exchange(name)}).queues.contains(name)) {
+    if (queue == nullptr || reading == seen.readings.end() || !has_inlet(seen.model, name)) {
         copies.interrupt();
         return std::nullopt;
     }
