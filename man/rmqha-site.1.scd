@@ -66,7 +66,8 @@ All that rmqha declares has "rmqha.site" in its name. The *--prune* of *setup ap
 	Queues whose name is longer than 130 bytes.
 
 Nor are messages that came before *setup* saw their queue or binding. Shovels, your own federation upstreams, global
-parameters and rabbitmq.conf are not copied. At most 500 queues can be covered.
+parameters and rabbitmq.conf are not copied. At most 500 queues can be covered. Queues and exchanges whose names begin with
+"rmqha." or "federation: ", or end in ".before-switch", stay at their site, and *plan* does not list them.
 
 # COMMANDS
 
@@ -198,7 +199,7 @@ one if the queue is not covered. TTLs and delivery counts start again, and repea
 kept only if rmqha's login has the tag impersonator. Messages published over AMQP 1.0 lose the fields that 0-9-1 lacks.
 
 *--disaster*
-	@help, and refuses *--yes*: at two sites, no program can tell a dead site from a cut line. It first shows how many messages
+	@help, and refuses *--yes*: with two sites, an outage looks the same as a network partition. It first shows how many messages
 	were at risk when *run* last saw the site, and the most that can be repeated. Then it moves the copies into their queues,
 	grants the permissions of the last *setup*, and runs *--hook*. Continuing needs no terminal.
 

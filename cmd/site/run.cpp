@@ -32,7 +32,7 @@ base::ExitCode run_site(Context& context, SiteRunOptions const& options)
             context.console.flush();
         });
     } catch (base::Interrupted const&) {
-        context.console.note("stopped"); // a service that was told to end has not failed
+        context.console.note("stopped"); // a requested shutdown is not a failure
     }
     return base::ExitCode::ok;
 }

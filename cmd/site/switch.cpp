@@ -117,7 +117,7 @@ ExitCode run_switch(Context& context, site::Pair& pair, site::Switch const& plan
         if (context.assumes_yes() || ::isatty(STDIN_FILENO) == 0) {
             throw base::Error(
                 ExitCode::usage, "--disaster needs a person at a terminal, and does not take --yes",
-                "No program can tell a dead site from a cut line. --dry-run shows what the switch would cost.");
+                "A site outage looks the same as a network partition. --dry-run shows what the switch would cost.");
         }
         console.warn("a switch after a disaster can lose and repeat messages\n" + page.substr(0, page.size() - 1));
     }
