@@ -558,6 +558,11 @@ use _ssh=[USER@]HOST[:PORT]_:
 RabbitMQ's tools must run as root or as RabbitMQ's own user. Log in as one of these, or use *--runner-sudo*,
 which runs the tools with _sudo -n_.
 
+When root calls a tool of Debian's package, its arguments pass through a shell. So if a name contains a dollar sign, a
+backtick, a backslash or a character outside ASCII, rmqha runs the tool as the user rabbitmq, by _sh_ and _runuser_;
+sudo must allow _sh_ for that. Printed remedies for such names begin with _sudo -u rabbitmq_. Leave that out in a
+container of the official image.
+
 Nodes are started and stopped by systemd. If something else starts them, give the command:
 
 	*--runner-start* '_service rabbitmq-server start_'

@@ -1,4 +1,5 @@
 #include "cmd/cli/environment_files.hpp"
+#include "base/broker_tool.hpp"
 #include "cmd/cli/options.hpp"
 #include "cmd/cli/runner.hpp"
 #include "cmd/cli/zones.hpp"
@@ -62,7 +63,8 @@ void ask_for_stream_members(Context& context, health::Snapshot& snapshot)
         }
         auto const told = ask_local_node(
             context, snapshot,
-            {"rabbitmq-streams", "-q", "stream_status", "--vhost", queue.vhost, queue.name, "--formatter", "json"});
+            base::tool_argv({"rabbitmq-streams", "-q", "stream_status", "--formatter", "json", "--vhost", queue.vhost},
+                            {queue.name}));
         if (!told || !safety::read_stream_status(*told, queue)) {
             return; // nor would it be of the next one
         }

@@ -1,4 +1,5 @@
 #include "audit/judging.hpp"
+#include "base/broker_tool.hpp"
 #include "management/password.hpp"
 
 #include "base/units.hpp"
@@ -89,7 +90,7 @@ Findings default_password(Facts const& facts)
     if (!seen.empty()) {
         findings.push_back(seen.finding(k_code, Severity::critical,
                                         "weak password: the user name, empty, or a well-known default",
-                                        "rabbitmqctl change_password " + health::shell_word(first)));
+                                        base::tool_line({"rabbitmqctl", "change_password"}, {first})));
     }
     if (!unknown.empty()) {
         findings.push_back(unknown.finding(k_code, Severity::unknown, "rmqha cannot read this password hash", {}));
@@ -135,9 +136,8 @@ Findings administrator_tag(Facts const& facts)
         k_code, Severity::warning,
         fmt::format("{} with the administrator tag: whoever takes over that application controls the cluster",
                     base::counted(connections, "client connection")),
-        fmt::format("give the application a user without tags; or, if this user administers nothing, remove its tags: "
-                    "rabbitmqctl set_user_tags {}",
-                    health::shell_word(first)))};
+        "give the application a user without tags; or, if this user administers nothing, remove its tags: " +
+            base::tool_line({"rabbitmqctl", "set_user_tags"}, {first}))};
 }
 
 Findings amqp_plain(Facts const& facts)

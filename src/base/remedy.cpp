@@ -1,5 +1,6 @@
 #include "base/remedy.hpp"
 
+#include "base/broker_tool.hpp"
 #include "base/shell.hpp"
 
 #include <algorithm>
@@ -63,6 +64,9 @@ std::string as_typed(std::string const& remedy, Reach const& reach)
             auto const line = rest.substr(0, rest.find_first_of("\n,;"));
             bool const named = line.find(" --context ") != std::string_view::npos;
             typed += named ? "" : " --context " + shell_word(reach.context);
+        } else if (!reach.local.empty() && rest.starts_with(k_as_broker_user) &&
+                   is_tool(rest.substr(k_as_broker_user.size()))) {
+            next = at + k_as_broker_user.size(); // a local cluster has no such user, and no wrapper
         } else if (begins_word(text, at) && !reach.local.empty() && is_tool(rest) && !typed.ends_with(" -- ")) {
             auto const tool = rest.substr(0, rest.find(' '));
             next = at + tool.size();

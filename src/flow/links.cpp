@@ -1,7 +1,7 @@
 #include "flow/links.hpp"
 
+#include "base/broker_tool.hpp"
 #include "base/error.hpp"
-#include "base/shell.hpp"
 #include "config/uri.hpp"
 #include "management/fields.hpp"
 
@@ -156,8 +156,7 @@ std::string restart_command(Link const& link)
         return "rabbitmqctl federation_status, then rabbitmqctl restart_federation_link ID";
     }
     return link.vhost.empty() ? "restart its node, as it is a static shovel"
-                              : fmt::format("rabbitmqctl restart_shovel -p {} {}", base::shell_word(link.vhost),
-                                            base::shell_word(link.name));
+                              : base::tool_line({"rabbitmqctl", "restart_shovel", "-p", link.vhost}, {link.name});
 }
 
 std::optional<Link> link_of(Connection const& connection)

@@ -1,5 +1,6 @@
 #include "health/findings.hpp"
 
+#include "base/broker_tool.hpp"
 #include "base/units.hpp"
 #include "health/flow_findings.hpp"
 
@@ -174,10 +175,10 @@ private:
     void vhosts()
     {
         for (std::string const& vhost : m_node.stopped_vhosts.known()) {
+            auto const restart = base::tool_line({"rabbitmqctl", "-n", m_node.label(), "restart_vhost", "-p", vhost});
             Finding& finding = add("VHOST-DOWN", Severity::critical,
                                    fmt::format("down on {}: its queues there are unavailable", m_node.label()),
-                                   fmt::format("rabbitmqctl -n {} restart_vhost -p {}; the node's log has the reason",
-                                               m_node.label(), shell_word(vhost)),
+                                   restart + "; the node's log has the reason",
                                    fmt::format("vhost {}", vhost));
             finding.object = Object::of_vhost(vhost, m_node.label());
         }

@@ -1,5 +1,6 @@
 #include "health/gap_reasons.hpp"
 
+#include "base/broker_tool.hpp"
 #include "base/units.hpp"
 #include "health/members.hpp"
 
@@ -23,7 +24,8 @@ std::string tag_remedy(Answers const& answers)
         }
     }
     tags.emplace_back("monitoring");
-    return fmt::format("rabbitmqctl set_user_tags {} {}", answers.user, fmt::join(tags, " "));
+    tags.insert(tags.begin(), answers.user);
+    return base::tool_line({"rabbitmqctl", "set_user_tags"}, tags);
 }
 
 bool somebody_hangs(Answers const& answers)

@@ -1,5 +1,6 @@
 #include "health/gaps.hpp"
 
+#include "base/broker_tool.hpp"
 #include "health/clients.hpp"
 #include "health/detection.hpp"
 #include "health/findings.hpp"
@@ -30,15 +31,14 @@ void add_node_gaps(Snapshot const& snapshot, Answers const& answers, std::vector
         if (node.amqp.outcome == Asked::Outcome::denied) {
             shared.add(
                 "NODE-UNREACHABLE", "AMQP login refused: " + node.amqp.reason,
-                fmt::format("set --vhost to a vhost that this user may access: rabbitmqctl list_user_permissions {}",
-                            base::shell_word(answers.user)),
+                "set --vhost to a vhost that this user may access: " +
+                    base::tool_line({"rabbitmqctl", "list_user_permissions"}, {answers.user}),
                 node);
         }
         if (node.end_to_end && node.end_to_end->asked.outcome == Asked::Outcome::denied) {
             shared.add("END-TO-END", "no permission for the test message: " + node.end_to_end->asked.reason,
-                       fmt::format("extend the configure, write and read permissions to amq.default and "
-                                   "rmqha.end-to-end.*; to list them: rabbitmqctl list_user_permissions {}",
-                                   base::shell_word(answers.user)),
+                       "extend the configure, write and read permissions to amq.default and rmqha.end-to-end.*; "
+                       "to list them: " + base::tool_line({"rabbitmqctl", "list_user_permissions"}, {answers.user}),
                        node);
         }
         // It has closed its ports, which is no reason to check plugins or passwords.

@@ -1,8 +1,6 @@
 #pragma once
 
-#include "base/shell.hpp"
-
-#include <fmt/format.h>
+#include "base/broker_tool.hpp"
 
 #include <string>
 
@@ -11,9 +9,8 @@ namespace rmqha::health {
 /// What lets a user see the queues of a vhost. No command that sets permissions: it would replace those there are.
 inline std::string permission_remedy(std::string const& user)
 {
-    return fmt::format("give the user a permission in the missing vhosts ('^$' is enough); to list the current "
-                       "permissions: rabbitmqctl list_user_permissions {}",
-                       base::shell_word(user));
+    return "give the user a permission in the missing vhosts ('^$' is enough); to list the current permissions: " +
+           base::tool_line({"rabbitmqctl", "list_user_permissions"}, {user});
 }
 
 } // namespace rmqha::health

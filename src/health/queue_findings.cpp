@@ -1,3 +1,4 @@
+#include "base/broker_tool.hpp"
 #include "base/units.hpp"
 #include "base/utf8.hpp"
 #include "flow/thresholds.hpp"
@@ -73,7 +74,12 @@ private:
 
     std::string command(char const* tool, char const* verb) const
     {
-        return fmt::format("{} {} --vhost {} {}", tool, verb, shell_word(m_queue.vhost), shell_word(m_queue.name));
+        return base::tool_line({tool, verb, "--vhost", m_queue.vhost}, {m_queue.name});
+    }
+
+    std::string own_command(char const* verb) const
+    {
+        return fmt::format("rmqha queue {} --vhost {} {}", verb, shell_word(m_queue.vhost), shell_word(m_queue.name));
     }
 
     /// Shows what its members say of themselves.
@@ -86,7 +92,7 @@ private:
     /// Gives it as many members as that.
     std::string add_members(std::size_t wanted) const
     {
-        return command("rmqha queue", "repair") + fmt::format(" --target {}", wanted);
+        return own_command("repair") + fmt::format(" --target {}", wanted);
     }
 
     /// A missing node explains what is wrong with all queues that had a copy there; without one the queues with the
@@ -207,7 +213,7 @@ private:
             add("QUEUE-CRITICAL", Severity::warning,
                 fmt::format("no synchronised mirror: {} holds the only replica", m_queue.leader),
                 m_queue.mirrors->empty() ? "add nodes for its mirrors, or bring failed ones back"
-                                         : command("rmqha queue", "sync"));
+                                         : own_command("sync"));
         }
     }
 
@@ -239,7 +245,7 @@ private:
         }
         Finding& finding =
             add(k_mirror_unsynced, Severity::warning, fmt::format("not synchronised: {}", fmt::join(behind, ", ")),
-                command("rmqha queue", "sync"));
+                own_command("sync"));
         auto const since = m_snapshot.unsynced_since.find(base::valid_utf8(finding.object.text()));
         auto const most = m_rules.thresholds.mirror_sync_delay_max;
         if (since != m_snapshot.unsynced_since.end() && m_snapshot.taken - since->second >= most) {

@@ -43,6 +43,18 @@ std::vector<procedure::Command> administrator_commands(UserTags const& users, ba
                                                        std::string const& node)
 {
     using Argv = std::vector<std::string>;
+    if (admin.user.starts_with('-')) {
+        throw base::Error(base::ExitCode::config,
+                          fmt::format("user \"{}\": rabbitmqctl would take this name for an option", admin.user),
+                          "Choose another name with --admin. Nothing was changed.");
+    }
+    auto const is_blank = [](char c) { return c == ' ' || c == '\t'; };
+    if (!admin.password.empty() && (is_blank(admin.password.front()) || is_blank(admin.password.back()))) {
+        throw base::Error(
+            base::ExitCode::config,
+            fmt::format("user \"{}\": rabbitmqctl would remove the blanks around its password", admin.user),
+            "Choose a password that neither begins nor ends with a blank. Nothing was changed.");
+    }
     auto const existing = users.find(admin.user);
     bool const exists = existing != users.end();
     // rabbitmqctl reads a password from its input only if it has no other arguments: a variable names the node.

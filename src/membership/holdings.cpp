@@ -1,5 +1,6 @@
 #include "membership/holdings.hpp"
 
+#include "base/broker_tool.hpp"
 #include "base/error.hpp"
 #include "base/json.hpp"
 #include "base/units.hpp"
@@ -135,7 +136,7 @@ Holdings ask_for_holdings(runner::Runner& runner, std::string const& node, base:
     std::uint64_t messages = 0;
     for (auto const& vhost : vhosts_with_queues(definitions)) {
         auto const queues = base::parsed_json<json>(
-            ask({"rabbitmqctl", "list_queues", "--vhost", vhost, "messages", "--formatter", "json"}));
+            ask(base::tool_argv({"rabbitmqctl", "list_queues", "--vhost", vhost, "messages", "--formatter", "json"})));
         for (auto const& queue : queues) {
             auto const told = queue.is_object() ? queue.value("messages", json()) : json();
             if (!told.is_number_unsigned()) {

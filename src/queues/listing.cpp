@@ -1,5 +1,6 @@
 #include "queues/listing.hpp"
 
+#include "base/broker_tool.hpp"
 #include "queues/members.hpp"
 
 #include "flow/codes.hpp"
@@ -43,8 +44,7 @@ health::Finding unknown_members(health::Queue const& queue)
             .severity = health::Severity::unknown,
             .object = health::queue_object(queue),
             .evidence = "whether enough of its members are online was not reported",
-            .remedy = fmt::format("rabbitmq-streams stream_status --vhost {} {}", health::shell_word(queue.vhost),
-                                  health::shell_word(queue.name)),
+            .remedy = base::tool_line({"rabbitmq-streams", "stream_status", "--vhost", queue.vhost}, {queue.name}),
             .cause = "QUEUE-CRITICAL"};
 }
 
@@ -60,8 +60,7 @@ health::Finding unheard_members(health::Queue const& queue)
             .severity = health::Severity::unknown,
             .object = health::queue_object(queue),
             .evidence = "the broker reported which nodes are running, but not which members are online",
-            .remedy = fmt::format("rabbitmq-queues quorum_status --vhost {} {}", health::shell_word(queue.vhost),
-                                  health::shell_word(queue.name)),
+            .remedy = base::tool_line({"rabbitmq-queues", "quorum_status", "--vhost", queue.vhost}, {queue.name}),
             .cause = "QUEUE-DOWN"};
 }
 

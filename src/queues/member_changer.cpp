@@ -1,5 +1,6 @@
 #include "queues/member_changer.hpp"
 
+#include "base/broker_tool.hpp"
 #include "base/json.hpp"
 #include "health/findings.hpp"
 #include "runner/tool.hpp"
@@ -13,7 +14,7 @@ namespace rmqha::queues {
 std::vector<std::string> command_of(management::Queue const& queue, RepairStep const& step)
 {
     if (queue.type == "stream" && step.kind == RepairStep::Kind::add) {
-        return {"rabbitmq-streams", "add_replica", "--vhost", queue.vhost, "--", queue.name, step.node};
+        return base::tool_argv({"rabbitmq-streams", "add_replica", "--vhost", queue.vhost}, {queue.name, step.node});
     }
     if (queue.type == "stream") { // on RabbitMQ 3.10, `delete_replica` refuses a node that does not run
         return {"rabbitmqctl",
@@ -26,9 +27,8 @@ std::vector<std::string> command_of(management::Queue const& queue, RepairStep c
                 queue.name,
                 step.node};
     }
-    return {"rabbitmq-queues", step.kind == RepairStep::Kind::add ? "add_member" : "delete_member",
-            "--vhost",         queue.vhost,
-            queue.name,        step.node};
+    auto const* const verb = step.kind == RepairStep::Kind::add ? "add_member" : "delete_member";
+    return base::tool_argv({"rabbitmq-queues", verb, "--vhost", queue.vhost}, {queue.name, step.node});
 }
 
 std::vector<StreamReplica> stream_replicas_in(std::string_view status)
@@ -84,12 +84,10 @@ std::optional<base::Error> MemberChanger::take(management::Queue const& queue, R
 
 std::vector<StreamReplica> MemberChanger::replicas_of(management::Queue const& stream)
 {
-    auto const finished = m_runner.run(stream.leader,
-                                       {.argv = {"rabbitmq-streams", "stream_status", "--formatter", "json", "--vhost",
-                                                 stream.vhost, "--", stream.name},
-                                        .input = {},
-                                        .deadline = m_api.deadline()},
-                                       m_session.stop);
+    auto const argv = base::tool_argv(
+        {"rabbitmq-streams", "stream_status", "--formatter", "json", "--vhost", stream.vhost}, {stream.name});
+    auto const finished =
+        m_runner.run(stream.leader, {.argv = argv, .input = {}, .deadline = m_api.deadline()}, m_session.stop);
     return stream_replicas_in(finished.output);
 }
 

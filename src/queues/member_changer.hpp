@@ -1,5 +1,6 @@
 #pragma once
 
+#include "base/broker_tool.hpp"
 #include "base/error.hpp"
 #include "queues/repair.hpp"
 #include "runner/runner.hpp"
@@ -46,7 +47,8 @@ public:
     /// Asks the tools for the queue's members: what keeps them from running shows before anything is changed.
     std::optional<base::Error> try_tools(management::Queue const& queue)
     {
-        return run_tool(queue, {"rabbitmq-queues", "quorum_status", "--vhost", queue.vhost, queue.name});
+        return run_tool(queue,
+                        base::tool_argv({"rabbitmq-queues", "quorum_status", "--vhost", queue.vhost}, {queue.name}));
     }
 
     /// Asks the tools; none while the stream does not answer. Throws Error when they cannot be run.

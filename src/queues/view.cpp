@@ -1,8 +1,8 @@
 #include "queues/view.hpp"
 
+#include "base/broker_tool.hpp"
 #include "base/connection_options.hpp"
 #include "base/error.hpp"
-#include "base/shell.hpp"
 #include "health/snapshots.hpp"
 #include "health/unreached.hpp"
 #include "session/session.hpp"
@@ -81,9 +81,8 @@ void check_visible(session::Session& session, View const& view)
     auto const& vhost = session.settings().vhost;
     if (view.hidden_vhosts.contains(vhost)) {
         throw base::Error(base::ExitCode::denied, fmt::format("vhost \"{}\": this user may not see its queues", vhost),
-                          fmt::format("Any permission in the vhost is enough. To see the user's permissions: "
-                                      "rabbitmqctl list_user_permissions {}",
-                                      base::shell_word(session.credentials().user)));
+                          "Any permission in the vhost is enough. To see the user's permissions: " +
+                              base::tool_line({"rabbitmqctl", "list_user_permissions"}, {session.credentials().user}));
     }
 }
 

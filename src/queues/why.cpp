@@ -1,6 +1,6 @@
 #include "queues/why.hpp"
 
-#include "base/shell.hpp"
+#include "base/broker_tool.hpp"
 #include "base/units.hpp"
 #include "flow/behaviors.hpp"
 #include "flow/phrases.hpp"
@@ -147,7 +147,7 @@ std::optional<Explanation> why_unread(QueuePath const& path)
 /// The queue is empty, and nothing passes through it.
 Explanation why_empty(QueuePath const& path)
 {
-    auto const list = fmt::format("rabbitmqctl list_bindings -p {}", base::shell_word(path.queue.key.first));
+    auto const list = base::tool_line({"rabbitmqctl", "list_bindings", "-p", path.queue.key.first});
     auto const lost = std::ranges::find(path.findings, flow::k_messages_unroutable, &health::Finding::code);
     auto const busy = std::ranges::find_if(path.bindings, [&](topology::Binding const& binding) {
         auto const* const exchange = path.exchange(binding.source);

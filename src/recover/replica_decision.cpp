@@ -1,5 +1,6 @@
 #include "recover/replica_decision.hpp"
 
+#include "base/broker_tool.hpp"
 #include "base/shell.hpp"
 #include "recover/erlang.hpp"
 
@@ -134,8 +135,8 @@ Step grow_step(Groups const& lacking, std::string const& node)
     }
     for (auto const* const group : lacking) {
         if (group->kind == GroupKind::stream) {
-            step.commands.push_back(
-                {node, Argv{"rabbitmq-streams", "add_replica", "--vhost", group->vhost, "--", group->name, node}});
+            step.commands.push_back({node, base::tool_argv({"rabbitmq-streams", "add_replica", "--vhost", group->vhost},
+                                                           {group->name, node})});
         }
     }
     return step;

@@ -23,6 +23,12 @@ using PlanOutcome = GroupPlan::Outcome;
 
 constexpr std::size_t k_queues_in_command = 50; ///< their names fit into one argument
 
+/// One queue that fails must not hold up the others. The check after the last step names it, and the log says why.
+constexpr std::string_view k_skip_queue = R"erl(
+Skip = fun(VHost, Queue, Why) ->
+    logger:error("rmqha: cannot recover queue '~ts' in vhost '~ts': ~tp", [Queue, VHost, Why]) end,
+)erl";
+
 /// With Mnesia, a stream that has had no writer since the node booted is only in the table of durable queues.
 constexpr std::string_view k_look_up_queue = R"erl(
 Lookup = fun(VHost, Queue) -> Resource = rabbit_misc:r(VHost, queue, Queue),
@@ -47,7 +53,7 @@ Force(binary_to_atom(_1, utf8), Atoms(binary:split(_2, <<",">>, [global]))).
 )erl";
 
 constexpr std::string_view k_force_quorum_queues = R"erl(
-lists:foreach(fun([VHost, Queue, Survivors]) ->
+lists:foreach(fun([VHost, Queue, Survivors]) -> try
     Id = rabbit_misc:r(VHost, queue, Queue), Nodes = Atoms(Survivors),
     {ok, Q} = rabbit_amqqueue:lookup(Id), {Name, _} = amqqueue:get_pid(Q),
     Force(Name, Nodes),
@@ -55,7 +61,7 @@ lists:foreach(fun([VHost, Queue, Survivors]) ->
         State = #{nodes := Were} = amqqueue:get_type_state(Old),
         amqqueue:set_type_state(amqqueue:set_pid(Old, {Name, hd(Nodes)}),
                                 State#{nodes := if is_map(Were) -> maps:with(Nodes, Were); true -> Nodes end}) end)
-    end, rabbit_json:decode(_1)).
+    catch _:Why -> Skip(VHost, Queue, Why) end end, rabbit_json:decode(_1)).
 )erl";
 
 /// A stream elects a writer when a majority of its replicas has reported its last offset, and each change of its
@@ -77,18 +83,20 @@ Shrink = fun Shrink(Id, Left) when Left > 0 ->
               || lists:all(fun(#{state := State}) -> element(1, State) == stopped end, Kept),
                  {N, #{current := {stopping, Index}}} <- Gone],
              timer:sleep(250), Shrink(Id, Left - 1) end end,
-lists:foreach(fun([VHost, Stream, _]) ->
+lists:foreach(fun([VHost, Stream, _]) -> try
     {ok, Q} = Lookup(VHost, Stream),
-    catch Shrink(maps:get(name, amqqueue:get_type_state(Q)), 120) end, rabbit_json:decode(_2)).
+    Shrink(maps:get(name, amqqueue:get_type_state(Q)), 120)
+    catch _:Why -> Skip(VHost, Stream, Why) end end, rabbit_json:decode(_2)).
 )erl";
 
 constexpr std::string_view k_delete_lost_queues = R"erl(
-lists:foreach(fun([VHost, Queue, _]) ->
+lists:foreach(fun([VHost, Queue, _]) -> try
     case Lookup(VHost, Queue) of
         {ok, Q} -> case amqqueue:get_type(Q) of
             rabbit_stream_queue -> rabbit_stream_coordinator:delete_stream(Q, <<"rmqha">>);
             _ -> rabbit_amqqueue:internal_delete(Q, <<"rmqha">>) end;
-        {error, not_found} -> ok end end, rabbit_json:decode(_1)).
+        {error, not_found} -> ok end
+    catch _:Why -> Skip(VHost, Queue, Why) end end, rabbit_json:decode(_1)).
 )erl";
 
 /// What `forget_cluster_node` does besides; it refuses a node that the forced metadata store has dropped already.
@@ -137,7 +145,7 @@ void add_batches(Step& step, std::string_view expressions, Plans const& queues, 
             batch.push_back(nlohmann::json::array({group.vhost, group.name, surviving_nodes(*queues[i])}));
         }
         arguments.back() = batch.dump(-1, ' ', true); // ASCII, whatever the host's locale
-        step.commands.push_back({step.node, eval_command(expressions, arguments)});
+        step.commands.push_back({step.node, eval_command(fmt::format("{}{}", k_skip_queue, expressions), arguments)});
     }
 }
 

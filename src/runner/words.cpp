@@ -1,10 +1,12 @@
 #include "runner/words.hpp"
 
+#include "base/broker_tool.hpp"
 #include "base/error.hpp"
 #include "runner/tool.hpp"
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <array>
 #include <utility>
 
@@ -12,6 +14,29 @@ namespace rmqha::runner {
 
 using base::Error;
 using base::ExitCode;
+
+namespace {
+
+/// /usr/lib/rabbitmq/bin is where a package's wrapper finds the tools. Erlang reads arguments by the locale.
+constexpr auto* k_bypass_wrapper =
+    R"sh(if [ "$(id -u)" = 0 ] && [ -d /usr/lib/rabbitmq/bin ]; then set -- runuser -u rabbitmq -- "$@"; fi; )sh"
+    R"(LC_ALL=C.UTF-8 PATH=$PATH:/usr/sbin exec "$@")";
+
+/// Other commands stay as they are, so that a sudoers rule for the tools alone is enough for ordinary names.
+std::vector<std::string> bypassing_wrapper(std::vector<std::string> argv)
+{
+    auto const is_safe = [](std::string const& word) {
+        return base::survives_wrapper(word) &&
+               std::ranges::all_of(word, [](char c) { return static_cast<unsigned char>(c) < 0x80; });
+    };
+    auto const tool = argv.at(0) == "env" ? std::ranges::find_if(argv, is_broker_tool) : argv.begin();
+    if (tool != argv.end() && is_broker_tool(*tool) && !std::all_of(tool, argv.end(), is_safe)) {
+        argv.insert(argv.begin(), {"sh", "-c", k_bypass_wrapper, "sh"});
+    }
+    return argv;
+}
+
+} // namespace
 
 std::vector<std::string> parse_words(std::string const& text, std::string const& place)
 {
@@ -79,7 +104,7 @@ std::vector<std::string> asking(std::string const& node, std::vector<std::string
     if (is_broker_tool(argv.at(0)) && node.find('@') != std::string::npos) {
         argv.insert(argv.begin() + 1, {"-n", node});
     }
-    return argv;
+    return bypassing_wrapper(std::move(argv));
 }
 
 } // namespace rmqha::runner

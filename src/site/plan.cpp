@@ -1,7 +1,7 @@
 #include "site/plan.hpp"
 
+#include "base/broker_tool.hpp"
 #include "base/random.hpp"
-#include "base/shell.hpp"
 #include "base/units.hpp"
 #include "policy/pattern.hpp"
 #include "policy/requests.hpp"
@@ -37,13 +37,12 @@ void add_scope_obstacles(Plan& plan)
     }
     for (auto const& vhost : plan.record.vhosts) {
         if (!plan.active.vhosts.contains(vhost)) {
-            plan.obstacles.push_back(
-                {fmt::format("vhost \"{}\"", vhost),
-                 fmt::format(R"(user "{}" does not have all permissions at site "{}")", plan.active.user,
-                             plan.active.name),
-                 fmt::format(
-                     "Leave it out with --vhosts, or run `rabbitmqctl set_permissions -p {} {} '.*' '.*' '.*'` there.",
-                     base::shell_word(vhost), base::shell_word(plan.active.user))});
+            plan.obstacles.push_back({fmt::format("vhost \"{}\"", vhost),
+                                      fmt::format(R"(user "{}" does not have all permissions at site "{}")",
+                                                  plan.active.user, plan.active.name),
+                                      fmt::format("Leave it out with --vhosts, or run `{}` there.",
+                                                  base::tool_line({"rabbitmqctl", "set_permissions", "-p", vhost},
+                                                                  {plan.active.user, ".*", ".*", ".*"}))});
         }
     }
     auto const covered = static_cast<std::size_t>(std::ranges::count_if(plan.queues, &QueueCoverage::is_covered));

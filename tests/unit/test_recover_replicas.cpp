@@ -71,7 +71,7 @@ TEST_CASE("a stream that has lost a replica gets it back", "[recover]")
     facts.census->groups.push_back(group_on(ReplicaGroup::Kind::stream, {k_a, k_c}));
     auto const step = next_is<recover::Step>(facts, {.node = k_b});
     CHECK(std::get<StepNames>(step.commands.at(0).what) ==
-          StepNames{"rabbitmq-streams", "add_replica", "--vhost", "/", "--", "q", k_b});
+          StepNames{"rabbitmq-streams", "add_replica", "--vhost", "/", "q", k_b});
     CHECK(plan_for(facts, {.node = k_b}) == StepNames{"grow rabbit@b"});
 
     auto with_dead_queue = facts;

@@ -127,8 +127,11 @@ constexpr auto* k_crash_loop =
 TEST_CASE("a node's container is reached by docker, without a shell", "[runner]")
 {
     StandIn const docker({.tool = Containers::Tool::docker});
-    CHECK(docker.run({"rabbitmqctl", "eval", "$(id) 'x'; *"}).status == 0);
-    CHECK(docker.calls() == "docker[exec][mq-0][rabbitmqctl][-n][rabbit@mq-0.mq-nodes.prod][eval][$(id) 'x'; *]\n");
+    CHECK(docker.run({"rabbitmqctl", "eval", "(id) 'x'; *"}).status == 0);
+    CHECK(docker.calls() == "docker[exec][mq-0][rabbitmqctl][-n][rabbit@mq-0.mq-nodes.prod][eval][(id) 'x'; *]\n");
+    // The shell that passes Debian's wrapper by gets the words as its arguments, and reads none of them.
+    CHECK(docker.run({"rabbitmqctl", "eval", "$(id)"}).status == 0);
+    CHECK(docker.calls().ends_with("[sh][rabbitmqctl][-n][rabbit@mq-0.mq-nodes.prod][eval][$(id)]\n"));
     CHECK(docker.run({"dd", "of=a b"}, "secret").output == "secret");
     CHECK(docker.calls() == "docker[exec][-i][mq-0][dd][of=a b]\n");
     CHECK(docker.act(Act::start) == "docker[start][mq-0]\n");
