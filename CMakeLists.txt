@@ -4,7 +4,7 @@ project(rmqha VERSION 0.2.0 DESCRIPTION "RabbitMQ clusters: connect, publish, mo
 option(RMQHA_TESTS "Build the tests" ON)
 option(RMQHA_BENCH "Build the benchmarks, with the tests" OFF)
 option(RMQHA_FUZZ "Build the fuzz targets, with the tests" OFF)
-option(RMQHA_WERROR "Treat warnings as errors" OFF)
+option(RMQHA_WERROR "Treat warnings as errors, and check format strings while compiling" OFF)
 set(RMQHA_SANITIZE "" CACHE STRING "Sanitizers, as -fsanitize= takes them: address,undefined or thread")
 
 set(CMAKE_CXX_STANDARD 20)
@@ -30,8 +30,9 @@ pkg_check_modules(TOMLPLUSPLUS REQUIRED IMPORTED_TARGET tomlplusplus)
 pkg_check_modules(PCRE2 REQUIRED IMPORTED_TARGET libpcre2-8)
 pkg_check_modules(MICROHTTPD REQUIRED libmicrohttpd>=0.9.75)
 
+# The other builds gain more from precompiled headers, which a compiler cache cannot handle.
 find_program(CCACHE ccache)
-if(CCACHE AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
+if(CCACHE AND NOT CMAKE_CXX_COMPILER_LAUNCHER AND CMAKE_BUILD_TYPE STREQUAL "Debug")
     set(CMAKE_CXX_COMPILER_LAUNCHER ${CCACHE})
 endif()
 
@@ -48,9 +49,10 @@ if(RMQHA_SANITIZE)
 endif()
 if(CMAKE_BUILD_TYPE STREQUAL "Debug")
     target_compile_definitions(rmqha_options INTERFACE _GLIBCXX_ASSERTIONS)
-elseif(NOT RMQHA_TESTS)
-    # Who only wants the program need not have fmt check our format strings again, which takes a tenth of the time.
-    target_compile_definitions(rmqha_options INTERFACE FMT_CONSTEVAL=)
+else() # no flag of the program depends on RMQHA_TESTS, so that adding the tests does not compile it again
+    if(NOT RMQHA_WERROR) # checking the format strings takes a tenth of the time
+        target_compile_definitions(rmqha_options INTERFACE FMT_CONSTEVAL=)
+    endif()
     # Another tenth goes into g++ collecting its garbage, for which there is no need with 3 GiB for each core.
     cmake_host_system_information(RESULT machine QUERY TOTAL_PHYSICAL_MEMORY NUMBER_OF_LOGICAL_CORES)
     list(JOIN machine / mib_per_core)
@@ -148,9 +150,10 @@ endif()
 
 # Reading the same headers again for each group takes a sixth of the time. A compiler cache would not know what they hold.
 if(NOT CMAKE_CXX_COMPILER_LAUNCHER AND NOT CMAKE_BUILD_TYPE STREQUAL "Debug")
+    set(RMQHA_PRECOMPILED <fmt/chrono.h> <fmt/format.h> <fmt/ranges.h> <nlohmann/json.hpp>
+        <algorithm> <chrono> <filesystem> <functional> <future> <map> <ranges> <set> <thread> <variant>)
     foreach(target rmqha_fast rmqha_lib)
-        target_precompile_headers(${target} PRIVATE <fmt/chrono.h> <fmt/format.h> <fmt/ranges.h> <nlohmann/json.hpp>
-            <algorithm> <chrono> <filesystem> <functional> <future> <map> <ranges> <set> <thread> <variant>)
+        target_precompile_headers(${target} PRIVATE ${RMQHA_PRECOMPILED})
     endforeach()
     target_precompile_headers(rmqha_cmd REUSE_FROM rmqha_lib)
 endif()

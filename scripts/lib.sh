@@ -13,12 +13,15 @@ readonly -a RMQHA_PROGRAM_PACKAGES=(
 )
 # With its manual pages, and the tests.
 # shellcheck disable=SC2034
-readonly -a RMQHA_BUILD_PACKAGES=("${RMQHA_PROGRAM_PACKAGES[@]}" scdoc ccache catch2)
+readonly -a RMQHA_BUILD_PACKAGES=("${RMQHA_PROGRAM_PACKAGES[@]}" scdoc catch2)
 
-# What the live tests take besides: those who are served, and a browser. They run as processes of the tests, never as services.
+# What the live tests take besides: pytest, applications, those who are served, a browser, and what hosts are made of. They run as
+# processes of the tests, never as services.
 # shellcheck disable=SC2034
 readonly -a RMQHA_LIVE_PACKAGES=(
-    haproxy prometheus prometheus-alertmanager openssh-server microsocks tinyproxy-bin openssl chromium nftables python3-yaml python3-pika
+    python3-pytest python3-pika python3-yaml python3-celery python3-oslo.messaging python3-paho-mqtt python3-qpid-proton
+    haproxy prometheus prometheus-alertmanager openssh-server microsocks tinyproxy-bin openssl chromium nftables
+    rabbitmq-server iproute2 sudo curl procps
 )
 
 # What scripts/brokers can get, the oldest first.
@@ -29,6 +32,12 @@ say() { printf '%s: %s\n' "${0##*/}" "$*" >&2; }
 die() {
     say "error: $*"
     exit 69
+}
+
+# Prints how long the phase NAME took, which began when $SECONDS was START: took NAME START.
+took() {
+    local seconds=$((SECONDS - $2))
+    say "$(printf '%s took %d:%02d' "$1" $((seconds / 60)) $((seconds % 60)))"
 }
 
 # Runs a command as root: directly, or through sudo without ever waiting for a password on a pipe.
@@ -149,12 +158,15 @@ show_progress() {
 }
 
 # Configures and builds a preset (dev, release, asan, tsan): build_preset PRESET [cmake cache options…].
+# With RMQHA_TARGETS, only those.
 build_preset() {
     local preset=$1 log
+    local -a targets
+    read -r -a targets <<<"${RMQHA_TARGETS:-all}"
     shift
     say "building (preset $preset)"
     log=$(mktemp)
     (cd "$RMQHA_ROOT" && cmake --preset "$preset" "$@") >"$log" 2>&1 </dev/null || { cat "$log" >&2; die "cannot configure the build"; }
     rm -f "$log"
-    (cd "$RMQHA_ROOT" && cmake --build --preset "$preset") 2>&1 </dev/null | show_progress || die "the build failed"
+    (cd "$RMQHA_ROOT" && cmake --build --preset "$preset" --target "${targets[@]}") 2>&1 </dev/null | show_progress || die "the build failed"
 }

@@ -1,3 +1,7 @@
+# The label of a test is its suite in README.md, with "-main" if CI runs it.
+set(RMQHA_LIVE_VERSIONS "3.13;4.3" CACHE STRING "RabbitMQ versions of the live tests (of those scripts/brokers knows)")
+set(RMQHA_LIVE_STATE ${CMAKE_BINARY_DIR}/live-state)
+
 find_package(Catch2 REQUIRED)
 include(Catch)
 
@@ -16,7 +20,9 @@ target_link_libraries(rmqha_test_main PUBLIC rmqha_options Catch2::Catch2)
 add_library(rmqha_test_support STATIC ${RMQHA_SUPPORT})
 target_include_directories(rmqha_test_support PUBLIC ${CMAKE_CURRENT_SOURCE_DIR})
 target_link_libraries(rmqha_test_support PUBLIC rmqha_lib Catch2::Catch2 PRIVATE OpenSSL::SSL)
-# For one file only: what names a folder of this checkout is compiled anew in every other.
+# For one file each, so that all tests can share one precompiled header.
+set_property(SOURCE support/brokers.cpp PROPERTY COMPILE_DEFINITIONS
+    RMQHA_BINARY="$<TARGET_FILE:rmqha>" RMQHA_BROKERS="${PROJECT_SOURCE_DIR}/scripts/brokers" RMQHA_LIVE_STATE="${RMQHA_LIVE_STATE}")
 set_source_files_properties(support/recorded.cpp PROPERTIES COMPILE_DEFINITIONS RMQHA_TEST_DATA="${CMAKE_CURRENT_SOURCE_DIR}/data")
 
 file(GLOB RMQHA_UNIT_TESTS CONFIGURE_DEPENDS unit/test_*.cpp)
@@ -32,8 +38,12 @@ add_test(NAME unit_tests COMMAND unit_tests -d yes)
 set_tests_properties(unit_tests PROPERTIES LABELS unit TIMEOUT 3600 COST 100)
 
 add_subdirectory(live)
-add_subdirectory(containers)
-add_subdirectory(hosts)
+if(RMQHA_PRECOMPILED)
+    target_precompile_headers(rmqha_test_support PRIVATE support/catch.hpp ${RMQHA_PRECOMPILED} <fstream> <random> <regex> <sstream>)
+    target_precompile_headers(unit_tests REUSE_FROM rmqha_test_support)
+    target_precompile_headers(live_tests REUSE_FROM rmqha_test_support)
+endif()
+include(pytest.cmake)
 if(RMQHA_FUZZ)
     add_subdirectory(fuzz)
 endif()
@@ -46,17 +56,22 @@ foreach(case ${RMQHA_CLI_CASES})
     set_tests_properties(cli.${name} PROPERTIES LABELS cli TIMEOUT ${RMQHA_TEST_TIMEOUT})
 endforeach()
 
-foreach(name includes completions manual)
+foreach(name includes completions manual suites)
     add_test(NAME structure.${name} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/structure/${name} ${PROJECT_SOURCE_DIR} $<TARGET_FILE:rmqha>)
     set_tests_properties(structure.${name} PROPERTIES LABELS structure TIMEOUT ${RMQHA_TEST_TIMEOUT})
 endforeach()
-add_test(NAME structure.share COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/share/names ${PROJECT_SOURCE_DIR})
+add_test(NAME structure.share COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/package/share/names ${PROJECT_SOURCE_DIR})
 set_tests_properties(structure.share PROPERTIES LABELS structure TIMEOUT ${RMQHA_TEST_TIMEOUT})
-# With the live tests, which have promtool installed.
-add_test(NAME share.alert-rules COMMAND promtool test rules ${CMAKE_CURRENT_SOURCE_DIR}/share/prometheus-rules-test.yml)
-set_tests_properties(share.alert-rules PROPERTIES LABELS live TIMEOUT ${RMQHA_TEST_TIMEOUT})
-add_test(NAME share.deployment COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/share/deployment $<TARGET_FILE:rmqha>)
-set_tests_properties(share.deployment PROPERTIES LABELS live TIMEOUT ${RMQHA_TEST_TIMEOUT})
-# Likewise with the live tests: it takes a browser.
-add_test(NAME browser.reports COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/browser/reports $<TARGET_FILE:rmqha> ${CMAKE_CURRENT_SOURCE_DIR}/data/bench)
-set_tests_properties(browser.reports PROPERTIES LABELS live TIMEOUT ${RMQHA_TEST_TIMEOUT})
+
+set(package ${CMAKE_CURRENT_SOURCE_DIR}/package)
+add_test(NAME share.alert-rules COMMAND promtool test rules ${package}/share/prometheus-rules-test.yml)
+add_test(NAME share.deployment COMMAND ${package}/share/deployment $<TARGET_FILE:rmqha>)
+add_test(NAME browser.reports COMMAND ${package}/browser/reports $<TARGET_FILE:rmqha> ${CMAKE_CURRENT_SOURCE_DIR}/data/bench)
+set_tests_properties(share.alert-rules share.deployment browser.reports PROPERTIES LABELS share-main TIMEOUT ${RMQHA_TEST_TIMEOUT})
+
+# These two build in directories of their own, with both cores.
+add_test(NAME package COMMAND ${package}/all)
+add_test(NAME fuzz COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/run)
+foreach(name package fuzz)
+    set_tests_properties(${name} PROPERTIES LABELS ${name} RUN_SERIAL ON)
+endforeach()

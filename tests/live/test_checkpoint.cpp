@@ -51,7 +51,7 @@ std::uint64_t done(std::filesystem::path const& checkpoint)
 } // namespace
 
 TEST_CASE("publish --checkpoint, killed at twenty moments, loses nothing and sends at most a window twice",
-          "[live][once]")
+          "[live][once][main]")
 {
     constexpr int k_lines = 30'000;
     constexpr std::uint64_t k_window = 200;

@@ -136,7 +136,7 @@ void check_goes_on(SeparateNodes const& nodes, Words form)
 
 } // namespace
 
-TEST_CASE("separate nodes become one cluster, once, and are separate again in the end", "[own]")
+TEST_CASE("separate nodes become one cluster, once, and are separate again in the end", "[own][main]")
 {
     SeparateNodes const nodes;
     Words const reach{"--context", nodes.name()};

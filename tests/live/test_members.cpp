@@ -13,7 +13,7 @@ using namespace rmqha;
 using Catch::Contains;
 using nlohmann::json;
 
-TEST_CASE("a node leaves its cluster, and joins it again without what it had since", "[own]")
+TEST_CASE("a node leaves its cluster, and joins it again without what it had since", "[own][main]")
 {
     test::OwnCluster const own(test::server_under_test(), {"--nodes", "3"});
     auto const rmqha = [&](std::vector<std::string> words, int status) {

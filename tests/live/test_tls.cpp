@@ -247,7 +247,7 @@ void check_versions(TlsNode const& node)
 
 } // namespace
 
-TEST_CASE("everything works over TLS, and each way it can fail has its words", "[own][once]")
+TEST_CASE("everything works over TLS, and each way it can fail has its words", "[own][once][main]")
 {
     TlsNode const node(test::server_under_test()); // one for all: starting it takes most of the time
     check_use(node);

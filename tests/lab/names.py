@@ -1,0 +1,3 @@
+"""Legal names for queues, vhosts and users that a shell, Erlang, a URL or an option parser could change."""
+AWKWARD_NAMES = ("billing$retry", "$(touch injected)", "`touch injected`", 'say "hi"', "it's", "back\\slash\\",
+                 "a b, c", "100%25 ~/x", "-n", "Grüße 注文", "long" + "x" * 251)

@@ -1,0 +1,99 @@
+"""Running rmqha, and other programs. Each command is printed with its output; pytest shows that if the test fails."""
+import json
+import os
+import shlex
+import subprocess
+import tempfile
+from pathlib import Path
+
+from lab.wait import wait_until
+
+ROOT = Path(__file__).resolve().parents[2]
+TIMEOUT = 1500  # seconds, for one command
+ANY = None  # in place of the expected exit code
+
+
+class Unavailable(Exception):
+    """This machine cannot run the test, which is skipped. The text says why."""
+
+
+class Result(str):
+    """All that a program wrote: `out`, then `err`. `flat` is the same without line breaks."""
+
+    def __new__(cls, argv, code, out, err, exits):
+        self = super().__new__(cls, out + err)
+        self.code, self.out, self.err, self.flat = code, out, err, " ".join(self.split())
+        assert exits is ANY or code in (exits if isinstance(exits, tuple) else (exits,)), \
+            f"{shlex.join(argv)}\nexits with {code}, not {exits}:\n{self}"
+        return self
+
+
+def run(argv, exits=0, stdin="", timeout=TIMEOUT, **options):
+    """`argv`: words, or a line for the shell. `exits`: the exit code that it must have, or a tuple of those."""
+    argv = ["sh", "-ec", argv] if isinstance(argv, str) else [str(word) for word in argv]
+    done = subprocess.run(argv, input=stdin, stdout=subprocess.PIPE, text=True, errors="replace", timeout=timeout,
+                          check=False, **{"stderr": subprocess.PIPE} | options)
+    return Result(argv, done.returncode, done.stdout, done.stderr or "", exits)
+
+
+class Process(subprocess.Popen):
+    """A program in the background. It is killed at the end of the test at the latest."""
+    started = []
+
+    def __init__(self, argv, **options):
+        self.files = [tempfile.TemporaryFile("a+b") for _ in range(2)]
+        defaults = {"stdin": subprocess.PIPE, "stdout": self.files[0], "stderr": self.files[1]}
+        super().__init__([str(word) for word in argv], text=True, bufsize=1, **defaults | options)
+        self.started.append(self)
+
+    def _written(self, file):
+        return os.pread(file.fileno(), os.fstat(file.fileno()).st_size, 0).decode(errors="replace")
+
+    out = property(lambda self: self._written(self.files[0]))
+    err = property(lambda self: self._written(self.files[1]))
+
+    def prints(self, text, times=1):
+        """Waits until it has written this so often, or has ended. Returns whether it has written it."""
+        wait_until(f"{self.args} prints {text}", lambda: self.poll() is not None or (self.out + self.err).count(text) >= times)
+        return (self.out + self.err).count(text) >= times
+
+    def finish(self, exits=0, timeout=TIMEOUT):
+        """Closes its input, and waits for its end."""
+        self.communicate(timeout=timeout)
+        return Result(self.args, self.returncode, self.out, self.err, exits)
+
+    @classmethod
+    def kill_all(cls):
+        while cls.started:
+            process = cls.started.pop()
+            process.kill()
+            process.wait()
+
+
+class Program:
+    """rmqha, with the words that begin each of its command lines, and options of subprocess such as `env`.
+
+    A command is a `line`, which is split as by a shell, and further `words`, which stay as they are.
+    """
+
+    def __init__(self, *command, **options):
+        self.command, self.options = command, options
+
+    def using(self, *words, **options):
+        return Program(*self.command, *words, **self.options | options)
+
+    def argv(self, line, *words):
+        return [str(word) for word in (*self.command, *shlex.split(line), *words)]
+
+    def __call__(self, line, *words, **options):
+        print("$ rmqha", line, *words, flush=True)
+        result = run(self.argv(line, *words), **self.options | options)
+        print(result[:5000], end="", flush=True)
+        return result
+
+    def json(self, line, *words, **options):
+        return json.loads(self(line, *words, "--format", "json", **options).out or "null")
+
+    def start(self, line, *words, **options):
+        print("$ rmqha", line, *words, "&", flush=True)
+        return Process(self.argv(line, *words), **self.options | options)

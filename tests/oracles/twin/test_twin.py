@@ -1,0 +1,81 @@
+"""Finds the ways in which rmqha's changing commands lose or alter messages.
+
+Each seed builds a random topology twice, gives both twins the same traffic, and runs a random command on one.
+Afterwards both must deliver the same messages and accept the same declares, unless rmqha refused, or named that very
+difference; comparison.py says what each key allows. The moment of a kill, and what is in flight then, varies from run
+to run.
+"""
+import contextlib
+import multiprocessing
+from types import SimpleNamespace
+
+import pytest
+
+from lab.cluster import Cluster, series
+from lab.witness import QUORUM, Vhost
+from oracles.twin import changes, moves
+from oracles.twin.trial import Trial
+
+UPGRADE = {moves.migrate_elsewhere: 10, moves.move: 3, moves.copy: 2, changes.restore: 4}
+IN_PLACE = {moves.migrate_in_place: 10, moves.migrate_elsewhere: 4, moves.move: 3, moves.copy: 2,
+            moves.move_to_origin: 2,
+            changes.policy: 3, changes.delete: 1, changes.prune: 2, changes.replace: 2,
+            moves.inspect: 1, moves.retry: 2, moves.dump_and_load: 2}
+SCENARIOS = {scenario.__name__: scenario for scenario in (*UPGRADE, *IN_PLACE, changes.nothing)}
+SEEDS_AT_ONCE = 6
+MOST_REFUSED, ENOUGH_FOR_A_SHARE = 0.2, 10  # of the ordinary cases
+
+pytestmark = pytest.mark.main
+
+
+def pytest_generate_tests(metafunc):
+    """In place on each version, and from the oldest to the newest."""
+    versions = metafunc.config.option.brokers
+    ways = [(one,) for one in versions] + [(versions[0], versions[-1])] * (len(versions) > 1)
+    metafunc.parametrize("way", ways, ids="-to-".join, scope="module")
+
+
+def is_relaxed(cluster):
+    """Whether a quorum queue may be declared again as a classic one."""
+    with Vhost(cluster, "relaxed") as vhost:
+        vhost.client.declare("q", QUORUM)
+        return vhost.client.declare("q", {"x-queue-type": "classic"}) is None
+
+
+def run_seed(options, seed):
+    trial = Trial(options, seed)
+    weights = UPGRADE if options.target else IN_PLACE
+    drawn = trial.random.choices(list(weights), list(weights.values()))[0]
+    return trial.run(SCENARIOS[options.scenario] if options.scenario else drawn)
+
+
+@pytest.fixture(scope="module")
+def reports(program, pytestconfig, way):
+    given = pytestconfig.option
+    if series(way[0]) < (3, 12):
+        pytest.skip("its topologies have policies for one type of queue, which need RabbitMQ 3.12")
+    if given.scenario == "restore" and len(way) == 1:
+        pytest.skip("restore needs two versions")
+    with contextlib.ExitStack() as stack:
+        clusters = [Cluster.up(program, "-".join(("twin", *way, role)), version, nodes=3)
+                    for role, version in zip(("source", "target"), way)]
+        for cluster in clusters:
+            cluster.relaxed = is_relaxed(cluster if given.keep else stack.enter_context(cluster))
+        options = SimpleNamespace(source=clusters[0], target=clusters[1] if way[1:] else None, mode=" to ".join(way),
+                                  scenario=given.scenario, keep=given.keep)
+        with multiprocessing.get_context("fork").Pool(SEEDS_AT_ONCE) as pool:
+            return dict(zip(given.seeds, pool.starmap(run_seed, [(options, seed) for seed in given.seeds], 1)))
+
+
+def test_seed(reports, seed):
+    report = reports[seed]
+    print(*report.log, f"{report.kind}; refused: {report.refusals}; {report.allowed} named differences", sep="\n")
+    assert not report.findings, "\n".join(f"{one.aspect}: {one.text}" for one in report.findings[:20])
+
+
+def test_few_ordinary_cases_are_refused(reports):
+    ordinary = [report for report in reports.values() if report.ordinary]
+    if len(ordinary) < ENOUGH_FOR_A_SHARE:
+        pytest.skip(f"needs {ENOUGH_FOR_A_SHARE} ordinary cases: give more seeds")
+    refused = {report.seed: report.refusals for report in ordinary if report.refusals}
+    assert len(refused) <= MOST_REFUSED * len(ordinary)

@@ -1,0 +1,43 @@
+# The Python suites, as tests of ctest. Each starts the clusters that it needs.
+list(JOIN RMQHA_LIVE_VERSIONS , brokers)
+
+# add_pytest(NAME LABEL ARGUMENT...). Debian's packages are for its own Python, which need not be the first on the PATH.
+function(add_pytest name label)
+    add_test(NAME ${name} WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR}
+        COMMAND /usr/bin/python3 -B -m pytest --program=$<TARGET_FILE:rmqha> --brokers=${brokers} ${ARGN})
+    set_tests_properties(${name} PROPERTIES LABELS ${label} COST 30 SKIP_RETURN_CODE 77
+        ENVIRONMENT RMQHA_LAB_HOMES=${RMQHA_LIVE_STATE})
+    if(label MATCHES -main$)
+        set_tests_properties(${name} PROPERTIES TIMEOUT 1800)
+    endif()
+endfunction()
+
+# CI runs all of these,
+foreach(suite access catalog dry-run upgrade)
+    string(REPLACE - _ directory ${suite})
+    add_pytest(${suite} ${suite}-main system/${directory})
+endforeach()
+add_pytest(twin twin-main oracles/twin)
+
+# a part of these,
+foreach(suite applications flow hosts moving sites)
+    add_pytest(${suite}.main ${suite}-main system/${suite} -m main)
+    add_pytest(${suite} ${suite} system/${suite} -m "not main and not current")
+endforeach()
+
+# and none of these.
+add_pytest(current-applications current-applications system/applications -m current)
+add_pytest(zones zones system/zones)
+foreach(suite flow sites upgrade)
+    add_pytest(${suite}-oracle ${suite}-oracle oracles/${suite})
+endforeach()
+foreach(platform docker kubernetes)
+    add_pytest(containers.${platform} containers system/containers -k ${platform})
+    set_tests_properties(containers.${platform} PROPERTIES RUN_SERIAL ON)
+endforeach()
+file(GLOB guides CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/docs/*.md)
+foreach(guide IN LISTS guides)
+    get_filename_component(name ${guide} NAME_WE)
+    add_pytest(guide.${name} guides "system/guides/test_guides.py::test_as_printed[${name}]")
+    set_tests_properties(guide.${name} PROPERTIES PROCESSORS 2) # they start up to five nodes
+endforeach()

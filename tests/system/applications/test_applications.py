@@ -1,0 +1,73 @@
+"""Real applications beside rmqha; and that each of them is a witness which can be trusted."""
+import pytest
+
+from lab.applications import PLUGINS, Celery, CurrentCelery, Mqtt, NestJs, OsloMessaging, Proton, StreamClient
+from lab.cluster import Cluster, series
+from lab.wait import wait_until
+
+DEBIAN = [OsloMessaging, Mqtt, Proton]
+CURRENT = [pytest.param(kind, marks=pytest.mark.current) for kind in (CurrentCelery, NestJs, StreamClient)]
+
+
+class WorkLost(Exception):
+    """What an expected failure must be about."""
+
+
+@pytest.fixture(scope="module")
+def cluster(program, version):
+    plugins = [plugin for plugin in PLUGINS if series(version) >= (3, 9) or plugin != "rabbitmq_stream"]
+    with Cluster.up(program, "applications", version, plugins=plugins) as made:
+        yield made
+
+
+@pytest.fixture
+def application(request, vhost, tmp_path):
+    """Its worker has run before, and is stopped."""
+    with request.param(vhost, tmp_path) as made:
+        made.start()
+        made.stop()
+        yield made
+
+
+def await_backlog(application, count):
+    client, queue = application.vhost.client, application.queue
+    wait_until("the jobs wait", lambda: client.ready(queue) == count)
+    wait_until("the worker is gone", lambda: not client.channel.queue_declare(queue, passive=True).method.consumer_count)
+
+
+@pytest.mark.parametrize("application", [pytest.param(Celery, marks=pytest.mark.main), *DEBIAN, *CURRENT], indirect=True)
+def test_all_work_is_finished_when_rmqha_does_nothing(application):
+    backlog = application.give(3)
+    application.start()
+    assert len(backlog | application.give(3)) == 6 * len(application.kinds)
+    assert application.unfinished() == set()
+
+
+@pytest.mark.parametrize("application", [Celery, *DEBIAN, *CURRENT], indirect=True)
+def test_a_message_that_is_taken_away_is_reported(application):
+    client = application.vhost.client
+    taken = application.give(kinds=application.kinds[:1])
+    if isinstance(application, StreamClient):  # a stream gives up no single message
+        application.stop("producer")
+        client.channel.queue_delete(application.queue)
+    else:
+        await_backlog(application, 1)
+        assert client.channel.queue_purge(application.queue).method.message_count == 1
+    application.give(3)
+    application.start()
+    assert application.unfinished() == taken
+
+
+@pytest.mark.main
+@pytest.mark.xfail(raises=WorkLost, reason="a task that retries after `queue move` publishes to a deleted exchange")
+@pytest.mark.parametrize("application", [Celery], indirect=True)
+def test_celery_finishes_tasks_that_were_moved_to_its_other_queue(application):
+    retrying = application.give(5, ["retrying"])
+    application.give(5, ["plain"])
+    await_backlog(application, 10)
+    application.vhost.rmqha("queue move celery mail")
+    application.start()
+    lost = application.unfinished()
+    assert lost <= retrying
+    if lost:
+        raise WorkLost(lost)

@@ -1,0 +1,229 @@
+"""What operators do with a cluster in containers or pods. test_containers.py runs this module in the sandbox."""
+import os
+import re
+import shlex
+import subprocess
+from pathlib import Path
+from unittest import mock
+
+import pytest
+
+from lab.containers import engines, images, sandbox
+from lab.page import read_page
+from lab.program import ROOT, run
+from lab.wait import wait_until
+from lab.witness import take_all
+from system.containers.deployments import Compose, StatefulSet, rmqha
+
+SERIES = "4.3"
+NOT_YET = (AssertionError, OSError)
+docker, kubernetes = pytest.mark.docker, pytest.mark.kubernetes  # only there
+
+
+@pytest.fixture(scope="module")
+def deployment():
+    work, tools, broker = (Path(os.environ[name]) for name in ("WORK", "TOOLS", "BROKER"))
+    sandbox.furnish(work)
+    monitor = work / "given.image"
+    if not monitor.exists():
+        monitor = images.monitor_image(work, work / "bin/rmqha")
+    loaded = [images.broker_image(work, broker, SERIES), monitor]
+    if in_docker := os.environ["PLATFORM"] == "docker":
+        engines.start_docker(work, tools, loaded)
+    else:
+        engines.start_kubernetes(work, tools, [*loaded, images.pause_image(work, tools / "debian/usr/bin/catatonit")])
+    os.chdir(os.environ["HOME"])
+    cluster = (Compose if in_docker else StatefulSet)(work, SERIES, images.name_of(monitor))
+    cluster.deploy()
+    cluster.fill_queue()
+    cluster.await_health()
+    return cluster
+
+
+@pytest.fixture
+def cluster(deployment, request):
+    """Each scenario begins and ends with a healthy cluster that has all its messages."""
+    failures = request.session.testsfailed
+    yield deployment
+    for node in deployment.nodes if request.session.testsfailed > failures else ():
+        with open(deployment.work / f"{request.node.name}.{node}.log", "wb") as file:
+            deployment.save_log(node, file)
+    deployment.await_health()
+    deployment.require_messages()
+
+
+def expect(pattern, text):
+    assert re.search(pattern, text, re.DOTALL), text
+
+
+def runs_of(cluster):
+    return [cluster.run_of(node) for node in cluster.nodes]
+
+
+def refused(cluster, pattern, *words, exits=1):
+    """The command fails for that reason, and has restarted no node."""
+    before = runs_of(cluster)
+    expect(pattern, rmqha(*words, exits=exits))
+    assert runs_of(cluster) == before, f"rmqha {' '.join(words)} has restarted a node"
+
+
+def test_monitor(cluster):
+    """It can log in, and may see all that it checks."""
+    def sees_all():
+        metrics = cluster.monitor_metrics()
+        return 'code="QUEUE-NO-CONSUMER"' in metrics and 'severity="UNKNOWN"' not in metrics
+
+    wait_until("the monitor", sees_all, 120, ignoring=NOT_YET)
+
+
+def test_init_again(cluster):
+    """The context that was set after the first run stays."""
+    expect(r"rmqha.toml +unchanged", rmqha(*cluster.init, "--force", "--dry-run"))
+    expect(r"\ncontext = ", Path("rmqha.toml").read_text())
+
+
+def test_drain(cluster):
+    first, second, _ = cluster.nodes
+    rmqha("cluster drain", second)
+    rmqha("failover can-stop", first, exits=1)
+    rmqha("cluster revive", second)
+
+
+@kubernetes
+def test_evict_drained(cluster):
+    """The preStop hook does not wait for the replicas that the drain has stopped."""
+    rmqha("cluster drain rabbitmq-1")
+    run("kubectl -n mq delete pod rabbitmq-1 --timeout 180s")
+
+
+def test_rolling_restart(cluster):
+    before = runs_of(cluster)
+    rmqha("cluster rolling-restart --yes")
+    assert not set(before) & set(runs_of(cluster)), "a node was not restarted"
+
+
+@kubernetes
+def test_rolling_upgrade(cluster):
+    refused(cluster, "set image", "cluster rolling-upgrade --to 4.3 --hook true --yes", exits=(1, 64))
+
+
+@docker
+def test_other_cluster(cluster):
+    """Containers with nodes of the same names, as in staging and production."""
+    image = cluster.inspect("rabbitmq-1")["Config"]["Image"]
+    run(["docker", "run", "--detach", "--name", "other-rabbitmq-1", "--hostname", "rabbitmq-1", "--network", "none",
+        "--add-host", "rabbitmq-1:127.0.0.1", image])
+    wait_until("the other node", lambda: "Server startup complete" in run("docker logs other-rabbitmq-1"))
+    started = cluster.run_of("other-rabbitmq-1")
+    for command in ("failover drill --on rabbitmq-1", "cluster drain rabbitmq-1", "failover recover rabbitmq-1"):
+        refused(cluster, "container runs a node of another cluster", command, "--runner-container", "other-{host}", "--yes")
+    assert cluster.run_of("other-rabbitmq-1") == started, "the other cluster's node was restarted"
+    run("docker rm --force --volumes other-rabbitmq-1")
+
+
+@kubernetes
+def test_other_context(cluster):
+    """kubectl is set to another cluster, which does not answer. rmqha stays with its own."""
+    run("kubectl config set-cluster other --server https://127.0.0.1:1 && "
+        "kubectl config set-context other --cluster other --user tester && kubectl config use-context other")
+    try:
+        rmqha("cluster revive rabbitmq-0")
+        refused(cluster, "cannot confirm", "failover drill --runner-context other --yes")
+    finally:
+        run(["kubectl", "config", "use-context", engines.CONTEXT])
+
+
+@docker
+def test_drill(cluster):
+    rmqha("failover drill --fault kill,pause,restart --rate 10 --hold 2s --yes")
+
+
+@kubernetes
+def test_drill_all(cluster):
+    refused(cluster, "cannot pause", "failover drill --fault kill,pause --yes", exits=64)
+    expect("leaving out the fault pause", rmqha("failover drill --fault all --rate 10 --hold 2s --yes"))
+
+
+def test_diagnose(cluster):
+    """All nodes are killed at once, so no other node has seen it."""
+    before = runs_of(cluster)
+    for node in cluster.nodes:
+        cluster.crash(node)
+    wait_until("new containers", lambda: not set(before) & set(runs_of(cluster)), ignoring=NOT_YET)
+    cluster.await_health()
+    expect("NODE-DIED", rmqha("failover diagnose --since 5m", exits=1))
+
+
+@docker
+def test_recover_stopped(cluster):
+    run("docker stop rabbitmq-2")
+    rmqha("failover recover rabbitmq-2")
+
+
+def begin_crash_loop(cluster, node, restarts):
+    before = restarts()
+    cluster.corrupt(node)
+    cluster.crash(node)
+    wait_until("a crash loop", lambda: restarts() >= before + 2, ignoring=NOT_YET)
+
+
+@docker
+def test_recover_corrupt(cluster):
+    begin_crash_loop(cluster, "rabbitmq-3", lambda: cluster.inspect("rabbitmq-3")["RestartCount"])
+    expect("cannot read its data.*--volumes-from", rmqha("failover recover rabbitmq-3 --dry-run", exits=(0, 1)))
+    rmqha("failover recover rabbitmq-3 --yes")
+    assert list(cluster.data_of("rabbitmq-3").parent.glob("rabbit@rabbitmq-3.2*/coordination")), "its old data was not kept"
+
+
+@kubernetes
+def test_recover_by_new_volume(cluster):
+    """The remedy is typed as it is printed."""
+    begin_crash_loop(cluster, "rabbitmq-2",
+                     lambda: cluster.get("pod", "rabbitmq-2")["status"]["containerStatuses"][0]["restartCount"])
+    said = rmqha("failover recover rabbitmq-2 --yes", exits=1)
+    expect("cannot read its data.*delete pvc data-rabbitmq-2", said)
+    for line in re.findall(r"^ *(?:\$ )?(kubectl .*)$", said, re.MULTILINE):
+        run(line, timeout=300)
+    rmqha("failover recover rabbitmq-2 --yes")
+
+
+def from_outside(cluster):
+    """Without the context of `cluster init`."""
+    return mock.patch.dict(os.environ, {"XDG_CONFIG_HOME": str(cluster.work / "outside"), "RMQHA_CONFIG": ""})
+
+
+def test_import_as_printed(cluster):
+    """The blocks of the guide for this platform."""
+    platform = cluster.target[0].replace("compose", "docker")
+    before = runs_of(cluster)
+    with from_outside(cluster):
+        for command in read_page((ROOT / "docs/reaching-your-cluster.md").read_text(), platform)[0]:
+            output = rmqha("", *shlex.split(command.text, comments=True)[1:], exits=command.exit_code, stderr=subprocess.STDOUT)
+            assert command.missing_line(output) is None
+    assert cluster.password() not in (cluster.work / "outside/rmqha/config.toml").read_text()
+    assert platform != "kubernetes" or not set(before) & set(runs_of(cluster)), "a node was not restarted"
+    run(["pgrep", "-af", "port-forward"], exits=1)
+
+
+@kubernetes
+def test_forwards_follow_their_pods(cluster):
+    with from_outside(cluster):
+        rmqha("context import kubernetes")
+        rmqha("queue declare numbers")
+        publisher = rmqha.start("publish -r numbers --lines --strategy in_order")
+        channel = cluster.channel()
+        with channel.connection:
+            publisher.stdin.writelines(f"{number}\n" for number in range(100))
+            wait_until("they arrive", lambda: channel.queue_declare("numbers", passive=True).method.message_count == 100)
+        rmqha("cluster drain rabbitmq-0")
+        expect("draining", rmqha("monitor status", exits=(0, 1, 3)))
+        run("kubectl -n mq delete pod rabbitmq-0 --timeout 180s")
+        expect("NODE-(DOWN|UNREACHABLE) rabbit@rabbitmq-0", rmqha("monitor status", exits=1))
+        publisher.stdin.writelines(f"{number}\n" for number in range(100, 200))
+        publisher.finish()
+        cluster.await_health()
+        channel = cluster.channel()
+        with channel.connection:
+            found = {body for _, _, body in take_all(channel, "numbers")}
+            channel.queue_delete("numbers")
+        assert len(found) == 200

@@ -1,0 +1,195 @@
+"""What only real hosts show: processes, services, files and logins. RabbitMQ's own tools are the witnesses."""
+from pathlib import Path
+
+from lab import stream
+from lab.datacenter import PASSWORD
+from lab.hosts import OPERATOR
+from lab.program import ANY, Process
+from lab.wait import wait_until
+
+# Keeps the node's main supervisor from ending for some seconds after the pid file is gone, as much data would.
+SLOW_SHUTDOWN = """spawn(fun Poll() ->
+    case prim_file:read_file_info("/var/lib/rabbitmq/mnesia/rabbit@rabbit3.pid") of
+        {ok, _} -> timer:sleep(2), Poll();
+        _ -> erlang:suspend_process(whereis(rabbit_sup)), timer:sleep(8000)
+    end
+end)."""
+
+CLUSTER_FILE = """node = ["rabbit1", "rabbit2"]
+[runner]
+user = "admin"
+sudo = true
+[cluster]
+name = "prod"
+plugins = ["rabbitmq_management"]
+"""
+
+COUNT_NUMBERS = f"""import pika
+login = pika.PlainCredentials("ops", "{PASSWORD}")
+channel = pika.BlockingConnection(pika.ConnectionParameters(credentials=login)).channel()
+print(len({{int(body) for body in iter(lambda: channel.basic_get("jobs", auto_ack=True)[2], None)}}))
+"""
+
+
+def disabled_flags(server):
+    return {flag["name"] for flag in server.ctl("list_feature_flags") if flag["state"] != "enabled"}
+
+
+def installs(version):
+    return f"ssh admin@$RMQHA_NODE_HOST sudo apt-get install -y rabbitmq-server={version}.\\*"
+
+
+def test_hook_never_runs_beside_the_broker(site):
+    *_, last = site.three_nodes("4.2", "'runner.start=rabbitmq-server -detached'",
+                                start=lambda server: server.run("rabbitmq-server -detached"))
+    last.run('rabbitmqctl eval "$CODE"', CODE=SLOW_SHUTDOWN)
+    upgrade = "cluster rolling-upgrade --to 4.2.99 --only rabbit3 --yes --hook 'ssh admin@rabbit3 pgrep beam >seen; {}'"
+
+    assert "the hook failed" in site.rmqha(upgrade.format("false"), exits=1)
+    assert site.as_operator("cat seen; rm seen") == "", "the hook ran while the broker was shutting down"
+
+    assert "still runs RabbitMQ 4.2" in site.rmqha(upgrade.format("true"), exits=1)
+    assert site.as_operator("cat seen") == "", "the hook ran while the broker was booting"
+
+
+def test_failed_upgrade_says_why(site):
+    *_, last = site.three_nodes("3.13", upgrades=["4.1", "4.2"])
+    upgrade = 'cluster rolling-upgrade --to 4.1 --only rabbit3 --yes --hook "{}"'
+
+    assert "the hook installed RabbitMQ 4.2" in site.rmqha(upgrade.format(installs("4.2")), exits=1)
+    assert "4.2" not in last.run("grep 'Starting RabbitMQ' /var/log/rabbitmq/rabbit@rabbit3.log | cut -d'>' -f2")
+
+    last.run("mkdir -p /etc/rabbitmq/conf.d; echo 'no.such.key = 1' >/etc/rabbitmq/conf.d/bad.conf")
+    assert "no.such.key" in site.rmqha(upgrade.format(installs("4.1")), exits=1)
+
+    last.run("rm /etc/rabbitmq/conf.d/bad.conf")
+    assert "waiting: rabbit@rabbit3" in site.rmqha(upgrade.format(installs("4.1")))
+    assert last.ctl("status")["rabbitmq_version"].startswith("4.1.")
+
+
+def test_stream_clients_do_not_hold_up_a_restart(site):
+    site.three_nodes("3.13", plugins=["rabbitmq_stream"])
+    client = Process(site.operator.argv(["/usr/bin/python3", "-c", Path(stream.__file__).read_text(), "rabbit3", "ops",
+                                         PASSWORD]))
+    assert client.prints("open")
+
+    assert "stream protocol, which close when it stops: 1" in site.rmqha("cluster drain rabbit3 --wait 1m")
+    assert client.poll() is None
+    site.rmqha("cluster revive rabbit3")
+    site.wait_until_spare("rabbit3")
+    site.declare("rabbit3", "lonely", "classic")
+    assert "1 queue without a replica" in site.rmqha("cluster rolling-restart --only rabbit3 --yes")
+    wait_until("the client is disconnected", lambda: client.poll() is not None)
+
+
+def test_new_node_joins_a_cluster_on_mnesia(site):
+    old = site.network.add_server("rabbit1", "3.13", upgrades=["4.2"])
+    new = site.network.add_server("rabbit2", "4.2")
+    for server in (old, new):
+        server.set_cookie("cookie")
+        server.start_and_wait()
+    site.use_context(["rabbit1"])
+    assert "cannot be upgraded" in site.rmqha("cluster enable-flags khepri_db --yes", exits=1)
+    old.run("systemctl stop rabbitmq-server")
+    old.install("4.2")
+    old.start_and_wait()
+    assert "khepri_db" not in disabled_flags(new)
+
+    site.rmqha("cluster join rabbit2 --to rabbit1 --no-replicas")
+    assert sorted(old.ctl("cluster_status")["running_nodes"]) == ["rabbit@rabbit1", "rabbit@rabbit2"]
+    assert disabled_flags(new) > {"khepri_db"}
+
+    site.use_context(["rabbit1", "rabbit2"])
+    site.rmqha("cluster enable-flags")
+    site.rmqha("cluster enable-flags khepri_db", exits=64)  # nobody to ask
+    assert disabled_flags(new) == {"khepri_db"}
+    site.rmqha("cluster enable-flags khepri_db --yes")
+    assert disabled_flags(new) == set()
+
+
+def test_hosts_that_never_ran_rabbitmq_become_a_secure_cluster(site):
+    servers = [site.network.add_server(host, "4.1") for host in ("rabbit1", "rabbit2")]
+    site.operator.write("prod.toml", CLUSTER_FILE, OPERATOR)
+
+    site.rmqha("cluster form prod.toml")
+    assert len(servers[0].ctl("cluster_status")["disk_nodes"]) == 2
+    for server in servers:
+        assert server.run("systemctl is-enabled rabbitmq-server") == "enabled\n"
+        assert "Server startup complete" in server.run("sed /SIGTERM/q /var/log/rabbitmq/rabbit@*.log"), "first boot cut short"
+
+    site.rmqha("context use prod")
+    site.rmqha("cluster secure --dry-run")
+    assert [user["user"] for user in servers[1].ctl("list_users")] == ["guest"]
+    site.rmqha("cluster secure --yes")
+    assert {user["user"]: user["tags"] for user in servers[1].ctl("list_users")} == \
+        {"admin": ["administrator"], "monitor": ["monitoring"]}
+    site.rmqha("connect")
+    site.rmqha("cluster secure --node rabbit1 --runner-user admin --runner-sudo --admin other --yes", exits=77)
+
+    site.rmqha("cluster tls init rabbit1 rabbit2")
+    assert "PRIVATE KEY" not in site.rmqha("cluster tls install --dry-run -v")
+    site.rmqha("cluster tls install")
+    assert "already" in site.rmqha("cluster tls install")
+    assert servers[1].run("stat -c '%a %U' /etc/rabbitmq/tls/key.pem") == "600 rabbitmq\n"
+    servers[1].run("systemctl stop rabbitmq-server")
+    servers[1].start_and_wait()
+    site.as_operator("openssl s_client -connect rabbit2:5671 -CAfile tls/ca.pem -verify_hostname rabbit2 -verify_return_error")
+
+    servers[1].run("rm /etc/systemd/system/*.wants/rabbitmq-server.service")
+    assert "1 difference" in site.rmqha("cluster status prod.toml", exits=1)
+
+
+def test_restart_fails_while_a_link_stays_down(site):
+    first, *_ = site.three_nodes("4.2", plugins=["rabbitmq_shovel", "rabbitmq_shovel_management"])
+    for queue in ("from", "to"):
+        site.declare("rabbit1", queue, "quorum")
+    first.run("rabbitmqctl add_user mover old && rabbitmqctl set_permissions mover '.*' '.*' '.*'")
+    site.api("rabbit1", "PUT", "parameters/shovel/%2F/mover",
+             {"value": {"src-uri": "amqp://", "src-queue": "from", "dest-uri": "amqp://mover:old@rabbit3", "dest-queue": "to"}})
+    wait_until("the shovel runs", lambda: [one.get("state") for one in site.api("rabbit1", "GET", "shovels")] == ["running"])
+    site.rmqha("cluster rolling-restart --only rabbit3 --yes")
+
+    site.wait_until_spare("rabbit3")
+    first.run("rabbitmqctl change_password mover new")  # its connection lasts until the node stops
+    assert 'shovel "mover"' in site.rmqha("cluster rolling-restart --only rabbit3 --yes --wait 90s", exits=1)
+
+
+def test_tunnels_from_a_host_without_a_route(site):
+    servers = site.three_nodes("4.2", "strategy=in_order")
+    first, witness, _ = servers
+    site.declare("rabbit2", "jobs", "quorum")
+    bastion = site.hide_behind_bastion(servers)
+    site.rmqha("monitor status", exits=69)
+
+    for via in ("ssh://admin@bastion", "socks5://bastion"):
+        site.rmqha(f"context set prod via={via} -q")
+        site.wait_until_spare("rabbit1")
+        site.rmqha("monitor status")
+        controller = site.rmqha.start("failover run --alone --interval 1s --on-down 'echo $RMQHA_NODE_NAME >>down'")
+        publisher = site.rmqha.start("publish -r jobs --lines --connection-attempts 0")
+
+        def publish(thousand):
+            publisher.stdin.writelines(f"{number}\n" for number in range(1000 * thousand, 1000 * thousand + 1000))
+
+        publish(0)
+        wait_until("they arrive", lambda: witness.lengths()["jobs"] == 1000)
+        publish(1)
+        bastion.run("pkill -KILL 'sshd|microsocks'")
+        publish(2)
+        assert "the tunnel (" in site.rmqha("monitor check", exits=3)
+        assert publisher.prints("trying again", times=3)
+        site.open_gateways(bastion)
+        wait_until("they arrive", lambda: witness.lengths()["jobs"] >= 3000)
+        assert "rabbit" not in publisher.err and site.as_operator("cat down || :") == "", "a node was blamed"
+
+        publish(3)
+        first.kill_broker()
+        publish(4)
+        publisher.finish()
+        wait_until("the dead node is named", lambda: "NODE-DOWN rabbit@rabbit1" in site.rmqha("monitor status", exits=ANY))
+        wait_until("the controller acts", lambda: site.as_operator("cat down || :").split() == ["rabbit@rabbit1"])
+        assert witness.run('/usr/bin/python3 -c "$CODE"', CODE=COUNT_NUMBERS).strip() == "5000"
+        site.as_operator("pkill -x rmqha; rm down")
+        controller.wait()
+        site.as_operator("rm -r .local/state/rmqha")
+        first.start_and_wait()

@@ -1,0 +1,87 @@
+"""Names reach RabbitMQ's tools unchanged, although Debian's wrapper passes root's arguments through a shell."""
+import json
+import re
+
+import pytest
+
+from lab.datacenter import PASSWORD
+from lab.hosts import OPERATOR
+from lab.names import AWKWARD_NAMES
+from lab.program import ANY
+from lab.wait import wait_until
+from lab.witness import ALL_PERMISSIONS, quoted
+
+VHOST = "-v $HOME `touch injected` \\ é"
+
+
+def queues_in(site, vhost):
+    return {queue["name"]: queue for queue in site.api("rabbit1", "GET", f"queues/{quoted(vhost)}")}
+
+
+def add_vhost(site):
+    site.api("rabbit1", "PUT", f"vhosts/{quoted(VHOST)}")
+    site.api("rabbit1", "PUT", f"permissions/{quoted(VHOST)}/ops", ALL_PERMISSIONS)
+
+
+def assert_no_command_ran(server):
+    assert server.run("find /var/lib/rabbitmq /home -name injected") == ""
+
+
+@pytest.mark.main
+def test_a_rescue_deletes_and_keeps_exactly_the_queues_that_it_names(site, version):
+    first, *lost = site.three_nodes(version)
+    add_vhost(site)
+    kept = {"/": ["billing"], VHOST: AWKWARD_NAMES}
+    for vhost, names in kept.items():
+        for name in names:
+            site.declare("rabbit1", name, "quorum", vhost)
+            site.rmqha("publish --lines", f"--vhost={vhost}", f"--routing-key={name}", stdin="1\n2\n3\n")
+    for name in AWKWARD_NAMES:
+        site.declare("rabbit2", name, "classic")
+    wait_until("rabbit1 knows all queues", lambda: len(queues_in(site, "/")) == 1 + len(AWKWARD_NAMES))
+    for server in lost:
+        server.power_off()
+
+    site.rmqha("failover recover --lost rabbit2 rabbit3 --yes --deadline 20m")
+    for vhost, names in kept.items():
+        assert set(queues_in(site, vhost)) == set(names)
+        for name in names:
+            assert site.rmqha("consume -c 3", f"--vhost={vhost}", "--", name).out == "1\n2\n3\n"
+    assert_no_command_ran(first)
+
+
+def test_streams_are_repaired_and_remedies_can_be_pasted(site, version):
+    first, _, last = site.three_nodes(version)
+    add_vhost(site)
+    for name in AWKWARD_NAMES[:-1]:  # the longest is too long for the directory of a stream
+        site.api("rabbit1", "PUT", f"queues/{quoted(VHOST)}/{quoted(name)}",
+                 {"durable": True, "arguments": {"x-queue-type": "stream", "x-initial-cluster-size": 2}})
+    wait_until("their members are listed", lambda: all(one.get("online") for one in queues_in(site, VHOST).values()))
+    site.rmqha("queue repair --all --target 3 --yes --deadline 20m", f"--vhost={VHOST}")
+    wait_until("all have three members", lambda: all(len(one.get("members", ())) == 3 for one in queues_in(site, VHOST).values()))
+
+    for name in AWKWARD_NAMES:
+        site.declare("rabbit1", name, "quorum")
+    site.network.hosts["rabbit2"].kill_broker()
+    last.run("rabbitmqctl stop_app")
+    last.run("rabbitmqctl start_app")
+    for name in AWKWARD_NAMES:
+        def remedy():
+            said = site.rmqha("queue status --format json --", name, exits=ANY).out
+            return re.search(r'(sudo -u rabbitmq )?rabbitmq-queues quorum_status (\\.|[^"])*', said)
+        assert "rabbit@rabbit3" in first.run(json.loads(f'"{wait_until("a remedy", remedy)[0]}"'))
+    assert_no_command_ran(first)
+
+
+def test_the_first_administrator_gets_its_name_and_password(site, version):
+    server = site.network.add_server("rabbit1", version)
+    server.write("/etc/rabbitmq/enabled_plugins", "[rabbitmq_management].\n")
+    server.start_and_wait()
+    site.use_context(["rabbit1"])
+    admin = "a$HOME `touch injected` \\ \"é"
+    site.operator.run('umask 077; mkdir passwords; echo "$TEXT" >"passwords/$NAME.password"', OPERATOR,
+                      NAME=admin, TEXT=PASSWORD + "$HOME `id` é")
+    assert "for an option" in site.rmqha("cluster secure --yes --admin=-n", exits=78)
+    site.rmqha("cluster secure --yes --dir passwords --admin", admin)
+    assert {user["user"] for user in server.ctl("list_users")} == {admin, "monitor"}
+    assert_no_command_ran(server)

@@ -1,0 +1,115 @@
+"""Two local clusters, east and west, and rmqha as an operator runs it on them."""
+import contextlib
+import json
+import os
+import pty
+import subprocess
+import sys
+
+import pytest
+
+from lab.cluster import Cluster, series, server_of
+from lab.namespace import own_network
+from lab.witness import Vhost
+from system.sites import line
+
+VHOST = USER = PASSWORD = "shop"
+PLUGINS = ["rabbitmq_federation", "rabbitmq_federation_management", "rabbitmq_consistent_hash_exchange"]
+
+
+class Site(Cluster):
+    def connect_application(self):
+        return self.connect(VHOST, (USER, PASSWORD))
+
+    def lengths(self):
+        """With unacknowledged messages. Those of quorum queues are up to 5 s old."""
+        return {queue["name"]: queue.get("messages")
+                for queue in self.api("GET", f"queues/{VHOST}?disable_stats=true&enable_queue_totals=true")}
+
+    def wipe(self):
+        if not self.is_up:
+            self.start()
+        for path in (f"policies/{VHOST}/rmqha.site.links", f"vhosts/{VHOST}", f"users/{USER}",
+                     "global-parameters/rmqha.site",
+                     "global-parameters/rmqha.site.trim"):
+            self.api("DELETE", path)
+
+
+class Pair:
+    @classmethod
+    @contextlib.contextmanager
+    def started(cls, program, options):
+        """East has the oldest of --brokers that can be a site, west the newest."""
+        versions = [version for version in options.brokers if series(version) >= (3, 13)]
+        if not versions:
+            pytest.skip("sites need RabbitMQ 3.13.1")
+        with contextlib.ExitStack() as stack:
+            if options.line:
+                for version in versions:
+                    server_of(version)  # while there is a network to get it from
+                stack.enter_context(own_network())
+            east = stack.enter_context(Site.up(program, "east", versions[0], options.nodes, PLUGINS))
+            west = stack.enter_context(Site.up(program, "west", versions[-1], 1, PLUGINS))
+            yield cls(program, east, west, options.line)
+
+    def __init__(self, program, east, west, has_line):
+        self.rmqha, self.east, self.west, self.line = program, east, west, None
+        if has_line:
+            ports = [str(node[port]) for node in east.nodes + west.nodes for port in ("amqp_port", "management_port")]
+            self.line = subprocess.Popen([sys.executable, "-B", line.__file__, *ports], stdout=subprocess.PIPE)
+            assert self.line.stdout.readline()
+            # rmqha runs at west, so it reaches east over the line too.
+            nodes = [f"node={line.FAR}:{node['amqp_port']},management={node['management_port']}" for node in east.nodes]
+            program("context set far-east", *nodes, f"user={east.user}", f"password_file={east.password_file}")
+
+    def reset(self):
+        """Returns the empty vhost of the application at east, with the connection of an administrator."""
+        self.west.wipe()
+        self.east.wipe()
+        vhost = Vhost(self.east, VHOST)
+        vhost.create()
+        self.east.add_user(USER, PASSWORD, VHOST)
+        return vhost
+
+    def _roles(self, back):
+        names = ["far-east" if self.line else "east", "west"]
+        return ["--active", names[back], "--standby", names[not back]]
+
+    def site(self, command, *words, back=False, **options):
+        return self.rmqha("site " + command, *words, *self._roles(back), **options)
+
+    def json(self, command, *words, **options):
+        return json.loads(self.site(command, *words, "--format", "json", **options).out)
+
+    def spawn(self, command, *words, back=False, **options):
+        return self.rmqha.start("site " + command, *words, *self._roles(back), **options)
+
+    def set_up(self):
+        """Accepts what the newer version does differently. Returns the plan."""
+        words = ["--vhosts", f"^{VHOST}$"]
+        if self.line:
+            words += ["--standby-uri", f"amqp://{line.FAR}:{self.west.port}"]
+        for difference in self.json("plan", *words, exits=(0, 1, 3))["definitions"]["differences"]:
+            words += ["--accept", difference["key"]]
+        return self.json("setup --yes", *words)
+
+    def status(self, *words):
+        return self.json("status", *words, exits=(0, 1, 2, 3))
+
+    def findings(self, *words):
+        return {finding["code"] for finding in self.status(*words)["findings"]}
+
+    def declare_disaster(self, *words):
+        """In a terminal, because only a person may."""
+        keyboard, terminal = pty.openpty()
+        process = self.spawn("switch --disaster --format json", *words, stdin=terminal, stderr=terminal)
+        os.close(terminal)
+        shown = b""
+        with contextlib.suppress(OSError):  # it has closed the terminal
+            while text := os.read(keyboard, 4096):
+                shown += text
+                if shown.rstrip().endswith(b"[y/N]"):
+                    os.write(keyboard, b"y\n")
+        os.close(keyboard)
+        assert process.wait() == 0 and b"Repeated: at most" in shown.partition(b"[y/N]")[0], shown.decode()
+        return json.loads(process.out)
