@@ -26,9 +26,9 @@ minutes_of() { suite_rows | awk -v chosen=" $* " 'index(chosen, " " $1 " ") { su
 # The suites that guard a file which differs from this commit. A path guards itself and all below it.
 suites_guarding() {
     {
-        git -C "$RMQHA_ROOT" diff --name-only --no-renames "$1" --
-        git -C "$RMQHA_ROOT" ls-files --others --exclude-standard
-    } | awk 'NR == FNR { rows[NR] = $0; count = NR; next } { changed[$0] }
+        git -C "$RMQHA_ROOT" diff -z --name-only --no-renames "$1" --
+        git -C "$RMQHA_ROOT" ls-files -z --others --exclude-standard
+    } | tr '\0' '\n' | awk 'NR == FNR { rows[NR] = $0; count = NR; next } { changed[$0] }
         END {
             for (row = 1; row <= count; ++row) {
                 found = 0

@@ -10,6 +10,7 @@ import json
 import os
 import signal
 import sys
+import tempfile
 import time
 from pathlib import Path
 
@@ -38,8 +39,9 @@ class Application:
     permissions = {}
 
     def __init__(self, vhost, folder):
-        self.vhost, self.folder, self.user = vhost, folder, f"{vhost.name}-application"
-        self.ledger, self.processes, self.numbers = folder / "ledger", {}, itertools.count()
+        self.folder = Path(tempfile.mkdtemp(dir=folder))  # the jobs in another's ledger have the same names
+        self.vhost, self.user = vhost, f"{vhost.name}-{type(self).__name__}"
+        self.ledger, self.processes, self.numbers = self.folder / "ledger", {}, itertools.count()
         self.ledger.touch()
         vhost.cluster.add_user(self.user, "secret", vhost.name, self.permissions)
         self.connect_to(vhost.cluster)
@@ -97,6 +99,7 @@ class Application:
         def left(jobs):
             return jobs - set(self.entries("finished"))
 
+        assert "worker" in self.processes and self.processes["worker"].poll() is None, "the worker is not running"
         accepted = set(self.entries("accepted"))
         if not poll(lambda: not left(accepted), SETTLING):
             later = self.give()
