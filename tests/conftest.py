@@ -46,6 +46,19 @@ def pytest_generate_tests(metafunc):
 
 
 @pytest.hookimpl(hookwrapper=True)
+def pytest_collection_modifyitems(items):
+    """The tests of one cluster go together. pytest 7 mixes them when they have further parameters, and starts it twice."""
+    places = {item: place for place, item in enumerate(items)}
+    yield
+
+    def order(item):
+        given = item.callspec.params if hasattr(item, "callspec") else {}
+        return item.path, str(given.get("version") or given.get("way") or ""), places[item]
+
+    items.sort(key=order)
+
+
+@pytest.hookimpl(hookwrapper=True)
 def pytest_runtest_makereport(item, call):
     report = (yield).get_result()
     if call.excinfo and call.excinfo.errisinstance(Unavailable):

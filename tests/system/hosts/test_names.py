@@ -46,7 +46,9 @@ def test_a_rescue_deletes_and_keeps_exactly_the_queues_that_it_names(site, versi
     for vhost, names in kept.items():
         assert set(queues_in(site, vhost)) == set(names)
         for name in names:
-            assert site.rmqha("consume -c 3", f"--vhost={vhost}", "--", name).out == "1\n2\n3\n"
+            held = site.api("rabbit1", "POST", f"queues/{quoted(vhost)}/{quoted(name)}/get",
+                            {"count": 9, "ackmode": "ack_requeue_false", "encoding": "auto"})
+            assert [message["payload"] for message in held] == ["1", "2", "3"]
     assert_no_command_ran(first)
 
 
