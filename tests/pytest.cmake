@@ -1,5 +1,6 @@
 # The Python suites, as tests of ctest. Each starts the clusters that it needs.
 list(JOIN RMQHA_LIVE_VERSIONS , brokers)
+list(GET RMQHA_LIVE_VERSIONS -1 newest)
 
 # add_pytest(NAME LABEL ARGUMENT...). Debian's packages are for its own Python, which need not be the first on the PATH.
 function(add_pytest name label)
@@ -20,9 +21,15 @@ endforeach()
 add_pytest(twin twin-main oracles/twin)
 
 # a part of these,
-foreach(suite applications flow hosts moving sites)
+foreach(suite flow moving sites)
     add_pytest(${suite}.main ${suite}-main system/${suite} -m main)
     add_pytest(${suite} ${suite} system/${suite} -m "not main and not current")
+endforeach()
+
+# a part of these on the newest version only,
+foreach(suite applications hosts)
+    add_pytest(${suite}.main ${suite}-main system/${suite} -m main --brokers=${newest})
+    add_pytest(${suite} ${suite} system/${suite} -m "not current" -k "not (main and ${newest})")
 endforeach()
 
 # and none of these.

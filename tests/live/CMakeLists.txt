@@ -29,13 +29,16 @@ foreach(version IN LISTS RMQHA_LIVE_VERSIONS)
     set(tags "[main]" "~[main]")
     set(labels live-main live)
     foreach(tag label IN ZIP_LISTS tags labels)
-        set(common TEST_PREFIX "${version}/" EXTRA_ARGS --name ${version} PROPERTIES LABELS ${label} TIMEOUT 1800)
+        set(common TEST_PREFIX "${version}/" EXTRA_ARGS --name ${version} PROPERTIES TIMEOUT 1800)
         foreach(kind IN ITEMS live cluster)
             set(name ${version}-${kind})
-            catch_discover_tests(live_tests TEST_SPEC "[${kind}]${tag}${choice}" ${common} COST 20
+            catch_discover_tests(live_tests TEST_SPEC "[${kind}]${tag}${choice}" ${common} LABELS ${label} COST 20
                 ENVIRONMENT RMQHA_TEST_CLUSTER=test-${name} FIXTURES_REQUIRED cluster-${name} RESOURCE_LOCK cluster-${name})
         endforeach()
-        catch_discover_tests(live_tests TEST_SPEC "[own]${tag}${choice}" ${common} COST 30
+        if(NOT version STREQUAL newest) # each takes minutes, and CI has time for them once
+            set(label live)
+        endif()
+        catch_discover_tests(live_tests TEST_SPEC "[own]${tag}${choice}" ${common} LABELS ${label} COST 30
             ENVIRONMENT RMQHA_TEST_CLUSTER=test-${version}-live FIXTURES_REQUIRED cluster-${version}-live)
     endforeach()
 

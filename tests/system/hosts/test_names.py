@@ -64,13 +64,12 @@ def test_streams_are_repaired_and_remedies_can_be_pasted(site, version):
 
     for name in AWKWARD_NAMES:
         site.declare("rabbit1", name, "quorum")
-    site.network.hosts["rabbit2"].kill_broker()
-    last.run("rabbitmqctl stop_app")
-    last.run("rabbitmqctl start_app")
+    last.run("rabbitmqctl eval '[ra:stop_server(quorum_queues, {element(1, amqqueue:get_pid(Q)), node()}) "
+             "|| Q <- rabbit_amqqueue:list(), amqqueue:get_type(Q) == rabbit_quorum_queue].'")
     for name in AWKWARD_NAMES:
         def remedy():
             said = site.rmqha("queue status --format json --", name, exits=ANY).out
-            return re.search(r'(sudo -u rabbitmq )?rabbitmq-queues quorum_status (\\.|[^"])*', said)
+            return re.search(r'(sudo -u rabbitmq )?rabbitmq-queues quorum_status (\\.|[^"])*(?=; a stopped)', said)
         assert "rabbit@rabbit3" in first.run(json.loads(f'"{wait_until("a remedy", remedy)[0]}"'))
     assert_no_command_ran(first)
 
