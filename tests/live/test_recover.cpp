@@ -81,7 +81,7 @@ private:
 
 } // namespace
 
-TEST_CASE("a cluster is recovered from what befalls its nodes", "[own][main]")
+TEST_CASE("a cluster is recovered from what befalls its nodes", "[own]")
 {
     Scene const scene(test::server_under_test());
     {
