@@ -81,18 +81,22 @@ bool is_cluster_of_three(SeparateNodes const& nodes)
     });
 }
 
-/// Once: a second time there is nothing to do.
 void check_forms(SeparateNodes const& nodes, Words const& reach)
 {
-    auto const file = nodes.file().string();
-    auto const formed = report_of(reach, {"cluster", "form", file}, 0);
+    auto const formed = report_of(reach, {"cluster", "form", nodes.file().string()}, 0);
     CHECK(formed.at("done") == true);
     CHECK(formed.at("steps").back().at("step") == "join");
     CHECK(is_cluster_of_three(nodes));
     CHECK(nodes.cookie(1).size() == 32);
     CHECK(nodes.cookie(1) == nodes.cookie(3));
     CHECK_THAT(formed.dump(), !Contains(nodes.cookie(1)));
+}
 
+/// A second time there is nothing to do.
+void check_forms_once(SeparateNodes const& nodes, Words const& reach)
+{
+    check_forms(nodes, reach);
+    auto const file = nodes.file().string();
     auto const before = nodes.log(2).size();
     CHECK(report_of(reach, {"cluster", "form", file}, 0).at("steps").empty());
     CHECK_THAT(nodes.log(2).substr(before), !Contains("joining") && !Contains("Resetting") && !Contains("lustering"));
@@ -136,11 +140,17 @@ void check_goes_on(SeparateNodes const& nodes, Words form)
 
 } // namespace
 
-TEST_CASE("separate nodes become one cluster, once, and are separate again in the end", "[own][main]")
+TEST_CASE("separate nodes become one cluster", "[own][once][main]")
+{
+    SeparateNodes const nodes;
+    check_forms(nodes, {"--context", nodes.name()});
+}
+
+TEST_CASE("separate nodes become one cluster, once, and are separate again in the end", "[own]")
 {
     SeparateNodes const nodes;
     Words const reach{"--context", nodes.name()};
-    check_forms(nodes, reach);
+    check_forms_once(nodes, reach);
 
     // Its leader is on the second node, which leaves when the queue has two members left.
     auto const* const quorum = R"({"durable": true, "arguments": {"x-queue-type": "quorum"}})";
@@ -159,7 +169,7 @@ TEST_CASE("separate nodes on other hosts become one cluster by ssh", "[own][once
 {
     SeparateNodes const nodes;
     test::RemoteHosts const hosts({nodes.cluster()});
-    check_forms(nodes, hosts.options());
+    check_forms_once(nodes, hosts.options());
 }
 
 TEST_CASE("a cluster whose forming was cut off half-way is formed by the same command", "[own]")

@@ -6,6 +6,7 @@ difference; comparison.py says what each key allows. The moment of a kill, and w
 to run.
 """
 import contextlib
+import functools
 import multiprocessing
 from types import SimpleNamespace
 
@@ -50,21 +51,28 @@ def run_seed(options, seed):
 
 
 @pytest.fixture(scope="module")
-def reports(program, pytestconfig, way):
+def cluster_of(program, pytestconfig):
+    """One cluster for each version, started when it is first asked for."""
+    with contextlib.ExitStack() as stack:
+        @functools.cache
+        def start(version):
+            cluster = Cluster.up(program, f"twin-{version}", version, nodes=3)
+            cluster.relaxed = is_relaxed(cluster if pytestconfig.option.keep else stack.enter_context(cluster))
+            return cluster
+        yield start
+
+
+@pytest.fixture(scope="module")
+def reports(cluster_of, pytestconfig, way):
     given = pytestconfig.option
     if series(way[0]) < (3, 12):
         pytest.skip("its topologies have policies for one type of queue, which need RabbitMQ 3.12")
     if given.scenario == "restore" and len(way) == 1:
         pytest.skip("restore needs two versions")
-    with contextlib.ExitStack() as stack:
-        clusters = [Cluster.up(program, "-".join(("twin", *way, role)), version, nodes=3)
-                    for role, version in zip(("source", "target"), way)]
-        for cluster in clusters:
-            cluster.relaxed = is_relaxed(cluster if given.keep else stack.enter_context(cluster))
-        options = SimpleNamespace(source=clusters[0], target=clusters[1] if way[1:] else None, mode=" to ".join(way),
-                                  scenario=given.scenario, keep=given.keep)
-        with multiprocessing.get_context("fork").Pool(SEEDS_AT_ONCE) as pool:
-            return dict(zip(given.seeds, pool.starmap(run_seed, [(options, seed) for seed in given.seeds], 1)))
+    options = SimpleNamespace(source=cluster_of(way[0]), target=cluster_of(way[1]) if way[1:] else None, mode=" to ".join(way),
+                              scenario=given.scenario, keep=given.keep)
+    with multiprocessing.get_context("fork").Pool(SEEDS_AT_ONCE) as pool:
+        return dict(zip(given.seeds, pool.starmap(run_seed, [(options, seed) for seed in given.seeds], 1)))
 
 
 def test_seed(reports, seed):
