@@ -1,3 +1,5 @@
+#include "cmd/cluster/init.hpp"
+
 #include "cmd/cli/embedded.hpp"
 #include "cmd/cluster/commands.hpp"
 #include "cmd/cluster/deployment.hpp"
@@ -22,23 +24,6 @@ namespace {
 
 using base::Error;
 using base::ExitCode;
-
-struct InitOptions {
-    std::string name = "rabbitmq";
-    int nodes = 3;
-    std::vector<std::string> hosts;
-    std::string release;
-    std::vector<std::string> plugins;
-    std::optional<std::uint64_t> memory;
-    std::optional<std::uint64_t> disk;
-    std::string name_space = "default";
-    std::string storage_class;
-    std::vector<std::string> zones;
-    std::string monitor_image;
-    std::vector<std::string> clients;
-    std::vector<std::string> operators;
-    DeploymentOptions deployment;
-};
 
 /// The first series whose rabbitmq.conf takes all that is written here.
 release::Series oldest_series()
@@ -67,19 +52,6 @@ release::Series series_wanted(std::string const& text)
     return version->series;
 }
 
-deploy::Cluster cluster_wanted(InitOptions const& options, std::vector<std::string> hosts)
-{
-    deploy::require_name("--name", options.name);
-    for (auto const& plugin : options.plugins) {
-        deploy::require_name("--plugins", plugin, "_");
-    }
-    return {.name = options.name,
-            .series = series_wanted(options.release),
-            .hosts = std::move(hosts),
-            .plugins = options.plugins,
-            .memory = options.memory};
-}
-
 /// Erlang finds the nodes by these names. An address would make another one.
 std::vector<std::string> const& hosts_wanted(InitOptions const& options)
 {
@@ -94,60 +66,6 @@ std::vector<std::string> const& hosts_wanted(InitOptions const& options)
         }
     }
     return options.hosts;
-}
-
-void set_memory(deploy::Cluster& cluster)
-{
-    constexpr std::uint64_t k_usual = 4096 * deploy::k_mebibyte;
-    constexpr std::uint64_t k_least = 512 * deploy::k_mebibyte;
-    cluster.memory = cluster.memory.value_or(k_usual);
-    if (*cluster.memory < k_least) {
-        throw Error(ExitCode::usage, "--memory: RabbitMQ needs at least 512MiB");
-    }
-}
-
-deploy::Secrets new_secrets()
-{
-    constexpr int k_cookie_length = 32;
-    constexpr int k_password_length = 24;
-    return {.cookie = base::random_word(k_cookie_length), .password = base::random_word(k_password_length)};
-}
-
-void require_image(std::string const& image)
-{
-    if (!image.empty() &&
-        image.find_first_not_of("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_./:@") !=
-            std::string::npos) {
-        throw Error(ExitCode::usage, fmt::format("--monitor-image \"{}\": not the name of an image", image));
-    }
-}
-
-/// What an earlier run has written.
-std::optional<std::string> earlier_file(InitOptions const& options, char const* name)
-{
-    return base::read_file(folder_of(options.deployment, options.name) / name, ExitCode::unavailable);
-}
-
-/// The context of docker or kubectl that rmqha.toml is to name: as given, or as it was set there since.
-std::string tool_context(Context& context, InitOptions const& options)
-{
-    auto name = context.configuration().text("runner.context");
-    if (name.find_first_of("\"\\\n") != std::string::npos) {
-        throw Error(ExitCode::usage, fmt::format("--runner-context \"{}\": not the name of a context", name));
-    }
-    return name.empty() ? deploy::value_after(earlier_file(options, "rmqha.toml").value_or(""), "\ncontext = ") : name;
-}
-
-/// The tool, told which context to use if that is known.
-std::string tool_in(char const* tool, std::string const& tool_context)
-{
-    return tool_context.empty() ? tool : fmt::format("{} --context {}", tool, base::shell_word(tool_context));
-}
-
-/// The command that keeps rmqha with this cluster when the tool is set to another one. `current` prints its context.
-std::string pin_command(InitOptions const& options, char const* current)
-{
-    return fmt::format("rmqha --config rmqha.toml context set {} runner.context=\"$({})\"", options.name, current);
 }
 
 ExitCode init_compose(Context& context, InitOptions const& options)
@@ -168,98 +86,6 @@ ExitCode init_compose(Context& context, InitOptions const& options)
          .files = files_of(wanted, new_secrets()),
          .notes = {deploy::survival(options.nodes), "All of them run on this host, and are lost with it."},
          .next = next});
-}
-
-deploy::Kubernetes kubernetes_wanted(InitOptions const& options)
-{
-    deploy::require_name("--namespace", options.name_space);
-    deploy::require_name("--name", options.name);
-    // Services are called after it, and labels of up to 63 characters: NAME-server-0123456789 with the operator.
-    constexpr std::size_t k_longest_name = 45;
-    constexpr std::size_t k_longest_namespace = 63;
-    if (options.name.find_first_of("0123456789") == 0 || options.name.size() > k_longest_name) {
-        throw Error(ExitCode::usage, fmt::format("--name \"{}\": not a valid name in Kubernetes", options.name),
-                    fmt::format("Begin with a letter, and use at most {} characters.", k_longest_name));
-    }
-    if (options.name_space.size() > k_longest_namespace) {
-        throw Error(ExitCode::usage, fmt::format("--namespace: longer than {} characters", k_longest_namespace));
-    }
-    require_image(options.monitor_image);
-    if (!options.storage_class.empty()) {
-        deploy::require_name("--storage-class", options.storage_class, ".");
-    }
-    for (auto const& zone : options.zones) {
-        deploy::require_name("--zones", zone, "_.");
-    }
-    constexpr std::uint64_t k_usual_disk = 20'480 * deploy::k_mebibyte;
-    deploy::Kubernetes wanted{
-        .cluster = cluster_wanted(options, deploy::kubernetes_hosts(options.name, options.name_space, options.nodes)),
-        .name_space = options.name_space,
-        .disk = options.disk.value_or(k_usual_disk),
-        .storage_class = options.storage_class,
-        .zones = options.zones,
-        .monitor_image = options.monitor_image};
-    set_memory(wanted.cluster);
-    if (wanted.disk < 2 * *wanted.cluster.memory) {
-        throw Error(ExitCode::usage, "--disk: must be at least twice --memory",
-                    "Publishers are blocked when less disk space is free than the node has memory.");
-    }
-    return wanted;
-}
-
-std::string survival_of(InitOptions const& options)
-{
-    return options.zones.empty() ? deploy::survival(options.nodes)
-                                 : deploy::survival(deploy::spread(options.nodes, options.zones));
-}
-
-/// Those of the running cluster, if an earlier run has written them. Only a new cluster can be given more users.
-deploy::Secrets kubernetes_secrets(InitOptions const& options, deploy::Cluster const& cluster)
-{
-    if (auto const earlier = earlier_file(options, "secrets.yaml")) {
-        return deploy::secrets_in(*earlier);
-    }
-    auto secrets = new_secrets();
-    if (!options.monitor_image.empty() && has(cluster.version(), release::Feature::default_users)) {
-        secrets.monitor_password = new_secrets().password;
-    }
-    return secrets;
-}
-
-ExitCode init_kubernetes(Context& context, InitOptions const& options)
-{
-    auto wanted = kubernetes_wanted(options);
-    wanted.tool_context = tool_context(context, options);
-    auto const secrets = kubernetes_secrets(options, wanted.cluster);
-    auto const kubectl = tool_in("kubectl", wanted.tool_context);
-    Deployment deployment{
-        .name = options.name,
-        .files = files_of(wanted, secrets),
-        .notes = {survival_of(options)},
-        .next = {kubectl + " apply -f secrets.yaml -f rabbitmq.yaml",
-                 fmt::format("{} -n {} rollout status statefulset/{}", kubectl, options.name_space, options.name)}};
-    if (secrets.password.empty()) { // secrets.yaml was changed, perhaps encrypted
-        std::erase_if(deployment.files, [](auto const& file) { return file.derived; });
-        deployment.notes.emplace_back("rmqha.toml expects the password of admin in a file called password.");
-    }
-    if (!options.monitor_image.empty() && secrets.monitor_password.empty()) {
-        deployment.notes.emplace_back(
-            "The monitor logs in as admin: its own user needs a new cluster of 3.12 or later.");
-    }
-    if (wanted.tool_context.empty()) {
-        deployment.next.push_back(pin_command(options, "kubectl config current-context"));
-    }
-    deployment.next.emplace_back("rmqha --config rmqha.toml monitor status   # where the pods' names resolve");
-    return write_deployment(context, options.deployment, deployment);
-}
-
-ExitCode init_operator(Context& context, InitOptions const& options)
-{
-    return write_deployment(context, options.deployment,
-                            {.name = options.name,
-                             .files = files_for_operator(kubernetes_wanted(options)),
-                             .notes = {survival_of(options)},
-                             .next = {"kubectl apply -f rabbitmq.yaml"}});
 }
 
 ExitCode init_systemd(Context& context, InitOptions const& options)
@@ -358,6 +184,69 @@ struct Target {
 };
 
 } // namespace
+
+deploy::Cluster cluster_wanted(InitOptions const& options, std::vector<std::string> hosts)
+{
+    deploy::require_name("--name", options.name);
+    for (auto const& plugin : options.plugins) {
+        deploy::require_name("--plugins", plugin, "_");
+    }
+    return {.name = options.name,
+            .series = series_wanted(options.release),
+            .hosts = std::move(hosts),
+            .plugins = options.plugins,
+            .memory = options.memory};
+}
+
+void set_memory(deploy::Cluster& cluster)
+{
+    constexpr std::uint64_t k_usual = 4096 * deploy::k_mebibyte;
+    constexpr std::uint64_t k_least = 512 * deploy::k_mebibyte;
+    cluster.memory = cluster.memory.value_or(k_usual);
+    if (*cluster.memory < k_least) {
+        throw Error(ExitCode::usage, "--memory: RabbitMQ needs at least 512MiB");
+    }
+}
+
+deploy::Secrets new_secrets()
+{
+    constexpr int k_cookie_length = 32;
+    constexpr int k_password_length = 24;
+    return {.cookie = base::random_word(k_cookie_length), .password = base::random_word(k_password_length)};
+}
+
+void require_image(std::string const& image)
+{
+    if (!image.empty() &&
+        image.find_first_not_of("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_./:@") !=
+            std::string::npos) {
+        throw Error(ExitCode::usage, fmt::format("--monitor-image \"{}\": not the name of an image", image));
+    }
+}
+
+std::optional<std::string> earlier_file(InitOptions const& options, char const* name)
+{
+    return base::read_file(folder_of(options.deployment, options.name) / name, ExitCode::unavailable);
+}
+
+std::string tool_context(Context& context, InitOptions const& options)
+{
+    auto name = context.configuration().text("runner.context");
+    if (name.find_first_of("\"\\\n") != std::string::npos) {
+        throw Error(ExitCode::usage, fmt::format("--runner-context \"{}\": not the name of a context", name));
+    }
+    return name.empty() ? deploy::value_after(earlier_file(options, "rmqha.toml").value_or(""), "\ncontext = ") : name;
+}
+
+std::string tool_in(char const* tool, std::string const& tool_context)
+{
+    return tool_context.empty() ? tool : fmt::format("{} --context {}", tool, base::shell_word(tool_context));
+}
+
+std::string pin_command(InitOptions const& options, char const* current)
+{
+    return fmt::format("rmqha --config rmqha.toml context set {} runner.context=\"$({})\"", options.name, current);
+}
 
 void add_cluster_init(Command cluster)
 {
