@@ -131,7 +131,7 @@ _FILE_
 	and settings that the file declares, next to what each host has, and whether each service starts at boot.
 	This needs access to the hosts, but no RabbitMQ user.
 	Settings are read from the configuration file that *form* wrote on the host, which a node uses only from its
-	next start. Values whose key contains "pass" or "secret" are hidden, and so are passwords in URIs. JSON has
+	next start: a node that has not restarted since counts as a difference. Values whose key contains "pass" or "secret" are hidden, and so are passwords in URIs. JSON has
 	_state_ (matches, differs, unknown) and _comparison_; _found_ is null where it is not known.
 
 *--name* _NAME_
@@ -302,6 +302,9 @@ nothing to do. To add a node or change settings, edit the file and run the comma
 from the file is reported, but not removed. Nodes in containers are refused, because they get their files from an
 image or a manifest.
 
+What a node holds shows only once it runs. If nodes are stopped, *--dry-run* shows the steps up to their start, and
+says that more will follow.
+
 _FILE_
 	Description of the cluster: nodes, plugins and settings (TOML).
 
@@ -376,7 +379,8 @@ settings take effect at a node's next start: use *rolling-restart*. Nodes in con
 
 *tls check* connects to every TLS listener that the cluster reports, for AMQP, streams, MQTT, the management
 API and others, and checks its certificate: whether it has expired or soon will, matches the host name, and is
-signed by the right CA.
+signed by the right CA. It also names members without a TLS listener (exit code 1), and those that report no listener
+because they are down (exit code 3).
 
 *-o*, *--output* _DIR_
 	@help.
@@ -597,8 +601,8 @@ node is stopped, it runs your *--hook* command, which installs the new version. 
 run the target version are skipped. Afterwards, once you are sure that no node has to be rolled back, enable the new
 feature flags with *enable-flags*.
 
-The hook runs only after the node's process has ended. If it fails, the node is started again as it is, and no further
-node is stopped. If _rabbitmqctl version_ then reports a series that is neither the target nor in use in the cluster,
+The hook runs only after the node's process has ended. If it fails, rmqha starts the node again as it is, says whether
+that has worked, and stops no further node. If _rabbitmqctl version_ then reports a series that is neither the target nor in use in the cluster,
 the node stays stopped, so that this version does not touch its data: correct the hook, and run the command again.
 This cannot protect a node that the hook itself starts, as a package may. After an interruption, the hook may run a
 second time for the same node.

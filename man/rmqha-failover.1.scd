@@ -493,7 +493,7 @@ possible steps:
 	data.
 
 *readmit*
-	Nodes that were given up have joined again, and are taken off the record (see *--lost*).
+	Nodes that were given up have joined again without their old data, and are taken off the record (see *--lost*).
 
 *rebalance*
 	Leaders of quorum queues are spread over all nodes. Leaders of mirrored queues and streams stay,
@@ -557,18 +557,22 @@ files of a stopped container through a temporary one. Kubernetes cannot keep a p
 
 	A survivor that was stopped may not boot without the lost nodes, and cannot list its queues until it does. Then there
 	is an earlier question, for the step *force-boot*: it gives up later changes to queues, bindings, users and policies.
+	On RabbitMQ 3, a node that boots erases its mirrors of other nodes' queues. So the mirrors of stopped survivors are
+	promoted first, by *force-boot* or by the step *promote-mirrors*.
 
 	Before it forces anything, rmqha copies each survivor's data directory to _DIRECTORY.TIME_; delete these copies when
 	you no longer need them. Running survivors are not stopped for this, so the copy of a classic queue in use may be
 	inconsistent. The steps *force-metadata*, *force-queues*, *force-coordinator*, *shrink-streams*, *delete-queues* and
-	*forget* follow, as far as needed. They call internal functions of RabbitMQ; if a release lacks the one that
-	forces a queue, the command refuses.
+	*forget* follow, as far as needed. They call internal functions of RabbitMQ; if a release lacks one of them,
+	the command refuses before the first of these steps.
 
 	The lost nodes must never run with their old data again: together they are still a majority, and can overwrite what
 	the survivors have. If a lost node's host can be reached, its data directory is renamed. Otherwise it is up to you to
 	keep it from starting. The survivors record the names in the file _rmqha-given-up_ in their data directories. From
 	then on, *recover* _NODE_ and *recover --cluster* bring such a node back only empty, and give the queues their
 	members there; *--cluster* skips it while its host is unreachable. Add other nodes with *rmqha cluster join*.
+	With Mnesia, such a node can rejoin by itself with its old data, and split the stream coordinator. *recover* notices
+	that its database is older than the record, and replaces it.
 
 	With *--cluster*, the option only means that these members are not waited for, also by *--force-boot*. Nothing is
 	removed: the recovery does everything else, reports the missing members, and exits with 1.

@@ -86,12 +86,21 @@ private:
                 planned.stuck = {wait->node, "it is not running yet", "Plan again when the node is running."};
             }
         }
+        // What a node holds shows only once it runs.
+        auto const* const last = plan.empty() ? nullptr : std::get_if<procedure::Step>(&plan.back());
+        if (last != nullptr && !emit.empty()) {
+            planned.stuck = {last->node, last->reason,
+                             "The further steps are not known yet. Start the nodes, and plan again."};
+        }
         if (!emit.empty() && !planned.stuck) {
             answer(m_context, script_of(planned, *m_runner, fmt::format("cluster {}: {}", m_report.node, end)));
             return ExitCode::ok;
         }
         fill(planned);
-        m_report.end = m_report.entries.empty() ? k_nothing : "would be " + end;
+        m_report.is_complete = last == nullptr;
+        m_report.end = m_report.entries.empty() ? k_nothing
+                       : last == nullptr        ? "would be " + end
+                                         : "needs further steps, which are known only when its nodes are running";
         return finish();
     }
 

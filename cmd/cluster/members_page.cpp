@@ -79,6 +79,9 @@ ordered_json members_json(MembersReport const& report)
         }
         json["steps"].push_back(std::move(entry));
     }
+    if (report.dry_run) {
+        json["complete"] = report.is_complete;
+    }
     if (report.replicas) {
         json["replicas"] = {{"wanted", report.replicas->wanted}, {"failed", report.replicas->failed}};
     }

@@ -31,6 +31,7 @@ struct MembersReport {
     std::optional<Replicas> replicas{}; ///< nothing: not asked about
     std::optional<procedure::Stuck> stuck{};
     std::vector<std::string> remedy{}; ///< the command lines that its remedy ends with
+    bool is_complete = true;           ///< false: a dry run cannot foresee all steps
 };
 
 /// The outcome, with its commands as this runner would have them typed.

@@ -9,6 +9,7 @@
 #include "cmd/cluster/upgrade_question.hpp"
 
 #include "base/error.hpp"
+#include "base/poll.hpp"
 #include "base/process.hpp"
 #include "base/shell.hpp"
 #include "base/units.hpp"
@@ -90,7 +91,15 @@ void require_upgradable(Context& context, UpgradeQuestion question, release::Ver
 {
     question.to = to;
     question.without = stopped;
-    auto const report = ask_for_upgrade(context, question);
+    auto report = ask_for_upgrade(context, question);
+    if (report.upgrade.verdict == maintenance::Verdict::unknown && !stopped.empty()) { // that node may be booting
+        context.console.note("waiting for all nodes to answer");
+        auto& clock = context.clock;
+        base::poll_until({clock, context.stop, clock.now() + k_inspection_time, std::chrono::seconds(5)}, [&] {
+            report = ask_for_upgrade(context, question);
+            return report.upgrade.verdict != maintenance::Verdict::unknown;
+        });
+    }
     if (report.upgrade.verdict != maintenance::Verdict::yes) {
         context.console.note(output::escaped_lines(upgrade_page(report, {.width = context.console.width()})));
         bool const refused = report.upgrade.verdict == maintenance::Verdict::no;
@@ -153,8 +162,7 @@ void run_hook(Context& context, RollingOptions const& options, std::string const
     context.console.detail(finished.output);
     if (finished.status != 0) {
         throw Error(ExitCode::unavailable,
-                    fmt::format("it ended with {}: {}", finished.status, runner::complaint_in(finished)),
-                    "The node was started again as it is.");
+                    fmt::format("it ended with {}: {}", finished.status, runner::complaint_in(finished)));
     }
 }
 
@@ -197,6 +205,7 @@ RollingReport planned(BrokerAccess& access, safety::StopFacts const& facts, Roll
                     maintenance::is_restarted(*node, facts.snapshot.taken, wanted) == true;
         if (!plan.done) {
             auto const answer = safety::answer_of(facts, {.nodes = {name}, .lag_max = wanted.lag_max});
+            plan.is_down = node != facts.snapshot.nodes.end() && !node->up();
             if (answer.verdict != safety::Verdict::yes) {
                 plan.obstacle =
                     fmt::format("{}: {}", answer.objections.front().object, answer.objections.front().reason);
@@ -249,8 +258,8 @@ ExitCode answer_rolling(Context& context, RollingReport const& report)
 {
     context.console.answer(context.wants_table() ? output::escaped_lines(rolling_page(report))
                                                  : rolling_json(report, context.format() == output::Format::json));
-    auto const blocked =
-        std::ranges::any_of(report.plan, [](auto const& planned) { return !planned.obstacle.empty(); });
+    auto const blocked = std::ranges::any_of(
+        report.plan, [](auto const& planned) { return !planned.obstacle.empty() || planned.is_down; });
     return report.stuck || blocked ? ExitCode::no : report.rebalance_problem.empty() ? ExitCode::ok : ExitCode::partial;
 }
 

@@ -22,11 +22,12 @@ std::string rolling_page(RollingReport const& report)
     std::string text;
     std::size_t number = 0;
     for (auto const& planned : report.plan) {
-        text += fmt::format("{}. {}{}: {}\n", ++number, planned.node,
-                            planned.zone.empty() ? "" : " in zone " + planned.zone,
-                            planned.done               ? "nothing to do"
-                            : planned.obstacle.empty() ? "can be stopped now"
-                                                       : "cannot be spared now: " + planned.obstacle);
+        text += fmt::format(
+            "{}. {}{}: {}\n", ++number, planned.node, planned.zone.empty() ? "" : " in zone " + planned.zone,
+            planned.done               ? "nothing to do"
+            : planned.is_down          ? "is not running; bring it back first: rmqha failover recover " + planned.node
+            : planned.obstacle.empty() ? "can be stopped now"
+                                       : "cannot be spared now: " + planned.obstacle);
         text += planned.unreplicated > 0 ? fmt::format("   {}\n", unreplicated_text(planned.unreplicated)) : "";
         for (auto const& line : planned.commands) {
             text += fmt::format("     {}\n", line);
@@ -64,6 +65,7 @@ std::string rolling_json(RollingReport const& report, bool indented)
                 {{"node", planned.node},
                  {"done", planned.done},
                  {"obstacle", planned.obstacle.empty() ? ordered_json(nullptr) : ordered_json(planned.obstacle)},
+                 {"running", !planned.is_down},
                  {"commands", planned.commands},
                  {"unreplicated_queues", planned.unreplicated}});
             if (!planned.zone.empty()) {

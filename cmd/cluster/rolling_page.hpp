@@ -17,6 +17,7 @@ struct RollingReport {
         std::vector<std::string> commands; ///< as a person would type them
         std::size_t unreplicated = 0;      ///< queues that have no replica on another node
         std::string zone{};                ///< empty: not known
+        bool is_down = false;
     };
     bool dry_run = false;
     std::vector<Planned> plan;          ///< of a dry run

@@ -21,7 +21,9 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <map>
 #include <memory>
+#include <set>
 
 namespace rmqha::cmd {
 namespace {
@@ -162,10 +164,39 @@ bool is_secured(std::string const& protocol)
     return protocol.ends_with("/ssl") || protocol.starts_with("https");
 }
 
-std::vector<TlsListener> secured_listeners(Context& context)
+/// The members for which no certificate can be checked.
+struct UncheckedNodes {
+    std::vector<std::string> without_tls;
+    std::vector<std::string> silent; ///< they report no listener at all
+};
+
+UncheckedNodes unchecked_nodes(Context& context, session::Management& api,
+                               std::vector<management::Listener> const& listeners)
 {
-    session::Management api(context, 10s);
-    auto const listeners = api.get(management::path::k_listeners, management::read_listeners, "listeners");
+    auto const names = known_names(context);
+    std::set<std::string> members(names.begin(), names.end());
+    auto const nodes = management::read_nodes(api.get(management::path::k_nodes));
+    for (auto const& node : value_of(nodes) != nullptr ? *value_of(nodes) : std::vector<management::Node>{}) {
+        members.insert(node.name);
+    }
+    std::map<std::string, bool> has_tls;
+    for (auto const& listener : listeners) {
+        members.insert(listener.node);
+        has_tls[listener.node] = has_tls[listener.node] || is_secured(listener.protocol);
+    }
+    UncheckedNodes unchecked;
+    for (auto const& name : members) {
+        if (auto const found = has_tls.find(name); found == has_tls.end()) {
+            unchecked.silent.push_back(name);
+        } else if (!found->second) {
+            unchecked.without_tls.push_back(name);
+        }
+    }
+    return unchecked;
+}
+
+std::vector<TlsListener> secured_listeners(Context& context, std::vector<management::Listener> const& listeners)
+{
     auto const& settings = context.settings();
     auto const names = known_names(context);
     std::vector<TlsListener> secured;
@@ -215,10 +246,12 @@ std::string expiry_text(deploy::ServedCertificate const& served)
     return served.expires ? base::format_time(*served.expires).substr(0, 10) : "-";
 }
 
-void show_checked(Context& context, std::vector<CheckedListener> const& all)
+void show_checked(Context& context, std::vector<CheckedListener> const& all, UncheckedNodes const& unchecked)
 {
     if (!context.wants_table()) {
-        auto json = output::document({{"listeners", nlohmann::ordered_json::array()}});
+        auto json = output::document({{"listeners", nlohmann::ordered_json::array()},
+                                      {"nodes_without_tls", unchecked.without_tls},
+                                      {"nodes_not_checked", unchecked.silent}});
         for (auto const& one : all) {
             json["listeners"].push_back(
                 {{"node", one.listener.node},
@@ -244,6 +277,12 @@ void show_checked(Context& context, std::vector<CheckedListener> const& all)
                    expiry_text(one.served),
                    {text, style}});
     }
+    for (auto const& node : unchecked.without_tls) {
+        table.add({node, "-", "-", {"no listener with TLS", output::Style::bad}});
+    }
+    for (auto const& node : unchecked.silent) {
+        table.add({node, "-", "-", {"not known: the node reports no listener", output::Style::warning}});
+    }
     context.console.answer(table.render(context.console.layout()));
 }
 
@@ -253,17 +292,22 @@ ExitCode check_tls(Context& context, TlsCheckOptions const& options)
     if (given.authority.empty()) {
         given.authority = context.settings().tls.cacert;
     }
+    session::Management api(context, 10s);
+    auto const listeners = api.get(management::path::k_listeners, management::read_listeners, "listeners");
+    auto const unchecked = unchecked_nodes(context, api, listeners);
     std::vector<CheckedListener> all;
-    for (auto const& listener : secured_listeners(context)) {
+    for (auto const& listener : secured_listeners(context, listeners)) {
         all.push_back(checked(context, listener, given));
     }
     if (all.empty()) {
         throw Error(ExitCode::no, "no node has a listener with TLS", "To set it up: rmqha cluster tls init HOST...");
     }
-    show_checked(context, all);
+    show_checked(context, all, unchecked);
     bool const bad = std::ranges::any_of(all, [](auto const& one) { return one.known && !one.problems.empty(); });
     bool const open = std::ranges::any_of(all, [](auto const& one) { return !one.known; });
-    return bad ? ExitCode::no : open ? ExitCode::partial : ExitCode::ok;
+    return bad || !unchecked.without_tls.empty() ? ExitCode::no
+           : open || !unchecked.silent.empty()   ? ExitCode::partial
+                                                 : ExitCode::ok;
 }
 
 } // namespace

@@ -1,9 +1,11 @@
 #include "cmd/cli/options.hpp"
 #include "cmd/cli/own_nodes.hpp"
 #include "cmd/cli/runner.hpp"
+#include "cmd/cli/typed_hints.hpp"
 #include "cmd/cli/zones.hpp"
 #include "cmd/queue/commands.hpp"
 
+#include "base/shell.hpp"
 #include "base/units.hpp"
 #include "output/json.hpp"
 #include "queues/repairer.hpp"
@@ -157,6 +159,11 @@ base::ExitCode repair(Context& context, RepairOptions const& options)
             throw;
         }
         changed = repairer.changed();
+    }
+    for (auto const& vhost : plan.other_vhosts) {
+        console.warn(with_context_option(
+            context, fmt::format("vhost \"{}\" has queues to repair, too: rmqha queue repair --all --vhost {} --target {}",
+                                 vhost, base::shell_word(vhost), options.target)));
     }
     if (not_done == 0 && !plan.zones.unknown.empty()) {
         return base::ExitCode::partial;

@@ -2,6 +2,7 @@
 
 #include "base/error.hpp"
 #include "base/last_line.hpp"
+#include "base/poll.hpp"
 #include "base/stop.hpp"
 #include "base/units.hpp"
 #include "maintenance/drain.hpp"
@@ -294,6 +295,16 @@ private:
         }
     }
 
+    /// What is seen of a node that was told to start after its hook had failed.
+    std::string start_text(std::string const& node) const
+    {
+        auto const end = m_world.clock.now() + k_looks_until_gone * k_between_questions;
+        return base::poll_until({m_world.clock, m_world.stop, end, k_between_questions},
+                                [&] { return has_process(node); })
+                   ? "The node was started again as it is; its process is running."
+                   : "The node was told to start again, but has no process: it is down.";
+    }
+
     std::optional<Stuck> change_and_start(std::string const& node)
     {
         std::optional<Stuck> failed;
@@ -317,8 +328,14 @@ private:
         m_rolling.note(node + ": starting");
         try {
             m_world.runner.act(node, Act::start, m_world.clock.now() + k_stop_time, m_world.stop);
+            if (failed) {
+                failed->remedy += (failed->remedy.empty() ? "" : "\n") + start_text(node);
+            }
         } catch (Error const& error) {
-            failed = failed ? failed : Stuck{node, error.what(), error.hint()};
+            failed = failed ? Stuck{node, failed->reason,
+                                    fmt::format("The node is stopped, as far as is known. Starting it failed: {}",
+                                                error.what())}
+                            : Stuck{node, error.what(), error.hint()};
         }
         m_missed = 0;
         m_held_since = {};

@@ -132,6 +132,11 @@ std::vector<Comparison> compare(Blueprint const& cluster, FormFacts const& facts
     }
     std::ranges::stable_sort(settings, {}, &Comparison::what);
     all.insert(all.end(), settings.begin(), settings.end());
+    for (auto const& [name, restarted] : facts.restarted) {
+        if (restarted != true) {
+            add_value(all, {"restarted with these settings", "yes", yes_or_no(restarted.has_value(), false), {name}});
+        }
+    }
     return all;
 }
 

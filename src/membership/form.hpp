@@ -20,6 +20,7 @@ struct FormFacts {
     /// What nodes hold that are no members of a larger cluster; asked for when they run.
     std::map<std::string, Holdings> holdings;
     std::map<std::string, runner::Autostart> autostarts{}; ///< of nodes that a systemd unit starts
+    std::map<std::string, base::Told<bool>> restarted{};   ///< since the settings changed; see add_restarts()
 };
 
 /// The node that the others join: the first member of a larger cluster, else the first of all. Pure.

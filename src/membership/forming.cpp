@@ -4,6 +4,7 @@
 #include "base/last_line.hpp"
 #include "base/random.hpp"
 #include "membership/host_file.hpp"
+#include "recover/erlang.hpp"
 #include "runner/tool.hpp"
 
 #include <algorithm>
@@ -234,6 +235,24 @@ FormFacts look_for_form(Blueprint const& cluster, recover::Lookout& lookout, Wor
     FormFacts facts{.nodes = lookout.look(cluster.nodes)};
     ask_hosts(facts, {}, lookout, world);
     return facts;
+}
+
+void add_restarts(FormFacts& facts, World const& world)
+{
+    constexpr auto* k_started_later = R"erl(
+{ok, Info} = file:read_file_info(_1, [{time, posix}]),
+element(6, Info) =< erlang:convert_time_unit(erlang:system_info(start_time) + erlang:time_offset(), native, second).
+)erl";
+    for (auto const* const node : facts.nodes.serving()) {
+        if (facts.settings.contains(node->name)) {
+            runner::Job const job{.argv = recover::eval_command(k_started_later, {node->places.settings}),
+                                  .input = {},
+                                  .deadline = world.deadline};
+            auto const answer = base::last_line(world.runner.run(node->name, job, world.stop).output);
+            facts.restarted[node->name] =
+                answer == "true" || answer == "false" ? base::Told<bool>(answer == "true") : std::nullopt;
+        }
+    }
 }
 
 procedure::Outcome form(Blueprint const& cluster, JoinWanted const& wanted, World const& world)

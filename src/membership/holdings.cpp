@@ -129,12 +129,12 @@ Holdings ask_for_holdings(runner::Runner& runner, std::string const& node, base:
     auto const ask = [&](std::vector<std::string> argv) {
         return runner::run_well(runner, node, {.argv = std::move(argv), .input = {}, .deadline = deadline}, stop);
     };
-    auto const definitions = parsed_definitions(ask({"rabbitmqctl", "export_definitions", "-"}));
-    auto holdings = holdings_in(
+    auto const definitions = ask({"rabbitmqctl", "export_definitions", "-"});
+    auto holdings = holdings_of(
         definitions, ask({"rabbitmqctl", "eval",
                           "{application:get_env(rabbit, default_user), application:get_env(rabbit, default_vhost)}."}));
     std::uint64_t messages = 0;
-    for (auto const& vhost : vhosts_with_queues(definitions)) {
+    for (auto const& vhost : vhosts_with_queues(parsed_definitions(definitions))) {
         auto const queues = base::parsed_json<json>(
             ask(base::tool_argv({"rabbitmqctl", "list_queues", "--vhost", vhost, "messages", "--formatter", "json"})));
         for (auto const& queue : queues) {

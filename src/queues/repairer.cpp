@@ -154,7 +154,14 @@ RepairPlan plan_repairs(session::Session& session, Choice const& choice, RepairG
         }
         jobs.push_back({.listed = one, .repair = std::move(repair)});
     }
-    return {.jobs = std::move(jobs), .zones = view.zones};
+    RepairPlan plan{.jobs = std::move(jobs), .zones = view.zones};
+    for (auto const& one : view.queues) {
+        if (choice.all && one.queue.vhost != session.settings().vhost && is_replicated(one.queue) &&
+            !repair_of(one.queue, world).steps.empty()) {
+            plan.other_vhosts.insert(one.queue.vhost);
+        }
+    }
+    return plan;
 }
 
 std::vector<RepairJob> plan_replicas_on(View const& view, std::string const& node)

@@ -5,6 +5,7 @@
 #include "queues/repair.hpp"
 #include "queues/view.hpp"
 
+#include <set>
 #include <string>
 #include <vector>
 
@@ -27,6 +28,7 @@ struct RepairGoal {
 struct RepairPlan {
     std::vector<RepairJob> jobs;
     zones::Layout zones;
+    std::set<std::string> other_vhosts{}; ///< that have queues to repair too, if all of this one were chosen
 };
 
 /// Plans the members for each chosen queue; classic queues are included only if named. Throws Error.

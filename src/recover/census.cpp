@@ -91,10 +91,15 @@ Queues = case Serves of
     false -> [] end,
 ByName = lists:sort(maps:to_list(maps:from_list([{amqqueue:get_name(Q), Q} || Q <- Queues]))),
 Khepri = Or(false, fun() -> rabbit_feature_flags:is_enabled(khepri_db, non_blocking) == true end),
+Missing = [iolist_to_binary(io_lib:format("~s:~s", [M, F])) || {M, F, A} <- [
+    {ra, add_member, 2}, {ra, remove_member, 2}, {ra, pipeline_command, 4}, {amqqueue, set_type_state, 2},
+    {rabbit_amqqueue, update, 2}, {rabbit_amqqueue, internal_delete, 2}, {rabbit_quorum_queue, shrink_all, 1},
+    {rabbit_stream_coordinator, stream_overview, 1}, {rabbit_stream_coordinator, delete_stream, 2}],
+    _ <- [code:ensure_loaded(M)], not erlang:function_exported(M, F, A)],
 io:format("~ncensus:~s~n", [base64:encode(iolist_to_binary(rabbit_json:encode(#{
     groups => [G || Khepri, G <- Group(metadata, rabbitmq_metadata)] ++ Group(coordinator, rabbit_stream_coordinator)
               ++ [G || {_, Q} <- ByName, G <- Queue(Q)],
-    has_queues => Serves,
+    has_queues => Serves, missing => Missing,
     can_force => erlang:function_exported(ra_server_proc, force_shrink_members_to_current_member, 1)})))]).
 )erl";
 
@@ -177,7 +182,8 @@ Census parse_census(std::string_view output)
         auto const answer = base::required_json<nlohmann::json>(text);
         Census census{.groups = {},
                       .has_queues = answer.at("has_queues").get<bool>(),
-                      .can_force = answer.at("can_force").get<bool>()};
+                      .can_force = answer.at("can_force").get<bool>(),
+                      .missing_functions = answer.value("missing", std::vector<std::string>{})};
         for (auto const& entry : answer.at("groups")) {
             census.groups.push_back(group_in(entry));
         }

@@ -49,8 +49,9 @@ struct ReplicaGroup {
 struct Census {
     /// The metadata store is among them only if it is Khepri, and the coordinator only if it runs on some node.
     std::vector<ReplicaGroup> groups;
-    bool has_queues = true; ///< false: the node that was asked is still booting, and lists none
-    bool can_force = true;  ///< this RabbitMQ can make a minority of a group its only members
+    bool has_queues = true;                       ///< false: the node that was asked is still booting, and lists none
+    bool can_force = true;                        ///< this RabbitMQ can make a minority of a group its only members
+    std::vector<std::string> missing_functions{}; ///< of those that a rescue calls, as "module:function"
 
     /// The first of that kind; null: there is none.
     ReplicaGroup const* find(ReplicaGroup::Kind kind) const;

@@ -81,26 +81,6 @@ bool are_all_up(Facts const& facts)
     });
 }
 
-/// Takes nodes that have joined again, and have their replicas, off the record of those that were given up.
-std::optional<Step> readmit_step(Facts const& facts, Wanted const& wanted, Tried const& tried)
-{
-    for (auto const* const node : facts.serving()) {
-        auto still = node->gave_up;
-        std::erase_if(still, [&](auto const& name) {
-            return contains(node->running, name) && (wanted.node.empty() || name == wanted.node);
-        });
-        if (still != node->gave_up && !tried.contains("readmit", node->name)) {
-            return Step{.code = "readmit",
-                        .node = node->name,
-                        .reason = "nodes that it gave up are members again",
-                        .loss = {},
-                        .commands = {record_given_up(*node, still)},
-                        .finishing = true};
-        }
-    }
-    return std::nullopt;
-}
-
 /// When every node is as it should be: what makes the cluster as good as before.
 Decision finish(Facts const& facts, Wanted const& wanted, Tried const& tried)
 {
@@ -264,33 +244,6 @@ Decision step_for_nodes(Facts const& facts, Wanted const& wanted, Tried const& t
     return !node.empty() && contains(facts.node(node).drained.known(), node) ? revive_step(node, tried) : decision;
 }
 
-/// Whether a node that was given up may be running with what it had then.
-bool runs_with_old_data(Node const& node, Tried const& tried)
-{
-    return node.unreached.empty() && node.process != ProcessState::stopped && !tried.renewed.contains(node.name) &&
-           node.members != Words{node.name};
-}
-
-/// For a node that was given up: it returns empty. `cluster` has the nodes that were not.
-Decision step_for_given_up(Facts cluster, Node const& node, Tried const& tried)
-{
-    if (cluster.serving().empty()) {
-        return Stuck{node.name, "it was given up, and no node of its cluster is running",
-                     "Recover the whole cluster: rmqha failover recover --cluster"};
-    }
-    cluster.nodes.push_back(node);
-    if (node.unreached.empty() && !tried.renewed.contains(node.name)) {
-        if (runs_with_old_data(node, tried) || node.has_data) {
-            return step_to_replace(cluster, node, tried, "it was given up, and can only return empty");
-        }
-        if (node.process == ProcessState::stopped && !node.is_wiped()) {
-            return Stuck{node.name, "it was given up, and may still have its old data: " + node.no_database,
-                         "Let rmqha read its files, or delete its data, and try again."};
-        }
-    }
-    return step_for_node(cluster, node.name, tried);
-}
-
 /// Those that were given up are left alone until the others serve, and one by one: they must not find each other.
 Decision step_for_all(Facts const& facts, Wanted const& wanted, Tried const& tried)
 {
@@ -305,25 +258,7 @@ Decision step_for_all(Facts const& facts, Wanted const& wanted, Tried const& tri
             return decision;
         }
     }
-    std::vector<Node const*> returning;
-    for (auto const& node : facts.nodes) {
-        bool const meant = wanted.node.empty() ? node.unreached.empty() : node.name == wanted.node;
-        if (contains(names, node.name) && !meant && runs_with_old_data(node, tried) && !cluster.serving().empty()) {
-            return Stuck{node.name, "it was given up, but is running with its old data",
-                         "Stop it at once. To bring it back empty: rmqha failover recover --cluster"};
-        }
-        if (contains(names, node.name) && meant && !contains(wanted.lost, node.name)) {
-            returning.push_back(&node);
-        }
-    }
-    std::stable_partition(returning.begin(), returning.end(),
-                          [&](Node const* node) { return runs_with_old_data(*node, tried); });
-    if (returning.empty()) {
-        return Done{};
-    }
-    auto decision = step_for_given_up(cluster, *returning.front(), tried);
-    return std::holds_alternative<Done>(decision) ? Decision{Wait{returning.front()->name, "the nodes are joining"}}
-                                                  : decision;
+    return step_for_returning(facts, wanted, tried);
 }
 
 } // namespace

@@ -62,6 +62,10 @@ Decision step_for_node(Facts const& facts, std::string const& node, Tried const&
 Decision step_to_replace(Facts const& facts, Node const& node, Tried const& tried, std::string const& why);
 /// For nodes that see each other again after a partition, each side with its own metadata. Nothing: none reports one.
 std::optional<Decision> step_for_partition(Facts const& facts, Wanted const& wanted, Tried const& tried);
+/// For nodes that were given up, once the others need nothing more: they return empty, one by one.
+Decision step_for_returning(Facts const& facts, Wanted const& wanted, Tried const& tried);
+/// Takes nodes that have joined again, and have their replicas, off the record of those that were given up.
+std::optional<Step> readmit_step(Facts const& facts, Wanted const& wanted, Tried const& tried);
 /// For a node in maintenance mode.
 Decision revive_step(std::string const& node, Tried const& tried);
 /// With Mnesia, the nodes that may have stopped after this one.

@@ -5,6 +5,7 @@
 #include "recover/life.hpp"
 #include "runner/runner.hpp"
 
+#include <chrono>
 #include <map>
 #include <optional>
 #include <string>
@@ -51,6 +52,10 @@ struct Node {
     std::vector<std::string> gave_up;           ///< nodes that it went on without: see given_up.hpp
     std::optional<runner::Container> container; ///< nothing on a host
     bool crash_loop = false;                    ///< its container exits whenever it is restarted
+    /// By its host's clock: of its record of given-up nodes; of its database, if it serves although it was given up.
+    base::Told<std::chrono::seconds> record_age{};
+    base::Told<std::chrono::seconds> data_age{};
+    bool may_have_mirrors = false; ///< of classic queues, on its disk; looked for by a rescue while it does not serve
 
     /// It does not run, and is known to have no data.
     bool is_wiped() const;

@@ -43,6 +43,25 @@ std::vector<std::string> given_up_nodes(Facts const& facts)
     return names;
 }
 
+base::Told<bool> has_old_data(Facts const& facts, Node const& member)
+{
+    auto const khepri = member.feature_flags.find("khepri_db");
+    if (khepri != member.feature_flags.end() && khepri->second) {
+        return false;
+    }
+    base::Told<bool> is_old = false;
+    for (auto const& survivor : facts.nodes) {
+        if (!contains(survivor.gave_up, member.name)) {
+            continue;
+        }
+        if (survivor.record_age && member.data_age) {
+            return member.data_age >= survivor.record_age;
+        }
+        is_old.reset();
+    }
+    return is_old;
+}
+
 Facts without(Facts facts, std::vector<std::string> const& names)
 {
     std::erase_if(facts.nodes, [&](Node const& node) { return contains(names, node.name); });

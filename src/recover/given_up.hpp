@@ -20,6 +20,10 @@ procedure::Command record_given_up(Node const& survivor, std::vector<std::string
 /// The nodes that a survivor has given up, and does not count as members again. Pure.
 std::vector<std::string> given_up_nodes(Facts const& facts);
 
+/// Whether a member that was given up has rejoined with the data that it had then. Mnesia lets it: so its database must
+/// be younger than the record. False for a node that nobody has given up. Pure.
+base::Told<bool> has_old_data(Facts const& facts, Node const& member);
+
 /// The same facts without these nodes. Pure.
 Facts without(Facts facts, std::vector<std::string> const& names);
 

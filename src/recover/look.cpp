@@ -2,6 +2,8 @@
 
 #include "base/error.hpp"
 #include "base/json.hpp"
+#include "base/last_line.hpp"
+#include "base/units.hpp"
 #include "logs/words.hpp"
 #include "recover/given_up.hpp"
 #include "runner/tool.hpp"
@@ -9,6 +11,7 @@
 #include <fmt/chrono.h>
 #include <nlohmann/json.hpp>
 
+#include <algorithm>
 #include <future>
 #include <iterator>
 #include <sstream>
@@ -262,6 +265,36 @@ private:
     bool m_lacks_cookie = false;
 };
 
+/// The time since a file or directory was last changed, by the clock of its host.
+base::Told<std::chrono::seconds> age_of(runner::Runner& runner, std::string const& node, std::string const& path,
+                                        base::TimePoint deadline, base::Stop const& stop)
+{
+    auto const seconds = [&](std::vector<std::string> argv) {
+        auto const output = runner::run_well(runner, node, {.argv = std::move(argv), .input = {}, .deadline = deadline}, stop);
+        return base::parse_integer(base::last_line(output), 0, INT64_MAX);
+    };
+    try {
+        auto const changed = seconds({"stat", "-c", "%Y", path});
+        auto const now = seconds({"date", "+%s"});
+        return changed && now ? base::Told<std::chrono::seconds>(std::chrono::seconds(*now - *changed)) : std::nullopt;
+    } catch (base::Error const&) {
+        return {};
+    }
+}
+
+/// See has_old_data(). The directory msg_stores is made with the database, and gets no further entry.
+void add_ages(Facts& facts, runner::Runner& runner, base::TimePoint deadline, base::Stop const& stop)
+{
+    for (auto& node : facts.nodes) {
+        for (auto& survivor : facts.nodes) {
+            if (node.serves && survivor.serves && contains(survivor.gave_up, node.name)) {
+                survivor.record_age = age_of(runner, survivor.name, given_up_file(survivor.places), deadline, stop);
+                node.data_age = age_of(runner, node.name, node.places.data + "/msg_stores", deadline, stop);
+            }
+        }
+    }
+}
+
 } // namespace
 
 Node look_at(runner::Runner& runner, std::string const& node, base::TimePoint deadline, base::Stop const& stop)
@@ -282,6 +315,7 @@ Facts look_at_all(runner::Runner& runner, std::vector<std::string> const& nodes,
     for (auto& look : looks) {
         facts.nodes.push_back(look.get());
     }
+    add_ages(facts, runner, deadline, stop);
     return facts;
 }
 

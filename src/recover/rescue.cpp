@@ -12,6 +12,29 @@ namespace {
 
 constexpr int k_rescue_attempts = 3;
 
+/// A node that is stopped cannot be asked, but Mnesia's files have the policies as text.
+void add_mirrors(Facts& facts, RescueOptions const& options, Lookout const& lookout, procedure::World const& world)
+{
+    for (auto& node : facts.nodes) {
+        if (node.serves || !node.outlived_by || contains(options.lost, node.name)) {
+            continue;
+        }
+        runner::Job job{.argv = {"grep", "-qs", "ha-mode"}, .input = {}, .deadline = lookout.look_until()};
+        for (auto const* const file :
+             {"rabbit_runtime_parameters.DCD", "rabbit_runtime_parameters.DCL", "LATEST.LOG", "PREVIOUS.LOG"}) {
+            job.argv.push_back(node.places.data + "/" + file);
+        }
+        try {
+            auto const found = node.process == runner::ProcessState::stopped
+                                   ? world.runner.run_offline(node.name, job, world.stop)
+                                   : world.runner.run(node.name, job, world.stop);
+            node.may_have_mirrors = found.status != 1 && found.status != 2; // no match; and some files are missing
+        } catch (base::Error const&) {
+            node.may_have_mirrors = true;
+        }
+    }
+}
+
 /// Asks the survivors that run. The queues are listed by the one with the most recent metadata.
 void add_survivors_census(Facts& facts, RescueOptions const& options, Lookout const& lookout)
 {
@@ -49,6 +72,7 @@ public:
         auto const stamp = m_facts.stamp; // names the copies, and so what was agreed to
         m_facts = m_lookout.look(m_nodes);
         m_facts.stamp = stamp.empty() ? m_facts.stamp : stamp;
+        add_mirrors(m_facts, m_options, m_lookout, m_world);
         add_survivors_census(m_facts, m_options, m_lookout);
         auto decision = m_lookout.decide(
             m_facts, [&] { return rescue_step(m_facts, m_options, m_lookout.tried()); }, m_health);
@@ -117,6 +141,7 @@ RescueForecast forecast_rescue(std::vector<std::string> const& nodes, RescueOpti
     Lookout lookout(world);
     RescueForecast forecast{.facts = lookout.look(nodes), .plan = {}, .decisions = {}};
     auto& facts = forecast.facts;
+    add_mirrors(facts, options, lookout, world);
     add_survivors_census(facts, options, lookout);
     facts.settled = true;
     auto const next = rescue_step(facts, options, {});

@@ -111,8 +111,10 @@ std::optional<Step> mnesia_boot_step(Facts const& facts, Facts const& survivors,
                                               [&](std::string const& name) { return contains(options.lost, name); });
     bool const all_wait = std::ranges::all_of(
         survivors.nodes, [](Node const& node) { return node.process == ProcessState::running && node.life.awaits; });
-    bool const can_force =
-        latest->places.platform != runner::Platform::kubernetes || latest->process == ProcessState::running;
+    bool const runs = latest->process == ProcessState::running;
+    // Mirrors are promoted while it waits for its peers.
+    bool const can_force = latest->may_have_mirrors ? runs && latest->life.awaits
+                                                    : runs || latest->places.platform != runner::Platform::kubernetes;
     return (outlived || all_wait) && can_force ? std::optional(force_mnesia_boot(facts, options, *latest))
                                                : std::nullopt;
 }
@@ -131,6 +133,27 @@ std::optional<Stuck> stuck_at_release(Facts const& survivors, RescuePlan const& 
         "forget NODE --force"};
 }
 
+/// The steps call RabbitMQ's internal functions, and must not fail half-way for lack of one.
+std::optional<Stuck> stuck_at_functions(Facts const& survivors, std::vector<Step> const& steps)
+{
+    for (auto const& step : steps) {
+        for (auto const& command : step.commands) {
+            auto const* const argv = std::get_if<std::vector<std::string>>(&command.what);
+            for (auto const& function : survivors.census->missing_functions) {
+                auto const name = function.substr(function.find(':') + 1); // some are called through rpc:call()
+                if (argv != nullptr && argv->size() > 2 && argv->at(2).find(name) != std::string::npos) {
+                    return Stuck{step.node,
+                                 fmt::format("this RabbitMQ lacks the function {}, which the step \"{}\" needs",
+                                             function, step.code),
+                                 "Bring back one of the lost nodes. Otherwise remove them, and declare their queues "
+                                 "and streams again: rmqha cluster forget NODE --force"};
+                }
+            }
+        }
+    }
+    return std::nullopt;
+}
+
 /// While a survivor does not serve.
 Decision boot_step(Facts const& facts, Facts const& survivors, RescueOptions const& options, Tried const& tried)
 {
@@ -139,6 +162,14 @@ Decision boot_step(Facts const& facts, Facts const& survivors, RescueOptions con
     }
     if (auto step = mnesia_boot_step(facts, survivors, options)) {
         return *std::move(step);
+    }
+    auto const serving = survivors.serving();
+    auto const has_stopped_mirrors = [](Node const& node) {
+        return node.may_have_mirrors && node.process == ProcessState::stopped;
+    };
+    if (!serving.empty() && std::ranges::any_of(survivors.nodes, has_stopped_mirrors) &&
+        std::ranges::none_of(tried.steps, [](auto const& step) { return step.first == "promote-mirrors"; })) {
+        return promote_mirrors(facts, options, *serving.front());
     }
     auto decision = step_for_survivors(survivors, tried);
     if (std::holds_alternative<Wait>(decision) && survivors.census) {
@@ -204,6 +235,9 @@ Decision rescue_step(Facts const& facts, RescueOptions const& options, Tried con
         return *stuck;
     }
     auto const steps = rescue_steps(facts, options, tried);
+    if (auto const stuck = stuck_at_functions(survivors, steps)) {
+        return *stuck;
+    }
     auto const given_up = given_up_nodes(facts);
     bool const is_over = steps.size() == 1 && !was_forced(tried) &&
                          std::ranges::all_of(options.lost, [&](auto const& name) { return contains(given_up, name); });

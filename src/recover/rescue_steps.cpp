@@ -30,10 +30,14 @@ Skip = fun(VHost, Queue, Why) ->
 )erl";
 
 /// With Mnesia, a stream that has had no writer since the node booted is only in the table of durable queues.
+/// HasDb: RabbitMQ 3.12 or later, whose functions for queues differ from those before.
 constexpr std::string_view k_look_up_queue = R"erl(
+HasDb = erlang:function_exported(rabbit_amqqueue, lookup_durable_queue, 1),
 Lookup = fun(VHost, Queue) -> Resource = rabbit_misc:r(VHost, queue, Queue),
     case rabbit_amqqueue:lookup(Resource) of
-        {error, not_found} -> rabbit_amqqueue:lookup_durable_queue(Resource); Found -> Found end end,
+        {error, not_found} when HasDb -> rabbit_amqqueue:lookup_durable_queue(Resource);
+        {error, not_found} -> hd([{ok, D} || D <- mnesia:dirty_read(rabbit_durable_queue, Resource)] ++ [{error, not_found}]);
+        Found -> Found end end,
 )erl";
 
 /// Makes the first node's member the only one, and then adds the other survivors' again: they catch up with it.
@@ -94,9 +98,25 @@ lists:foreach(fun([VHost, Queue, _]) -> try
     case Lookup(VHost, Queue) of
         {ok, Q} -> case amqqueue:get_type(Q) of
             rabbit_stream_queue -> rabbit_stream_coordinator:delete_stream(Q, <<"rmqha">>);
-            _ -> rabbit_amqqueue:internal_delete(Q, <<"rmqha">>) end;
+            _ when HasDb -> rabbit_amqqueue:internal_delete(Q, <<"rmqha">>);
+            _ -> rabbit_amqqueue:internal_delete(amqqueue:get_name(Q), <<"rmqha">>) end;
         {error, not_found} -> ok end
     catch _:Why -> Skip(VHost, Queue, Why) end end, rabbit_json:decode(_1)).
+)erl";
+
+/// A node that boots erases its mirrors of queues that another node leads. This makes the stopped mirrors of the lost
+/// nodes' queues their leaders, also on a node that waits for its peers. `forget_cluster_node --offline` does the same,
+/// but also deletes the queues without a mirror unannounced, and before RabbitMQ 3.13 the streams of those nodes.
+constexpr std::string_view k_promote_mirrors = R"erl(
+Atoms = fun(Names) -> [binary_to_atom(N, utf8) || N <- binary:split(Names, <<",">>, [global])] end,
+yes = mnesia:force_load_table(rabbit_durable_queue), ok = mnesia:wait_for_tables([rabbit_durable_queue], 60000),
+Mirrors = fun(Q) -> try amqqueue:get_recoverable_slaves(Q) of L when is_list(L) -> L; _ -> [] catch _:_ -> [] end end,
+{atomic, _} = mnesia:sync_transaction(fun() ->
+    [mnesia:write(rabbit_durable_queue, amqqueue:set_pid(Q, rabbit_misc:node_to_fake_pid(Best)), write)
+     || Q <- mnesia:match_object(rabbit_durable_queue, amqqueue:pattern_match_all(), write),
+        is_pid(amqqueue:get_pid(Q)), lists:member(node(amqqueue:get_pid(Q)), Atoms(_1)),
+        Best <- lists:sublist([N || N <- Atoms(_2), lists:member(N, Mirrors(Q))], 1)] end),
+ok = mnesia:sync_log().
 )erl";
 
 /// What `forget_cluster_node` does besides; it refuses a node that the forced metadata store has dropped already.
@@ -160,10 +180,15 @@ Command force_command(GroupPlan const& plan)
 
 void add_backups(Step& step, Facts const& facts, RescueOptions const& options)
 {
-    if (!options.backup) {
+    auto survivors = survivors_in(facts, options).nodes;
+    // A run that has written the record has made its copy before.
+    std::erase_if(survivors, [&](Node const& node) {
+        return std::ranges::all_of(options.lost, [&](auto const& name) { return contains(node.gave_up, name); });
+    });
+    if (!options.backup || survivors.empty()) {
         return;
     }
-    for (auto const& survivor : survivors_in(facts, options).nodes) {
+    for (auto const& survivor : survivors) {
         step.commands.push_back(backup_command(survivor, facts.stamp));
     }
     step.loss += fmt::format("; the survivors' data directories are first copied to DIRECTORY.{}", facts.stamp);
@@ -196,6 +221,18 @@ Step force_boot_step(Facts const& facts, RescueOptions const& options, std::stri
     add_backups(step, facts, options);
     add_fencing(step, facts, options);
     return step;
+}
+
+/// For the survivors that do not serve; `first` has precedence, and runs the command.
+Command promote_command(Facts const& facts, RescueOptions const& options, Node const& first)
+{
+    std::vector<std::string> holders;
+    for (auto const& node : survivors_in(facts, options).nodes) {
+        if (node.may_have_mirrors) {
+            holders.insert(node.name == first.name ? holders.begin() : holders.end(), node.name);
+        }
+    }
+    return {first.name, eval_command(k_promote_mirrors, {comma_list(options.lost), comma_list(holders)})};
 }
 
 /// Has no numbers of messages, which change while the question is asked.
@@ -248,8 +285,20 @@ Facts survivors_in(Facts const& facts, RescueOptions const& options)
 Step force_mnesia_boot(Facts const& facts, RescueOptions const& options, Node const& latest)
 {
     auto step = force_boot_step(facts, options, latest.name);
+    if (latest.may_have_mirrors) {
+        step.commands.push_back(promote_command(facts, options, latest));
+    }
     add_force_boot(step.commands, latest);
     return step;
+}
+
+Step promote_mirrors(Facts const& facts, RescueOptions const& options, Node const& serving)
+{
+    return {.code = "promote-mirrors",
+            .node = serving.name,
+            .reason = "stopped nodes would erase their mirrors of the lost nodes' queues when they boot",
+            .loss = fmt::format("messages of mirrored queues that only {} had", fmt::join(options.lost, ", ")),
+            .commands = {promote_command(facts, options, serving)}};
 }
 
 Step force_khepri_boot(Facts const& facts, RescueOptions const& options, GroupPlan const& metadata)

@@ -13,7 +13,10 @@ Step force_mnesia_boot(Facts const& facts, RescueOptions const& options, Node co
 /// With Khepri, `metadata` is the plan for the metadata store.
 Step force_khepri_boot(Facts const& facts, RescueOptions const& options, GroupPlan const& metadata);
 
-/// Whether one of those two was taken; the data directories have then been copied.
+/// Saves the mirrors of stopped survivors, through one that serves.
+Step promote_mirrors(Facts const& facts, RescueOptions const& options, Node const& serving);
+
+/// Whether a boot was forced; the data directories have then been copied.
 bool was_forced(Tried const& tried);
 
 /// All that is left to do once every survivor serves. Only the first, "give-up", asks.

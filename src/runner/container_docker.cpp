@@ -104,7 +104,10 @@ private:
             found.container->lost_on_stop = "its container was started with --rm, and is deleted when it stops";
         }
         for (auto const& mount : described.value("Mounts", nlohmann::json::array())) {
-            if (is_within(m_names.home + "/mnesia", mount.value("Destination", "?"))) {
+            auto const place = mount.value("Destination", "?");
+            // In Bitnami's image, the directory in the home is a link to the volume.
+            if (is_within(m_names.home + "/mnesia", place) ||
+                (m_names.home.starts_with("/opt/bitnami/") && is_within("/bitnami/rabbitmq/mnesia", place))) {
                 found.offline_image = described.at("Image").get<std::string>();
             }
         }

@@ -13,7 +13,7 @@ std::vector<std::string> parse_words(std::string const& text, std::string const&
 /// The words with {node} ("rabbit@a") and {host} ("a") filled in. Each stays one word. Pure.
 std::vector<std::string> words_for(std::vector<std::string> words, std::string const& node);
 
-/// The command, told which node to ask when it is one of the broker's tools: a host may have several. A tool
+/// Adds -n NODE to a call of one of RabbitMQ's tools, since a host may run several nodes. The tool
 /// gets its arguments unchanged, whatever the host's package and locale: see base::survives_wrapper(). Pure.
 std::vector<std::string> asking(std::string const& node, std::vector<std::string> argv);
 

@@ -230,9 +230,25 @@ TEST_CASE("nodes that have joined again are not given up when the survivor stops
 {
     auto facts = well_cluster();
     facts.node(k_a).gave_up = {k_b, k_c};
+    facts.node(k_a).record_age = std::chrono::seconds(60);
+    facts.node(k_b).data_age = facts.node(k_c).data_age = std::chrono::seconds(30);
     kill(facts, k_a);
     facts.node(k_a).members.clear();
     CHECK(plan_for(facts) == StepNames{"start rabbit@a", "readmit rabbit@a"});
+}
+
+TEST_CASE("a given-up node that is a member again is replaced, unless its database is newer than the record",
+          "[recover]")
+{
+    auto facts = well_cluster();
+    facts.node(k_a).gave_up = {k_b};
+    facts.node(k_a).record_age = std::chrono::seconds(60);
+    CHECK_THAT(next_is<recover::Step>(facts, {}).reason, Contains("may have rejoined with its old data"));
+    facts.node(k_b).data_age = std::chrono::seconds(90);
+    CHECK(plan_for(facts).front() == "replace rabbit@b");
+    CHECK_THAT(next_is<recover::Stuck>(facts, {.node = k_c}).remedy, Contains("--cluster"));
+    facts.node(k_b).data_age = std::chrono::seconds(30);
+    CHECK(plan_for(facts).front() == "readmit rabbit@a");
 }
 
 TEST_CASE("a container in a crash loop is judged by its last failed boot", "[recover]")

@@ -93,6 +93,35 @@ TEST_CASE("nothing is forced before the question and the copy, and the result is
     rescue_does<recover::Done>(facts, k_two_lost, tried);
 }
 
+TEST_CASE("a rescue that is repeated does not copy the data again", "[recover]")
+{
+    auto facts = lone_survivor();
+    facts.node(k_a).gave_up = {k_b, k_c};
+    CHECK_THAT(programs_of(rescue_does<recover::Step>(facts)), !Contains("cp"));
+}
+
+TEST_CASE("a rescue does not begin if RabbitMQ lacks a function that one of its steps calls", "[recover]")
+{
+    auto facts = lone_survivor();
+    facts.census->missing_functions = {"rabbit_stream_coordinator:stream_overview"};
+    CHECK_THAT(rescue_does<recover::Stuck>(facts).reason, Contains("stream_overview"));
+}
+
+TEST_CASE("a survivor with mirrors is not made to boot before they are promoted", "[recover]")
+{
+    auto facts = lone_survivor();
+    kill(facts, k_a);
+    facts.census->has_queues = false;
+    auto& survivor = facts.node(k_a);
+    survivor.outlived_by = {k_a, k_b};
+    survivor.may_have_mirrors = true;
+    CHECK(rescue_does<recover::Step>(facts).code == "start");
+    survivor.process = runner::ProcessState::running;
+    survivor.life.state = recover::Life::State::boots;
+    survivor.life.awaits = true;
+    CHECK_THAT(programs_of(rescue_does<recover::Step>(facts)), Contains("rabbitmqctl"));
+}
+
 TEST_CASE("the question says so when the rescue has not been tested with the survivor's release", "[recover]")
 {
     auto facts = lone_survivor();

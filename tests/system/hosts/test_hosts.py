@@ -133,6 +133,7 @@ def test_hosts_that_never_ran_rabbitmq_become_a_secure_cluster(site):
     assert servers[1].run("stat -c '%a %U' /etc/rabbitmq/tls/key.pem") == "600 rabbitmq\n"
     servers[1].run("systemctl stop rabbitmq-server")
     servers[1].start_and_wait()
+    assert "no listener with TLS" in site.rmqha("cluster tls check --authority tls/ca.pem", exits=1)
     site.as_operator("openssl s_client -connect rabbit2:5671 -CAfile tls/ca.pem -verify_hostname rabbit2 -verify_return_error")
 
     servers[1].run("rm /etc/systemd/system/*.wants/rabbitmq-server.service")

@@ -86,3 +86,13 @@ def test_the_first_administrator_gets_its_name_and_password(site, version):
     site.rmqha("cluster secure --yes --dir passwords --admin", admin)
     assert {user["user"] for user in server.ctl("list_users")} == {admin, "monitor"}
     assert_no_command_ran(server)
+
+
+def test_a_cluster_is_formed_with_the_name_and_settings_of_its_file(site, version):
+    servers = [site.network.add_server(host, version) for host in ("rabbit1", "rabbit2")]
+    name = " ".join(AWKWARD_NAMES[:4] + AWKWARD_NAMES[5:-1])  # rabbitmq.conf has no way to write an apostrophe beside these
+    site.operator.write("prod.toml", 'node = ["rabbit1", "rabbit2"]\n[runner]\nuser = "admin"\nsudo = true\n[cluster]\n'
+                        f'name = "prod"\n[settings]\ndefault_vhost = {json.dumps(name)}\n', OPERATOR)
+    site.rmqha("cluster form prod.toml")
+    assert servers[1].ctl("list_vhosts") == [{"name": name}]
+    assert_no_command_ran(servers[0])

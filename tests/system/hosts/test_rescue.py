@@ -1,0 +1,38 @@
+"""`failover recover --lost` on RabbitMQ 3, where Mnesia and mirrors have dangers of their own."""
+from lab.wait import wait_until
+
+
+def test_the_mirrors_of_a_stopped_survivor_keep_their_messages(site):
+    survivor, *lost = site.three_nodes("3.13")
+    site.api("rabbit1", "PUT", "policies/%2F/mirrors", {"pattern": "^mirrored", "definition": {"ha-mode": "all"}})
+    site.declare("rabbit2", "mirrored", "classic")
+    wait_until("it has its mirrors", lambda: len(site.api("rabbit1", "GET", "queues/%2F/mirrored").get(
+        "synchronised_slave_nodes", ())) == 2)
+    site.publish("rabbit2", "mirrored", 50)
+    survivor.run("systemctl stop rabbitmq-server")
+    for server in lost:
+        server.power_off()
+
+    site.rmqha("failover recover --lost rabbit2 rabbit3 --yes --deadline 20m")
+    site.expect_messages("rabbit1", {"mirrored": 50})
+
+
+def test_given_up_nodes_that_rejoin_by_themselves_are_emptied(site):
+    survivor, *lost = site.three_nodes("3.13")
+    site.declare("rabbit1", "events", "stream")
+    site.publish("rabbit1", "events", 50)
+    for server in lost:
+        server.run("touch /var/lib/rabbitmq/mnesia/rabbit@$(hostname)/old; sync")
+        server.power_off()
+    site.rmqha("failover recover --lost rabbit2 rabbit3 --yes --deadline 20m")
+    for server in lost:
+        server.boot()
+        server.start_broker()
+    wait_until("they have rejoined", lambda: site.running_nodes("rabbit1") == 3)
+
+    assert "with its old data" in site.rmqha("failover recover --cluster --yes --deadline 20m").flat
+    for server in lost:
+        server.run("test ! -e /var/lib/rabbitmq/mnesia/rabbit@$(hostname)/old")
+    assert survivor.run("rabbitmqctl eval '[begin {ok, #{cluster := C}, _} = ra:member_overview({rabbit_stream_coordinator, N}), "
+                        "maps:size(C) end || N <- [node() | nodes()]].'").strip() == "[3,3,3]"
+    site.expect_messages("rabbit1", {"events": 50})
