@@ -28,7 +28,7 @@ int main(int argc, char** argv)
     try {
         rmqha::base::Stop stop;
         rmqha::base::SignalWatch const watch(stop); // before any other thread
-        return rmqha::cmd::run_program(argc, argv, stop).code;
+        return rmqha::cmd::run_program(argc, argv, {.stop = stop}).code;
     } catch (std::exception const& error) {
         rmqha::output::Console().error(error.what(), "");
         return static_cast<int>(rmqha::base::ExitCode::internal);

@@ -42,10 +42,11 @@ Without *--count* and *--idle-timeout*, it runs until interrupted.
 	Before RabbitMQ 4.3, a quorum queue counts each peek as a failed delivery, and drops or dead-letters a message
 	that exceeds the delivery limit (default 20 from RabbitMQ 4.0 on). rmqha therefore reads nothing and exits with 1
 	if the limit is below 10, or if an earlier run found messages close to the limit: see *copy* in *rmqha-queue*(1).
+	A message that the queue drops is kept in a file, and the exit code is 3: see *SAFETY COPIES* there.
 	The order of a quorum queue may change if you read only some of its messages, or more than 65,535.
 
 *--accept* _KEY_
-	@help. The key is _delivery-limit_; only with *--peek*.
+	@help. The keys are _delivery-limit_ and _unsaved-messages_; only with *--peek*.
 
 *--offset* _OFFSET_
 	@help. See *STREAMS*.
@@ -208,7 +209,7 @@ long, choose *--prefetch* so that the prefetched messages total less than 64 MiB
 	redelivered; _COMMAND_ failed with *--on-failure* stop; or *--peek* was refused because of the delivery limit.
 
 *3*
-	Some messages were rejected.
+	Some messages were rejected, or the queue has dropped messages after *--peek*.
 
 *64*
 	Wrong usage, or _COMMAND_ cannot be run.

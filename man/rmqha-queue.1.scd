@@ -210,10 +210,11 @@ has _verdict_ (flowing, stopped, unknown), _stops\_at_, _reason_ and _next_.
 
 Deletes queues with all their messages; asks first.
 
-Before asking, *delete* and *purge* get a fresh message count; for *delete*, it includes unacknowledged messages. A
-quorum queue reports these only every 5 seconds, so rmqha may wait that long. The prompt says if a count may be out of
-date, as it can be for streams and for quorum queues with consumers. After your answer each queue is counted again,
-and left alone if it has more messages than you agreed to. *--yes* agrees to any number.
+Before asking, *delete* and *purge* count the messages. For *delete*, the count includes unacknowledged messages; for
+both, those that wait for a delayed retry or for a dead-letter queue. Quorum queues and streams report some of these
+only every 5 seconds, so rmqha may wait that long. The prompt says if a count is a lower bound, or not known. After
+your answer each queue is counted again. It is left alone if it has more messages than you agreed to, or if that count
+fails. *--yes* agrees to any number.
 
 *delete* also shows what happens to later messages: which routing keys no longer reach a queue, and which queues' dead
 letters would be dropped. In JSON these are listed under _differences_. *delete* needs *--accept* for a queue that
@@ -240,6 +241,10 @@ rabbitmqctl(8) for those.
 	first: a quorum queue or stream cannot be checked and deleted in one step. If a queue stays, the messages that were
 	saved are only in the file; *load* puts them back. The file has no bindings; see *rmqha setup backup*.
 
+	A stream is deleted only if the file has as many messages as the broker counts. AMQP 0-9-1 does not deliver
+	compressed batches, and the broker also counts the offsets that consumers have stored. If the difference is
+	expected, add *--accept unreadable-messages*.
+
 *--accept* _KEY_
 	@help.
 
@@ -253,6 +258,13 @@ Drops all ready messages of queues; asks first. Unacknowledged messages stay. St
 	last 4,000 messages of the interrupted run may then be in the file twice. Only the same command for the same
 	cluster, vhost and queues continues _FILE_.part. Any other exits with 65, and says what the file holds and which
 	command finishes it. If that queue is gone, *load* _FILE_.part *--accept damaged* publishes the messages.
+
+	The file holds messages as AMQP 0-9-1 delivers them, without the subject, annotations and other fields of AMQP 1.0.
+	If the vhost has AMQP 1.0 clients (for a stream, also stream clients), or a message is marked as coming from one,
+	the command needs *--accept amqp-1.0*. Messages of clients that have disconnected cannot always be recognised.
+
+*--accept* _KEY_
+	@help.
 
 ## sync
 
@@ -324,7 +336,7 @@ code is 3.
 	@help.
 
 *--all*
-	@help.
+	@help. Other vhosts that need a repair are named.
 
 *--target* _N_
 	@help.
@@ -424,9 +436,7 @@ _TO_
 
 *--where* _CONDITION_
 	Only messages that meet this condition; see *CONDITIONS*. The others return to the source at the end, as with
-	*copy*, and with its precautions. *--count* then counts the selected messages. Where that counts towards a
-	delivery limit, *messages that are not selected may be lost*, and *--accept unsaved-messages* is needed; see
-	*inspect*.
+	*copy*, and with its precautions. *--count* then counts the selected messages. See *SAFETY COPIES*.
 
 *-c*, *--count* _N_
 	@help.
@@ -466,8 +476,7 @@ exceeds the delivery limit (default 20 from RabbitMQ 4.0 on). On those versions,
 
 *--accept delivery-limit* overrides these precautions, and a run that finds no such message removes the record. So do
 *delete*, and a *purge* that leaves no unacknowledged message. A
-message that is already at the limit is dropped as soon as it is read and returned. *copy* then puts it in the target,
-reports that the source has dropped it, and exits with 3. From RabbitMQ 4.3 on, copying does not count towards the
+message that is already at the limit is dropped as soon as it is read and returned: see *SAFETY COPIES*. From RabbitMQ 4.3 on, copying does not count towards the
 limit.
 
 ## retry
@@ -503,14 +512,7 @@ shows the 20 largest groups, JSON up to 1,000. Samples have the first 1,024 byte
 them meanwhile. Then the messages return to the queue, marked as redelivered. Before RabbitMQ 4.3, this counts towards
 the delivery limit of a quorum queue. rmqha says so before it reads, and *--dry-run* shows it. It refuses a limit below
 10, and a queue in which an earlier run found messages close to the limit, unless you add *--accept delivery-limit*. A
-message that is already at the limit is dropped or dead-lettered when it returns; rmqha reports that, and exits with 3.
-
-How often a message has been delivered shows only when it is read, and then it is too late. *dump* without *--where*
-has such a message in its file. But *inspect* saves no message, and *dump*, *copy*, *move* and *retry* with *--where*
-also read those that they do not select: *these messages may be lost*. So before RabbitMQ 4.3, these commands refuse a
-quorum queue whose delivery limit is set or not known, unless you add *--accept unsaved-messages*. From RabbitMQ 4.0
-on, the limit is 20 by default. To be safe, dump the whole queue first, or move all its messages to a queue without a
-limit and work there.
+message that is already at the limit is dropped or dead-lettered when it returns: see *SAFETY COPIES*.
 
 *--where* _CONDITION_
 	Only messages that meet this condition; see *CONDITIONS*.
@@ -537,12 +539,15 @@ complete.
 arrive after the start. rmqha warns when it sees such clients, and exits with 3 if it could not read all messages that
 were ready at the start. A stream is read up to the end that it had at the start.
 
+Some messages cannot be read: those that wait for a delayed retry or for a dead-letter queue, and compressed batches in
+a stream. rmqha compares what it has read with the broker's count, says how many the file lacks (in JSON:
+_unreadable_), and exits with 3 unless you add *--accept unreadable-messages*.
+
 *-o*, *--output* _FILE_
 	@help.
 
 *--where* _CONDITION_
-	Only messages that meet this condition; see *CONDITIONS*. The others are read too, and may be lost at a delivery
-	limit; see *inspect*.
+	Only messages that meet this condition; see *CONDITIONS*. The others are read too.
 
 *-c*, *--count* _N_
 	@help.
@@ -710,6 +715,20 @@ overlap arrive twice, and some arrive out of order.
 - Each run moves the messages that a queue holds when rmqha gets to it, but no more than the target has room for. The
   exit code is 3 while messages remain, unacknowledged ones included. Repeat the command until no publisher uses the
   old queues and it exits with 0.
+
+# SAFETY COPIES
+
+A quorum queue drops or dead-letters a message that is given back once more than its delivery limit allows (20 by
+default from RabbitMQ 4.0 on). How often a message has been delivered shows only when it is read. So every command that
+may give messages back, including *move*, *retry*, *--save* and *rmqha consume --peek*, first writes those at the limit
+to a dump file that only you can read, in _~/.local/state/rmqha/safety-copies_. If the limit is not known, it writes all.
+
+If the queue has dropped messages, rmqha keeps the file, prints the *load* command that puts them back, and exits with
+3; JSON has the file as _safety\_copy_. Otherwise the file is removed. If rmqha is killed, the next run for that queue
+reports the file.
+
+If there is no room for the file, the queue is not read, and the exit code is 69. Set _XDG\_STATE\_HOME_ to another
+directory, or add *--accept unsaved-messages* to read without a copy.
 
 # CONDITIONS
 

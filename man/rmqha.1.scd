@@ -697,8 +697,8 @@ _~/.config/rmqha/config.toml_, _/etc/rmqha/config.toml_
 	file can still use rmqha, but must specify the cluster themselves.
 
 _~/.local/state/rmqha/_
-	Node state (quarantine, round-robin position) and local clusters. Several processes can use it at the
-	same time.
+	Node state (quarantine, round-robin position), local clusters, and safety copies of messages (see
+	*rmqha-queue*(1)). Several processes can use it at the same time.
 
 # EXIT STATUS
 

@@ -28,9 +28,11 @@ set_source_files_properties(support/recorded.cpp PROPERTIES COMPILE_DEFINITIONS 
 file(GLOB RMQHA_UNIT_TESTS CONFIGURE_DEPENDS unit/test_*.cpp)
 add_executable(unit_tests ${RMQHA_UNIT_TESTS})
 compile_together(unit_tests unit/test_ agents amqp audit base bench client cmd config deploy "discovery|login|tunnel" drill failover flow health logs maintenance "management|messaging"
-    membership recording output policy local queues "recover|release" runner safety serve site "session|alerts|workload" setup topology
+    membership recording output policy local queues "recover|release" runner safety serve site "session|alerts|workload" setup sweep topology
     "transfer|migration|dump" zones)
 target_link_libraries(unit_tests PRIVATE rmqha_test_support rmqha_test_main rmqha_cmd)
+# Linked first, so that their optimised instances of templates win over those of the tests: the sweep takes a third of the time.
+target_link_options(unit_tests PRIVATE "LINKER:--whole-archive,$<TARGET_FILE:rmqha_lib>,$<TARGET_FILE:rmqha_cmd>,--no-whole-archive")
 # Limits are against tests that never end: no machine is too slow for them.
 set(RMQHA_TEST_TIMEOUT 1500)
 # All in one go: as a process for each they take three times as long, and ctest loses those with a semicolon in their name.

@@ -80,7 +80,7 @@ public:
     /// Headings of subcommands begin with "Commands": man/expand and the tests find them by that word.
     Command under(char const* heading) const;
 
-    /// What the command does. The effect decides about --dry-run, and tests/dry_run holds it to that.
+    /// What the command does. The effect decides about --dry-run, and the suite dry-run checks it.
     void set_action(Effect effect, Action action) const;
     /// The same for a function (Context&, Options const&) that gets what the options have put in `options`.
     template <typename Function, typename Options>

@@ -182,7 +182,7 @@ ExitStatus act(output::Console& console, Context& context, Behaviour const& comm
 
 } // namespace
 
-ExitStatus run_program(int argc, char** argv, base::Stop& stop)
+ExitStatus run_program(int argc, char** argv, Environment const& environment)
 {
     CLI::App root(
         with_health_commands("Run highly available RabbitMQ clusters: connect, publish, consume, monitor, fail over."),
@@ -222,17 +222,16 @@ ExitStatus run_program(int argc, char** argv, base::Stop& stop)
             fill_in(root, configuration);
             check_dry_run(root, chosen(root, behaviours).effect, options);
         }
-        base::SystemClock clock;
-        console.emplace(options.console, output::Console::Streams{}, &stop);
+        console.emplace(options.console, environment.streams, &environment.stop);
         if (!root.got_subcommand(k_completion_helper)) {
             for (auto const& warning : misspelt_variables(root, environ)) {
                 console->warn(warning);
             }
         }
-        auto const context = make_context({*console, stop, clock}, options, configuration);
+        auto const context = make_context(environment, *console, options, configuration);
         return act(*console, *context, chosen(root, behaviours));
     } catch (...) {
-        output::Console plain(options.console);
+        output::Console plain(options.console, environment.streams);
         return explain(plain, chosen(root, behaviours).failed);
     }
 }

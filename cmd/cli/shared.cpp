@@ -1,6 +1,7 @@
 #include "cmd/cli/shared.hpp"
 
 #include "cmd/cli/options.hpp"
+#include "cmd/cli/program.hpp"
 #include "cmd/cli/tree.hpp"
 
 #include "base/file.hpp"
@@ -59,11 +60,13 @@ bool writable_by_others(std::string const& path)
 
 class CommandContext final : public Context {
 public:
-    CommandContext(World const& world, SharedOptions const& options, config::Configuration& configuration)
-        : Context(world.console, world.stop, world.clock),
+    CommandContext(Environment const& environment, output::Console& output, SharedOptions const& options,
+                   config::Configuration& configuration)
+        : Context(output, environment.stop, environment.clock, environment.network),
+          m_environment(environment),
           m_options(options),
           m_configuration(configuration),
-          m_start(world.clock.now())
+          m_start(environment.clock.now())
     {
     }
 
@@ -110,6 +113,9 @@ public:
                 console.warn(fmt::format("{}: not asking, because RMQHA_YES is set", question));
             }
             return true;
+        }
+        if (m_environment.confirm) {
+            return m_environment.confirm(question);
         }
         if (::isatty(STDIN_FILENO) != 1 || ::isatty(STDERR_FILENO) != 1) {
             throw Error(ExitCode::usage, question + ": cannot ask for confirmation without a terminal",
@@ -173,6 +179,7 @@ private:
         }
     }
 
+    Environment const& m_environment;
     SharedOptions const& m_options;
     config::Configuration& m_configuration;
     bool m_noted = false;
@@ -254,10 +261,10 @@ config::Configuration make_configuration(CLI::App& root, SharedOptions& options)
     return config::Configuration(std::move(inputs));
 }
 
-std::unique_ptr<Context> make_context(World const& world, SharedOptions const& options,
-                                      config::Configuration& configuration)
+std::unique_ptr<Context> make_context(Environment const& environment, output::Console& console,
+                                      SharedOptions const& options, config::Configuration& configuration)
 {
-    return std::make_unique<CommandContext>(world, options, configuration);
+    return std::make_unique<CommandContext>(environment, console, options, configuration);
 }
 
 } // namespace rmqha::cmd

@@ -34,13 +34,8 @@ void check_dry_run(CLI::App& root, Effect effect, SharedOptions const& options);
 /// What flags, environment and files say, once `root` has been parsed. Reads nothing yet.
 config::Configuration make_configuration(CLI::App& root, SharedOptions& options);
 
-/// The program around a command.
-struct World {
-    output::Console& console;
-    base::Stop& stop;
-    base::Clock& clock;
-};
-std::unique_ptr<Context> make_context(World const& world, SharedOptions const& options,
-                                      config::Configuration& configuration);
+struct Environment;
+std::unique_ptr<Context> make_context(Environment const& environment, output::Console& console,
+                                      SharedOptions const& options, config::Configuration& configuration);
 
 } // namespace rmqha::cmd

@@ -140,6 +140,9 @@ void check_command_line(CLI::App& root, int argc, char const* const* argv)
     auto const mark = std::find(words.begin(), words.end(), "--");
     std::vector<std::string> const behind(mark == words.end() ? mark : mark + 1, words.end());
     auto const& taken = (*option)->results();
+    if (taken.size() + 1 == behind.size() && behind.front().starts_with('-')) {
+        return; // an argument that looks like an option can only be given there, and is no program
+    }
     if (mark != words.end() && behind.empty()) {
         throw Error(ExitCode::usage, "no command after \"--\"");
     }

@@ -6,12 +6,13 @@
 #include "session/connection.hpp"
 #include "transfer/address.hpp"
 #include "transfer/browsing.hpp"
-#include "transfer/control.hpp"
 
 #include "base/child.hpp"
 #include "base/process.hpp"
 #include "base/stop.hpp"
 #include "base/units.hpp"
+#include "session/amqp.hpp"
+#include "transfer/safety_copy.hpp"
 
 #include <fmt/format.h>
 
@@ -87,7 +88,7 @@ base::ExitCode receive(Context& context, messaging::ConsumeOptions const& option
     auto& console = context.console;
     auto connector = make_connector(context, "consume");
     messaging::Consumer consumer(
-        connector, options, [&](std::string const& text) { console.note(text); }, context.stop);
+        connector, options, [&](std::string const& text) { console.note(text); }, context.stop, context.clock);
     try {
         consumer.run(handler);
     } catch (...) {
@@ -127,32 +128,31 @@ base::ExitCode run_commands(Context& context, ConsumeOptions const& options)
     return receive(context, consuming(context, options), handler, handler.summary());
 }
 
-/// Nothing when the broker refuses the queue: the consumer says why.
-std::optional<transfer::Browsing> browsing_of(Context& context, messaging::ConsumeOptions const& options)
+/// If the broker refuses the queue, only its name is known. The consumer then says why, or finds that it may read it.
+transfer::QueueFacts facts_of(Context& context, std::string const& queue)
 {
-    auto connector = make_connector(context, "consume");
-    transfer::Control control(connector, options.deadline);
-    auto const refusal = control.attempt([&](amqp::Channel& channel, base::TimePoint deadline) {
-        channel.declare_queue({.name = options.queue, .passive = true}, deadline);
+    session::Amqp amqp(context, {.command = "consume"});
+    auto const refusal = amqp.attempt([&](amqp::Channel& channel, base::TimePoint deadline) {
+        channel.declare_queue({.name = queue, .passive = true}, deadline);
     });
     if (refusal && refusal->retry() == amqp::Retry::never) {
-        return std::nullopt;
+        return {.queue = {.name = queue, .type = ""}, .vhost = context.settings().vhost, .version = amqp.version()};
     }
-    return transfer::Browsing(transfer::inspect_for_reading(context, control, options.queue),
-                              transfer::mark_path(context.settings(), options.queue));
+    return transfer::inspect_for_reading(context, amqp, queue);
 }
 
 base::ExitCode peek(Context& context, ConsumeOptions const& options)
 {
     auto sink = make_delivery_sink(context, {.format = options.format, .separator = separator(options)});
     auto consumed = consuming(context, options);
-    auto const browsing = browsing_of(context, consumed);
-    if (browsing) {
-        browsing->configure(consumed);
-        if (auto const objection = browsing->objection()) {
-            topology::refuse(topology::unaccepted({*objection}, topology::Impact::loss, options.accepted.keys()));
-        }
+    auto const facts = facts_of(context, consumed.queue);
+    transfer::Browsing const browsing(facts, transfer::mark_path(context.settings(), consumed.queue));
+    browsing.configure(consumed);
+    if (auto const objection = browsing.objection()) {
+        topology::refuse(topology::unaccepted({*objection}, topology::Impact::loss, options.accepted.keys()));
     }
+    transfer::SafetyCopy copy(context, facts, {.in_flight = consumed.count, .accepted = options.accepted.keys()});
+    copy.guard(consumed);
     std::int64_t most_returns = 0;
     sink.unread = {};
     sink.take = [&most_returns, write = sink.take](amqp::Delivery const& delivery) {
@@ -161,7 +161,7 @@ base::ExitCode peek(Context& context, ConsumeOptions const& options)
     };
     messaging::SinkHandler handler(std::move(sink), messaging::Outcome::keep);
     auto const record = [&] {
-        if (browsing && browsing->record(most_returns)) {
+        if (browsing.record(most_returns)) {
             context.console.warn(fmt::format("queue \"{}\": messages may be close to its delivery limit, and each "
                                              "--peek counts as a failed delivery",
                                              consumed.queue));
@@ -170,7 +170,7 @@ base::ExitCode peek(Context& context, ConsumeOptions const& options)
     try {
         auto const code = receive(context, consumed, handler, {});
         record();
-        return code;
+        return copy.finish().messages > 0 ? base::ExitCode::partial : code;
     } catch (...) {
         record();
         throw;

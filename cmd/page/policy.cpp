@@ -3,6 +3,7 @@
 #include "base/json.hpp"
 #include "base/units.hpp"
 #include "output/table.hpp"
+#include "policy/losses.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -147,16 +148,17 @@ std::string gap_line(policy::Gap const& gap)
 
 std::string loss_line(policy::Loss const& loss)
 {
-    auto const queue = fmt::format("queue \"{}\"", output::escaped(loss.queue));
+    auto const queue = fmt::format("{} \"{}\"", loss.of_stream ? "stream" : "queue", output::escaped(loss.queue));
     if (loss.at_once) {
-        return fmt::format("drops  {} of {}: {} {}\n",
-                           loss.messages ? base::counted(*loss.messages, "message") : "messages", queue, loss.key,
-                           loss.limit);
+        return fmt::format("drops  {} of {}: {} {}\n", policy::amount_text(loss), queue, loss.key, loss.limit);
     }
     auto const time = base::format_duration(base::milliseconds(std::stoll(loss.limit)));
+    if (loss.is_unused) {
+        return fmt::format("drops  {} with {}, unless it is used within {}\n", policy::amount_text(loss), queue, time);
+    }
     return loss.key == "expires"
                ? fmt::format("note: {} has messages, and will be deleted after {} without use\n", queue, time)
-               : fmt::format("note: {} has messages, and will drop those older than {}\n", queue, time);
+               : fmt::format("note: {} keeps its messages, and will drop new ones after {}\n", queue, time);
 }
 
 std::string losses_lines(std::vector<policy::Loss> const& losses)

@@ -103,6 +103,7 @@ ordered_json plan_json(policy::Plan const& plan)
                                   {"key", loss.key},
                                   {"limit", base::required_json<ordered_json>(loss.limit)},
                                   {"messages", loss.messages ? ordered_json(*loss.messages) : ordered_json()},
+                                  {"messages_max", loss.most ? ordered_json(*loss.most) : ordered_json()},
                                   {"at_once", loss.at_once}});
     }
     return json;

@@ -59,7 +59,7 @@ std::string counted(std::optional<std::uint64_t> number, char const* one)
     return number ? base::counted(*number, one) : fmt::format("unknown number of {}s", one);
 }
 
-std::string messages_text(setup::MessageCount const& count)
+std::string messages_text(topology::Count const& count)
 {
     return (count.number && !count.exact ? "about " : "") + counted(count.number, "message");
 }
@@ -171,7 +171,7 @@ std::string deletions_text(setup::SetupComparison const& compared)
         return !change->messages.number && (kind == setup::Kind::queue || kind == setup::Kind::vhost);
     };
     std::ranges::stable_sort(deletions, std::greater(), [&](setup::Change const* change) {
-        return std::pair(is_unknown(change), change->messages.number.value_or(0));
+        return std::pair(is_unknown(change), change->messages.lower_bound());
     });
     std::vector<std::string> names;
     std::size_t count = 0;
@@ -182,7 +182,7 @@ std::string deletions_text(setup::SetupComparison const& compared)
             auto const usage = usage_text(*change);
             names.push_back(title_of(change->before.id) + (usage.empty() ? "" : fmt::format(" ({})", usage)));
         } else {
-            more_messages += change->messages.number.value_or(0);
+            more_messages += change->messages.lower_bound();
             more_unknown = more_unknown || is_unknown(change);
         }
     }

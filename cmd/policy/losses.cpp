@@ -5,9 +5,10 @@
 #include "cmd/page/policy.hpp"
 
 #include "policy/key.hpp"
-#include "policy/loss_figures.hpp"
+#include "policy/losses.hpp"
 #include "policy/requests.hpp"
 #include "topology/collect.hpp"
+#include "topology/losses.hpp"
 #include "topology/policy_change.hpp"
 
 #include <fmt/format.h>
@@ -42,7 +43,7 @@ std::string question_of(std::string const& action, PolicyConsequences const& con
     std::erase(parts, "");
     std::set<std::pair<std::string, std::string>> counted;
     for (auto const& loss : consequences.losses) {
-        if (loss.at_once) {
+        if (loss.needs_consent()) {
             counted.emplace(loss.vhost, loss.queue);
         }
     }
@@ -80,7 +81,7 @@ PolicyConsequences consequences_of(Context& context, session::Management& api,
         }
     }
     found.obstacles = topology::unaccepted_unknowns(found.differences, accepted);
-    found.losses = policy::count_losses(context, api, std::move(limits));
+    found.losses = topology::count_losses(context, api, std::move(limits));
     return found;
 }
 

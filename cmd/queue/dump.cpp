@@ -40,7 +40,7 @@ void check_dump_file(Context& context, DumpOptions const& options)
     if (dump::is_unfinished(options.file)) {
         dump::check_saving(context, saving_of(options));
     }
-    auto const part = dump::part_of(options.file).string();
+    auto const part = dumpfile::part_of(options.file).string();
     if (options.resume && !dump::is_unfinished(options.file)) {
         throw base::Error(base::ExitCode::no, fmt::format("--resume: no interrupted dump found: there is no {}", part),
                           "To start a new one, leave out --resume.");
@@ -74,9 +74,11 @@ void answer_dump(Context& context, DumpOptions const& options, transfer::Scan co
                              {"body_bytes", saved.totals.body_bytes},
                              {"file_bytes", file_size},
                              {"crc32", saved.totals.crc32},
-                             {"complete", report.missed == 0},
+                             {"complete", report.missed + report.unreadable == 0},
+                             {"unreadable", report.unreadable},
                              {"in_use", report.in_use},
-                             {"at_delivery_limit", report.tally.exhausted},
+                             {"at_delivery_limit", report.dropped.messages},
+                             {"safety_copy", safety_copy_json(report.dropped)},
                              {"verified", options.verify ? nlohmann::ordered_json(true) : nlohmann::ordered_json()},
                              {"elapsed_ms", base::in_ms(report.elapsed)}}));
 }
@@ -110,7 +112,14 @@ base::ExitCode dump_queue(Context& context, DumpOptions const& options)
     } else if (report.in_use && scan.facts().consumers == 0) {
         context.console.note("the queue was in use, so the file is not a point in time");
     }
-    return report.missed > 0 || report.tally.exhausted > 0 ? base::ExitCode::partial : base::ExitCode::ok;
+    bool const lacks_some = report.unreadable > 0 && !reading.accepted.contains(transfer::Scan::k_unreadable_key);
+    if (lacks_some) {
+        context.console.error(
+            "the file lacks " + scan.unreadable_text(),
+            fmt::format("It has all others. If that is expected, add --accept {}.", transfer::Scan::k_unreadable_key));
+    }
+    return report.missed > 0 || report.dropped.messages > 0 || lacks_some ? base::ExitCode::partial
+                                                                          : base::ExitCode::ok;
 }
 
 } // namespace

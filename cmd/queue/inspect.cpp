@@ -16,7 +16,7 @@ namespace rmqha::cmd {
 namespace {
 
 struct InspectOptions {
-    transfer::ScanOptions scan{.command = "queue inspect", .saves = false};
+    transfer::ScanOptions scan{.command = "queue inspect"};
     std::vector<std::string> where;
     std::vector<std::string> by;
     std::size_t samples = 3;
@@ -56,7 +56,10 @@ base::ExitCode inspect(Context& context, InspectOptions const& options)
                                  : fmt::format("not seen: {} that expired, went to consumers, or did not come in time",
                                                base::counted(report.missed, "message")));
     }
-    return report.tally.exhausted > 0 ? base::ExitCode::partial : base::ExitCode::ok;
+    if (report.unreadable > 0) {
+        context.console.warn("not seen: " + scan.unreadable_text());
+    }
+    return report.dropped.messages > 0 ? base::ExitCode::partial : base::ExitCode::ok;
 }
 
 } // namespace

@@ -1,5 +1,7 @@
 #include "cmd/queue/inspect_page.hpp"
 
+#include "cmd/queue/reading.hpp"
+
 #include "base/json.hpp"
 #include "base/units.hpp"
 #include "messaging/envelope.hpp"
@@ -217,9 +219,11 @@ nlohmann::ordered_json inspection_json(Inspection const& inspection)
                              {"queue", inspection.facts.queue.name},
                              {"where", inspection.where},
                              {"read", scan.tally.read},
-                             {"complete", scan.missed == 0},
+                             {"complete", scan.missed + scan.unreadable == 0},
+                             {"unreadable", scan.unreadable},
                              {"in_use", scan.in_use},
-                             {"at_delivery_limit", scan.tally.exhausted},
+                             {"at_delivery_limit", scan.dropped.messages},
+                             {"safety_copy", safety_copy_json(scan.dropped)},
                              {"messages", summary.messages()},
                              {"body_bytes", summary.body_bytes()},
                              {"dead_letters", summary.dead_letters()},

@@ -126,7 +126,7 @@ bool explain_stop(output::Console& console, LoadReport const& report, std::strin
 
 } // namespace
 
-void answer_contents(Context& context, std::string const& file, dump::Contents const& contents)
+void answer_contents(Context& context, std::string const& file, dumpfile::Contents const& contents)
 {
     auto const& header = contents.header;
     output::Table table({{"QUEUE", output::Align::left, true},

@@ -10,7 +10,7 @@
 namespace rmqha::cmd {
 
 /// Answers --check.
-void answer_contents(Context& context, std::string const& file, dump::Contents const& contents);
+void answer_contents(Context& context, std::string const& file, dumpfile::Contents const& contents);
 /// What --dry-run says, and a load that does not start.
 void answer_load_preview(Context& context, std::vector<dump::LoadReport> const& reports,
                          std::vector<topology::Difference> const& obstacles);

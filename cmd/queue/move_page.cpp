@@ -65,9 +65,10 @@ void explain_ending(output::Console& console, MoveReport const& report)
     switch (report.tally.ending) {
     case transfer::Ending::target_full:
         return console.error(fmt::format("{} is full{}", target, rest),
-                             report.copy ? "Raise its limit. Another copy starts with the first message again."
-                                         : "Nothing is lost. Make room or raise the limit, then run the same command "
-                                           "again.");
+                             report.copy
+                                 ? "Raise its limit. Another copy starts with the first message again."
+                                 : fmt::format("{}Make room or raise the limit, then run the same command again.",
+                                               report.dropped.messages > 0 ? "" : "Nothing is lost. "));
     case transfer::Ending::target_drops:
         return console.error(fmt::format("{} holds fewer messages than it has confirmed{}", target, rest),
                              "A length limit or TTL may have dropped some; the last window is still in the source. "
@@ -160,6 +161,8 @@ std::string report_text(MoveReport const& report, output::Format format)
         json["first_failure"] =
             tally.first_failure.empty() ? nlohmann::ordered_json(nullptr) : nlohmann::ordered_json(tally.first_failure);
         json["ending"] = tally.failed > 0 ? "failed" : name_of(tally.ending);
+        json["at_delivery_limit"] = report.dropped.messages;
+        json["safety_copy"] = safety_copy_json(report.dropped);
         json["redelivered"] = tally.redelivered;
         json["altered"] = alterations_json(report);
         json["differences"] = differences_json(report.differences, {});
@@ -236,14 +239,6 @@ base::ExitCode explain_rest(output::Console& console, MoveReport const& report)
                                  "have duplicates",
                                  messages(tally.redelivered)));
     }
-    if (tally.exhausted > 0) {
-        console.error(
-            fmt::format("{} had reached the delivery limit of {}, which has now dropped or dead-lettered them",
-                        messages(tally.exhausted), title_of(report.from)),
-            report.copy && report.where.empty() && tally.ending == transfer::Ending::complete && tally.failed == 0
-                ? "The target has their copies."
-                : "Raise delivery-limit before the queue is read again.");
-    }
     if (tally.ending != transfer::Ending::complete) {
         explain_ending(console, report);
         return base::ExitCode::partial;
@@ -254,8 +249,9 @@ base::ExitCode explain_rest(output::Console& console, MoveReport const& report)
         return base::ExitCode::partial;
     }
     if (tally.failed > 0) {
-        console.error(fmt::format("{} could not be delivered and stayed in {}; first failure: {}",
-                                  messages(tally.failed), title_of(report.from), tally.first_failure),
+        auto const rest = report.dropped.messages > 0 ? "" : " and stayed in " + title_of(report.from);
+        console.error(fmt::format("{} could not be delivered{}; first failure: {}", messages(tally.failed), rest,
+                                  tally.first_failure),
                       failure_hint(report));
         return base::ExitCode::partial;
     }
@@ -277,7 +273,7 @@ base::ExitCode explain_rest(output::Console& console, MoveReport const& report)
                       "moving with --idle-timeout or --follow.");
         return base::ExitCode::partial;
     }
-    return tally.exhausted > 0 ? base::ExitCode::partial : base::ExitCode::ok;
+    return report.dropped.messages > 0 ? base::ExitCode::partial : base::ExitCode::ok;
 }
 
 } // namespace rmqha::cmd

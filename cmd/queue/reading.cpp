@@ -30,6 +30,11 @@ void note_without_age(output::Console& console, std::uint64_t messages)
     }
 }
 
+nlohmann::ordered_json safety_copy_json(transfer::Dropped const& dropped)
+{
+    return dropped.file.empty() ? nlohmann::ordered_json() : nlohmann::ordered_json(dropped.file);
+}
+
 void preview_scan(Context& context, transfer::Scan const& scan, std::string_view verb, std::string const& rest)
 {
     auto const& facts = scan.facts();

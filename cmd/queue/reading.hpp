@@ -2,6 +2,8 @@
 
 #include "cmd/cli/options.hpp"
 
+#include <nlohmann/json_fwd.hpp>
+
 #include <cstdint>
 #include <string>
 #include <string_view>
@@ -9,7 +11,8 @@
 
 namespace rmqha::transfer {
 class Scan;
-}
+struct Dropped;
+} // namespace rmqha::transfer
 
 namespace rmqha::cmd {
 
@@ -19,6 +22,9 @@ Option add_where(Command command, std::vector<std::string>& conditions);
 
 /// Says how many messages a condition on the age could not judge, if any.
 void note_without_age(output::Console& console, std::uint64_t messages);
+
+/// The path of the safety copy that was kept, or null.
+nlohmann::ordered_json safety_copy_json(transfer::Dropped const& dropped);
 
 /// Answers --dry-run with "would VERB 12 messages of QUEUE REST", and what that would cost. Throws as
 /// Scan::require_readable().

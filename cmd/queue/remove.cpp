@@ -9,7 +9,6 @@
 #include "output/json.hpp"
 #include "output/or_null.hpp"
 #include "output/table.hpp"
-#include "queues/counter.hpp"
 #include "queues/removal.hpp"
 #include "session/management.hpp"
 #include "topology/collect.hpp"
@@ -29,8 +28,8 @@ namespace rmqha::cmd {
 
 namespace {
 
+using queues::Doomed;
 using queues::k_remove_time;
-using queues::Listed;
 using queues::RemovalOutcome;
 
 constexpr base::milliseconds k_topology_time = std::chrono::seconds(10);
@@ -39,6 +38,11 @@ struct RemoveOptions : queues::Removal {
     queues::Choice choice;
     Accepted accepted;
     std::optional<std::string> save;
+
+    dump::SavedRemoval saving(Context const& context) const
+    {
+        return {.removal = *this, .file = save.value(), .any_number = context.assumes_yes(), .accepted = accepted.keys()};
+    }
 };
 
 /// What deleting does to the messages that come later.
@@ -48,7 +52,7 @@ struct Consequences {
     bool known = true;                             ///< false: the broker did not say in time
 };
 
-Consequences consequences_of(Context& context, std::vector<Listed> const& chosen, RemoveOptions const& options)
+Consequences consequences_of(Context& context, std::vector<Doomed> const& chosen, RemoveOptions const& options)
 {
     if (options.purge) {
         return {};
@@ -70,7 +74,7 @@ Consequences consequences_of(Context& context, std::vector<Listed> const& chosen
     }
 }
 
-std::string plan_text(std::vector<Listed> const& chosen, RemoveOptions const& options, output::Layout layout)
+std::string plan_text(std::vector<Doomed> const& chosen, output::Layout layout)
 {
     output::Table table({{"QUEUE", output::Align::left, true},
                          {"TYPE"},
@@ -78,7 +82,7 @@ std::string plan_text(std::vector<Listed> const& chosen, RemoveOptions const& op
                          {"CONSUMERS", output::Align::right}});
     auto const count = [](std::optional<std::uint64_t> const& n) { return n ? base::format_count(*n) : "-"; };
     for (auto const& one : chosen) {
-        table.add({queues::short_label(one.queue), one.queue.type, count(options.doomed(one.queue)),
+        table.add({queues::short_label(one.queue), one.queue.type, count(one.messages.number),
                    count(one.queue.consumers)});
     }
     return table.render(layout);
@@ -89,13 +93,19 @@ std::string saving_text(RemoveOptions const& options)
     return options.save ? fmt::format("save the messages in {}, and ", output::escaped(*options.save)) : "";
 }
 
-std::string question(std::vector<Listed> const& chosen, bool current, RemoveOptions const& options)
+bool are_current(std::vector<Doomed> const& chosen)
+{
+    return std::ranges::all_of(chosen, [](Doomed const& one) { return one.messages.exact; });
+}
+
+std::string question(std::vector<Doomed> const& chosen, RemoveOptions const& options)
 {
     std::uint64_t messages = 0;
     std::uint64_t unacknowledged = 0;
     std::size_t unknown = 0;
+    bool const current = are_current(chosen);
     for (auto const& one : chosen) {
-        auto const count = options.doomed(one.queue);
+        auto const count = one.messages.number;
         auto const& held = one.queue.messages_unacknowledged;
         messages += count ? *count : 0;
         unacknowledged += held && !options.purge ? *held : 0;
@@ -132,27 +142,27 @@ base::ExitCode tell(Context& context, std::vector<RemovalOutcome> const& outcome
     for (auto const& one : outcomes) {
         if (context.wants_table()) {
             if (one.problem.empty()) {
-                console.answer_line(fmt::format("{}: {}", health::queue_label(one.queue), options.done()));
+                console.answer_line(fmt::format("{}: {}", health::queue_label(one.doomed.queue), options.done()));
             } else if (one.unknown) {
-                console.error(fmt::format("{}: not known whether it was {}: {}", health::queue_label(one.queue),
+                console.error(fmt::format("{}: not known whether it was {}: {}", health::queue_label(one.doomed.queue),
                                           options.done(), one.problem),
                               fmt::format("Check `rmqha queue status` first: another {} would also remove messages "
                                           "that have arrived since.",
                                           options.verb()));
             } else {
                 console.error(
-                    fmt::format("{}: not {}: {}", health::queue_label(one.queue), options.done(), one.problem), "");
+                    fmt::format("{}: not {}: {}", health::queue_label(one.doomed.queue), options.done(), one.problem), "");
             }
             continue;
         }
         nlohmann::ordered_json const json{
-            {"vhost", one.queue.vhost},
-            {"name", one.queue.name},
+            {"vhost", one.doomed.queue.vhost},
+            {"name", one.doomed.queue.name},
             {"outcome", one.problem.empty() ? done
                         : one.unknown       ? "unknown"
                                             : "failed"},
             {"reason", one.problem},
-            {"messages", output::or_null<nlohmann::ordered_json>(options.doomed(one.queue))}};
+            {"messages", output::or_null<nlohmann::ordered_json>(one.doomed.messages.number)}};
         if (context.format() == output::Format::ndjson) {
             console.answer(output::to_text(json, false));
         } else {
@@ -168,24 +178,23 @@ base::ExitCode tell(Context& context, std::vector<RemovalOutcome> const& outcome
     return queues::exit_code_of(outcomes);
 }
 
-base::ExitCode preview(Context& context, std::vector<Listed> const& chosen, Consequences const& consequences,
+base::ExitCode preview(Context& context, std::vector<Doomed> const& chosen, Consequences const& consequences,
                        RemoveOptions const& options)
 {
     auto& console = context.console;
     std::vector<RemovalOutcome> outcomes;
     outcomes.reserve(chosen.size());
     for (auto const& one : chosen) {
-        management::Queue const& queue = one.queue;
-        outcomes.push_back(options.save ? RemovalOutcome{queue, dump::saving_obstacle(one, options), base::ExitCode::no}
-                                        : RemovalOutcome{queue, queues::removal_obstacle(queue, options)});
+        outcomes.push_back(options.save ? RemovalOutcome{one, dump::saving_obstacle(one, options), base::ExitCode::no}
+                                        : RemovalOutcome{one, queues::removal_obstacle(one.queue, options)});
     }
     if (context.wants_table()) {
         console.answer(
-            fmt::format("would {}{}:\n{}{}", saving_text(options), options.verb(), plan_text(chosen, options, console.layout()),
+            fmt::format("would {}{}:\n{}{}", saving_text(options), options.verb(), plan_text(chosen, console.layout()),
                         differences_page(consequences.differences, consequences.obstacles, console.layout())));
         for (auto const& one : outcomes) {
             if (!one.problem.empty()) {
-                console.warn(fmt::format("{}: {}", health::queue_label(one.queue), one.problem));
+                console.warn(fmt::format("{}: {}", health::queue_label(one.doomed.queue), one.problem));
             }
         }
     } else {
@@ -194,46 +203,24 @@ base::ExitCode preview(Context& context, std::vector<Listed> const& chosen, Cons
     return consequences.obstacles.empty() ? queues::exit_code_of(outcomes) : base::ExitCode::no;
 }
 
-/// The record of messages close to a delivery limit goes with them. A purge leaves those that consumers hold.
-void forget_worn_messages(Context& context, queues::QueueCounter& counter, management::Queue const& removed,
-                          RemoveOptions const& options)
-{
-    constexpr auto k_two_ticks = std::chrono::seconds(12); // a quorum queue reports every 5 s by default
-    auto const mark = transfer::mark_path(context.settings(), removed.name);
-    std::error_code ignored;
-    if (!std::filesystem::exists(mark, ignored)) {
-        return;
-    }
-    health::Queue queue;
-    static_cast<management::Queue&>(queue) = removed;
-    if (!options.purge ||
-        (counter.count(queue, context.clock.now() + k_two_ticks) == queues::QueueCounter::Current::all &&
-         queue.messages_unacknowledged == 0U && (queue.messages == 0U || queue.consumers == 0U))) {
-        std::filesystem::remove(mark, ignored);
-    }
-}
-
-base::ExitCode remove_all(Context& context, std::vector<Listed> const& chosen, Consequences const& consequences,
+base::ExitCode remove_all(Context& context, std::vector<Doomed> const& chosen, Consequences const& consequences,
                           RemoveOptions const& options)
 {
     session::Management api(context, k_remove_time);
-    api.allow(context, k_remove_time); // the time that counting took does not count
-    queues::QueueCounter counter(context);
-    auto const recount = [&counter](health::Queue& queue) { counter.count(queue); };
+    api.allow(context, k_remove_time + 2 * topology::k_tick_time); // the time that counting took does not count
+    topology::Counter counter(context);
+    queues::Consent const consent{.time = context.clock.now(), .any_number = context.assumes_yes()};
     std::vector<RemovalOutcome> outcomes;
     try {
         if (options.save) {
-            dump::remove_saving(context, chosen,
-                                {.removal = options, .file = *options.save, .any_number = context.assumes_yes()},
-                                outcomes);
+            dump::remove_saving(context, chosen, options.saving(context), outcomes);
         }
         for (auto const& one : std::span(chosen).subspan(outcomes.size())) {
             context.stop.throw_if_requested();
             if (context.clock.now() >= api.deadline()) {
                 throw base::Error(base::ExitCode::timeout, "the deadline passed", "Allow more time with --deadline.");
             }
-            outcomes.push_back(context.assumes_yes() ? queues::remove_queue(api, one.queue, options)
-                                                     : queues::remove_agreed(api, recount, one, options));
+            outcomes.push_back(queues::remove_agreed(api, counter, one, options, consent));
         }
     } catch (...) { // what is done is told, whatever ends it
         tell(context, outcomes, consequences, options);
@@ -244,7 +231,7 @@ base::ExitCode remove_all(Context& context, std::vector<Listed> const& chosen, C
     auto const code = tell(context, outcomes, consequences, options);
     for (auto const& one : outcomes) {
         if (one.problem.empty()) {
-            forget_worn_messages(context, counter, one.queue, options);
+            transfer::clear_mark_after_removal(context, counter, one.doomed.queue.name, options.purge);
         }
     }
     return code;
@@ -257,32 +244,33 @@ base::ExitCode remove(Context& context, RemoveOptions const& options)
         dump::check_destination(*options.save);
     }
     auto const view = queues::read_removable(context);
-    auto chosen = chosen_queues(context, view, options.choice);
+    auto const listed = chosen_queues(context, view, options.choice);
     auto& console = context.console;
-    if (chosen.empty()) {
+    if (listed.empty()) {
         console.note("no queue matches: nothing to do");
         return tell(context, {}, {}, options);
     }
-    queues::check_removable(chosen, options);
-    if (options.save) {
-        dump::check_removal(context, chosen, {.removal = options, .file = *options.save});
-    }
-    auto const consequences = consequences_of(context, chosen, options);
-    bool const is_read = context.dry_run() || !context.assumes_yes();
-    bool const current = queues::recount(context, chosen, options, is_read);
+    queues::check_removable(listed, options);
+    auto const chosen = queues::count_doomed(context, listed, options, context.dry_run() || !context.assumes_yes());
+    auto const unsaved = options.save ? dump::check_removal(context, chosen, options.saving(context))
+                                      : std::vector<topology::Difference>{};
+    auto consequences = consequences_of(context, chosen, options);
+    std::ranges::copy(unsaved, std::back_inserter(consequences.differences));
+    std::ranges::copy(topology::unaccepted(unsaved, topology::Impact::unknown, options.accepted.keys()),
+                      std::back_inserter(consequences.obstacles));
     if (context.dry_run()) {
-        if (!current) {
+        if (!are_current(chosen)) {
             console.note("some counts may be up to 5s old");
         }
         return preview(context, chosen, consequences, options);
     }
     if (chosen.size() > 1) {
         console.note(
-            fmt::format("about to {}:\n{}", options.verb(), plan_text(chosen, options, {.width = console.width()})));
+            fmt::format("about to {}:\n{}", options.verb(), plan_text(chosen, {.width = console.width()})));
     }
     note_differences(context, consequences.differences, consequences.obstacles);
     topology::refuse(consequences.obstacles);
-    if (!context.confirmed(with_risk(saving_text(options) + question(chosen, current, options), consequences))) {
+    if (!context.confirmed(with_risk(saving_text(options) + question(chosen, options), consequences))) {
         console.note(fmt::format("nothing was {}", options.done()));
         return base::ExitCode::no;
     }
@@ -310,6 +298,7 @@ void add_queue_remove(Command queue)
     auto const purge = queue.add_command("purge", "Drop all ready messages of queues; asks first");
     add_queue_choice(purge, purging->choice, "");
     purge.add_text("--save", purging->save, "FILE", "save the messages in this new dump file first");
+    add_accept(purge, purging->accepted);
     purge.set_examples({{"rmqha queue purge jobs", "ask first; unacknowledged messages stay"},
                         {"rmqha queue purge jobs --save jobs.dump", "keep them in a file for `queue load`"},
                         {"rmqha queue purge --pattern '^test\\.' --yes", "do not ask, for scripts"}});

@@ -421,11 +421,6 @@ std::vector<FaultKind> node_faults()
     return kinds;
 }
 
-std::unique_ptr<Fault> make_node_fault(FaultKind kind, std::string const& node, Site const& site)
-{
-    return make_group_fault(kind, {node}, site);
-}
-
 std::unique_ptr<Fault> make_group_fault(FaultKind kind, std::vector<std::string> const& nodes, Site const& site)
 {
     return std::make_unique<NodeFault>(kind, nodes, site);

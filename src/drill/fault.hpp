@@ -64,9 +64,7 @@ struct Site {
     base::Clock& clock;
     base::Stop const& stop;
 };
-/// Breaks and mends a node with what its host has for that.
-std::unique_ptr<Fault> make_node_fault(FaultKind kind, std::string const& node, Site const& site);
-/// The same for several nodes at once, such as those of a zone. A partition leaves them connected to each other.
+/// Breaks and mends nodes with what their hosts have for that. A partition leaves them connected to each other.
 std::unique_ptr<Fault> make_group_fault(FaultKind kind, std::vector<std::string> const& nodes, Site const& site);
 
 /// How others break and mend: commands for /bin/sh, run with RMQHA_DRILL_NODE in their environment.

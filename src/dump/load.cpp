@@ -2,10 +2,9 @@
 
 #include "base/spelling.hpp"
 #include "base/units.hpp"
-#include "dump/hint.hpp"
 #include "dump/saver.hpp"
 #include "output/console.hpp"
-#include "session/connection.hpp"
+#include "transfer/hint.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -15,15 +14,15 @@
 
 namespace rmqha::dump {
 
-Contents checked_contents(session::Session& session, LoadOptions const& options)
+dumpfile::Contents checked_contents(session::Session& session, LoadOptions const& options)
 {
     std::error_code unknown;
     if (!std::filesystem::exists(options.file, unknown) && is_unfinished(options.file)) {
-        throw base::Error(
-            base::ExitCode::data, fmt::format("{}: the dump is not finished", options.file.string()),
-            fmt::format("Let the command that writes {} finish, or continue it.", part_of(options.file).string()));
+        throw base::Error(base::ExitCode::data, fmt::format("{}: the dump is not finished", options.file.string()),
+                          fmt::format("Let the command that writes {} finish, or continue it.",
+                                      dumpfile::part_of(options.file).string()));
     }
-    auto checked = check_file(options.file, session.stop);
+    auto checked = dumpfile::check_file(options.file, session.stop);
     auto const intact = checked.contents.messages();
     if (checked.damage && (intact == 0 || !options.accepted.contains(k_damaged))) {
         throw base::Error(base::ExitCode::data, checked.damage->what(),
@@ -47,9 +46,10 @@ Contents checked_contents(session::Session& session, LoadOptions const& options)
 
 std::string resuming_command(session::Session& session, LoadOptions const& options)
 {
-    std::vector<std::string> words{"load", options.file.string()};
+    transfer::QueueCommand command{"load", {options.file.string()}};
+    auto& words = command.options;
     if (!options.to.empty()) {
-        words.push_back(options.to);
+        command.arguments.push_back(options.to);
     }
     if (!options.from.empty()) {
         words.insert(words.end(), {"--from", options.from});
@@ -67,15 +67,14 @@ std::string resuming_command(session::Session& session, LoadOptions const& optio
         words.emplace_back("--verify");
     }
     words.emplace_back("--resume");
-    return queue_command(session, std::move(words), session.settings().vhost);
+    return transfer::queue_command(session, std::move(command), session.settings().vhost);
 }
 
 Load::Load(session::Session& session, LoadOptions options)
     : m_session(session),
       m_options(std::move(options)),
       m_contents(checked_contents(session, m_options)),
-      m_connector(make_connector(session, "queue load")),
-      m_control(m_connector, session::deadline_after_login(session, base::milliseconds::max()))
+      m_amqp(session, {.command = "queue load"})
 {
     check_choice();
     auto const& sections = m_contents.sections;
@@ -83,10 +82,10 @@ Load::Load(session::Session& session, LoadOptions options)
         bool const wanted = m_options.from.empty() ? sections.size() == 1 || sections[i].totals.messages > 0
                                                    : sections[i].header.queue.name == m_options.from;
         if (wanted) {
-            m_sections.emplace_back(session, m_control, m_options, SectionLoad::Place{m_contents, i});
+            m_sections.emplace_back(session, m_amqp, m_options, SectionLoad::Place{m_contents, i});
         }
     }
-    m_control.disconnect();
+    m_amqp.disconnect();
     check_interruption();
 }
 
@@ -157,7 +156,7 @@ void Load::run(std::function<transfer::MoveProgress()> const& progress)
     if (m_options.restart) {
         forget_all();
     }
-    Reader reader(m_options.file, m_session.stop);
+    dumpfile::Reader reader(m_options.file, m_session.stop);
     for (auto& section : m_sections) {
         if (!section.run(reader, progress())) {
             return;

@@ -12,7 +12,7 @@ inline constexpr auto k_damaged = "damaged";
 
 /// Reads a whole file, and warns of queues that were in use or not read to their end. Throws Error(data), which names
 /// the place, when it is cut or damaged and that is not accepted.
-Contents checked_contents(session::Session& session, LoadOptions const& options);
+dumpfile::Contents checked_contents(session::Session& session, LoadOptions const& options);
 
 /// The command that continues this load after it has stopped.
 std::string resuming_command(session::Session& session, LoadOptions const& options);
@@ -37,9 +37,8 @@ private:
 
     session::Session& m_session;
     LoadOptions const m_options;
-    Contents const m_contents;
-    client::Connector m_connector;
-    transfer::Control m_control;
+    dumpfile::Contents const m_contents;
+    session::Amqp m_amqp;
     std::deque<SectionLoad> m_sections;
 };
 

@@ -4,9 +4,11 @@
 #include "base/random.hpp"
 #include "base/shell.hpp"
 #include "base/units.hpp"
-#include "dump/hint.hpp"
 #include "output/console.hpp"
+#include "release/features.hpp"
 #include "transfer/fingerprints.hpp"
+#include "transfer/forwarder.hpp"
+#include "transfer/hint.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -25,7 +27,7 @@ bool is_there(std::filesystem::path const& path)
     return std::filesystem::exists(std::filesystem::symlink_status(path, unknown));
 }
 
-FileHeader header_for(session::Session& session, SaveOptions const& options)
+dumpfile::FileHeader header_for(session::Session& session, SaveOptions const& options)
 {
     check_destination(options.file);
     std::set<std::string> const queues(options.queues.begin(), options.queues.end());
@@ -42,13 +44,13 @@ FileHeader header_for(session::Session& session, SaveOptions const& options)
 }
 
 /// Whether the command takes out of the queues what it saves.
-bool is_removal(FileHeader const& header)
+bool is_removal(dumpfile::FileHeader const& header)
 {
     return header.command == "purge" || header.command == "delete";
 }
 
 /// Of a file whose header does not list them, those that it has begun.
-std::vector<std::string> queues_of(Contents const& contents)
+std::vector<std::string> queues_of(dumpfile::Contents const& contents)
 {
     std::set<std::string> names(contents.header.queues.begin(), contents.header.queues.end());
     for (auto const& section : contents.sections) {
@@ -58,14 +60,14 @@ std::vector<std::string> queues_of(Contents const& contents)
 }
 
 /// --node can lead to another cluster while the context keeps its name.
-bool is_same_cluster(FileHeader const& found, FileHeader const& wanted)
+bool is_same_cluster(dumpfile::FileHeader const& found, dumpfile::FileHeader const& wanted)
 {
     return found.cluster == wanted.cluster &&
            (found.nodes.empty() || std::find_first_of(found.nodes.begin(), found.nodes.end(), wanted.nodes.begin(),
                                                       wanted.nodes.end()) != found.nodes.end());
 }
 
-bool is_same_work(Contents const& contents, FileHeader const& wanted)
+bool is_same_work(dumpfile::Contents const& contents, dumpfile::FileHeader const& wanted)
 {
     auto const& found = contents.header;
     auto const queues = queues_of(contents);
@@ -76,7 +78,7 @@ bool is_same_work(Contents const& contents, FileHeader const& wanted)
                 : queues == wanted.queues);
 }
 
-std::string holdings_text(Contents const& contents)
+std::string holdings_text(dumpfile::Contents const& contents)
 {
     constexpr std::size_t k_most_named = 5;
     std::vector<std::string> parts;
@@ -93,41 +95,41 @@ std::string holdings_text(Contents const& contents)
     return parts.empty() ? "no messages" : fmt::format("{}", fmt::join(parts, ", "));
 }
 
-/// The words of the command that continues a part, without those for its cluster and vhost.
-std::vector<std::string> continuing_words(Contents const& contents, std::filesystem::path const& file)
+/// The command that continues a part, without the options for its cluster and vhost.
+transfer::QueueCommand continuing_command(dumpfile::Contents const& contents, std::filesystem::path const& file)
 {
     auto const& header = contents.header;
-    auto words = queues_of(contents);
-    words.insert(words.begin(), header.command);
+    transfer::QueueCommand command{header.command, queues_of(contents)};
+    auto& options = command.options;
     for (auto const& condition : header.where) {
-        words.insert(words.end(), {"--where", condition});
+        options.insert(options.end(), {"--where", condition});
     }
     if (header.command == "dump") {
-        words.insert(words.end(), {"-o", file.string(), "--resume"});
+        options.insert(options.end(), {"-o", file.string(), "--resume"});
     } else {
-        words.insert(words.end(), {"--save", file.string()});
+        options.insert(options.end(), {"--save", file.string()});
     }
-    return words;
+    return command;
 }
 
-void require_same_work(session::Session& session, std::filesystem::path const& file, Contents const& contents,
-                       FileHeader const& wanted)
+void require_same_work(session::Session& session, std::filesystem::path const& file, dumpfile::Contents const& contents,
+                       dumpfile::FileHeader const& wanted)
 {
     if (is_same_work(contents, wanted)) {
         return;
     }
     auto const& found = contents.header;
-    auto const words = continuing_words(contents, file);
+    auto const continuing = continuing_command(contents, file);
     // For another cluster it lacks the word "rmqha", to which base::as_typed() would add the context of this run.
-    auto const command =
-        is_same_cluster(found, wanted)
-            ? fmt::format("`{}`", queue_command(session, words, found.vhost))
-            : fmt::format("`queue {} --vhost {}` on {}{}{}", base::shell_line(words), base::shell_word(found.vhost),
-                          found.cluster, found.nodes.empty() ? "" : " at ", fmt::join(found.nodes, ", "));
+    auto const command = is_same_cluster(found, wanted)
+                             ? fmt::format("`{}`", transfer::queue_command(session, continuing, found.vhost))
+                             : fmt::format("`queue {} --vhost {}` on {}{}{}", base::shell_line(continuing.words()),
+                                           base::shell_word(found.vhost), found.cluster,
+                                           found.nodes.empty() ? "" : " at ", fmt::join(found.nodes, ", "));
     bool const only_copy = is_removal(found) && contents.messages() > 0;
     throw base::Error(base::ExitCode::data,
                       fmt::format(R"({} is left from an interrupted queue {} in vhost "{}" of {}, and holds {})",
-                                  part_of(file).string(), found.command, found.vhost, found.cluster,
+                                  dumpfile::part_of(file).string(), found.command, found.vhost, found.cluster,
                                   holdings_text(contents)),
                       fmt::format("{}Name another file for this run. To finish that one, run {}{}.",
                                   only_copy ? "Keep it: it may be the only copy of these messages. " : "", command,
@@ -143,7 +145,7 @@ std::uint64_t fingerprint_in(amqp::Delivery const& message)
 
 bool is_unfinished(std::filesystem::path const& file)
 {
-    return is_there(part_of(file));
+    return is_there(dumpfile::part_of(file));
 }
 
 void check_destination(std::filesystem::path const& file)
@@ -165,7 +167,8 @@ void check_saving(session::Session& session, SaveOptions const& options)
     if (!is_unfinished(options.file)) {
         return;
     }
-    if (auto const contents = check_file(part_of(options.file), session.stop).contents; contents.size > 0) {
+    if (auto const contents = dumpfile::check_file(dumpfile::part_of(options.file), session.stop).contents;
+        contents.size > 0) {
         require_same_work(session, options.file, contents, wanted);
     }
 }
@@ -192,7 +195,7 @@ Saver::~Saver()
     } catch (std::exception const&) { // what ends the run is reported; no message that is missing was acknowledged
     }
     try {
-        m_session.console.note(fmt::format("{} has {}; {} continues it", part_of(m_options.file).string(),
+        m_session.console.note(fmt::format("{} has {}; {} continues it", dumpfile::part_of(m_options.file).string(),
                                            is_removal(contents().header)
                                                ? "the only copy of the messages that were removed so far"
                                                : "the messages that were saved so far",
@@ -206,9 +209,10 @@ void Saver::open_section(transfer::QueueFacts const& facts)
     auto const& sections = contents().sections;
     bool const is_other = !sections.empty() && sections.back().header.queue.name != facts.queue.name;
     if (contents().ended) {
-        throw base::Error(base::ExitCode::data,
-                          fmt::format("{} is complete, but did not get its name", part_of(m_options.file).string()),
-                          "Rename it, then run the command again with another file.");
+        throw base::Error(
+            base::ExitCode::data,
+            fmt::format("{} is complete, but did not get its name", dumpfile::part_of(m_options.file).string()),
+            "Rename it, then run the command again with another file.");
     }
     if (contents().has_open_section() && is_other) {
         m_writer.end_queue({.complete = false});
@@ -227,18 +231,36 @@ Saved Saver::save(transfer::Scan& scan)
             return {section.totals, section.totals.messages};
         }
     }
+    if (removes && transfer::Browsing(facts, {}).at_risk_from()) { // each attempt in vain counts as a delivery
+        m_writer.reserve(transfer::room_for(m_session, facts, transfer::ScanHandler::k_prefetch));
+    }
     open_section(facts);
     auto const earlier = contents().sections.back().totals.messages;
     if (facts.is_stream()) {
         copy_stream(scan);
     } else if (removes) { // what comes again may look like a message that is saved, and be another one
-        scan.run({.take = [this](transfer::MessageView const& message) { m_writer.add(message.delivery()); },
+        scan.run({.take = [&](transfer::MessageView const& message) { add(scan, message.delivery()); },
                   .secure = [this] { m_writer.sync(); }});
     } else {
         copy_queue(scan);
     }
-    m_writer.end_queue({.in_use = scan.report().in_use, .complete = scan.report().missed == 0});
+    m_writer.end_queue(
+        {.in_use = scan.report().in_use, .complete = scan.report().missed + scan.report().unreadable == 0});
     return {contents().sections.back().totals, earlier};
+}
+
+void Saver::add(transfer::Scan const& scan, amqp::Delivery const& message)
+{
+    auto const& options = scan.options();
+    if (options.removes && !options.accepted.contains(transfer::k_amqp10_key) &&
+        release::has(scan.facts().version, release::Feature::native_amqp10) &&
+        transfer::has_amqp10_marks(message.encoded_properties)) {
+        throw IncompleteMessage(base::ExitCode::no,
+                                fmt::format("it has messages from AMQP 1.0, whose subject and other fields the file "
+                                            "would lack; to remove them anyway, add --accept {}",
+                                            transfer::k_amqp10_key));
+    }
+    m_writer.add(message);
 }
 
 void Saver::reread(std::function<void(amqp::Delivery const&)> const& visit)
@@ -248,7 +270,7 @@ void Saver::reread(std::function<void(amqp::Delivery const&)> const& visit)
         return;
     }
     m_writer.sync();
-    Reader reader(part_of(m_options.file), m_session.stop);
+    dumpfile::Reader reader(dumpfile::part_of(m_options.file), m_session.stop);
     for (amqp::Delivery message; left > 0 && reader.next(message);) {
         if (reader.contents().sections.size() == contents().sections.size()) {
             visit(message);
@@ -286,13 +308,13 @@ void Saver::copy_stream(transfer::Scan& scan)
         auto const offset = transfer::offset_of(transfer::MessageView(last, {}).properties().headers);
         if (!offset) {
             throw base::Error(base::ExitCode::data,
-                              fmt::format("{} was begun when \"{}\" was not a stream", part_of(m_options.file).string(),
-                                          scan.facts().queue.name),
+                              fmt::format("{} was begun when \"{}\" was not a stream",
+                                          dumpfile::part_of(m_options.file).string(), scan.facts().queue.name),
                               "Name another file.");
         }
         earlier = {.next_offset = *offset + 1, .selected = messages};
     }
-    scan.run({.take = [this](transfer::MessageView const& message) { m_writer.add(message.delivery()); }}, earlier);
+    scan.run({.take = [&](transfer::MessageView const& message) { add(scan, message.delivery()); }}, earlier);
 }
 
 void Saver::finish()
@@ -302,7 +324,7 @@ void Saver::finish()
     }
     m_writer.end_file();
     if (m_options.verify) {
-        auto const checked = check_file(part_of(m_options.file), m_session.stop);
+        auto const checked = dumpfile::check_file(dumpfile::part_of(m_options.file), m_session.stop);
         if (checked.damage) {
             throw base::Error(base::ExitCode::data, checked.damage->what(),
                               "The file does not read back as it was written. Check its disk.");

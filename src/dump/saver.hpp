@@ -1,6 +1,6 @@
 #pragma once
 
-#include "dump/writer.hpp"
+#include "dumpfile/writer.hpp"
 #include "transfer/scan.hpp"
 
 #include <filesystem>
@@ -26,8 +26,14 @@ void check_destination(std::filesystem::path const& file);
 /// vhost, conditions or queues. Changes nothing.
 void check_saving(session::Session& session, SaveOptions const& options);
 
+/// A message that was to be removed has more than a file can keep.
+class IncompleteMessage : public base::Error {
+public:
+    using Error::Error;
+};
+
 struct Saved {
-    Totals totals{};
+    dumpfile::Totals totals{};
     std::uint64_t earlier = 0; ///< of the messages, saved by an interrupted run
 };
 
@@ -43,12 +49,14 @@ public:
     ~Saver();
 
     /// Runs the scan into the file. Of a queue that is only read, what the file already has is not added again.
+    /// Throws as Scan::run() does, and IncompleteMessage.
     Saved save(transfer::Scan& scan);
     void finish();
-    Contents const& contents() const noexcept { return m_writer.contents(); }
+    dumpfile::Contents const& contents() const noexcept { return m_writer.contents(); }
 
 private:
     void open_section(transfer::QueueFacts const& facts);
+    void add(transfer::Scan const& scan, amqp::Delivery const& message);
     /// Calls `visit` with each message of the open section.
     void reread(std::function<void(amqp::Delivery const&)> const& visit);
     void copy_queue(transfer::Scan& scan);
@@ -56,7 +64,7 @@ private:
 
     session::Session& m_session;
     SaveOptions const m_options;
-    Writer m_writer;
+    dumpfile::Writer m_writer;
     bool m_finished = false;
 };
 

@@ -1,10 +1,12 @@
 #include "dump/saving.hpp"
 
 #include "base/units.hpp"
-#include "dump/hint.hpp"
 #include "dump/saver.hpp"
 #include "output/console.hpp"
-#include "queues/counter.hpp"
+#include "release/features.hpp"
+#include "transfer/forwarder.hpp"
+#include "transfer/hint.hpp"
+#include "transfer/room.hpp"
 
 #include <fmt/format.h>
 
@@ -15,28 +17,32 @@ namespace rmqha::dump {
 
 namespace {
 
-using queues::Listed;
+using queues::Doomed;
 
 /// A queue after its messages were saved.
 struct Emptied {
-    Listed listed;
+    Doomed doomed;
     std::string problem{};
     std::uint64_t next_offset = 0; ///< of a stream
+    base::TimePoint time{};        ///< when the last message had been read
 };
 
-void note_saved(session::Session& session, Contents const& contents, std::filesystem::path const& file)
+void note_saved(session::Session& session, dumpfile::Contents const& contents, std::filesystem::path const& file)
 {
     session.console.note(fmt::format("saved {} in {}", base::counted(contents.messages(), "message"), file.string()));
 }
 
-transfer::ScanOptions removing_scan(Listed const& one, SavedRemoval const& order)
+transfer::ScanOptions removing_scan(Doomed const& one, SavedRemoval const& order)
 {
-    return {.queue = one.queue.name, .command = fmt::format("queue {}", order.removal.verb()), .removes = true};
+    return {.queue = one.queue.name,
+            .command = fmt::format("queue {}", order.removal.verb()),
+            .removes = true,
+            .accepted = order.accepted};
 }
 
-Emptied empty_into(session::Session& session, Saver& saver, Listed const& one, SavedRemoval const& order)
+Emptied empty_into(session::Session& session, Saver& saver, Doomed const& one, SavedRemoval const& order)
 {
-    Emptied result{.listed = one, .problem = saving_obstacle(one, order.removal)};
+    Emptied result{.doomed = one, .problem = saving_obstacle(one, order.removal)};
     if (!result.problem.empty()) {
         return result;
     }
@@ -52,13 +58,17 @@ Emptied empty_into(session::Session& session, Saver& saver, Listed const& one, S
         return result;
     }
     auto const& facts = scan->facts();
-    if (auto const agreed = order.removal.doomed(one.queue);
+    if (auto const agreed = one.messages.number;
         !order.any_number && !facts.is_stream() && agreed && facts.ready > *agreed) {
-        result.problem = fmt::format("it now has {}, not {}; run the command again, or use --yes for any number",
-                                     base::counted(facts.ready, "message"), base::format_count(*agreed));
+        result.problem = queues::growth_text(facts.ready, *agreed);
         return result;
     }
-    saver.save(*scan);
+    try {
+        saver.save(*scan);
+    } catch (IncompleteMessage const& error) {
+        result.problem = error.what();
+        return result;
+    }
     auto const& report = scan->report();
     if (report.tally.repeated > 0) {
         session.console.warn(
@@ -67,13 +77,18 @@ Emptied empty_into(session::Session& session, Saver& saver, Listed const& one, S
     }
     if (report.missed > 0 && (facts.is_stream() || scan->ready_now() > 0)) {
         result.problem = "it stopped delivering before all its messages were saved";
+    } else if (report.dropped.messages > 0) {
+        result.problem = "it has dropped messages that arrived during the run";
+    } else if (report.unreadable > 0 && !facts.is_stream()) {
+        result.problem = fmt::format("it still has {}; run the command again later", scan->unreadable_text());
     }
     result.next_offset = report.tally.next_offset.value_or(0);
-    result.listed.queue.messages = result.listed.queue.messages_ready = report.tally.read;
+    result.doomed.messages = {report.tally.read, true};
+    result.time = session.clock.now();
     return result;
 }
 
-SaveOptions save_options(std::vector<Listed> const& chosen, SavedRemoval const& order)
+SaveOptions save_options(std::vector<Doomed> const& chosen, SavedRemoval const& order)
 {
     SaveOptions options{.file = order.file, .command = order.removal.verb(), .queues = {}, .verify = true};
     for (auto const& one : chosen) {
@@ -87,48 +102,63 @@ SaveOptions save_options(Backup const& backup)
     return {.file = backup.file, .command = "migrate", .queues = backup.queues, .verify = true};
 }
 
-/// For a queue that stays although messages were taken out of it, by this run or an interrupted one.
-void add_whereabouts(session::Session& session, Contents const& contents, std::filesystem::path const& file,
-                     queues::RemovalOutcome& outcome)
+std::uint64_t saved_of(dumpfile::Contents const& contents, std::string const& queue)
 {
-    auto const& queue = outcome.queue;
     std::uint64_t saved = 0;
     for (auto const& section : contents.sections) {
-        saved += section.header.queue.name == queue.name ? section.totals.messages : 0;
+        saved += section.header.queue.name == queue ? section.totals.messages : 0;
     }
+    return saved;
+}
+
+/// For a queue that stays although messages were taken out of it, by this run or an interrupted one.
+void add_whereabouts(session::Session& session, dumpfile::Contents const& contents, std::filesystem::path const& file,
+                     queues::RemovalOutcome& outcome)
+{
+    auto const& queue = outcome.doomed.queue;
+    auto const saved = saved_of(contents, queue.name);
     if (!outcome.problem.empty() && saved > 0 && queue.type != "stream") {
-        outcome.problem +=
-            fmt::format(". The file {} has the only copy of {} that left the queue; to put {} back, run `{}`",
-                        file.string(), base::counted(saved, "message"), saved == 1 ? "it" : "them",
-                        queue_command(session, {"load", file.string(), "--from", queue.name}, queue.vhost));
+        outcome.problem += fmt::format(
+            ". The file {} has the only copy of {} that left the queue; to put {} back, run `{}`", file.string(),
+            base::counted(saved, "message"), saved == 1 ? "it" : "them",
+            transfer::queue_command(session, {"load", {file.string()}, {"--from", queue.name}}, queue.vhost));
     }
 }
 
 /// Empty when the queue is seen to hold nothing that the file lacks.
-std::string why_not_deleted(session::Session& session, queues::QueueCounter& counter, Emptied const& one,
-                            SavedRemoval const& order)
+std::string why_not_deleted(session::Session& session, topology::Counter& counter, Emptied const& one,
+                            SavedRemoval const& order, std::uint64_t saved)
 {
-    constexpr auto k_two_ticks = std::chrono::seconds(12); // a quorum queue reports every 5 s by default
-    auto queue = one.listed.queue;
-    if (queue.type == "stream") {
-        return transfer::Scan(session, removing_scan(one.listed, order)).has_from(one.next_offset)
-                   ? "it has messages that arrived after the others were saved; stop its publishers first"
-                   : "";
+    auto const& queue = one.doomed.queue;
+    bool const is_stream = queue.type == "stream";
+    auto const count = counter.count(
+        queue.vhost, queue.name, {.wait = topology::CountOptions::Wait::for_exact, .since = one.time, .probes = true});
+    if (is_stream && transfer::Scan(session, removing_scan(one.doomed, order)).has_from(one.next_offset)) {
+        return "it has messages that arrived after the others were saved; stop its publishers first";
     }
-    auto const current = counter.count(queue, session.clock.now() + k_two_ticks);
-    if (current != queues::QueueCounter::Current::none && queue.messages > 0U) {
+    auto const unsaved = transfer::rest_of(count.total.lower_bound(), is_stream ? saved : 0);
+    if (unsaved > 0 && !is_stream && (count.total.exact || count.problem.empty())) {
         return fmt::format("it still has {}, which the file lacks; stop its publishers and consumers first",
-                           base::counted(*queue.messages, "message"));
+                           base::counted(unsaved, "message"));
     }
-    return current == queues::QueueCounter::Current::all ? "" : "it is not known whether it is empty now";
+    if (!count.total.exact) {
+        return "it is not known whether the file has all its messages: they could not be counted";
+    }
+    if (unsaved > 0 && !order.accepted.contains(transfer::Scan::k_unreadable_key)) {
+        return fmt::format("the file lacks {} of its {}, which AMQP 0-9-1 does not deliver (compressed batches, or "
+                           "offsets stored by consumers); to delete it anyway, add --accept {}",
+                           base::format_count(unsaved), base::counted(count.total.lower_bound(), "message"),
+                           transfer::Scan::k_unreadable_key);
+    }
+    return "";
 }
 
 } // namespace
 
-std::string saving_obstacle(Listed const& queue, queues::Removal const& removal)
+std::string saving_obstacle(Doomed const& doomed, queues::Removal const& removal)
 {
-    auto const& figures = queue.queue;
-    if (queue.has("QUEUE-DOWN")) {
+    auto const& figures = doomed.queue;
+    if (doomed.is_down) {
         return "it is down, so its messages cannot be saved";
     }
     if (removal.purge || figures.type == "stream") {
@@ -140,23 +170,48 @@ std::string saving_obstacle(Listed const& queue, queues::Removal const& removal)
     return queues::removal_obstacle(figures, {.if_empty = figures.type == "classic"});
 }
 
-void check_removal(session::Session& session, std::vector<Listed> const& chosen, SavedRemoval const& order)
+std::vector<topology::Difference> check_removal(session::Session& session, std::vector<Doomed> const& chosen,
+                                                SavedRemoval const& order)
 {
     check_saving(session, save_options(chosen, order));
+    if (std::ranges::all_of(chosen, [](Doomed const& one) { return one.messages.is_zero(); })) {
+        return {};
+    }
+    session::Management api(session, queues::k_remove_time);
+    api.allow(session, queues::k_remove_time);
+    auto const version = api.get(management::path::k_overview, management::read_overview, "overview").version;
+    bool const streams = std::ranges::any_of(chosen, [](Doomed const& one) { return one.queue.type == "stream"; });
+    // Before RabbitMQ 3.13 only streams store messages in the form of AMQP 1.0.
+    if (!streams && !release::has(version, release::Feature::message_containers)) {
+        return {};
+    }
+    auto const clients = transfer::amqp10_connections(session, streams);
+    if (clients == 0U) {
+        return {};
+    }
+    auto const* const protocols = streams ? "AMQP 1.0 or stream" : "AMQP 1.0";
+    return {
+        {.impact = clients ? topology::Impact::loss : topology::Impact::unknown,
+         .object = {topology::Kind::vhost, session.settings().vhost},
+         .key = transfer::k_amqp10_key,
+         .text = fmt::format("{} {} clients; the file would lack the subject, annotations and other AMQP 1.0 fields "
+                             "of their messages",
+                             clients ? "it has" : "it is not known whether it has", protocols),
+         .remedy = "A shovel with the protocol amqp10 on both sides keeps these fields.",
+         .vhost = session.settings().vhost}};
 }
 
-void remove_saving(session::Session& session, std::vector<Listed> const& chosen, SavedRemoval const& order,
+void remove_saving(session::Session& session, std::vector<Doomed> const& chosen, SavedRemoval const& order,
                    std::vector<queues::RemovalOutcome>& outcomes)
 {
     auto const conclude = [&](Emptied const& one) {
-        management::Queue const& queue = one.listed.queue;
-        outcomes.push_back({.queue = queue, .problem = one.problem, .code = base::ExitCode::no});
+        outcomes.push_back({.doomed = one.doomed, .problem = one.problem, .code = base::ExitCode::no});
     };
     bool const continues = is_unfinished(order.file);
     Saver saver(session, save_options(chosen, order));
     if (continues) {
         session.console.note(fmt::format("continuing {}; the last messages of the interrupted run may be in it twice",
-                                         part_of(order.file).string()));
+                                         dumpfile::part_of(order.file).string()));
     }
     std::vector<Emptied> to_delete;
     for (auto const& one : chosen) {
@@ -176,15 +231,15 @@ void remove_saving(session::Session& session, std::vector<Listed> const& chosen,
         add_whereabouts(session, saver.contents(), order.file, outcome);
     }
     session::Management api(session, queues::k_remove_time);
-    queues::QueueCounter counter(session);
+    topology::Counter counter(session);
     for (auto& one : to_delete) {
-        one.problem = why_not_deleted(session, counter, one, order);
+        one.problem = why_not_deleted(session, counter, one, order, saved_of(saver.contents(), one.doomed.queue.name));
         if (one.problem.empty()) {
             auto removal = order.removal;
-            removal.if_empty = one.listed.queue.type == "classic"; // the broker checks once more
-            one.listed.queue.messages_unacknowledged = 0U;
+            removal.if_empty = one.doomed.queue.type == "classic"; // the broker checks once more
+            one.doomed.queue.messages_unacknowledged = 0U;
             api.allow(session, queues::k_remove_time);
-            outcomes.push_back(queues::remove_queue(api, one.listed.queue, removal));
+            outcomes.push_back(queues::remove_queue(api, one.doomed, removal));
         } else {
             conclude(one);
         }
@@ -196,11 +251,11 @@ bool check_backup(session::Session& session, Backup const& backup)
 {
     std::error_code unknown;
     if (backup.continues && std::filesystem::is_regular_file(backup.file, unknown)) {
-        auto const checked = check_file(backup.file, session.stop);
+        auto const checked = dumpfile::check_file(backup.file, session.stop);
         auto const& contents = checked.contents;
         auto const is_saved = [&](std::string const& name) {
             return std::any_of(contents.sections.begin(), contents.sections.end(),
-                               [&](Section const& section) { return section.header.queue.name == name; });
+                               [&](dumpfile::Section const& section) { return section.header.queue.name == name; });
         };
         if (!checked.damage && contents.header.command == "migrate" &&
             contents.header.vhost == session.settings().vhost &&

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "queues/removal.hpp"
+#include "topology/difference.hpp"
 
 #include <filesystem>
 #include <set>
@@ -12,20 +13,23 @@ namespace rmqha::dump {
 // --save of `queue purge`, `delete` and `migrate`. What is saved is told on the console.
 
 /// Why a queue is left alone although its messages are to be saved; empty when it is not. Pure.
-std::string saving_obstacle(queues::Listed const& queue, queues::Removal const& removal);
+std::string saving_obstacle(queues::Doomed const& doomed, queues::Removal const& removal);
 
 struct SavedRemoval {
     queues::Removal removal;
     std::filesystem::path file;
     bool any_number = false; ///< nobody has agreed to the counts of the queues
+    std::set<std::string> accepted{};
 };
 
-/// Throws what remove_saving() would about the file before it writes. Changes nothing.
-void check_removal(session::Session& session, std::vector<queues::Listed> const& chosen, SavedRemoval const& order);
+/// Throws what remove_saving() would about the file before it writes, and returns what the file would lack of the
+/// messages. Changes nothing.
+std::vector<topology::Difference> check_removal(session::Session& session, std::vector<queues::Doomed> const& chosen,
+                                                SavedRemoval const& order);
 
 /// Moves the ready messages of the queues into the file, each removed only when it is on disk. For a deletion it then
 /// deletes the queues that are seen to be empty. Appends to `outcomes` as it goes, since it may throw.
-void remove_saving(session::Session& session, std::vector<queues::Listed> const& chosen, SavedRemoval const& order,
+void remove_saving(session::Session& session, std::vector<queues::Doomed> const& chosen, SavedRemoval const& order,
                    std::vector<queues::RemovalOutcome>& outcomes);
 
 struct Backup {

@@ -2,13 +2,14 @@
 
 #include "base/digest.hpp"
 #include "base/file.hpp"
+#include "base/poll.hpp"
 #include "base/stop.hpp"
 #include "base/units.hpp"
-#include "dump/hint.hpp"
 #include "dump/section_source.hpp"
 #include "messaging/checkpoint.hpp"
 #include "output/console.hpp"
 #include "session/connection.hpp"
+#include "transfer/hint.hpp"
 #include "transfer/room.hpp"
 #include "transfer/verify.hpp"
 
@@ -27,16 +28,17 @@ using transfer::rest_of;
 
 constexpr auto k_load_command = "queue load";
 
-transfer::QueueFacts inspect_target(session::Session& session, transfer::Control& control, std::string const& name,
+transfer::QueueFacts inspect_target(session::Session& session, session::Amqp& amqp, std::string const& name,
                                     topology::Queue const& dumped)
 {
     try {
-        return transfer::inspect_queue(session, control, name);
+        return transfer::inspect_queue(session, amqp, name);
     } catch (base::Error const& error) {
         if (error.code() != base::ExitCode::no || dumped.type.empty()) {
             throw;
         }
-        auto const declare = queue_command(session, {"declare", name, "--type", dumped.type}, session.settings().vhost);
+        auto const declare =
+            transfer::queue_command(session, {"declare", {name}, {"--type", dumped.type}}, session.settings().vhost);
         std::vector<std::string> arguments;
         for (auto const& [key, value] : dumped.arguments) {
             if (key != "x-queue-type") {
@@ -60,12 +62,12 @@ std::filesystem::path progress_path(config::Settings const& settings, std::strin
 
 } // namespace
 
-SectionLoad::SectionLoad(session::Session& session, transfer::Control& control, LoadOptions const& options, Place place)
-    : m_session(session), m_control(control), m_options(options), m_place(place)
+SectionLoad::SectionLoad(session::Session& session, session::Amqp& amqp, LoadOptions const& options, Place place)
+    : m_session(session), m_amqp(amqp), m_options(options), m_place(place)
 {
     auto const& section = place.contents.sections.at(place.section);
     auto const& dumped = section.header.queue;
-    m_target = inspect_target(session, control, options.to.empty() ? dumped.name : options.to, dumped);
+    m_target = inspect_target(session, amqp, options.to.empty() ? dumped.name : options.to, dumped);
     m_origin = origin_facts();
     m_progress_file = progress_path(session.settings(), m_target.queue.name, place);
     m_report = {.transfer = {.copy = true,
@@ -131,17 +133,15 @@ void SectionLoad::find_differences()
     }
 }
 
-bool SectionLoad::run(Reader& reader, transfer::MoveProgress const& progress)
+bool SectionLoad::run(dumpfile::Reader& reader, transfer::MoveProgress const& progress)
 {
     auto& report = m_report.transfer;
     if (m_report.messages == 0 || (report.remaining == 0 && !m_options.verify)) {
         report.lost = m_options.verify ? std::optional<std::uint64_t>(0) : std::nullopt;
         return true;
     }
-    base::Stop never; // the relay is removed after an interrupt too
-    auto connector = make_quiet_connector(m_session, k_load_command, never, {});
-    transfer::Control control(connector);
-    transfer::Router router(control, m_progress_file.filename().string(), [this] { return model(); });
+    session::Amqp amqp(m_session, {.command = k_load_command, .quiet = true, .unstoppable = true});
+    transfer::Router router(amqp, m_progress_file.filename().string(), [this] { return model(); });
     auto const clean_up = [&] {
         m_session.console.clear_progress();
         try {
@@ -149,7 +149,7 @@ bool SectionLoad::run(Reader& reader, transfer::MoveProgress const& progress)
         } catch (base::Error const& error) {
             m_session.console.warn(fmt::format("a temporary exchange rmqha.move.* may remain: {}", error.what()));
         }
-        control.disconnect();
+        amqp.disconnect();
     };
     try {
         publish(reader, router, progress);
@@ -171,19 +171,20 @@ bool SectionLoad::run(Reader& reader, transfer::MoveProgress const& progress)
             transfer::verify_queue(m_session,
                                    {.reading = reading,
                                     .spares_deliveries = !topology::is_accepted("delivery-limit", m_options.accepted),
-                                    .had_messages = m_target.ready > m_report.earlier},
+                                    .had_messages = m_target.ready > m_report.earlier,
+                                    .accepted = m_options.accepted},
                                    std::move(m_published));
     }
     return true;
 }
 
-void SectionLoad::publish(Reader& reader, transfer::Router& router, transfer::MoveProgress const& progress)
+void SectionLoad::publish(dumpfile::Reader& reader, transfer::Router& router, transfer::MoveProgress const& progress)
 {
     auto& report = m_report.transfer;
     auto const& queue = m_target.queue.name;
     auto const& settings = m_session.settings();
-    m_target.ready = m_control.queue_state(queue, m_target.vhost).messages;
-    m_control.disconnect();
+    m_target.ready = m_amqp.queue_state(queue).messages;
+    m_amqp.disconnect();
     transfer::MoveOrder const order{.full_timeout = std::chrono::minutes(1), .accepted = m_options.accepted};
     auto const room = transfer::plan_room({.order = order, .target = &m_target});
     transfer::Forwarder forwarder(router,
@@ -228,7 +229,7 @@ void SectionLoad::publish(Reader& reader, transfer::Router& router, transfer::Mo
                          std::string const& node) { progress(ledger, in_flight, node, m_report.messages); },
          .failed = {},
          .note = [this](std::string const& text) { m_session.console.note(text); }},
-        m_session.stop);
+        m_session.stop, m_session.clock);
     auto const sum_up = [&] {
         auto const& ledger = publisher.ledger();
         auto const loaded = checkpoint.record().position.messages;
@@ -270,17 +271,13 @@ void SectionLoad::check_growth()
         topology::is_accepted(transfer::k_unknown_target, m_options.accepted)) {
         return;
     }
-    auto& clock = m_session.clock;
-    for (auto const end = clock.now() + k_timeout;; clock.sleep_until(clock.now() + k_pause, m_session.stop)) {
-        auto const state = m_control.queue_state(m_target.queue.name, m_target.vhost);
-        if (state.consumers > 0 || state.messages >= m_target.ready + tally.done) {
-            return;
-        }
-        if (clock.now() >= end) {
-            tally.ending = Ending::target_drops;
-            forget(); // what was confirmed is not there
-            return;
-        }
+    auto const has_grown = [&] {
+        auto const state = m_amqp.queue_state(m_target.queue.name);
+        return state.consumers > 0 || state.messages >= m_target.ready + tally.done;
+    };
+    if (!base::poll_until({m_session.clock, m_session.stop, m_session.clock.now() + k_timeout, k_pause}, has_grown)) {
+        tally.ending = Ending::target_drops;
+        forget(); // what was confirmed is not there
     }
 }
 

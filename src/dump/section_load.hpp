@@ -1,6 +1,6 @@
 #pragma once
 
-#include "dump/reader.hpp"
+#include "dumpfile/reader.hpp"
 #include "transfer/move.hpp"
 
 #include <filesystem>
@@ -32,18 +32,18 @@ struct LoadReport {
 class SectionLoad {
 public:
     struct Place {
-        Contents const& contents;
+        dumpfile::Contents const& contents;
         std::size_t section = 0;
     };
 
     /// Looks at the target, and changes nothing. Throws Error(no) when it does not exist.
-    SectionLoad(session::Session& session, transfer::Control& control, LoadOptions const& options, Place place);
+    SectionLoad(session::Session& session, session::Amqp& amqp, LoadOptions const& options, Place place);
 
     LoadReport const& report() const noexcept { return m_report; }
     bool was_interrupted() const noexcept { return m_interrupted; }
     /// `reader` must not have passed the section. Returns whether all of it is in the target. Throws as
     /// Publisher::run(); report() is complete even then.
-    bool run(Reader& reader, transfer::MoveProgress const& progress);
+    bool run(dumpfile::Reader& reader, transfer::MoveProgress const& progress);
     /// Removes the record of its progress.
     void forget() const noexcept;
 
@@ -52,11 +52,11 @@ private:
     topology::Model const* model();
     transfer::Comparison comparison();
     void find_differences();
-    void publish(Reader& reader, transfer::Router& router, transfer::MoveProgress const& progress);
+    void publish(dumpfile::Reader& reader, transfer::Router& router, transfer::MoveProgress const& progress);
     void check_growth();
 
     session::Session& m_session;
-    transfer::Control& m_control;
+    session::Amqp& m_amqp;
     LoadOptions const& m_options;
     Place m_place;
     transfer::QueueFacts m_target;

@@ -6,7 +6,7 @@
 
 namespace rmqha::dump {
 
-SectionSource::SectionSource(Reader& reader, SectionSourceOptions options)
+SectionSource::SectionSource(dumpfile::Reader& reader, SectionSourceOptions options)
     : m_reader(reader), m_options(std::move(options))
 {
     m_fingerprints.reserve(m_options.remember ? m_options.messages : 0);

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "dump/reader.hpp"
+#include "dumpfile/reader.hpp"
 #include "messaging/source.hpp"
 
 #include <cstdint>
@@ -26,7 +26,7 @@ struct SectionSourceOptions {
 class SectionSource final : public messaging::Source {
 public:
     /// `reader` must not have passed the section.
-    SectionSource(Reader& reader, SectionSourceOptions options);
+    SectionSource(dumpfile::Reader& reader, SectionSourceOptions options);
 
     messaging::Next next(messaging::Message& into) override;
     messaging::Position position() const override { return {.messages = m_position}; }
@@ -41,7 +41,7 @@ private:
     void read();
     void remember(messaging::Message const& message, std::string const& body);
 
-    Reader& m_reader;
+    dumpfile::Reader& m_reader;
     SectionSourceOptions m_options;
     amqp::Delivery m_delivery;
     std::uint64_t m_position = 0;

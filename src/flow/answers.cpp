@@ -63,13 +63,13 @@ QueueKey queue_key_in(json const& item)
 
 Consumer consumer_of(json const& item)
 {
-    auto const& channel = object_in(item, "channel_details");
-    return {.queue = queue_key_in(object_in(item, "queue")),
-            .channel = text(channel, "name"),
-            .connection = text(channel, "connection_name"),
-            .prefetch = count_in(item, "prefetch_count"),
-            .acknowledges = truth(item, "ack_required") != false,
-            .active = text(item, "activity_status") != "waiting"}; // "active" is false for streams on 3.13
+    auto const consumer = management::consumer_in(item);
+    return {.queue = {consumer.vhost, consumer.queue},
+            .channel = consumer.channel,
+            .connection = consumer.connection,
+            .prefetch = consumer.prefetch.known(),
+            .acknowledges = consumer.acknowledges,
+            .active = !consumer.is_waiting};
 }
 
 std::vector<Consumer> consumers_in(json const& item)
@@ -110,25 +110,6 @@ Channel channel_of(json const& item)
             .consumers = count_in(item, "consumer_count"),
             .unacknowledged = number(item, "messages_unacknowledged"),
             .traffic = traffic_in(item)};
-}
-
-Connection connection_of(json const& item)
-{
-    auto const& properties = object_in(item, "client_properties");
-    std::string given_name;
-    for (auto const& name :
-         {text(item, "user_provided_name"), text(properties, "connection_name"), text(properties, "client_id")}) {
-        given_name = given_name.empty() ? name : given_name;
-    }
-    auto const host = text(item, "peer_host");
-    return {.name = text(item, "name"),
-            .given_name = given_name,
-            .user = text(item, "user"),
-            .host = host == "unknown" ? "" : host, // of a connection within the broker
-            .vhost = text(item, "vhost"),
-            .node = text(item, "node"),
-            .protocol = text(item, "protocol"),
-            .state = text(item, "state")};
 }
 
 } // namespace
@@ -201,12 +182,12 @@ std::string connection_path(std::string const& name)
 
 Answer<Connection> read_connection(http::Result const& result)
 {
-    return named_object_of<Connection>(result, connection_of);
+    return named_object_of<Connection>(result, management::connection_in);
 }
 
 Answer<std::vector<Connection>> read_connections(http::Result const& result)
 {
-    return management::named_list_of<Connection>(result, connection_of);
+    return management::named_list_of<Connection>(result, management::connection_in);
 }
 
 std::string exchanges_path(std::string const& vhost)

@@ -4,6 +4,7 @@
 #include "flow/answers.hpp"
 #include "flow/phrases.hpp"
 #include "flow/selection.hpp"
+#include "management/batches.hpp"
 #include "management/request.hpp"
 #include "release/features.hpp"
 
@@ -50,7 +51,7 @@ public:
         auto queues = queues_to_examine({m_cluster, before, m_thresholds, m_request, new_drops(before, m_facts) > 0},
                                         m_behaviors);
         ask_for_links();
-        if (m_totals == nullptr) {
+        if (m_totals == nullptr || !m_totals->has_rates) {
             go_without_statistics(queues);
         } else {
             ask_for_queues(std::move(queues));
@@ -87,14 +88,8 @@ private:
     void send()
     {
         constexpr std::size_t k_at_once = 50;
-        for (std::size_t first = 0; first < m_paths.size(); first += k_at_once) {
-            auto const begin = m_paths.begin() + static_cast<std::ptrdiff_t>(first);
-            auto const count = static_cast<std::ptrdiff_t>(std::min(k_at_once, m_paths.size() - first));
-            auto next = first;
-            for (auto const& result : m_ask({begin, begin + count})) {
-                m_takers[next++](result);
-            }
-        }
+        management::ask_in_batches(m_paths, k_at_once, m_ask,
+                                   [this](std::size_t i, http::Result const& result) { m_takers[i](result); });
         m_paths.clear();
         m_takers.clear();
     }
@@ -157,8 +152,10 @@ private:
     /// The list of queues alone shows which are full.
     void go_without_statistics(std::vector<Queue> const& queues)
     {
-        auto const& problem = *problem_of(m_cluster.totals);
-        m_gaps.push_back({Gap::Kind::unsupported, statistics_codes(), "message rates not known: " + problem.reason});
+        auto const* const problem = problem_of(m_cluster.totals);
+        m_gaps.push_back(
+            {Gap::Kind::unsupported, statistics_codes(),
+             "message rates not known: " + (problem != nullptr ? problem->reason : "management.rates_mode is none")});
         m_facts.has_statistics = false;
         for (auto const& queue : queues) {
             m_facts.unexamined.insert(queue.key);

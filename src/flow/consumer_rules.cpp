@@ -190,9 +190,9 @@ private:
     {
         auto const& [vhost, name] = m_queue.key;
         QueueKey const parked{vhost, name + ".parked"};
-        return fmt::format("stop its consumers, and set the message at the head aside: {}; {} {} --count 1",
-                           queue_command("declare", parked), queue_command("move", m_queue.key),
-                           base::shell_word(parked.second));
+        return fmt::format("stop its consumers, and set the message at the head aside: {}; {}",
+                           queue_command("declare", parked),
+                           queue_command("move", m_queue.key, "--count 1", parked.second));
     }
 
     Queue const& m_queue;

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "management/clients.hpp"
 #include "management/counter.hpp"
 #include "management/types.hpp"
 #include "topology/behavior.hpp"
@@ -49,16 +50,7 @@ struct Channel {
     Traffic traffic{};
 };
 
-struct Connection {
-    std::string name{};       ///< the broker's: "10.0.0.5:41234 -> 10.0.0.1:5672"
-    std::string given_name{}; ///< the client's; often empty
-    std::string user{};
-    std::string host{};
-    std::string vhost{};
-    std::string node{};
-    std::string protocol{};
-    std::string state{}; ///< "running", "blocked", ...; empty where the broker does not report it
-};
+using Connection = management::ClientConnection;
 
 struct Queue {
     QueueKey key{};

@@ -40,10 +40,14 @@ std::string close_command(std::vector<std::string> const& names)
     return command;
 }
 
-std::string queue_command(std::string_view verb, QueueKey const& queue)
+std::string queue_command(std::string_view verb, QueueKey const& queue, std::string const& options,
+                          std::string const& second_queue)
 {
-    return fmt::format("rmqha queue {} --vhost {} {}", verb, base::shell_word(queue.first),
-                       base::shell_word(queue.second));
+    auto const names =
+        base::shell_word(queue.second) + (second_queue.empty() ? "" : " " + base::shell_word(second_queue));
+    auto const more = options.empty() ? "" : " " + options;
+    return fmt::format("rmqha queue {} --vhost {}{}", verb, base::shell_word(queue.first),
+                       queue.second.starts_with('-') ? more + " -- " + names : " " + names + more);
 }
 
 std::string rate_text(double per_second)

@@ -17,8 +17,9 @@ std::string connections_text(std::vector<std::string> const& names, Facts const&
 /// `rmqha client close` for these connections.
 std::string close_command(std::vector<std::string> const& names);
 
-/// "rmqha queue why --vhost / orders"
-std::string queue_command(std::string_view verb, QueueKey const& queue);
+/// "rmqha queue why --vhost / orders". `options` come last, unless a name looks like an option too.
+std::string queue_command(std::string_view verb, QueueKey const& queue, std::string const& options = {},
+                          std::string const& second_queue = {});
 
 /// "0.4/s", "1,200/s"
 std::string rate_text(double per_second);

@@ -1,5 +1,7 @@
 #include "health/asker.hpp"
 
+#include "management/batches.hpp"
+
 #include <algorithm>
 #include <functional>
 #include <span>
@@ -96,12 +98,8 @@ void Asker::ask_each(std::vector<std::string> const& paths,
                      std::function<void(std::size_t, http::Result const&)> const& take)
 {
     constexpr std::size_t k_at_once = 100;
-    for (std::size_t next = 0; next < paths.size();) {
-        auto const batch = std::span(paths).subspan(next, std::min(k_at_once, paths.size() - next));
-        for (auto const& result : ask({batch.begin(), batch.end()})) {
-            take(next++, result);
-        }
-    }
+    management::ask_in_batches(
+        paths, k_at_once, [this](std::vector<std::string> const& batch) { return ask(batch); }, take);
 }
 
 management::Whoami const* Asker::who() const

@@ -12,33 +12,28 @@ namespace {
 using management::Problem;
 namespace path = management::path;
 
-constexpr std::size_t k_together = 200; ///< vhosts asked about at once, each over a connection of its own
-
 /// Those of `vhosts` that the user may not see into. What is gone is not hidden. Where none is known to be, but of some
 /// nobody told, that is the problem. Throws Interrupted.
 management::Answer<std::set<std::string>> hidden_among(std::vector<std::string> const& vhosts, Asker& asker)
 {
     std::set<std::string> hidden;
     std::optional<Problem> unknown;
-    for (std::size_t first = 0; first < vhosts.size(); first += k_together) {
-        std::vector<std::string> paths;
-        for (auto i = first; i < std::min(first + k_together, vhosts.size()); ++i) {
-            paths.push_back(management::path::k_policies + ("/" + base::percent_encoded(vhosts[i])));
-        }
-        auto const results = asker.ask(paths);
-        for (std::size_t i = 0; i < results.size(); ++i) {
-            auto const policies = management::read_policies(results[i]);
-            auto const* const problem = problem_of(policies);
-            if (problem == nullptr || problem->kind == Problem::Kind::not_supported) { // seen, or gone
-                continue;
-            }
-            if (problem->kind == Problem::Kind::permission) {
-                hidden.insert(vhosts[first + i]);
-            } else if (!unknown) {
-                unknown = *problem;
-            }
-        }
+    std::vector<std::string> paths;
+    for (auto const& vhost : vhosts) {
+        paths.push_back(management::path::k_policies + ("/" + base::percent_encoded(vhost)));
     }
+    asker.ask_each(paths, [&](std::size_t i, http::Result const& result) {
+        auto const policies = management::read_policies(result);
+        auto const* const problem = problem_of(policies);
+        if (problem == nullptr || problem->kind == Problem::Kind::not_supported) { // seen, or gone
+            return;
+        }
+        if (problem->kind == Problem::Kind::permission) {
+            hidden.insert(vhosts[i]);
+        } else if (!unknown) {
+            unknown = *problem;
+        }
+    });
     if (hidden.empty() && unknown) {
         return *unknown;
     }

@@ -1,6 +1,7 @@
 #include "base/broker_tool.hpp"
 #include "base/units.hpp"
 #include "base/utf8.hpp"
+#include "flow/phrases.hpp"
 #include "flow/thresholds.hpp"
 #include "health/findings.hpp"
 #include "health/queues.hpp"
@@ -77,9 +78,9 @@ private:
         return base::tool_line({tool, verb, "--vhost", m_queue.vhost}, {m_queue.name});
     }
 
-    std::string own_command(char const* verb) const
+    std::string own_command(char const* verb, std::string const& options = {}) const
     {
-        return fmt::format("rmqha queue {} --vhost {} {}", verb, shell_word(m_queue.vhost), shell_word(m_queue.name));
+        return flow::queue_command(verb, {m_queue.vhost, m_queue.name}, options);
     }
 
     /// Shows what its members say of themselves.
@@ -92,7 +93,7 @@ private:
     /// Gives it as many members as that.
     std::string add_members(std::size_t wanted) const
     {
-        return own_command("repair") + fmt::format(" --target {}", wanted);
+        return own_command("repair", fmt::format("--target {}", wanted));
     }
 
     /// A missing node explains what is wrong with all queues that had a copy there; without one the queues with the

@@ -8,6 +8,7 @@
 #include "health/unreached.hpp"
 #include "output/console.hpp"
 #include "session/connection.hpp"
+#include "session/network.hpp"
 
 #include <fmt/format.h>
 
@@ -72,7 +73,7 @@ Snapshots::Snapshots(session::Session& session, SnapshotOptions const& options)
     : m_session(session),
       m_stop(options.stop == nullptr ? session.stop : *options.stop),
       m_collecting(collect_options(session, options)),
-      m_transport(http::make_curl_transport()),
+      m_transport(session.network.make_transport()),
       m_names(options.names)
 {
     if (options.flow) {

@@ -1,4 +1,5 @@
 #include "base/told.hpp"
+#include "flow/phrases.hpp"
 #include "health/findings.hpp"
 
 #include <fmt/format.h>
@@ -92,16 +93,15 @@ void add_stream_findings(Queue const& stream, Snapshot const& snapshot, std::vec
     if (nodes < 2) {
         return; // there is nowhere to put another
     }
-    out.push_back(
-        {.code = k_stream_one_replica,
-         .severity = Severity::warning,
-         .object = queue_object(stream),
-         .evidence = fmt::format("its only replica is on {}, in a cluster of {} nodes", node, nodes),
-         .remedy = fmt::format("rmqha queue repair --vhost {} {}", shell_word(stream.vhost), shell_word(stream.name)),
-         .cause = k_stream_one_replica,
-         .value = 1,
-         .limit = 2,
-         .unit = "replicas"});
+    out.push_back({.code = k_stream_one_replica,
+                   .severity = Severity::warning,
+                   .object = queue_object(stream),
+                   .evidence = fmt::format("its only replica is on {}, in a cluster of {} nodes", node, nodes),
+                   .remedy = flow::queue_command("repair", {stream.vhost, stream.name}),
+                   .cause = k_stream_one_replica,
+                   .value = 1,
+                   .limit = 2,
+                   .unit = "replicas"});
 }
 
 void add_coordinator_findings(Snapshot const& snapshot, std::vector<Finding>& out)

@@ -25,6 +25,61 @@ double unroutable_in(json const& counters)
 
 } // namespace
 
+ClientConnection connection_in(json const& item)
+{
+    auto const& properties = object_in(item, "client_properties");
+    std::string given_name;
+    for (auto const& name :
+         {text(item, "user_provided_name"), text(properties, "connection_name"), text(properties, "client_id")}) {
+        given_name = given_name.empty() ? name : given_name;
+    }
+    auto const host = text(item, "peer_host");
+    return {.name = text(item, "name"),
+            .given_name = given_name,
+            .product = text(properties, "product"),
+            .node = text(item, "node"),
+            .user = text(item, "user"),
+            .protocol = text(item, "protocol"),
+            .timeout = number(item, "timeout"),
+            .frame_max = number(item, "frame_max"),
+            .host = host == "unknown" ? "" : host,
+            .vhost = text(item, "vhost"),
+            .state = text(item, "state")};
+}
+
+Consumer consumer_in(json const& item)
+{
+    auto const& queue = object_in(item, "queue");
+    auto const& channel = object_in(item, "channel_details");
+    return {.vhost = text(queue, "vhost"),
+            .queue = text(queue, "name"),
+            .user = text(channel, "user"),
+            .channel = text(channel, "name"),
+            .prefetch = number(item, "prefetch_count"),
+            .acknowledges = truth(item, "ack_required") != false,
+            .connection = text(channel, "connection_name"),
+            .is_waiting = text(item, "activity_status") == "waiting", // "active" is false for streams on 3.13
+            .exclusive = truth(item, "exclusive") == true,
+            .cancels_on_failover = truth(object_in(item, "arguments"), "x-cancel-on-ha-failover") == true};
+}
+
+Answer<std::vector<ClientConnection>> read_connections(http::Result const& result)
+{
+    return list_of<ClientConnection>(result, connection_in);
+}
+
+Answer<std::vector<Consumer>> read_consumers(http::Result const& result)
+{
+    return list_of<Consumer>(result, consumer_in);
+}
+
+Answer<std::vector<ChannelPrefetch>> read_channels(http::Result const& result)
+{
+    return list_of<ChannelPrefetch>(result, [](json const& item) {
+        return ChannelPrefetch{.name = text(item, "name"), .global = number(item, "global_prefetch_count")};
+    });
+}
+
 Answer<ClientTotals> read_client_totals(http::Result const& result)
 {
     if (auto problem = problem_in(result)) {
@@ -44,7 +99,8 @@ Answer<ClientTotals> read_client_totals(http::Result const& result)
                         .opened = rate_of(object_in(body, "churn_rates"), "connection_created"),
                         .delivered = std::max(rate_of(messages, "deliver_get"), rate_of(messages, "redeliver")),
                         .redelivered = rate_of(messages, "redeliver"),
-                        .unroutable = unroutable_in(messages)};
+                        .unroutable = unroutable_in(messages),
+                        .has_rates = text(body, "rates_mode") != "none"};
 }
 
 Answer<std::vector<ConnectionUse>> read_connection_use(http::Result const& result)

@@ -188,6 +188,7 @@ struct ClientTotals {
     base::Told<double> delivered;   ///< messages, whether for the first time or again
     base::Told<double> redelivered; ///< of them, again
     base::Told<double> unroutable;  ///< messages returned to their publisher, or dropped
+    bool has_rates = true;          ///< false: management.rates_mode is none, so no message is counted
 };
 
 /// What a node's Prometheus endpoint says of the node itself. Answers at once even while a peer hangs.

@@ -19,42 +19,6 @@ Answer<std::vector<User>> read_users(http::Result const& result)
     });
 }
 
-Answer<std::vector<ClientConnection>> read_connections(http::Result const& result)
-{
-    return list_of<ClientConnection>(result, [](json const& item) {
-        auto const& properties = object_in(item, "client_properties");
-        return ClientConnection{.name = text(item, "name"),
-                                .given_name = text(properties, "connection_name"),
-                                .product = text(properties, "product"),
-                                .node = text(item, "node"),
-                                .user = text(item, "user"),
-                                .protocol = text(item, "protocol"),
-                                .timeout = number(item, "timeout"),
-                                .frame_max = number(item, "frame_max")};
-    });
-}
-
-Answer<std::vector<Consumer>> read_consumers(http::Result const& result)
-{
-    return list_of<Consumer>(result, [](json const& item) {
-        auto const& queue = object_in(item, "queue");
-        auto const& channel = object_in(item, "channel_details");
-        return Consumer{.vhost = text(queue, "vhost"),
-                        .queue = text(queue, "name"),
-                        .user = text(channel, "user"),
-                        .channel = text(channel, "name"),
-                        .prefetch = number(item, "prefetch_count"),
-                        .acknowledges = truth(item, "ack_required") != false};
-    });
-}
-
-Answer<std::vector<ChannelPrefetch>> read_channels(http::Result const& result)
-{
-    return list_of<ChannelPrefetch>(result, [](json const& item) {
-        return ChannelPrefetch{.name = text(item, "name"), .global = number(item, "global_prefetch_count")};
-    });
-}
-
 Answer<std::vector<Listener>> read_listeners(http::Result const& result)
 {
     auto overview = read_overview(result);

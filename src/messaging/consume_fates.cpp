@@ -82,6 +82,9 @@ void ConsumeRun::apply(Verdict const& verdict)
     if (verdict.outcome == Outcome::acknowledge) {
         m_at.channel->ack(verdict.tag, several);
         m_summary.acknowledged += verdict.messages;
+        if (m_options.guard != nullptr) {
+            m_options.guard->acknowledged(verdict.tag, several);
+        }
         return;
     }
     m_at.channel->reject(verdict.tag, several, requeue);
@@ -127,6 +130,10 @@ bool ConsumeRun::will_pass(amqp::Failure const& failure)
 
 void ConsumeRun::recover(amqp::Failure const& failure, Handler& handler)
 {
+    if (m_options.guard != nullptr) {
+        m_options.guard->secure();
+        m_options.guard->returned(false);
+    }
     auto const to_reread = m_options.rereads_kept ? std::exchange(m_kept_on_channel, 0) : 0;
     m_done -= to_reread;
     auto const held = m_arrived.size() + m_in_hand + to_reread;
@@ -280,20 +287,52 @@ void ConsumeRun::close(Handler& handler, bool patiently)
 /// Sends the last acknowledgement first; what has none goes back.
 void ConsumeRun::leave()
 {
+    auto* const guard = m_options.guard;
+    if (guard != nullptr) {
+        receive_rest();
+        guard->secure();
+    }
+    bool nacked = false;
     if (m_at.channel) {
         if (m_options.nack_rest && m_newest > 0 && !m_channel_gone) {
-            nack_rest(last_words_by(m_clock.now(), k_farewell, m_options.deadline));
+            nacked = nack_rest(last_words_by(m_clock.now(), k_farewell, m_options.deadline));
         }
         if (m_told) {
-            await_queue(last_words_by(m_clock.now(), k_farewell, m_options.deadline));
+            nacked = await_queue(last_words_by(m_clock.now(), k_farewell, m_options.deadline)) && nacked;
         }
         m_at.channel->close(last_words_by(m_clock.now(), k_farewell, m_options.deadline));
+        m_at.channel.reset();
+    }
+    if (guard != nullptr) {
+        guard->returned(nacked);
+    }
+}
+
+/// Shows the guard what the queue has sent ahead. After a cancel the broker would give that back unseen.
+void ConsumeRun::receive_rest()
+{
+    constexpr auto k_quiet = std::chrono::milliseconds(250);
+    constexpr auto k_longest = std::chrono::seconds(30);
+    if (!m_at.channel || !m_subscribed) {
+        return;
+    }
+    m_at.channel->heed(m_unheard);
+    try {
+        auto const end = m_clock.now() + k_longest;
+        bool const has_all = !m_told && m_options.count && m_newest >= *m_options.count;
+        for (auto quiet_at = m_clock.now() + k_quiet; !has_all && m_clock.now() < std::min(quiet_at, end);) {
+            m_arrived.clear();
+            quiet_at = m_at.channel->pump({.deadline = quiet_at}) ? m_clock.now() + k_quiet : quiet_at;
+        }
+        unsubscribe(last_words_by(m_clock.now(), k_farewell, m_options.deadline));
+    } catch (base::Error const&) { // nothing more can be seen
+        m_options.guard->secure();
         m_at.channel.reset();
     }
 }
 
 /// A quorum queue of RabbitMQ 4.3 does not count that as a failed delivery, as it does the end of a channel.
-void ConsumeRun::nack_rest(base::TimePoint end)
+bool ConsumeRun::nack_rest(base::TimePoint end)
 {
     m_at.channel->heed(m_unheard);
     try {
@@ -302,14 +341,16 @@ void ConsumeRun::nack_rest(base::TimePoint end)
         }
         m_at.channel->reject(0, true, true); // all that is unacknowledged
         m_told = true;
+        return true;
     } catch (std::exception const&) { // they go back with the channel
+        return false;
     }
 }
 
 /// Until the queue has heard the last acknowledgement. One that is on its way to another node when the connection ends
 /// may be overtaken by that, and its messages come again (measured with RabbitMQ 4.0). This question goes the same way,
 /// and needs no more than the permission to read.
-void ConsumeRun::await_queue(base::TimePoint end)
+bool ConsumeRun::await_queue(base::TimePoint end)
 {
     m_at.channel->listen(nullptr);
     m_at.channel->heed(m_unheard);
@@ -318,7 +359,9 @@ void ConsumeRun::await_queue(base::TimePoint end)
             unsubscribe(end);
         }
         m_at.channel->declare_queue({.name = m_options.queue, .passive = true}, end);
+        return true;
     } catch (std::exception const&) { // the queue may be gone; it ends all the same
+        return false;
     }
 }
 

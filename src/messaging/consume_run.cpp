@@ -75,6 +75,9 @@ void ConsumeRun::run(Handler& handler)
 
 void ConsumeRun::on_delivery(amqp::Delivery&& delivery)
 {
+    if (m_options.guard != nullptr) {
+        m_options.guard->delivered(delivery);
+    }
     m_arrived_bytes += delivery.body.size();
     if (m_options.poll) {
         --m_fetching;
@@ -329,6 +332,10 @@ bool ConsumeRun::turn(Handler& handler)
     auto const look_at = still ? std::max(m_last_message, m_looked_after) + m_options.look_after : base::k_never;
     auto const event = std::min({idle_until, m_options.deadline, handler.wake_at(), reopen_at, look_at, fetch()});
     bool const given = wait(handler, {.deadline = waits ? event : now, .linger = m_options.linger});
+    if (m_options.guard != nullptr) {
+        m_options.guard->secure();
+        m_options.guard->require_secure();
+    }
     heed_cancel(handler);
     bool const coming = !heed_answer() && given && !m_found_empty; // if only a part of a message
     if (coming || !m_arrived.empty() || handler.busy()) {

@@ -7,6 +7,7 @@
 #include "base/stop.hpp"
 #include "messaging/consumer.hpp"
 #include "messaging/handler.hpp"
+#include "messaging/return_guard.hpp"
 #include "messaging/stream_position.hpp"
 
 #include <algorithm>
@@ -84,8 +85,10 @@ private:
     bool will_pass(amqp::Failure const& failure);
     void recover(amqp::Failure const& failure, Handler& handler);
     void leave();
-    void nack_rest(base::TimePoint end);
-    void await_queue(base::TimePoint end);
+    void receive_rest();
+    /// These two return whether they succeeded.
+    bool nack_rest(base::TimePoint end);
+    bool await_queue(base::TimePoint end);
     void take_rest(Handler& handler);
     void tell_loss(std::string_view reason);
     /// `patiently`: what is under way may come to its end, as after an error or when enough has come; else the handler

@@ -14,6 +14,7 @@
 namespace rmqha::messaging {
 
 class ConsumeRun;
+class ReturnGuard;
 
 struct ConsumeOptions {
     std::string queue;
@@ -47,7 +48,8 @@ struct ConsumeOptions {
     bool nack_rest = false;
     /// What a lost channel had kept comes again. With this it is waited for, and counts only once towards `count`.
     bool rereads_kept = false;
-    base::Duration linger{}; ///< see amqp::Wait
+    base::Duration linger{};      ///< see amqp::Wait
+    ReturnGuard* guard = nullptr; ///< may be null
 
     /// With a count always: else the broker sends, and forgets, as much as it can.
     bool acknowledges() const { return !auto_ack || count; }

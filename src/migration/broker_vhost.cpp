@@ -1,16 +1,15 @@
 #include "migration/broker_vhost.hpp"
 
 #include "amqp/channel.hpp"
-#include "amqp/failure.hpp"
 #include "base/encoding.hpp"
 #include "base/json.hpp"
+#include "base/poll.hpp"
 #include "base/units.hpp"
 #include "management/request.hpp"
 #include "messaging/envelope_value.hpp"
 #include "migration/arguments.hpp"
 #include "output/console.hpp"
 #include "policy/requests.hpp"
-#include "session/connection.hpp"
 #include "topology/binding_arguments.hpp"
 #include "topology/collect.hpp"
 #include "transfer/router.hpp"
@@ -25,12 +24,12 @@ namespace rmqha::migration {
 
 namespace {
 
+using topology::k_tick_time;
 using topology::Kind;
 
 /// For messages that were routed just before a binding was removed, and have not reached the queue yet.
 constexpr base::milliseconds k_in_flight_time{250};
-/// A quorum queue reports its figures every 5 s.
-constexpr base::milliseconds k_tick_time{6'000};
+constexpr base::milliseconds k_request_time{60'000};
 constexpr base::milliseconds k_acknowledgement_time{15'000};
 constexpr base::milliseconds k_disconnect_time{2'000};
 
@@ -61,39 +60,16 @@ amqp::BindingSpec spec_of(topology::Binding const& binding)
     return {binding.source, binding.destination.name, binding.routing_key, std::move(*arguments)};
 }
 
-/// Hears the answer to basic.get.
-struct GetListener final : amqp::Listener {
-    std::optional<bool> empty;
-
-    void on_delivery(amqp::Delivery&& /*delivery*/) override { empty = false; }
-    void on_empty() override { empty = true; }
-};
-
 } // namespace
 
 BrokerVhost::BrokerVhost(session::Session& session, Mover const& mover)
-    : m_session(session), m_mover(mover), m_vhost(session.settings().vhost), m_api(session, base::milliseconds::max())
+    : m_session(session),
+      m_mover(mover),
+      m_vhost(session.settings().vhost),
+      m_api(session, base::milliseconds::max()),
+      m_amqp(session, {.command = "queue migrate", .timeout = k_request_time}),
+      m_counter(session, k_request_time)
 {
-}
-
-void BrokerVhost::over_amqp(std::string const& subject, Work const& work)
-{
-    constexpr base::milliseconds k_time{60'000};
-    constexpr int k_attempts = 3; // nodes may be lost meanwhile
-    auto connector = make_connector(m_session, "queue migrate");
-    for (int attempt = 1;; ++attempt) {
-        auto const deadline = std::min(m_api.deadline(), m_session.clock.now() + k_time);
-        try {
-            auto connected = connector.connect(deadline);
-            work(*connected.channel, deadline);
-            connected.channel->close(deadline);
-            return;
-        } catch (amqp::Failure const& failure) {
-            if (failure.retry() == amqp::Retry::never || attempt == k_attempts) {
-                throw base::Error(failure.code(), fmt::format("{}: {}", subject, failure.what()), failure.hint());
-            }
-        }
-    }
 }
 
 void BrokerVhost::pause(base::milliseconds time)
@@ -109,7 +85,7 @@ std::optional<topology::Queue> BrokerVhost::find(std::string const& queue)
 /// Not over HTTP: a quorum queue whose client goes away while it is declared there can be left without a leader.
 void BrokerVhost::declare(std::string const& queue, topology::Arguments const& arguments)
 {
-    over_amqp(queue_title(queue), [&](amqp::Channel& channel, base::TimePoint deadline) {
+    m_amqp.call(queue_title(queue), [&](amqp::Channel& channel, base::TimePoint deadline) {
         channel.declare_queue({.name = queue, .arguments = table_of(arguments)}, deadline);
     });
 }
@@ -122,16 +98,16 @@ void BrokerVhost::declare(Declarations const& declarations)
         console.note(fmt::format("added {}", policy::title_of(policy)));
     }
     for (auto const& one : declarations.exchanges) {
-        over_amqp(title_of(topology::Object{Kind::exchange, one.name}),
-                  [&](amqp::Channel& channel, base::TimePoint deadline) {
-                      channel.declare_exchange({.name = one.name,
-                                                .type = one.type,
-                                                .durable = one.durable,
-                                                .auto_delete = one.auto_delete,
-                                                .internal = one.internal,
-                                                .arguments = table_of(one.arguments)},
-                                               deadline);
-                  });
+        m_amqp.call(title_of(topology::Object{Kind::exchange, one.name}),
+                    [&](amqp::Channel& channel, base::TimePoint deadline) {
+                        channel.declare_exchange({.name = one.name,
+                                                  .type = one.type,
+                                                  .durable = one.durable,
+                                                  .auto_delete = one.auto_delete,
+                                                  .internal = one.internal,
+                                                  .arguments = table_of(one.arguments)},
+                                                 deadline);
+                    });
     }
     for (auto const& queue : declarations.queues) {
         declare(queue.name, queue.arguments);
@@ -140,27 +116,23 @@ void BrokerVhost::declare(Declarations const& declarations)
     bind(declarations.bindings);
 }
 
-Contents BrokerVhost::contents(std::string const& queue)
+Contents BrokerVhost::contents(std::string const& queue, std::optional<base::TimePoint> since)
 {
-    amqp::QueueState state;
-    over_amqp(queue_title(queue), [&](amqp::Channel& channel, base::TimePoint deadline) {
-        state = channel.declare_queue({.name = queue, .passive = true, .arguments = {}}, deadline);
-    });
-    auto const depth = topology::get_depth(m_api, m_vhost, queue);
-    auto const count = topology::count_messages(depth.value_or(topology::Depth{}), state);
-    if (!count.ready || !count.held) {
-        throw base::Error(base::ExitCode::unavailable, queue_title(queue) + " does not report its messages",
+    using Wait = topology::CountOptions::Wait;
+    auto const count = m_counter.count(
+        m_vhost, queue, {.wait = since ? Wait::for_exact : Wait::no, .since = since, .probes = since.has_value()});
+    auto const ready = count.ready.lower_bound();
+    bool const is_known = since ? count.total.exact || count.total.lower_bound() > 0 : count.withheld.has_value();
+    if (!is_known || !count.consumers || count.is_gone) {
+        throw base::Error(base::ExitCode::unavailable,
+                          fmt::format("{} does not report its messages{}{}", queue_title(queue),
+                                      count.problem.empty() ? "" : ": ", count.problem),
                           "Check it with `rmqha queue status`, then run the same command again.");
     }
-    return {.ready = *count.ready, .held = *count.held, .consumers = state.consumers};
-}
-
-void BrokerVhost::await_figures(std::vector<std::string> const& queues)
-{
-    if (std::ranges::any_of(queues,
-                            [&](auto const& one) { return find(one).value_or(topology::Queue{}).type != "classic"; })) {
-        pause(k_tick_time);
-    }
+    return {.ready = ready,
+            .held = count.unacknowledged.known() + count.withheld.known(),
+            .consumers = *count.consumers,
+            .is_empty = count.total.is_zero()};
 }
 
 void BrokerVhost::wait_until_unused(std::string const& queue)
@@ -194,60 +166,24 @@ void BrokerVhost::wait_until_unused(std::string const& queue)
     }
 }
 
-/// A quorum queue that is slow to answer a declare is said to be empty. Its answer to basic.get is its own.
-bool BrokerVhost::gives_nothing(std::string const& queue)
-{
-    GetListener listener;
-    over_amqp(queue_title(queue), [&](amqp::Channel& channel, base::TimePoint deadline) {
-        channel.listen(&listener);
-        channel.get(queue);
-        while (!listener.empty.has_value() && m_session.clock.now() < deadline) {
-            channel.pump({.deadline = deadline});
-        }
-    });
-    return listener.empty == true;
-}
-
-/// Whether the queue has no consumers and no unacknowledged messages before and after this time.
-bool BrokerVhost::stays_unused(std::string const& queue, base::milliseconds time)
-{
-    if (contents(queue).consumers > 0) {
-        return false;
-    }
-    pause(time);
-    auto now = contents(queue);
-    if (now.held > 0 && now.consumers == 0) { // of a quorum queue these may be ours, of some seconds ago
-        for (auto const until = m_session.clock.now() + k_tick_time; now.held > 0 && m_session.clock.now() < until;) {
-            pause(k_in_flight_time);
-            now = contents(queue);
-        }
-    }
-    return now.held == 0 && now.consumers == 0;
-}
-
 /// The broker's if-empty overlooks unacknowledged messages, and quorum queues do not have it.
 bool BrokerVhost::remove_unused(std::string const& queue)
 {
     auto const found = find(queue);
-    if (!found) {
-        return true;
+    if (!found) { // the list must say so too
+        return m_counter.count(m_vhost, queue).is_gone;
     }
-    auto const path = management::queue_path(m_vhost, queue);
-    if (found->type != "classic") {
-        bool const spare = original_of(*found).has_value(); // no client consumes from that, so no figure is outdated
-        bool const single = found->arguments.contains("x-single-active-consumer"); // which refuses basic.get
-        if (!stays_unused(queue, spare ? k_in_flight_time : k_tick_time) ||
-            !(single ? contents(queue).ready == 0 : gives_nothing(queue))) {
-            return false;
-        }
-        m_api.value(management::read_written(m_api.write({.method = "DELETE", .path = path})), queue_title(queue));
-        return true;
-    }
-    if (!stays_unused(queue, k_in_flight_time)) {
+    if (contents(queue).consumers > 0) {
         return false;
     }
-    auto const answer =
-        management::read_written(m_api.write({.method = "DELETE", .path = path + "?if-empty=true&if-unused=true"}));
+    bool const is_classic = found->type == "classic";
+    auto const since = m_session.clock.now();
+    pause(is_classic || original_of(*found) ? k_in_flight_time : k_tick_time); // no client consumes from a spare queue
+    if (auto const rest = contents(queue, since); !rest.is_empty || rest.consumers > 0) {
+        return false;
+    }
+    auto const path = management::queue_path(m_vhost, queue) + (is_classic ? "?if-empty=true&if-unused=true" : "");
+    auto const answer = management::read_written(m_api.write({.method = "DELETE", .path = path}));
     auto const* const problem = management::problem_of(answer);
     using Cause = management::Problem::Cause;
     bool const used = problem != nullptr && (problem->cause == Cause::not_empty || problem->cause == Cause::in_use);
@@ -276,7 +212,7 @@ void BrokerVhost::send(std::vector<topology::Binding> const& bindings, Method me
 {
     constexpr std::size_t k_batch = 200; // each has a deadline of its own
     for (std::size_t at = 0; at < bindings.size(); at += k_batch) {
-        over_amqp("bindings", [&](amqp::Channel& channel, base::TimePoint deadline) {
+        m_amqp.call("bindings", [&](amqp::Channel& channel, base::TimePoint deadline) {
             for (auto const& binding : std::span(bindings).subspan(at, std::min(k_batch, bindings.size() - at))) {
                 auto const spec = spec_of(binding);
                 if (method == Method::unbind) {
@@ -298,15 +234,16 @@ void BrokerVhost::bind(std::vector<topology::Binding> const& bindings)
     for (auto const& binding : bindings) {
         auto& known = listed[binding.destination];
         std::pair const identity(binding.source, binding.properties_key);
-        // The node that is asked may hear of a binding a little later than the one that made it.
-        for (int attempt = 0; !known.contains(identity); ++attempt) {
-            if (attempt * k_in_flight_time > k_tick_time) {
-                throw inexact(binding);
-            }
-            pause(attempt == 0 ? base::milliseconds(0) : k_in_flight_time);
+        auto const is_listed = [&] { // the node that is asked may hear of it a little later than the one that made it
             for (auto const& one : bindings_to(binding.destination)) {
                 known.emplace(one.source, one.properties_key);
             }
+            return known.contains(identity);
+        };
+        auto& clock = m_session.clock;
+        if (!known.contains(identity) &&
+            !base::poll_until({clock, m_session.stop, clock.now() + k_tick_time, k_in_flight_time}, is_listed)) {
+            throw inexact(binding);
         }
     }
 }
@@ -330,6 +267,8 @@ void BrokerVhost::remove_policy(std::string const& name)
 
 Pass BrokerVhost::move(std::string const& from, std::string const& to)
 {
+    m_amqp.disconnect();
+    m_counter.disconnect();
     return m_mover.move(m_session, m_session, {.from = from, .to = to, .in_place = true});
 }
 

@@ -3,22 +3,18 @@
 #include "migration/mover.hpp"
 #include "migration/plan.hpp"
 #include "migration/vhost_client.hpp"
-#include "session/management.hpp"
+#include "topology/counter.hpp"
 
-#include <functional>
 #include <string>
-
-namespace rmqha::amqp {
-class Channel;
-}
 
 namespace rmqha::migration {
 
 /// What a queue holds, and who uses it.
 struct Contents {
     std::uint64_t ready = 0;
-    std::uint64_t held = 0; ///< delivered and not acknowledged, or dead letters that wait for their target
-    std::uint32_t consumers = 0;
+    std::uint64_t held = 0; ///< delivered and not acknowledged, or withheld: see topology::QueueCount
+    std::uint64_t consumers = 0;
+    bool is_empty = false; ///< for certain
 };
 
 /// The vhost of a session. Declares and bindings go over AMQP, which keeps the types of arguments.
@@ -37,29 +33,25 @@ public:
     Pass move(std::string const& from, std::string const& to) override;
 
     void declare(Declarations const& declarations);
-    /// Of a classic queue at this moment; those of a quorum queue may be 5 s old. Throws Error(unavailable) when the
+    /// With `since` they are exact; without, those of a quorum queue may be 5 s old. Throws Error(unavailable) when the
     /// queue does not say.
-    Contents contents(std::string const& queue);
-    /// Returns when contents() of these queues is no older than this call.
-    void await_figures(std::vector<std::string> const& queues);
+    Contents contents(std::string const& queue, std::optional<base::TimePoint> since = {});
     /// Waits a little for consumers to leave and to settle their messages. Throws Error(no) that names who does not.
     void wait_until_unused(std::string const& queue);
 
 private:
     enum class Method { bind, unbind };
-    using Work = std::function<void(amqp::Channel&, base::TimePoint deadline)>;
 
-    void over_amqp(std::string const& subject, Work const& work);
     void send(std::vector<topology::Binding> const& bindings, Method method);
     std::vector<topology::Binding> bindings_to(topology::Object const& destination);
-    bool stays_unused(std::string const& queue, base::milliseconds time);
-    bool gives_nothing(std::string const& queue);
     void pause(base::milliseconds time);
 
     session::Session& m_session;
     Mover const& m_mover;
     std::string m_vhost;
     session::Management m_api;
+    session::Amqp m_amqp;
+    topology::Counter m_counter;
 };
 
 } // namespace rmqha::migration

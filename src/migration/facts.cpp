@@ -1,9 +1,9 @@
 #include "migration/facts.hpp"
 
 #include "base/json.hpp"
+#include "management/clients.hpp"
 #include "management/fields.hpp"
 #include "management/problem.hpp"
-#include "management/users.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -19,17 +19,15 @@ namespace {
 
 Subscriber subscriber_of(json const& item)
 {
-    auto const& queue = management::object_in(item, "queue");
-    auto const& channel = management::object_in(item, "channel_details");
-    return {.vhost = management::text(queue, "vhost"),
-            .queue = management::text(queue, "name"),
-            .user = management::text(channel, "user"),
-            .channel = management::text(channel, "name"),
+    auto const consumer = management::consumer_in(item);
+    return {.vhost = consumer.vhost,
+            .queue = consumer.queue,
+            .user = consumer.user,
+            .channel = consumer.channel,
             .client = {},
-            .exclusive = management::truth(item, "exclusive") == true,
-            .cancels_on_failover =
-                management::truth(management::object_in(item, "arguments"), "x-cancel-on-ha-failover") == true,
-            .prefetch = management::number(item, "prefetch_count")};
+            .exclusive = consumer.exclusive,
+            .cancels_on_failover = consumer.cancels_on_failover,
+            .prefetch = consumer.prefetch};
 }
 
 /// Null unless the answer is a JSON object.
@@ -79,10 +77,10 @@ Answer<std::vector<Subscriber>> read_subscribers(http::Result const& consumers, 
     if (auto const* const problem = management::problem_of(clients)) {
         return *problem;
     }
-    std::set<std::string> limited;
+    std::map<std::string, base::Told<bool>> limited;
     for (auto const& channel : *management::value_of(limits)) {
-        if (channel.global > std::uint64_t{0}) {
-            limited.insert(channel.name);
+        if (channel.global) {
+            limited[channel.name] = *channel.global > 0;
         }
     }
     std::map<std::string, std::string> names;
@@ -91,7 +89,7 @@ Answer<std::vector<Subscriber>> read_subscribers(http::Result const& consumers, 
     }
     if (auto* const list = std::get_if<std::vector<Subscriber>>(&answer)) {
         for (auto& one : *list) {
-            one.global_prefetch = limited.contains(one.channel);
+            one.global_prefetch = limited[one.channel];
             one.client = names[one.channel.substr(0, one.channel.rfind(" ("))];
         }
     }
@@ -151,9 +149,7 @@ base::Told<bool> read_default_exchange_use(http::Result const& exchange, http::R
     auto const clients = management::read_connections(connections);
     if ((mode != "basic" && mode != "detailed") || management::truth(node, "disable_stats") == true ||
         management::value_of(clients) == nullptr ||
-        std::ranges::any_of(*management::value_of(clients), [](management::ClientConnection const& one) {
-            return one.protocol.ends_with("AMQP 1-0") || one.protocol.ends_with("AMQP 1.0");
-        })) {
+        std::ranges::any_of(*management::value_of(clients), &management::ClientConnection::uses_amqp10)) {
         return std::nullopt;
     }
     return false;

@@ -22,7 +22,7 @@ struct Subscriber {
     bool exclusive = false;
     bool cancels_on_failover = false; ///< argument x-cancel-on-ha-failover
     base::Told<std::uint64_t> prefetch;
-    bool global_prefetch = false; ///< its channel has a limit for all consumers together
+    base::Told<bool> global_prefetch{}; ///< its channel has a limit for all consumers together
 };
 
 /// The shovels and federation upstreams of a vhost.
@@ -52,8 +52,8 @@ struct Facts {
     std::set<std::string> target_links{};
     /// What the target makes of a declare without x-queue-type; empty: it leaves it so, as RabbitMQ 3 does by default.
     std::string default_queue_type{};
-    base::Told<bool> default_exchange_used{}; ///< in the source, by anybody, since the statistics began
-    std::size_t amqp10_clients = 0;           ///< connections to the source
+    base::Told<bool> default_exchange_used{};    ///< in the source, by anybody, since the statistics began
+    base::Told<std::size_t> amqp10_clients = 0U; ///< connections to the source
     bool may_set_policies = true;
     bool relaxed = false; ///< brokers accept declares with other arguments: see k_relaxed_setting
     std::optional<std::int64_t> delivery_limit{}; ///< chosen for the quorum queues; k_unlimited: none

@@ -33,6 +33,10 @@ Pass Mover::move(session::Session& source, session::Session& target, Queues cons
     if (result.tally.done > 0 && report) {
         report(result);
     }
+    if (result.dropped.messages > 0) {
+        throw base::Error(base::ExitCode::partial, fmt::format("queue \"{}\" has dropped messages", queues.from),
+                          "Put them back as shown above, then run the same command again.");
+    }
     if (result.lost > std::uint64_t{0}) {
         throw base::Error(
             base::ExitCode::partial,

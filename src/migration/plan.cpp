@@ -211,13 +211,13 @@ private:
     /// Before RabbitMQ 3.13 the broker stores such messages in the form of AMQP 0-9-1, which a move keeps.
     void consider_amqp10()
     {
-        if (m_facts.amqp10_clients > 0 && !m_places.empty() &&
+        if (m_facts.amqp10_clients != 0U && !m_places.empty() &&
             release::has(m_facts.source.version, release::Feature::message_containers)) {
             add({{.object = {Kind::vhost, m_facts.source.vhost},
                   .key = "amqp-1.0",
-                  .text =
-                      "it has AMQP 1.0 clients, whose messages lose subject, to, group-sequence, absolute-expiry-time "
-                      "and the types of their IDs when they are moved",
+                  .text = fmt::format("{} AMQP 1.0 clients, whose messages lose subject, to, group-sequence, "
+                                      "absolute-expiry-time and the types of their IDs when they are moved",
+                                      m_facts.amqp10_clients ? "it has" : "it is not known whether it has"),
                   .remedy = "Pause those publishers, and let the consumers empty their queues first."}});
         }
     }

@@ -161,11 +161,11 @@ bool Run::drain(Direction const& direction, std::vector<std::string> const& queu
             pass(queue);
         }
     }
-    vhost.await_figures(queues);
+    auto const moved = m_source.clock.now();
     bool complete = true;
     for (auto const& queue : queues) {
-        auto const rest = vhost.contents(queue);
-        bool const empty = rest.ready == 0 && rest.held == 0;
+        auto const rest = vhost.contents(queue, moved);
+        bool const empty = rest.is_empty;
         m_outcome(queue, empty ? direction.outcome : "some messages remain");
         if (!empty) {
             m_source.console.warn(rest_text(queue, rest) + (full.contains(queue) ? ": the target is full" : ""));

@@ -141,13 +141,21 @@ private:
             return;
         }
         bool const per_consumer = release::has(m_version, release::Feature::global_prefetch_per_consumer);
-        judge_consumers_that([](Subscriber const& one) { return one.global_prefetch; },
+        judge_consumers_that([](Subscriber const& one) { return one.global_prefetch == true; },
                              {.verdict = per_consumer ? Verdict::ready : Verdict::clients,
                               .key = "global-prefetch",
                               .text = per_consumer ? "the channel's prefetch limit will apply per consumer"
                                                    : "consumers with a prefetch limit for the whole channel (basic.qos "
                                                      "global) would lose their connection",
                               .remedy = per_consumer ? "" : "Set the prefetch for each consumer."});
+        if (!per_consumer) { // such a consumer has no limit of its own, as a rule
+            judge_consumers_that([](Subscriber const& one) { return !one.global_prefetch && !(one.prefetch > 0U); },
+                                 {.verdict = Verdict::unknown,
+                                  .key = "global-prefetch",
+                                  .text = "the broker does not report whether these consumers have a prefetch limit "
+                                          "for the whole channel (basic.qos global), which quorum queues refuse",
+                                  .remedy = "Set the prefetch for each consumer."});
+        }
         judge_consumers_that([](Subscriber const& one) { return one.exclusive; },
                              {.verdict = Verdict::clients,
                               .key = "exclusive-consumer",

@@ -16,15 +16,26 @@ bool is_real(Loss& loss, Contents const& contents)
 {
     auto const found = contents.find({loss.vhost, loss.queue});
     auto const content = found == contents.end() ? Content{} : found->second;
-    if (content.messages == 0U) {
+    if (content.messages == 0U && (loss.key != "expires" || content.withheld == 0)) {
         return false;
     }
-    auto const limit = std::stoull(loss.limit);
+    if (loss.key == "message-ttl") {
+        return true;
+    }
+    if (loss.key == "expires") {
+        loss.is_unused = !(content.consumers > 0U);
+        loss.messages = content.messages ? std::optional(*content.messages + content.withheld) : std::nullopt;
+        return true;
+    }
     if (loss.key == "max-length" && content.messages) {
-        loss.messages = *content.messages - std::min<std::uint64_t>(*content.messages, limit);
+        loss.messages = *content.messages - std::min<std::uint64_t>(*content.messages, std::stoull(loss.limit));
         return *loss.messages > 0;
     }
-    return loss.key != "max-length-bytes" || !content.bytes || *content.bytes > limit;
+    loss.most = content.messages;
+    if (loss.of_stream) { // it drops whole segments, and never its last
+        return content.segments != 1U;
+    }
+    return loss.key != "max-length-bytes" || !content.bytes || *content.bytes > std::stoull(loss.limit);
 }
 
 } // namespace
@@ -40,18 +51,23 @@ std::vector<Loss> losses_of(std::vector<Loss> limits, Contents const& contents)
     return losses;
 }
 
+std::string amount_text(Loss const& loss)
+{
+    return loss.messages ? base::counted(*loss.messages, "message")
+           : loss.most   ? "up to " + base::counted(*loss.most, "message")
+                         : "messages";
+}
+
 std::string losses_text(std::vector<Loss> const& losses)
 {
     std::vector<std::string> parts;
     std::size_t count = 0;
     for (auto const& loss : losses) {
-        if (!loss.at_once || ++count > k_most_named_losses) {
+        if (!loss.needs_consent() || ++count > k_most_named_losses) {
             continue;
         }
-        auto const messages = !loss.messages        ? std::string("messages")
-                              : *loss.messages == 1 ? std::string("1 message")
-                                                    : base::format_count(*loss.messages) + " messages";
-        parts.push_back(fmt::format("{} of queue \"{}\" ({} {})", messages, loss.queue, loss.key, loss.limit));
+        parts.push_back(fmt::format("{} of {} \"{}\" ({} {})", amount_text(loss), loss.of_stream ? "stream" : "queue",
+                                    loss.queue, loss.key, loss.limit));
     }
     if (count > k_most_named_losses) {
         parts.push_back(fmt::format("of {} more queues", count - k_most_named_losses));

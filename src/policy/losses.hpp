@@ -1,20 +1,23 @@
 #pragma once
 
+#include "base/told.hpp"
 #include "policy/plan.hpp"
 
 #include <cstdint>
 #include <map>
-#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
 namespace rmqha::policy {
 
-/// What a queue holds that its limits count: messages ready for consumers.
+/// What a queue or stream holds.
 struct Content {
-    std::optional<std::uint64_t> messages;
-    std::optional<std::uint64_t> bytes;
+    base::Told<std::uint64_t> messages{}; ///< that its limits count: those that are ready for consumers
+    base::Told<std::uint64_t> bytes{};    ///< of these
+    std::uint64_t withheld = 0;           ///< see topology::QueueCount
+    base::Told<std::uint64_t> consumers{};
+    base::Told<std::uint64_t> segments{}; ///< of a stream
 };
 using Contents = std::map<std::pair<std::string, std::string>, Content>; ///< by vhost and name
 
@@ -22,8 +25,11 @@ using Contents = std::map<std::pair<std::string, std::string>, Content>; ///< by
 /// contents, and how many. Of a queue that is not among them nobody knows. Pure.
 std::vector<Loss> losses_of(std::vector<Loss> limits, Contents const& contents);
 
-/// In words, to be read after "This": "drops 900 messages of queue "orders" (max-length 100)". Empty when nothing is
-/// lost at once.
+/// "900 messages", "up to 900 messages", or "messages".
+std::string amount_text(Loss const& loss);
+
+/// In words, to be read after "This": "drops 900 messages of queue "orders" (max-length 100)". Empty when no loss
+/// needs consent.
 std::string losses_text(std::vector<Loss> const& losses);
 
 } // namespace rmqha::policy

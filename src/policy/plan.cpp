@@ -73,11 +73,6 @@ Identity identity_of(Policy const& policy)
     return {policy.vhost, policy.kind, policy.name};
 }
 
-bool same_identity(Policy const& a, Policy const& b)
-{
-    return identity_of(a) == identity_of(b);
-}
-
 bool same_content(Policy const& a, Policy const& b)
 {
     return a.pattern == b.pattern && a.apply_to == b.apply_to && a.priority == b.priority &&

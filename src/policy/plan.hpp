@@ -48,6 +48,12 @@ struct Loss {
     std::string limit;                       ///< as JSON text
     std::optional<std::uint64_t> messages{}; ///< how many; nothing when not known
     bool at_once = true;                     ///< else when they get older, or nobody uses the queue
+    std::optional<std::uint64_t> most{};     ///< an upper bound, where the number is not known
+    bool of_stream = false;
+    bool is_unused = false; ///< the queue is to expire, and no consumer is known to keep it
+
+    /// Whether messages that are there now would go.
+    bool needs_consent() const { return at_once || is_unused; }
 };
 
 /// What would be done, in the order it is safe to do: what is new, what changes, what goes, each lowest priority first,
@@ -69,8 +75,6 @@ using Checkpoint = std::function<void()>;
 using Identity = std::tuple<std::string_view, PolicyKind, std::string_view>;
 Identity identity_of(Policy const& policy);
 
-/// The same vhost, kind and name.
-bool same_identity(Policy const& a, Policy const& b);
 /// The same in everything the broker keeps.
 bool same_content(Policy const& a, Policy const& b);
 

@@ -3,6 +3,7 @@
 #include "base/encoding.hpp"
 #include "base/json.hpp"
 #include "base/stop.hpp"
+#include "management/fields.hpp"
 #include "output/console.hpp"
 #include "policy/export.hpp"
 #include "policy/refusal.hpp"
@@ -20,11 +21,6 @@ namespace {
 std::string base_path(PolicyKind kind)
 {
     return kind == PolicyKind::policy ? management::path::k_policies : management::path::k_operator_policies;
-}
-
-std::string path_of(Policy const& policy)
-{
-    return management::path_of(base_path(policy.kind), policy.vhost, policy.name);
 }
 
 /// `path` for all vhosts or one: "/api/queues?x" becomes "/api/queues/%2F?x".
@@ -46,7 +42,13 @@ void check_vhost(management::Problem const* problem, std::optional<std::string> 
 
 std::vector<Policy> get_policies(session::Management& api, PolicyKind kind, std::optional<std::string> const& vhost)
 {
-    auto answer = management::read_policies(api.get(within(base_path(kind), vhost)), kind);
+    auto const result = api.get(within(base_path(kind), vhost));
+    auto answer = management::read_policies(result, kind);
+    management::for_each_item(result, [&](nlohmann::json const& item) {
+        if (!item.contains("vhost") || !item.contains("pattern") || !item.contains("definition")) {
+            answer = management::unreadable("a list of policies with their patterns and definitions");
+        }
+    });
     check_vhost(management::problem_of(answer), vhost);
     return api.value(std::move(answer), "policies");
 }
@@ -63,6 +65,16 @@ std::string body_of(Policy const& one)
 }
 
 } // namespace
+
+management::Write request_of(Change const& change)
+{
+    auto const& policy = subject(change);
+    bool const removing = change.kind == ChangeKind::remove;
+    return {.method = removing ? "DELETE" : "PUT",
+            .path = management::path_of(base_path(policy.kind), policy.vhost, policy.name),
+            .body = removing ? "" : body_of(policy),
+            .repeatable = true};
+}
 
 std::string title_of(Policy const& policy)
 {
@@ -190,11 +202,7 @@ void carry_out(session::Management& api, Change const& change)
 {
     auto const& policy = subject(change);
     bool const removing = change.kind == ChangeKind::remove;
-    auto const result = api.write({.method = removing ? "DELETE" : "PUT",
-                                   .path = path_of(policy),
-                                   .body = removing ? "" : body_of(policy),
-                                   .repeatable = true});
-    auto const answer = management::read_written(result);
+    auto const answer = management::read_written(api.write(request_of(change)));
     auto const* const problem = management::problem_of(answer);
     if (problem == nullptr) {
         return;

@@ -50,6 +50,9 @@ void warn_of_unreadable(session::Session& session, std::vector<Policy> const& po
 /// Error(data) when the broker would refuse it.
 Plan preview(session::Session& session, session::Management& api, Change const& change);
 
+/// The request that makes the change. Pure.
+management::Write request_of(Change const& change);
+
 /// Does it. Throws Error(data) with the broker's refusal in words.
 void carry_out(session::Management& api, Change const& change);
 

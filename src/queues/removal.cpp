@@ -3,7 +3,7 @@
 #include "base/units.hpp"
 #include "health/snapshots.hpp"
 #include "health/unreached.hpp"
-#include "queues/counter.hpp"
+#include "topology/collect.hpp"
 
 #include <fmt/format.h>
 
@@ -50,17 +50,34 @@ View read_removable(session::Session& session)
     return view_of(std::move(snapshot), health::rules_of(session.settings()));
 }
 
-bool recount(session::Session& session, std::vector<Listed>& chosen, Removal const& removal, bool may_wait)
+std::vector<Doomed> count_doomed(session::Session& session, std::vector<Listed> const& chosen, Removal const& removal,
+                                 bool for_question)
 {
-    constexpr base::milliseconds k_tick = std::chrono::seconds(6); // quorum queues report every 5 s by default
-    auto const tick_deadline = session.clock.now() + (may_wait && !removal.purge ? k_tick : base::milliseconds(0));
-    auto const needed = removal.purge ? QueueCounter::Current::ready : QueueCounter::Current::all;
-    QueueCounter counter(session);
-    bool current = true;
-    for (auto& one : chosen) {
-        current = !one.has("QUEUE-DOWN") && counter.count(one.queue, tick_deadline) >= needed && current;
+    using Wait = topology::CountOptions::Wait;
+    constexpr auto k_timeout = std::chrono::seconds(5); // queues have to be deleted on a cluster in trouble, too
+    topology::Counter counter(session, k_timeout);
+    topology::CountOptions const options{.wait = for_question ? Wait::if_behind : Wait::no,
+                                         .needed = removal.doomed(),
+                                         .since = session.clock.now(),
+                                         .probes = !for_question};
+    std::vector<Doomed> all;
+    for (auto const& one : chosen) {
+        management::Queue const& queue = one.queue;
+        auto& doomed = all.emplace_back(Doomed{.queue = queue, .is_down = one.has("QUEUE-DOWN")});
+        if (doomed.is_down) {
+            continue;
+        }
+        auto const count = counter.count(queue.vhost, queue.name, options);
+        doomed.messages = count.*removal.doomed();
+        if (!doomed.messages.exact) {
+            doomed.messages.number =
+                std::max(doomed.messages.number, removal.purge ? queue.messages_ready : queue.messages);
+        }
+        doomed.queue.consumers = count.consumers && queue.type != "stream" ? count.consumers : queue.consumers;
+        doomed.queue.messages_unacknowledged =
+            count.unacknowledged ? count.unacknowledged : queue.messages_unacknowledged;
     }
-    return current;
+    return all;
 }
 
 std::string removal_obstacle(management::Queue const& queue, Removal const& removal)
@@ -74,10 +91,11 @@ std::string removal_obstacle(management::Queue const& queue, Removal const& remo
                              removal.verb());
 }
 
-RemovalOutcome remove_queue(session::Management& api, management::Queue const& queue, Removal const& removal)
+RemovalOutcome remove_queue(session::Management& api, Doomed const& doomed, Removal const& removal)
 {
+    auto const& queue = doomed.queue;
     if (auto const why = removal_obstacle(queue, removal); !why.empty()) {
-        return {.queue = queue, .problem = why};
+        return {.doomed = doomed, .problem = why};
     }
     auto path = path_of(queue);
     if (removal.purge) {
@@ -91,16 +109,19 @@ RemovalOutcome remove_queue(session::Management& api, management::Queue const& q
     auto const answer = management::read_written(written);
     auto const* const problem = management::problem_of(answer);
     if (problem == nullptr) {
-        return {.queue = queue, .problem = {}};
+        return {.doomed = doomed, .problem = {}};
     }
     using Kind = management::Problem::Kind;
     if (problem->kind == Kind::not_supported) { // 404
-        auto const hidden = why_not_found_now(api, queue);
-        return {.queue = queue, .problem = hidden.empty() && removal.purge ? "it no longer exists" : hidden};
+        auto hidden = why_not_found_now(api, queue);
+        if (hidden.empty() && topology::get_queue(api, queue.vhost, queue.name)) {
+            hidden = "the broker did not find it, although it still exists";
+        }
+        return {.doomed = doomed, .problem = hidden.empty() && removal.purge ? "it no longer exists" : hidden};
     }
     auto const* const fault = std::get_if<http::Fault>(&written);
     if (fault != nullptr && management::may_be_done(*fault)) {
-        return {.queue = queue,
+        return {.doomed = doomed,
                 .problem = problem->reason,
                 .code = problem->kind == Kind::silent ? base::ExitCode::timeout : base::ExitCode::unavailable,
                 .unknown = true};
@@ -108,29 +129,44 @@ RemovalOutcome remove_queue(session::Management& api, management::Queue const& q
     if (fault != nullptr || problem->kind == Kind::credentials) {
         api.fail(*problem, health::queue_label(queue));
     }
-    return {.queue = queue,
+    return {.doomed = doomed,
             .problem = problem->reason,
             .code = problem->kind == Kind::permission ? base::ExitCode::denied : base::ExitCode::data};
 }
 
-RemovalOutcome remove_agreed(session::Management& api, Recount const& count_again, Listed const& agreed,
-                             Removal removal)
+std::string growth_text(std::uint64_t now, std::uint64_t agreed)
 {
-    auto const most = removal.doomed(agreed.queue);
-    if (!most || agreed.has("QUEUE-DOWN")) {
-        return remove_queue(api, agreed.queue, removal);
+    return fmt::format("it now has {}, not {}; run the command again, or use --yes for any number",
+                       base::counted(now, "message"), base::format_count(agreed));
+}
+
+RemovalOutcome remove_agreed(session::Management& api, topology::Counter& counter, Doomed doomed, Removal removal,
+                             Consent const& consent)
+{
+    auto const agreed = consent.any_number ? base::Told<std::uint64_t>() : doomed.messages.number;
+    if (!agreed && !removal.if_empty) {
+        return remove_queue(api, doomed, removal);
     }
-    health::Queue queue = agreed.queue;
-    count_again(queue);
-    if (auto const now = removal.doomed(queue); now > most) {
-        management::Queue const& counted = queue;
-        return {.queue = counted,
-                .problem = fmt::format("it now has {}, not {}; run the command again, or use --yes for any number",
-                                       base::counted(*now, "message"), base::format_count(*most)),
-                .code = base::ExitCode::no};
+    auto const count = counter.count(doomed.queue.vhost, doomed.queue.name,
+                                     {.wait = topology::CountOptions::Wait::for_exact,
+                                      .needed = removal.doomed(),
+                                      .since = consent.time,
+                                      .probes = true});
+    doomed.messages = count.*removal.doomed();
+    doomed.queue.messages_unacknowledged = count.unacknowledged;
+    if (agreed && doomed.messages.number > agreed) {
+        return {.doomed = doomed, .problem = growth_text(*doomed.messages.number, *agreed), .code = base::ExitCode::no};
     }
-    removal.if_empty = removal.if_empty || (*most == 0 && queue.type == "classic"); // the broker checks once more
-    return remove_queue(api, queue, removal);
+    if (!doomed.messages.exact) {
+        return {.doomed = doomed,
+                .problem = fmt::format("its messages could not be counted{}; run the command again, or {}",
+                                       count.problem.empty() ? "" : fmt::format(" ({})", count.problem),
+                                       removal.if_empty ? "leave out --if-empty" : "use --yes for any number"),
+                .code = base::ExitCode::unavailable};
+    }
+    // The broker checks once more.
+    removal.if_empty = removal.if_empty || (doomed.messages.is_zero() && doomed.queue.type == "classic");
+    return remove_queue(api, doomed, removal);
 }
 
 void check_removable(std::vector<Listed> const& chosen, Removal const& removal)

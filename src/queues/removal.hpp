@@ -2,14 +2,10 @@
 
 #include "base/error.hpp"
 #include "queues/view.hpp"
+#include "topology/counter.hpp"
 
-#include <functional>
 #include <string>
 #include <vector>
-
-namespace rmqha::session {
-class Management;
-}
 
 namespace rmqha::queues {
 
@@ -23,16 +19,23 @@ struct Removal {
     bool if_unused = false;
 
     /// The messages that go: a purge leaves the unacknowledged ones.
-    base::Told<std::uint64_t> doomed(management::Queue const& queue) const
+    topology::Count topology::QueueCount::*doomed() const
     {
-        return purge ? queue.messages_ready : queue.messages;
+        return purge ? &topology::QueueCount::purged : &topology::QueueCount::total;
     }
     char const* verb() const { return purge ? "purge" : "delete"; }
     char const* done() const { return purge ? "purged" : "deleted"; }
 };
 
-struct RemovalOutcome {
+/// A queue that is to be deleted or purged.
+struct Doomed {
     management::Queue queue;
+    bool is_down = false;
+    topology::Count messages{}; ///< that would go; the user agrees to these
+};
+
+struct RemovalOutcome {
+    Doomed doomed;
     std::string problem;                        ///< empty: done
     base::ExitCode code = base::ExitCode::data; ///< to exit with when all have such a problem
     bool unknown = false;                       ///< whether it is done: no answer came
@@ -44,21 +47,29 @@ View read_removable(session::Session& session);
 /// Throws Error(usage) for what the broker would refuse only after other queues are gone. Pure.
 void check_removable(std::vector<Listed> const& chosen, Removal const& removal);
 
-/// Updates the queues' counts, and returns whether all are current. `may_wait`: for the next tick of quorum queues.
-bool recount(session::Session& session, std::vector<Listed>& chosen, Removal const& removal, bool may_wait);
+/// Counts what the queues hold now; where that fails, the list's numbers stand. `for_question`: somebody reads them.
+std::vector<Doomed> count_doomed(session::Session& session, std::vector<Listed> const& chosen, Removal const& removal,
+                                 bool for_question);
 
 /// Why no request is sent for this queue; empty when one is. Pure.
 std::string removal_obstacle(management::Queue const& queue, Removal const& removal);
 
 /// Deletes or purges a queue, whatever it holds. Throws Error when no node is reached or the login is refused.
-RemovalOutcome remove_queue(session::Management& api, management::Queue const& queue, Removal const& removal);
+RemovalOutcome remove_queue(session::Management& api, Doomed const& doomed, Removal const& removal);
 
-/// Updates a queue's counts, as QueueCounter::count() does.
-using Recount = std::function<void(health::Queue&)>;
+/// "it now has 4 messages, not 3; ...". Pure.
+std::string growth_text(std::uint64_t now, std::uint64_t agreed);
 
-/// Like remove_queue(), but leaves the queue alone if it now holds more messages than the user agreed to.
-RemovalOutcome remove_agreed(session::Management& api, Recount const& count_again, Listed const& agreed,
-                             Removal removal);
+/// What the user has said to the question.
+struct Consent {
+    base::TimePoint time;
+    bool any_number = false; ///< --yes
+};
+
+/// Like remove_queue(), but only if a new count shows that no more messages go than were agreed to, and none with
+/// --if-empty.
+RemovalOutcome remove_agreed(session::Management& api, topology::Counter& counter, Doomed doomed, Removal removal,
+                             Consent const& consent);
 
 base::ExitCode exit_code_of(std::vector<RemovalOutcome> const& outcomes);
 

@@ -2,6 +2,7 @@
 
 #include "client/node_figures.hpp"
 #include "output/console.hpp"
+#include "session/network.hpp"
 
 #include <fmt/format.h>
 
@@ -41,7 +42,7 @@ client::Connector make_connector(Session& session, std::string const& command, b
     auto const& settings = session.settings();
     auto const& credentials = session.credentials();
     return {settings,
-            {.dial = client::make_dial(settings, credentials, command),
+            {.dial = session.network.make_dial(settings, credentials, command),
              .figures = client::make_figures_source(settings, credentials),
              .clock = session.clock,
              .stop = stop,

@@ -1,6 +1,7 @@
 #include "session/management.hpp"
 
 #include "session/connection.hpp"
+#include "session/network.hpp"
 
 #include <fmt/format.h>
 
@@ -81,7 +82,7 @@ Management Management::unstoppable(Session& session, base::milliseconds time)
 Management::Management(Session& session, config::Settings const& settings, base::Credentials const& credentials,
                        base::TimePoint deadline, std::unique_ptr<base::Stop const> never, http::Transport* transport)
     : m_never(std::move(never)),
-      m_transport(transport != nullptr ? nullptr : http::make_curl_transport()),
+      m_transport(transport != nullptr ? nullptr : session.network.make_transport()),
       m_deadline(deadline),
       m_clock(session.clock),
       m_external(credentials.external),

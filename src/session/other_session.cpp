@@ -3,7 +3,7 @@
 namespace rmqha::session {
 
 OtherSession::OtherSession(Session& session, Elsewhere const& place, base::Stop& other_stop)
-    : Session(session.console, other_stop, session.clock),
+    : Session(session.console, other_stop, session.clock, session.network),
       m_session(session),
       m_cluster(place.context.empty()
                     ? nullptr

@@ -21,7 +21,11 @@ class Console;
 
 namespace rmqha::session {
 
-/// Settings, credentials, HTTP transport, console, stop token and clock of one command.
+class Network;
+/// The one over sockets.
+Network& system_network();
+
+/// Settings, credentials, network, console, stop token and clock of one command.
 class Session {
 public:
     virtual ~Session() = default;
@@ -43,9 +47,13 @@ public:
     output::Console& console;
     base::Stop& stop;
     base::Clock& clock;
+    Network& network;
 
 protected:
-    Session(output::Console& c, base::Stop& s, base::Clock& k) : console(c), stop(s), clock(k) {}
+    Session(output::Console& c, base::Stop& s, base::Clock& k, Network& n = system_network())
+        : console(c), stop(s), clock(k), network(n)
+    {
+    }
 
 private:
     std::shared_ptr<http::Transport> m_transport;

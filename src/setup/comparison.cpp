@@ -2,11 +2,11 @@
 
 #include "base/units.hpp"
 #include "output/console.hpp"
-#include "policy/loss_figures.hpp"
 #include "policy/requests.hpp"
 #include "setup/counts.hpp"
 #include "setup/password.hpp"
 #include "setup/pending.hpp"
+#include "topology/losses.hpp"
 #include "topology/policy_change.hpp"
 
 #include <fmt/format.h>
@@ -146,7 +146,7 @@ SetupComparison compare_with_cluster(session::Session& session, session::Managem
         compared.policies = policy::plan_of(policies, std::move(compared.policies.changes), queues, rules,
                                             policy::checkpoint_of(session, api));
         compared.policies.losses =
-            policy::count_losses(session, api, topology::limits_of(compared.policies, policies, actual.version));
+            topology::count_losses(session, api, topology::limits_of(compared.policies, policies, actual.version));
     }
     compared.consequences = consequences_of(compared.plan, compared.policies.changes, actual, checkpoint);
     return compared;

@@ -2,6 +2,7 @@
 
 #include "policy/plan.hpp"
 #include "setup/setup.hpp"
+#include "topology/message_count.hpp"
 
 #include <cstdint>
 #include <map>
@@ -19,18 +20,13 @@ enum class Action {
     remove
 };
 
-struct MessageCount {
-    std::optional<std::uint64_t> number{}; ///< nothing when not known
-    bool exact = false;                    ///< else it may be some seconds old
-};
-
 struct Change {
     Action action = Action::make;
     Object before{};                   ///< of all but make
     Object after{};                    ///< of all but remove
     std::vector<FieldChange> fields{}; ///< of change and replace; without secrets
     /// What goes with it, of replace and remove; nothing when not known.
-    MessageCount messages{};
+    topology::Count messages{};
     std::optional<std::uint64_t> connections{}; ///< of a queue its consumers
 };
 

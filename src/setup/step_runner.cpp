@@ -30,8 +30,9 @@ StepRunner::StepRunner(session::Session& session, session::Management& api, std:
     : m_session(session),
       m_api(api),
       m_version(std::move(version)),
-      m_channels(session),
-      m_ticked(session.clock.now() + k_tick_time)
+      m_amqp(session, {.command = "setup", .quiet = true, .fails_fast = true}),
+      m_counter(session),
+      m_agreed_at(session.clock.now())
 {
 }
 
@@ -59,7 +60,8 @@ std::vector<Refusal> StepRunner::run(Steps const& steps, std::vector<policy::Cha
         take_all(steps.second, always);
         take_all(policies, is_late);
         take_all(steps.third, always);
-        m_channels.close();
+        m_amqp.disconnect();
+        m_counter.disconnect();
         take_all(steps.last, always);
     } catch (...) {
         restore_permissions(steps.last);
@@ -130,6 +132,17 @@ void StepRunner::send(Step const& step)
     }
 }
 
+std::optional<std::string> StepRunner::over_amqp(std::string const& vhost, session::Amqp::Request const& request)
+{
+    try {
+        m_amqp.use_vhost(vhost);
+        m_amqp.call("", request);
+        return std::nullopt;
+    } catch (Error const& error) {
+        return error.what();
+    }
+}
+
 void StepRunner::bind(Object const& binding)
 {
     auto const listed = binding_of(binding);
@@ -137,7 +150,7 @@ void StepRunner::bind(Object const& binding)
                                  .destination = listed.destination.name,
                                  .routing_key = listed.routing_key,
                                  .arguments = topology::exact_arguments(listed).value()};
-    if (auto const problem = m_channels.run(binding.id.vhost, [&](amqp::Channel& channel, base::TimePoint deadline) {
+    if (auto const problem = over_amqp(binding.id.vhost, [&](amqp::Channel& channel, base::TimePoint deadline) {
             if (listed.destination.kind == topology::Kind::queue) {
                 channel.bind_queue(spec, deadline);
             } else {
@@ -163,7 +176,7 @@ std::optional<std::string> StepRunner::objection_to(Step& deletion)
 {
     auto const& object = deletion.objects.front();
     if (deletion.needs_amqp) {
-        if (auto const problem = m_channels.run(object.id.vhost, [](auto& /*channel*/, auto /*deadline*/) {})) {
+        if (auto const problem = over_amqp(object.id.vhost, [](auto& /*channel*/, auto /*deadline*/) {})) {
             return "not deleted, because its bindings can only be restored over AMQP: " + *problem;
         }
     }
@@ -171,19 +184,16 @@ std::optional<std::string> StepRunner::objection_to(Step& deletion)
         return std::nullopt;
     }
     auto const agreed = m_deleted.contains(object.id) ? 0 : *deletion.agreed_messages; // else it is a new one
-    auto count = count_messages(m_api, m_channels, object.id);
-    if (!count.exact && m_session.clock.now() < m_ticked) {
-        m_session.clock.sleep_until(m_ticked, m_session.stop);
-        count = count_messages(m_api, m_channels, object.id);
-    }
-    if (!count.number) {
-        return "not deleted, because its messages could not be counted again";
-    }
-    if (*count.number > agreed) {
+    auto const count = count_messages(
+        m_counter, object.id, {.wait = topology::CountOptions::Wait::for_exact, .since = m_agreed_at, .probes = true});
+    if (count.number > agreed) {
         return fmt::format("not deleted, because it now holds {}, and you agreed to {}",
                            base::counted(*count.number, "message"), base::format_count(agreed));
     }
-    if (*count.number == 0 && object.id.kind == Kind::queue && text_of(object, "type") == "classic") {
+    if (!count.exact) {
+        return "not deleted, because its messages could not be counted again";
+    }
+    if (count.is_zero() && object.id.kind == Kind::queue && text_of(object, "type") == "classic") {
         deletion.write.path += "?if-empty=true";
     }
     return std::nullopt;

@@ -1,8 +1,8 @@
 #pragma once
 
 #include "session/management.hpp"
-#include "setup/channels.hpp"
 #include "setup/steps.hpp"
+#include "topology/counter.hpp"
 
 #include <set>
 #include <string>
@@ -33,6 +33,8 @@ private:
     void take(Step const& step);
     void take(policy::Change const& change);
     void send(Step const& step);
+    /// Returns why the request failed; nothing if it did not.
+    std::optional<std::string> over_amqp(std::string const& vhost, session::Amqp::Request const& request);
     void bind(Object const& binding);
     void remove(Step step);
     void start_parameters(Step const& step);
@@ -44,8 +46,9 @@ private:
     session::Session& m_session;
     session::Management& m_api;
     std::string m_version;
-    Channels m_channels;
-    base::TimePoint m_ticked; ///< from then on, every queue's figures are newer than the user's answer
+    session::Amqp m_amqp;
+    topology::Counter m_counter;
+    base::TimePoint m_agreed_at; ///< by the user, to the counts of the plan
     std::set<Identity> m_deleted;
     std::map<Identity, std::string> m_spared;
     std::set<std::string> m_undeclared; ///< names of the queues and exchanges that were refused in this run, as JSON

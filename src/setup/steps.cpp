@@ -250,11 +250,12 @@ private:
             return; // the broker could not list it, so it has no address; it is reported as still there
         }
         bool const guarded = id.kind == Kind::queue || id.kind == Kind::exchange || id.kind == Kind::vhost;
-        steps.push_back({.kind = guarded ? StepKind::deletion : StepKind::request,
-                         .write = deletion_of(change.before),
-                         .objects = {change.before},
-                         .agreed_messages = m_options.within_counts ? change.messages.number : std::nullopt,
-                         .needs_amqp = change.action == Action::replace && m_amqp_vhosts.contains(id.vhost)});
+        steps.push_back(
+            {.kind = guarded ? StepKind::deletion : StepKind::request,
+             .write = deletion_of(change.before),
+             .objects = {change.before},
+             .agreed_messages = m_options.within_counts ? change.messages.number : base::Told<std::uint64_t>(),
+             .needs_amqp = change.action == Action::replace && m_amqp_vhosts.contains(id.vhost)});
         if (id.kind != Kind::topic_permission) {
             return;
         }

@@ -1,7 +1,7 @@
 #include "output/console.hpp"
-#include "setup/counts.hpp"
 #include "site/fence.hpp"
 #include "site/switch_steps.hpp"
+#include "topology/message_count.hpp"
 
 #include <algorithm>
 
@@ -10,7 +10,7 @@ namespace {
 
 std::optional<std::uint64_t> count_copies(Handover const& handover)
 {
-    pause(handover.pair.session(), setup::k_tick_time); // the last copies show only after a tick
+    pause(handover.pair.session(), topology::k_tick_time); // the last copies show only after a tick
     std::uint64_t sum = 0;
     for (auto const& entry : inspect_all(handover.to, handover.pair.record()).vhosts) {
         auto const copies = copies_in(entry.second);

@@ -2,9 +2,9 @@
 
 #include "base/units.hpp"
 #include "output/console.hpp"
-#include "setup/counts.hpp"
 #include "site/copy_headers.hpp"
 #include "site/fence.hpp"
+#include "topology/message_count.hpp"
 #include "transfer/move.hpp"
 
 #include <algorithm>
@@ -72,7 +72,7 @@ public:
     void saw_work() { m_busy = m_clock.now(); }
 
     /// A quorum queue may have taken messages in since its last tick.
-    bool has_been_quiet() const { return m_clock.now() - m_busy > setup::k_tick_time; }
+    bool has_been_quiet() const { return m_clock.now() - m_busy > topology::k_tick_time; }
 
     bool is_stalled(std::uint64_t messages)
     {
@@ -147,6 +147,9 @@ void Drain::move(Route const& route)
     if (report.alterations.user_id > 0 && !std::exchange(m_warned_of_user_ids, true)) {
         console.warn(
             fmt::format("messages lose their user-id, because \"{}\" lacks the tag impersonator", m_target.user()));
+    }
+    if (report.dropped.messages > 0) {
+        throw base::Error(base::ExitCode::partial, "it has dropped messages", "Put them back as shown above.");
     }
     if (report.tally.ending == transfer::Ending::target_full) {
         throw base::Error(

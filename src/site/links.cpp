@@ -32,13 +32,6 @@ json arguments_json(topology::Arguments const& arguments)
     return object;
 }
 
-std::string policy_path(management::Policy const& policy)
-{
-    bool const is_operators = policy.kind == management::PolicyKind::operator_policy;
-    return management::path_of(is_operators ? management::path::k_operator_policies : management::path::k_policies,
-                               policy.vhost, policy.name);
-}
-
 setup::Object const* find_upstream(SiteFacts const& site, std::string const& vhost)
 {
     return setup::find_anywhere(
@@ -170,14 +163,10 @@ private:
         }
         for (auto const& change : policy::changes_between(before, after)) {
             auto const& one = policy::subject(change);
-            auto& added = change.kind == policy::ChangeKind::remove
-                              ? remove(Stage::clean_up, "", policy_path(one))
-                              : put(stages.at(one.name), "",
-                                    {policy_path(one),
-                                     {{"pattern", one.pattern},
-                                      {"apply-to", one.apply_to},
-                                      {"priority", k_policy_priority},
-                                      {"definition", arguments_json(one.definition)}}});
+            bool const deletes = change.kind == policy::ChangeKind::remove;
+            auto& added = add(deletes ? Stage::clean_up : stages.at(one.name), "");
+            added.deletes = deletes;
+            added.request = policy::request_of(change);
             added.title = policy::title_of(one);
         }
     }

@@ -3,6 +3,7 @@
 #include "base/encoding.hpp"
 #include "management/fields.hpp"
 #include "site/site.hpp"
+#include "topology/collect.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -29,30 +30,23 @@ void add_consumer(nlohmann::json const& consumer, Statistics& queue)
 
 Readings get_readings(Site& site, std::string const& vhost)
 {
+    std::map<std::string, topology::Depth> depths;
+    try {
+        depths = topology::get_depths(site.api(), vhost);
+    } catch (base::Error const& error) {
+        throw base::Error(error.code(), fmt::format("{}: {}", site.title(), error.what()), error.hint());
+    }
     Readings readings;
-    std::set<std::string> listed;
-    auto const path =
-        fmt::format("/api/queues/{}?disable_stats=true&enable_queue_totals=true&columns=name,type,state,node,messages,"
-                    "messages_ready,messages_unacknowledged",
-                    base::percent_encoded(vhost));
-    auto const problem = management::for_each_item(site.api().get(path), [&](nlohmann::json const& queue) {
-        auto const name = management::text(queue, "name");
-        auto const state = management::text(queue, "state");
-        auto const ready = management::number(queue, "messages_ready");
-        auto const unacknowledged = management::number(queue, "messages_unacknowledged");
-        auto const total = management::number(queue, "messages");
-        if (!listed.insert(name).second) { // two nodes claim to lead it
-            readings.erase(name);
-        } else if ((state == "running" || state == "flow" || state == "idle") && ready && unacknowledged && total) {
-            readings[name] = {.ready = *ready,
-                              .unacknowledged = *unacknowledged,
-                              .total = std::max(*total, *ready + *unacknowledged),
-                              .is_current = management::text(queue, "type") == "classic",
-                              .leader = management::text(queue, "node")};
+    for (auto const& [name, depth] : depths) {
+        auto const count = topology::count_of({.depth = depth});
+        bool const runs = depth.state == "running" || depth.state == "flow" || depth.state == "idle";
+        if (runs && !depth.is_disputed && depth.ready && depth.unacknowledged && depth.total) {
+            readings[name] = {.ready = *depth.ready,
+                              .unacknowledged = *depth.unacknowledged,
+                              .total = count.total.lower_bound(),
+                              .is_current = count.total.exact,
+                              .leader = depth.leader};
         }
-    });
-    if (problem) {
-        site.api().fail(*problem, fmt::format("{}: queues of vhost \"{}\"", site.title(), vhost));
     }
     return readings;
 }
@@ -69,10 +63,9 @@ std::map<std::string, Statistics> get_statistics(Site& site, std::string const& 
     auto const encoded = base::percent_encoded(vhost);
     auto const add_queue = [&](nlohmann::json const& queue) {
         auto const& counters = management::object_in(queue, "message_stats");
-        auto const redeliveries = management::number(counters, "redeliver");
         queues[management::text(queue, "name")] = {.reductions = management::number(queue, "reductions"),
                                                    .has_counters = !counters.empty(),
-                                                   .redeliveries = redeliveries ? *redeliveries : 0};
+                                                   .redeliveries = management::number(counters, "redeliver")};
     };
     bool const failed =
         management::for_each_item(

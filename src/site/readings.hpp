@@ -1,6 +1,7 @@
 #pragma once
 
 #include "base/clock.hpp"
+#include "base/told.hpp"
 
 #include <cstdint>
 #include <map>
@@ -31,7 +32,7 @@ std::optional<std::uint64_t> total_of(Readings const& readings, std::string cons
 struct Statistics {
     std::optional<std::uint64_t> reductions{}; ///< of its process; grows with every tick of a quorum queue
     bool has_counters = false;                 ///< false until its first message, and with rates_mode = none
-    std::uint64_t redeliveries = 0;
+    base::Told<std::uint64_t> redeliveries{};  ///< not reported until a channel has delivered from it
     bool has_consumers = false;
     bool only_channels = true; ///< no consumer uses a protocol without channels, to which the next two may not apply
     std::optional<base::milliseconds> consumer_timeout{};

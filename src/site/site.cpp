@@ -5,7 +5,6 @@
 #include "health/object.hpp"
 #include "management/fields.hpp"
 #include "management/problem.hpp"
-#include "session/connection.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -21,15 +20,12 @@ std::string parameter_path(std::string const& name)
 
 struct Site::Vhost {
     Vhost(session::Session& site, std::string const& name, std::string const& command)
-        : own(site, {.vhost = name, .context = {}}, site.stop),
-          connector(session::make_quiet_connector(own, command, site.stop, {})),
-          control(connector, site.deadline(base::milliseconds::max()))
+        : own(site, {.vhost = name, .context = {}}, site.stop), amqp(own, {.command = command, .quiet = true})
     {
     }
 
     session::OtherSession own;
-    client::Connector connector;
-    transfer::Control control;
+    session::Amqp amqp;
 };
 
 Site::Site(session::Session& session, std::string context, std::string command)
@@ -78,7 +74,7 @@ session::Session& Site::session(std::string const& vhost)
 
 client::Connector& Site::connector(std::string const& vhost)
 {
-    return vhost_of(vhost).connector;
+    return vhost_of(vhost).amqp.connector();
 }
 
 session::Management& Site::api()
@@ -100,34 +96,18 @@ void Site::send(management::Write const& request, std::string const& subject)
     }
 }
 
-std::optional<amqp::Failure> Site::attempt(std::string const& vhost, transfer::Control::Request const& request)
+void Site::call(std::string const& vhost, session::Amqp::Request const& request)
 {
-    auto& control = vhost_of(vhost).control;
-    try {
-        return control.attempt(request);
-    } catch (base::Error const& error) {
-        control.disconnect();
-        throw base::Error(error.code(), fmt::format("{}: {}", title(), error.what()), error.hint());
-    }
-}
-
-void Site::call(std::string const& vhost, transfer::Control::Request const& request)
-{
-    if (auto const refusal = attempt(vhost, request)) {
-        base::fail(refusal->code(), "{}: {}", title(), refusal->what());
-    }
+    vhost_of(vhost).amqp.call(title(), request);
 }
 
 std::optional<amqp::QueueState> Site::queue_state(std::string const& vhost, std::string const& queue)
 {
-    std::optional<amqp::QueueState> state;
-    auto const refusal = attempt(vhost, [&](amqp::Channel& channel, base::TimePoint deadline) {
-        state = channel.declare_queue({.name = queue, .passive = true}, deadline);
-    });
-    if (refusal && refusal->cause() != amqp::Cause::no_queue) {
-        base::fail(refusal->code(), "{}: {}", title(), refusal->what());
+    try {
+        return vhost_of(vhost).amqp.find_queue(queue);
+    } catch (base::Error const& error) {
+        throw base::Error(error.code(), fmt::format("{}: {}", title(), error.what()), error.hint());
     }
-    return state;
 }
 
 std::optional<std::string> Site::parameter(std::string const& name)

@@ -1,9 +1,9 @@
 #pragma once
 
 #include "amqp/channel.hpp"
+#include "session/amqp.hpp"
 #include "session/management.hpp"
 #include "session/other_session.hpp"
-#include "transfer/control.hpp"
 
 #include <map>
 #include <memory>
@@ -41,7 +41,7 @@ public:
     /// Deleting what does not exist is no error.
     void send(management::Write const& request, std::string const& subject);
     /// The request must be safe to repeat.
-    void call(std::string const& vhost, transfer::Control::Request const& request);
+    void call(std::string const& vhost, session::Amqp::Request const& request);
     /// Nothing if there is no such queue. A quorum queue that cannot answer reports no messages and no consumers.
     std::optional<amqp::QueueState> queue_state(std::string const& vhost, std::string const& queue);
 
@@ -53,7 +53,6 @@ public:
 private:
     struct Vhost;
     Vhost& vhost_of(std::string const& name);
-    std::optional<amqp::Failure> attempt(std::string const& vhost, transfer::Control::Request const& request);
 
     session::Session& m_parent;
     std::string m_name;

@@ -3,10 +3,10 @@
 #include "base/json.hpp"
 #include "management/counter.hpp"
 #include "management/fields.hpp"
-#include "setup/counts.hpp"
 #include "site/fence.hpp"
 #include "site/pair.hpp"
 #include "site/plan.hpp"
+#include "topology/message_count.hpp"
 #include "transfer/room.hpp"
 
 #include <nlohmann/json.hpp>
@@ -191,7 +191,7 @@ private:
             }
         };
         auto const before = m_status.queues;
-        pause(m_pair.session(), setup::k_tick_time);
+        pause(m_pair.session(), topology::k_tick_time);
         at_active([&] { refresh(m_pair.active(), m_active); });
         at_standby([&] { refresh(m_pair.standby(), m_standby); });
         count();

@@ -21,14 +21,9 @@ using nlohmann::json;
 
 constexpr char const* k_totals = "?disable_stats=true&enable_queue_totals=true";
 
-http::Result get_within(session::Management& api, std::string const& path, std::optional<base::milliseconds> timeout)
-{
-    return timeout ? api.get(path, *timeout) : api.get(path);
-}
-
 std::string depths_path(std::string const& vhost)
 {
-    return fmt::format("/api/queues/{}{}&columns=name,type,messages,messages_ready,messages_unacknowledged",
+    return fmt::format("/api/queues/{}{}&columns=name,type,state,node,messages,messages_ready,messages_unacknowledged",
                        base::percent_encoded(vhost), k_totals);
 }
 
@@ -60,15 +55,16 @@ Depth depth_in(json const& item)
     return {.ready = management::number(item, "messages_ready"),
             .unacknowledged = management::number(item, "messages_unacknowledged"),
             .total = management::number(item, "messages"),
-            .type = queue_in(item).type};
+            .type = management::text(item, "type"),
+            .state = management::text(item, "state"),
+            .leader = management::text(item, "node")};
 }
 
 /// Null when there is no such queue.
-json queue_object(session::Management& api, std::string const& path, std::string const& name,
-                  std::optional<base::milliseconds> timeout = {})
+json queue_object(session::Management& api, std::string const& path, std::string const& name)
 {
     auto const subject = fmt::format("queue \"{}\"", name);
-    auto const result = get_within(api, path, timeout);
+    auto const result = api.get(path);
     if (auto const problem = management::problem_in(result)) {
         if (problem->kind == management::Problem::Kind::not_supported) {
             return nullptr;
@@ -86,7 +82,14 @@ json queue_object(session::Management& api, std::string const& path, std::string
 
 management::Answer<std::vector<Queue>> read_queues(http::Result const& result)
 {
-    auto answer = management::named_list_of<Queue>(result, queue_in);
+    bool have_arguments = true;
+    auto answer = management::named_list_of<Queue>(result, [&](json const& item) {
+        have_arguments = have_arguments && item.contains("arguments");
+        return queue_in(item);
+    });
+    if (!have_arguments) {
+        return management::unreadable("a list of queues with their arguments");
+    }
     if (auto* const queues = std::get_if<std::vector<Queue>>(&answer)) {
         std::set<std::string> seen;
         std::erase_if(*queues, [&](Queue const& one) { return !seen.insert(one.name).second; });
@@ -139,38 +142,47 @@ Topology get_topology(session::Management& api, std::string const& vhost)
 std::optional<Queue> get_queue(session::Management& api, std::string const& vhost, std::string const& name)
 {
     auto const object = queue_object(api, management::queue_path(vhost, name) + "?disable_stats=true", name);
+    if (!object.is_null() && !object.contains("arguments")) {
+        api.fail(management::unreadable("a queue with its arguments"), title_of({Kind::queue, name}));
+    }
     return object.is_null() ? std::nullopt : std::optional(queue_in(object));
 }
 
-std::optional<Depth> get_depth(session::Management& api, std::string const& vhost, std::string const& name,
-                               std::optional<base::milliseconds> timeout)
+std::optional<Depth> get_depth(session::Management& api, std::string const& vhost, std::string const& name)
 {
-    auto const object = queue_object(api, management::queue_path(vhost, name) + k_totals, name, timeout);
-    if (object.is_null()) {
-        return std::nullopt;
+    if (management::has_address(name)) {
+        auto depth = depth_in(queue_object(api, management::queue_path(vhost, name) + k_totals, name));
+        if (depth.total) {
+            return depth;
+        }
     }
-    auto depth = depth_in(object);
-    if (!depth.total) { // before RabbitMQ 3.13 only the list has them
-        management::for_each_item(get_within(api, depths_path(vhost), timeout), [&](json const& item) {
-            if (!depth.total && management::text(item, "name") == name) {
-                depth = depth_in(item);
-            }
-        });
-    }
-    return depth;
+    // Before RabbitMQ 3.13 only the list has totals. It also has the queues that are not found while their node is
+    // down.
+    auto const depths = get_depths(api, vhost);
+    auto const found = depths.find(name);
+    return found == depths.end() ? std::nullopt : std::optional(found->second);
 }
 
-std::map<std::string, Depth> get_depths(session::Management& api, std::string const& vhost,
-                                        std::optional<base::milliseconds> timeout)
+std::map<std::string, Depth> get_depths(session::Management& api, std::string const& vhost)
 {
     std::map<std::string, Depth> depths;
-    auto const problem = management::for_each_item(get_within(api, depths_path(vhost), timeout), [&](json const& item) {
-        if (auto& depth = depths[management::text(item, "name")]; !depth.total) { // a queue may be listed twice
-            depth = depth_in(item);
+    bool named = true;
+    auto const problem = management::for_each_item(api.get(depths_path(vhost)), [&](json const& item) {
+        named = named && management::has_name(item);
+        auto const depth = depth_in(item);
+        if (auto const [place, is_new] = depths.emplace(management::text(item, "name"), depth); !is_new) {
+            place->second = depth.total > place->second.total ? depth : place->second;
+            place->second.is_disputed = true;
         }
     });
-    if (problem && problem->kind != management::Problem::Kind::not_supported) {
-        api.fail(*problem, fmt::format("queues of vhost \"{}\"", vhost));
+    auto const is_missing = [](std::optional<management::Problem> const& one) {
+        return one && one->kind == management::Problem::Kind::not_supported;
+    };
+    bool const is_gone = is_missing(problem) &&
+                         is_missing(management::problem_in(api.get("/api/vhosts/" + base::percent_encoded(vhost))));
+    if (!named || (problem && !is_gone)) {
+        api.fail(problem.value_or(management::unreadable("a list of queues")),
+                 fmt::format("queues of vhost \"{}\"", vhost));
     }
     return depths;
 }

@@ -22,13 +22,10 @@ Topology get_topology(session::Management& api, std::string const& vhost);
 /// One queue; nothing when there is none.
 std::optional<Queue> get_queue(session::Management& api, std::string const& vhost, std::string const& name);
 
-/// The figures of a classic queue are current. Those of a quorum queue are as old as its last tick: up to 5 s by
-/// default. Nothing when there is no such queue. `timeout` limits each request.
-std::optional<Depth> get_depth(session::Management& api, std::string const& vhost, std::string const& name,
-                               std::optional<base::milliseconds> timeout = {});
+/// Nothing when there is no such queue. Decisions on messages go by Counter.
+std::optional<Depth> get_depth(session::Management& api, std::string const& vhost, std::string const& name);
 /// The same of all queues of a vhost, by name; none when there is no such vhost.
-std::map<std::string, Depth> get_depths(session::Management& api, std::string const& vhost,
-                                        std::optional<base::milliseconds> timeout = {});
+std::map<std::string, Depth> get_depths(session::Management& api, std::string const& vhost);
 
 /// The lists of /api/queues, /api/exchanges and /api/bindings. Pure.
 management::Answer<std::vector<Queue>> read_queues(http::Result const& result);

@@ -1,30 +1,55 @@
 #include "topology/message_count.hpp"
 
-#include "amqp/channel.hpp"
-
 #include <algorithm>
 
 namespace rmqha::topology {
 
-MessageCount count_messages(Depth const& depth, std::optional<amqp::QueueState> const& declared)
+Count operator+(Count const& left, Count const& right)
 {
-    MessageCount count{.ready = depth.ready, .total = depth.total};
-    if (depth.total && depth.ready) {
-        count.held = *depth.total - std::min(*depth.total, *depth.ready);
+    return left.number && right.number ? Count{*left.number + *right.number, left.exact && right.exact} : Count{};
+}
+
+QueueCount count_of(CountEvidence const& evidence)
+{
+    using Probe = CountEvidence::Probe;
+    auto const& [depth, declared, probe, ticks] = evidence;
+    bool const is_classic = depth.type == "classic";
+    bool const is_stream = depth.type == "stream";
+    bool const is_complete = depth.ready && depth.unacknowledged && depth.total && !depth.is_down();
+    auto const ready = depth.ready.known();
+    auto const unacknowledged = depth.unacknowledged.known();
+    auto const listed = std::max(depth.total.known(), ready + unacknowledged);
+    auto const withheld = depth.ready && depth.unacknowledged ? listed - ready - unacknowledged : 0;
+    auto const [ready_now, consumers] = declared.value_or(Declared{});
+
+    QueueCount count{.unacknowledged = depth.unacknowledged};
+    if (is_complete || is_classic) {
+        count.withheld = withheld;
     }
-    count.exact = depth.total && depth.type != "quorum" && depth.type != "stream";
-    if (!declared) {
+    if (declared) {
+        count.consumers = consumers;
+    }
+    if (is_classic && is_complete) {
+        count.ready = count.purged = {ready, true};
+        count.total = {listed, true};
         return count;
     }
-    std::uint64_t const ready_now = declared->messages;
-    if (!count.held) { // a queue that has not had its first tick, or cannot answer: then its 0 means nothing
-        return ready_now > 0 ? MessageCount{.ready = ready_now, .total = ready_now} : MessageCount{};
+    bool const has_answered =
+        declared && !is_stream && (is_classic || ready_now > 0 || consumers > 0 || probe == Probe::empty);
+    bool const is_unused = declared && consumers == 0 && !is_stream;
+    count.is_behind =
+        is_unused && is_complete &&
+        (unacknowledged > 0 || (ready_now < ready && probe != Probe::empty) || (withheld > 0 && ready_now != ready));
+    bool const is_at_rest =
+        is_unused && !count.is_behind && depth.type == "quorum" && (has_answered || probe == Probe::not_wanted);
+    bool const is_alive = has_answered || listed > 0 || depth.state == "running";
+    bool const is_current = is_complete && is_alive && (is_at_rest || ticks >= (count.is_behind ? 2 : 1));
+    if (!has_answered && listed + ready_now == 0 && (!depth.total || depth.is_down())) {
+        return count;
     }
-    count.ready = std::max(*depth.ready, ready_now);
-    count.total = std::max(*depth.total, *count.held + ready_now);
-    if (depth.type == "quorum") {
-        count.exact = count.held == 0U && declared->consumers == 0 && ready_now >= *depth.ready;
-    }
+    count.ready = {has_answered ? ready_now : std::max(ready, ready_now), has_answered || is_current};
+    count.purged = {*count.ready.number + withheld, count.ready.exact && count.withheld};
+    count.total = {std::max(is_at_rest ? 0 : listed, ready_now + unacknowledged + withheld), is_current};
     return count;
 }
 

@@ -1,6 +1,7 @@
 #include "topology/policy_change.hpp"
 
 #include "base/error.hpp"
+#include "base/units.hpp"
 
 #include <algorithm>
 #include <array>
@@ -10,19 +11,39 @@ namespace rmqha::topology {
 
 namespace {
 
+using Limit = std::optional<std::int64_t>;
+
+/// The max-age of a stream, such as "7D", in seconds. Source: check_max_age() in rabbit_amqqueue.erl.
+Limit max_age_of(QueueBehavior const& behavior)
+{
+    constexpr std::string_view k_units = "smhDMY";
+    constexpr std::array<std::int64_t, 6> k_seconds{1, 60, 3'600, 86'400, 2'592'000, 31'536'000};
+    auto const age = behavior.max_age.value_or("");
+    auto const unit = age.empty() ? std::string_view::npos : k_units.find(age.back());
+    if (unit == std::string_view::npos) {
+        return std::nullopt;
+    }
+    auto const number = base::parse_integer(std::string_view(age).substr(0, age.size() - 1), 0, INT32_MAX);
+    return number ? Limit(*number * k_seconds.at(unit)) : std::nullopt;
+}
+
 /// A limit above which a queue discards messages.
 struct Threshold {
     char const* key;
-    std::optional<std::int64_t> QueueBehavior::*value;
-    bool is_length; ///< else it is a time
+    Limit QueueBehavior::*value; ///< null: max-age
+    bool at_once;                ///< it applies to the messages that are there
 
-    std::optional<std::int64_t> of(QueueBehavior const& behavior) const
+    Limit of(QueueBehavior const& behavior) const
     {
-        return !is_length || behavior.overflow == Overflow::drop_head ? behavior.*value : std::nullopt;
+        if (value == nullptr) {
+            return max_age_of(behavior);
+        }
+        return !at_once || behavior.overflow == Overflow::drop_head ? behavior.*value : std::nullopt;
     }
 };
-constexpr std::array<Threshold, 4> k_thresholds{{{"max-length", &QueueBehavior::max_length, true},
+constexpr std::array<Threshold, 5> k_thresholds{{{"max-length", &QueueBehavior::max_length, true},
                                                  {"max-length-bytes", &QueueBehavior::max_length_bytes, true},
+                                                 {"max-age", nullptr, true},
                                                  {"message-ttl", &QueueBehavior::message_ttl, false},
                                                  {"expires", &QueueBehavior::expires, false}}};
 
@@ -82,7 +103,7 @@ public:
             pass(change, policies);
         }
         for (auto& [name, limit] : m_limits) {
-            m_effects.limits.push_back(std::move(limit));
+            m_effects.limits.push_back(std::move(limit.second));
         }
         return std::move(m_effects);
     }
@@ -149,9 +170,6 @@ private:
     /// Keeps the lowest of each limit. Of the policies that were tied before, the most generous may have applied.
     void note_limits(Queue const& queue, std::vector<QueueBehavior> const& before, QueueBehavior const& now)
     {
-        if (queue.type == "stream") { // it only cuts whole segments, when it begins a new one
-            return;
-        }
         for (auto const& threshold : k_thresholds) {
             auto const limit = threshold.of(now);
             auto const was_higher = [&](QueueBehavior const& one) {
@@ -160,15 +178,16 @@ private:
             if (!limit || std::ranges::none_of(before, was_higher)) {
                 continue;
             }
-            policy::Loss loss{.vhost = m_before.topology().vhost,
-                              .queue = queue.name,
-                              .key = threshold.key,
-                              .limit = std::to_string(*limit),
-                              .at_once = threshold.is_length};
-            auto& lowest = m_limits.try_emplace({queue.name, &threshold}, loss).first->second;
-            if (*limit < std::stoll(lowest.limit)) {
-                lowest = std::move(loss);
-            }
+            std::pair const found(*limit, policy::Loss{.vhost = m_before.topology().vhost,
+                                                       .queue = queue.name,
+                                                       .key = threshold.key,
+                                                       .limit = now.max_age && threshold.value == nullptr
+                                                                    ? json_of(*now.max_age)
+                                                                    : std::to_string(*limit),
+                                                       .at_once = threshold.at_once,
+                                                       .of_stream = queue.type == "stream"});
+            auto& lowest = m_limits.try_emplace({queue.name, &threshold}, found).first->second;
+            lowest = found.first < lowest.first ? found : lowest;
         }
     }
 
@@ -182,7 +201,7 @@ private:
                one.after.definition.contains("alternate-exchange");
     });
     std::set<std::pair<Object, std::string>> m_reported;
-    std::map<std::pair<std::string, Threshold const*>, policy::Loss> m_limits;
+    std::map<std::pair<std::string, Threshold const*>, std::pair<std::int64_t, policy::Loss>> m_limits;
     PolicyEffects m_effects;
 };
 

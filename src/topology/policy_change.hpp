@@ -12,7 +12,7 @@ struct PolicyEffects {
     /// Between the policies as they are and as they end up; then those that only last while they are being applied.
     std::vector<Difference> differences{};
     /// The limits that would discard more than before in any of these states. Nothing is counted yet: see
-    /// policy::count_losses().
+    /// count_losses().
     std::vector<policy::Loss> limits{};
 };
 

@@ -3,6 +3,7 @@
 #include "base/digest.hpp"
 #include "base/file.hpp"
 #include "release/features.hpp"
+#include "topology/counter.hpp"
 
 #include <fmt/format.h>
 
@@ -64,28 +65,6 @@ std::optional<topology::Difference> Browsing::objection() const
                                 .vhost = m_facts.vhost};
 }
 
-std::optional<topology::Difference> Browsing::objection(Unsaved unsaved) const
-{
-    if (!counts_returns()) {
-        return std::nullopt;
-    }
-    auto const& behavior = m_facts.behavior;
-    auto const fate = behavior ? fmt::format("the queue {} those that have reached its delivery limit of {}",
-                                             behavior->dead_letter_exchange ? "dead-letters" : "drops",
-                                             behavior->delivery_limit.value())
-                               : "the queue may have a delivery limit that some have reached";
-    return topology::Difference{
-        .impact = behavior ? topology::Impact::loss : topology::Impact::unknown,
-        .object = m_facts.object(),
-        .key = k_unsaved_key,
-        .text = fmt::format("{} may be lost: reading counts as a failed delivery, {}, and this command saves no copy "
-                            "of them",
-                            unsaved == Unsaved::all ? "messages" : "messages that are not selected", fate),
-        .remedy = "Save all messages first with `rmqha queue dump` without --where, or move them all to a queue "
-                  "without a delivery limit.",
-        .vhost = m_facts.vhost};
-}
-
 std::optional<topology::Difference> Browsing::cost() const
 {
     if (m_facts.ready == 0 || !counts_returns()) {
@@ -112,6 +91,14 @@ std::optional<std::int64_t> Browsing::dropped_at() const
                             : topology::Policies(m_facts.version, m_facts.vhost, {})
                                   .behavior(topology::Queue{.name = m_facts.queue.name, .type = "quorum"})
                                   .delivery_limit;
+}
+
+std::optional<std::int64_t> Browsing::at_risk_from() const
+{
+    if (m_facts.queue.type == "classic" || m_facts.is_stream()) {
+        return std::nullopt;
+    }
+    return m_facts.behavior ? m_facts.behavior->delivery_limit : 0;
 }
 
 std::optional<std::int64_t> Browsing::worn_at() const
@@ -143,6 +130,21 @@ std::filesystem::path mark_path(config::Settings const& settings, std::string co
 {
     auto const place = base::digest(queue, base::digest(settings.vhost, base::digest(config::cluster_label(settings))));
     return base::state_home() / "near-delivery-limit" / fmt::format("{:016x}", place);
+}
+
+void clear_mark_after_removal(session::Session& session, topology::Counter& counter, std::string const& queue,
+                              bool purged)
+{
+    auto const mark = mark_path(session.settings(), queue);
+    std::error_code ignored;
+    if (purged && std::filesystem::exists(mark, ignored)) {
+        auto const count =
+            counter.count(session.settings().vhost, queue, {.wait = topology::CountOptions::Wait::for_exact});
+        if (!count.total.exact || count.unacknowledged != 0U) {
+            return;
+        }
+    }
+    std::filesystem::remove(mark, ignored);
 }
 
 } // namespace rmqha::transfer

@@ -8,21 +8,21 @@
 #include <filesystem>
 #include <optional>
 
+namespace rmqha::topology {
+class Counter;
+}
+
 namespace rmqha::transfer {
 
 /// How to read a queue and give messages back without harming it.
 ///
 /// Before RabbitMQ 4.3 a quorum queue counts every message that is given back, and drops it at its delivery limit. The
 /// counts cannot be seen without a delivery. So a low limit is an objection, and a run that has seen high counts
-/// leaves a mark in rmqha's state, which is an objection to the next. Reading messages without keeping a copy is an
-/// objection of its own, as any of them may be at the limit already.
+/// leaves a mark in rmqha's state, which is an objection to the next. What is dropped all the same is in
+/// a SafetyCopy.
 class Browsing {
 public:
     static constexpr auto k_key = "delivery-limit"; ///< of --accept
-    static constexpr auto k_unsaved_key = "unsaved-messages";
-
-    /// The messages of which a command keeps no copy.
-    enum class Unsaved { unselected, all };
 
     /// `mark`: see mark_path().
     Browsing(QueueFacts facts, std::filesystem::path mark);
@@ -36,8 +36,6 @@ public:
     bool is_marked() const;
     /// Why the queue should not be read.
     std::optional<topology::Difference> objection() const;
-    /// Why it should not be read without keeping a copy of each message, however many it holds now.
-    std::optional<topology::Difference> objection(Unsaved unsaved) const;
     /// What reading costs where there is no objection; nothing when it is free.
     std::optional<topology::Difference> cost() const;
     /// A message that was given back so often is close to the limit, or to the broker's default if that is not known.
@@ -45,6 +43,8 @@ public:
 
     /// A message that was given back so often does not survive the next time.
     std::optional<std::int64_t> dropped_at() const;
+    /// The same if the connection is lost, which counts on every release; 0 if the limit is not known.
+    std::optional<std::int64_t> at_risk_from() const;
 
     /// After a run: the highest x-delivery-count of the messages that went back. Returns whether the queue is marked.
     bool record(std::int64_t most_returns) const;
@@ -57,5 +57,9 @@ private:
 
 /// The file that marks a queue of the vhost in force.
 std::filesystem::path mark_path(config::Settings const& settings, std::string const& queue);
+
+/// The mark goes with the messages of a queue that was deleted or purged. A purge leaves those that consumers hold.
+void clear_mark_after_removal(session::Session& session, topology::Counter& counter, std::string const& queue,
+                              bool purged);
 
 } // namespace rmqha::transfer

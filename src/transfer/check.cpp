@@ -15,7 +15,7 @@ Checked check_queue(Side target, messaging::ConsumeOptions options, std::vector<
     options.encoded_properties = true;
     options.prefetch = 0; // what is kept takes places for good
     messaging::Consumer consumer(
-        target.connector, options, [](std::string const& /*text*/) {}, target.stop);
+        target.connector, options, [](std::string const& /*text*/) {}, target.stop, target.clock);
     auto const take = [&](amqp::Delivery const& delivery) {
         missing.remove(fingerprint(delivery.routing_key, delivery.encoded_properties, delivery.body));
         checked.most_returns = std::max(checked.most_returns, returns_of(delivery.encoded_properties));

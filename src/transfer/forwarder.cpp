@@ -33,6 +33,11 @@ Marks marks_of(amqp::PropertyList const& properties)
 
 } // namespace
 
+bool has_amqp10_marks(std::string_view encoded_properties)
+{
+    return marks_of(amqp::PropertyList(encoded_properties)).amqp10;
+}
+
 Forwarder::Forwarder(Router& router, ForwardOptions options)
     : m_router(router), m_options(std::move(options)), m_origin_room(m_options.gauges, m_options.accepted)
 {

@@ -14,6 +14,11 @@
 
 namespace rmqha::transfer {
 
+inline constexpr auto k_amqp10_key = "amqp-1.0"; ///< of --accept
+
+/// Whether a message shows that it was converted from AMQP 1.0. Not all such messages do.
+bool has_amqp10_marks(std::string_view encoded_properties);
+
 /// Numbers of messages that do not arrive as they were published.
 struct Alterations {
     std::uint64_t routing_key = 0; ///< replaced by the name of the target

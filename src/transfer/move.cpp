@@ -14,12 +14,6 @@
 
 namespace rmqha::transfer {
 
-namespace {
-
-constexpr auto k_amqp10_key = "amqp-1.0";
-
-} // namespace
-
 bool MoveReport::may_lack_amqp10_fields() const
 {
     return alterations.amqp10 > 0 || std::ranges::count(differences, k_amqp10_key, &topology::Difference::key) > 0;
@@ -30,13 +24,11 @@ Move::Run::Run(session::Session& here, session::Session& there, MoveOrder order)
       m_there(there),
       m_order(std::move(order)),
       m_deadline(session::deadline_after_login(here, base::milliseconds::max())),
-      m_source_connector(make_connector(here, fmt::format("queue {}", m_order.verb()))),
-      m_target_connector(make_quiet_connector(there, fmt::format("queue {}", m_order.verb()), m_never, {})),
-      m_source_control(m_source_connector, m_deadline),
-      m_target_control(m_target_connector),
-      m_source((m_order.preview ? inspect_queue : inspect_for_reading)(here, m_source_control, m_order.from)),
+      m_source_amqp(here, {.command = fmt::format("queue {}", m_order.verb())}),
+      m_target_amqp(there, {.command = fmt::format("queue {}", m_order.verb()), .quiet = true, .unstoppable = true}),
+      m_source((m_order.preview ? inspect_queue : inspect_for_reading)(here, m_source_amqp, m_order.from)),
       m_browsing(m_source, mark_path(here.settings(), m_order.from)),
-      m_router(m_target_control, fmt::format("{}/{}", m_source.vhost, m_order.from), [this] { return model(); }),
+      m_router(m_target_amqp, fmt::format("{}/{}", m_source.vhost, m_order.from), [this] { return model(); }),
       m_report{.copy = m_order.copy, .from = {m_order.from, m_source.vhost, {}}, .to = {}}
 {
     m_report.retry = m_order.retry;
@@ -46,8 +38,7 @@ Move::Run::Run(session::Session& here, session::Session& there, MoveOrder order)
     }
     check_source();
     if (!m_order.to.empty()) {
-        auto connector = make_connector(there, fmt::format("queue {}", m_order.verb()));
-        Control interruptible(connector, m_deadline);
+        session::Amqp interruptible(there, {.command = fmt::format("queue {}", m_order.verb())});
         m_target = inspect_queue(there, interruptible, m_order.to);
         m_target_had = m_target->ready;
         auto const& context = there.settings().context;
@@ -60,7 +51,7 @@ Move::Run::Run(session::Session& here, session::Session& there, MoveOrder order)
         find_source_differences();
         find_differences();
     }
-    m_source_control.disconnect();
+    m_source_amqp.disconnect();
 }
 
 void Move::Run::check_source() const
@@ -77,9 +68,18 @@ void Move::Run::check_source() const
                                                  m_order.from)
                                    : fmt::format("queue \"{}\" has {}, which may also receive its messages",
                                                  m_order.from, base::counted(m_source.consumers, "other consumer")));
-    } else if (auto const held = m_order.compared ? 0 : unacknowledged_messages(m_here, m_source); held > 0) {
+        return;
+    }
+    auto const count = m_order.compared ? topology::QueueCount{} : last_count(m_here, m_source);
+    if (count.total.exact && count.unacknowledged > 0U) {
         m_here.console.warn(fmt::format("queue \"{}\" also has {}, which rmqha cannot {}", m_order.from,
-                                        base::counted(held, "unacknowledged message"), m_order.verb()));
+                                        base::counted(*count.unacknowledged, "unacknowledged message"),
+                                        m_order.verb()));
+    }
+    if (count.withheld > 0U) {
+        m_here.console.warn(fmt::format("queue \"{}\" also has {} waiting for a delayed retry or for a dead-letter "
+                                        "queue, which rmqha cannot {}",
+                                        m_order.from, base::counted(*count.withheld, "message"), m_order.verb()));
     }
 }
 
@@ -104,10 +104,6 @@ Comparison Move::Run::comparison()
 
 void Move::Run::find_source_differences()
 {
-    if (auto const unsaved = m_browsing.objection(Browsing::Unsaved::unselected);
-        unsaved && is_selective() && (m_source.ready > 0 || is_endless())) {
-        m_report.differences.push_back(*unsaved);
-    }
     // A move gives nothing back, unless the target refuses messages in a way that cannot be foreseen.
     bool const may_give_back = !m_target || !m_target->behavior || m_target->behavior->max_length_bytes ||
                                (m_target->behavior->dead_letter_exchange && m_target->behavior->message_ttl);
@@ -123,7 +119,7 @@ void Move::Run::find_source_differences()
              .vhost = m_source.vhost});
     }
     auto const clients = m_source.behavior && release::has(m_source.version, release::Feature::native_amqp10)
-                             ? amqp10_connections(m_here)
+                             ? amqp10_connections(m_here).known()
                              : 0;
     if (clients > 0) {
         m_report.differences.push_back(

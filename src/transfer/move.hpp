@@ -4,6 +4,7 @@
 #include "topology/difference.hpp"
 #include "transfer/forwarder.hpp"
 #include "transfer/passage.hpp"
+#include "transfer/safety_copy.hpp"
 #include "transfer/selection.hpp"
 
 #include <cstdint>
@@ -72,6 +73,7 @@ struct MoveReport {
     bool retry = false;
     std::vector<std::string> where{}; ///< the conditions of the selection
     std::uint64_t without_age = 0;    ///< not selected because their age is not known
+    Dropped dropped{};                ///< by the source
 
     /// Whether messages may have had AMQP 1.0 fields, which are neither moved nor verified.
     bool may_lack_amqp10_fields() const;

@@ -1,9 +1,9 @@
 #include "transfer/move_run.hpp"
 
+#include "base/poll.hpp"
 #include "output/console.hpp"
 #include "session/connection.hpp"
 #include "session/other_session.hpp"
-#include "transfer/verify.hpp"
 
 #include <fmt/format.h>
 
@@ -22,10 +22,10 @@ Count least_of(Count a, Count b)
 }
 
 /// Throws Error(no) if the queue is gone. Any other failure is dropped, so that it does not hide the original error.
-void throw_if_deleted(Control& control, std::string const& queue, std::string const& vhost)
+void throw_if_deleted(session::Amqp& amqp, std::string const& queue)
 {
     try {
-        control.queue_state(queue, vhost);
+        amqp.queue_state(queue);
     } catch (base::Error const& error) {
         if (error.code() == base::ExitCode::no) {
             throw;
@@ -48,9 +48,9 @@ void Move::Run::run(MoveProgress const& progress)
         clean_up();
         // The broker's refusals arrive here with these codes, also that of a queue or relay that no longer exists.
         if (error.code() == base::ExitCode::data || error.code() == base::ExitCode::partial) {
-            throw_if_deleted(m_source_control, m_order.from, m_source.vhost);
+            throw_if_deleted(m_source_amqp, m_order.from);
             if (m_target) {
-                throw_if_deleted(m_target_control, m_order.to, m_target->vhost);
+                throw_if_deleted(m_target_amqp, m_order.to);
             }
         }
         throw;
@@ -59,17 +59,7 @@ void Move::Run::run(MoveProgress const& progress)
         throw;
     }
     clean_up();
-    if (kept_by_other && m_source.ready > 0 && (is_selective() || m_order.retry)) {
-        m_report.tally.ending = Ending::other_consumer;
-    } else if (is_selective()) {
-        count_unread();
-    } else {
-        count_remaining();
-    }
-    warn_if_crowded();
-    if (m_order.verify && m_report.tally.failed == 0 && m_report.tally.ending != Ending::target_drops) {
-        verify();
-    }
+    check_result(kept_by_other);
 }
 
 /// Nothing: until the source is idle. A quorum queue that has no leader says that it is empty.
@@ -89,6 +79,10 @@ void Move::Run::pump_all(MoveProgress const& progress)
 {
     constexpr int k_most_catch_ups = 3;
     auto& tally = m_report.tally;
+    bool const holds_all = m_order.copy || is_selective();
+    m_safety_copy.emplace(
+        m_here, m_source,
+        SafetyCopy::Options{.in_flight = holds_all ? Count() : Count(m_order.window), .accepted = m_order.accepted});
     decltype(ForwardOptions::origin_exists) exists;
     if (m_order.retry) {
         exists = std::bind_front(&Run::origin_exists, this);
@@ -142,7 +136,7 @@ void Move::Run::pump_all(MoveProgress const& progress)
         }
         if (left == std::uint64_t{0} && (outage || m_source.ready == 0) && m_target && !m_order.count &&
             catch_ups++ < k_most_catch_ups) {
-            left = m_source_control.queue_state(m_order.from, m_source.vhost).messages;
+            left = m_source_amqp.queue_state(m_order.from).messages;
         }
     }
     sum_up();
@@ -167,7 +161,7 @@ void Move::Run::pump_all(MoveProgress const& progress)
 OriginRoom::Gauges Move::Run::origin_gauges()
 {
     auto const messages = [this](std::string const& queue) -> std::uint64_t {
-        return m_target_control.queue_state(queue, m_source.vhost).messages;
+        return m_target_amqp.queue_state(queue).messages;
     };
     return {.messages = messages, .bytes = [this, messages](std::string const& queue) {
                 return ready_bytes(m_there,
@@ -179,7 +173,7 @@ bool Move::Run::origin_exists(std::string const& queue)
 {
     auto const [place, is_new] = m_origins.try_emplace(queue);
     if (is_new) {
-        auto const refusal = m_target_control.attempt([&](amqp::Channel& channel, base::TimePoint deadline) {
+        auto const refusal = m_target_amqp.attempt([&](amqp::Channel& channel, base::TimePoint deadline) {
             channel.declare_queue({.name = queue, .passive = true}, deadline);
         });
         place->second = !refusal || refusal->cause() != amqp::Cause::no_queue;
@@ -195,29 +189,13 @@ std::optional<std::uint64_t> Move::Run::target_bytes()
     return m_order.same_queue ? last_ready_bytes(m_there, target) : ready_bytes(m_there, target);
 }
 
-/// The room of a target is measured before each pass, and its own publishers can use it up meanwhile.
-void Move::Run::warn_if_crowded()
-{
-    auto const done = m_report.tally.done;
-    if (!m_room.max_length || done == 0 ||
-        m_target.value().behavior.value().overflow != topology::Overflow::drop_head ||
-        m_target_had + done >= *m_room.max_length) {
-        return;
-    }
-    if (m_target_control.queue_state(m_order.to, m_target->vhost).messages >= *m_room.max_length) {
-        m_here.console.warn(fmt::format("other publishers have filled queue \"{}\" to its max-length, so it may have "
-                                        "dropped its oldest messages, moved ones included",
-                                        m_order.to));
-    }
-}
-
 Move::Run::Quota Move::Run::room()
 {
     Quota quota;
     if (!m_target || (!m_room.max_length && !m_room.max_bytes)) {
         return quota;
     }
-    m_target->ready = m_target_control.queue_state(m_order.to, m_target->vhost).messages;
+    m_target->ready = m_target_amqp.queue_state(m_order.to).messages;
     if (m_room.max_length) {
         quota.messages = rest_of(*m_room.max_length, m_target->ready);
     }
@@ -268,6 +246,7 @@ PumpOptions Move::Run::pump_options(Forwarder& forwarder, Quota const& quota)
                                     .room_bytes = quota.bytes,
                                     .room_counts_properties = m_target && m_target->queue.type == "quorum"}};
     m_browsing.configure(options.source);
+    m_safety_copy.value().guard(options.source);
     options.source.count = quota.messages;
     options.source.prefetch = options.passage.copy ? 0 : window; // what is kept takes places for good
     if (m_order.follow) {
@@ -316,14 +295,14 @@ void Move::Run::add_filter(PumpOptions& options)
 
 bool Move::Run::pump_once(PumpOptions const& options, MoveProgress const& progress)
 {
-    m_source_control.disconnect();
-    m_target_control.disconnect();
+    m_source_amqp.disconnect();
+    m_target_amqp.disconnect();
     base::Stop stop; // the pump uses it up
     session::OtherSession there(m_there, {}, stop);
     auto connector = make_connector(there, fmt::format("queue {}", m_order.verb()));
     auto& console = m_here.console;
     auto const total = m_source.is_stream() || is_selective() ? std::nullopt : options.source.count;
-    Pump pump({m_source_connector, m_here.stop}, {connector, stop}, options,
+    Pump pump({m_source_amqp.connector(), m_here.stop, m_here.clock}, {connector, stop, m_here.clock}, options,
               {.progress =
                    [&](messaging::Ledger const& ledger, std::size_t in_flight, std::string const& node) {
                        if (progress) {
@@ -351,7 +330,6 @@ void Move::Run::add_up(Pump const& pump)
         m_browsing.record(tally.most_returns);
     }
     tally.done += before.done;
-    tally.exhausted += before.exhausted;
     tally.repeated += before.repeated;
     tally.redelivered += before.redelivered;
     m_report.reconnects += pump.reconnects();
@@ -365,91 +343,28 @@ bool Move::Run::target_holds(std::uint64_t expected)
 {
     constexpr auto k_timeout = std::chrono::seconds(3);
     constexpr auto k_pause = std::chrono::milliseconds(100);
-    auto& clock = m_here.clock;
-    for (auto const end = clock.now() + k_timeout; !m_target_consumed;
-         clock.sleep_until(clock.now() + k_pause, m_never)) {
-        auto const state = m_target_control.queue_state(m_order.to, m_target.value().vhost);
-        m_target_consumed = state.consumers > 0;
-        if (state.messages >= expected) {
-            break;
-        }
-        if (clock.now() >= end) {
-            return false;
-        }
-    }
-    return true;
+    return m_target_consumed || base::poll_until({m_here.clock, m_never, m_here.clock.now() + k_timeout, k_pause}, [&] {
+               auto const state = m_target_amqp.queue_state(m_order.to);
+               m_target_consumed = state.consumers > 0;
+               return m_target_consumed || state.messages >= expected;
+           });
 }
 
 void Move::Run::clean_up()
 {
+    if (m_safety_copy) {
+        m_report.dropped = m_safety_copy->finish();
+    }
     try {
         if (m_target) {
             m_router.may_relay(m_order.to);
         }
         m_router.remove_relays();
-        m_target_control.disconnect();
+        m_target_amqp.disconnect();
     } catch (base::Error const& error) {
         m_here.console.warn(
             fmt::format("a temporary exchange rmqha.move.* may remain until the next run: {}", error.what()));
     }
-}
-
-void Move::Run::count_remaining()
-{
-    auto& tally = m_report.tally;
-    if (!m_target || m_source.is_stream() || tally.done == m_order.count) {
-        return;
-    }
-    amqp::QueueState state;
-    try {
-        state = m_source_control.queue_state(m_order.from, m_source.vhost);
-    } catch (base::Error const& error) {
-        if (error.code() != base::ExitCode::no) {
-            throw;
-        }
-    }
-    auto const undone = rest_of(messages(), tally.done);
-    bool const stopped = tally.ending != Ending::complete || tally.failed > 0;
-    if (m_order.copy) {
-        m_report.remaining = stopped || (tally.done == 0 && state.messages > 0) ? undone : 0;
-    } else { // what has just gone back may not be counted yet
-        auto const there = std::max<std::uint64_t>(state.messages, stopped && state.consumers == 0 ? undone : 0);
-        m_report.remaining = m_order.count ? std::min(there, undone) : there;
-    }
-    bool const may_be_single = !m_source.behavior || m_source.behavior->single_active_consumer;
-    if (!stopped && m_report.remaining > 0 && tally.done == 0 && state.consumers > 0 && may_be_single) {
-        tally.ending = Ending::other_consumer;
-    }
-    if (!m_order.copy && !stopped && state.messages == 0) {
-        m_browsing.clear_mark();
-    }
-}
-
-/// With a selection: the messages that were there at the start, and still are, and were never looked at.
-void Move::Run::count_unread()
-{
-    auto const& tally = m_report.tally;
-    auto const read = tally.done + tally.skipped;
-    if (m_source.is_stream() || tally.done == m_order.count || tally.failed > 0 || tally.ending != Ending::complete ||
-        read >= m_source.ready) {
-        return;
-    }
-    auto const state = m_source_control.queue_state(m_order.from, m_source.vhost);
-    m_report.remaining = std::min(m_source.ready - read, rest_of(state.messages, m_order.copy ? read : tally.skipped));
-}
-
-void Move::Run::verify()
-{
-    if (m_published.empty()) { // reading is not free: it may count as a delivery
-        m_report.lost = m_report.remaining == 0 ? Count(0) : std::nullopt;
-        return;
-    }
-    session::OtherSession there(m_there, {}, m_here.stop);
-    m_report.lost = verify_queue(there,
-                                 {.reading = reading_options(m_order.to),
-                                  .spares_deliveries = !accepts(Browsing::k_key) || m_order.compared,
-                                  .had_messages = m_target_had > 0},
-                                 std::move(m_published));
 }
 
 } // namespace rmqha::transfer

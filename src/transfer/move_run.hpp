@@ -3,6 +3,7 @@
 // Internal to src/transfer.
 
 #include "base/stop.hpp"
+#include "session/amqp.hpp"
 #include "transfer/browsing.hpp"
 #include "transfer/move.hpp"
 #include "transfer/pump.hpp"
@@ -10,7 +11,8 @@
 
 namespace rmqha::transfer {
 
-/// One Move. move.cpp has what is decided before the first delivery, move_run.cpp the passes and what follows them.
+/// One Move. move.cpp decides before the first delivery, move_run.cpp has the passes, move_result.cpp checks
+/// afterwards.
 class Move::Run {
 public:
     Run(session::Session& here, session::Session& there, MoveOrder order);
@@ -45,7 +47,6 @@ private:
     std::optional<std::uint64_t> wanted() const;
     Quota room();
     std::optional<std::uint64_t> target_bytes();
-    void warn_if_crowded();
     OriginRoom::Gauges origin_gauges();
     bool origin_exists(std::string const& queue);
     messaging::ConsumeOptions reading_options(std::string const& queue);
@@ -56,6 +57,9 @@ private:
     void add_up(Pump const& pump);
     bool target_holds(std::uint64_t expected);
     void clean_up();
+
+    void check_result(bool kept_by_other);
+    void warn_if_crowded();
     void count_remaining();
     void count_unread();
     void verify();
@@ -64,16 +68,15 @@ private:
     session::Session& m_there;
     MoveOrder const m_order;
     base::TimePoint const m_deadline;
-    base::Stop m_never; ///< relays are removed, and confirmed messages checked, after an interrupt too
-    client::Connector m_source_connector;
-    client::Connector m_target_connector;
-    Control m_source_control;
-    Control m_target_control;
+    base::Stop const m_never; ///< confirmed messages are checked after an interrupt too
+    session::Amqp m_source_amqp;
+    session::Amqp m_target_amqp;
     QueueFacts const m_source;
     Browsing const m_browsing;
     std::optional<QueueFacts> m_target;
     std::optional<std::unique_ptr<topology::Model const>> m_model; ///< once it was asked for
     Router m_router;
+    std::optional<SafetyCopy> m_safety_copy;
     RoomPlan m_room;
     std::optional<std::uint64_t> m_target_bytes; ///< of its ready messages, where a limit makes them matter
     std::uint64_t m_target_had = 0;              ///< messages, before the move

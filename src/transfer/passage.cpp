@@ -38,7 +38,7 @@ void Passage::Signal::clear()
     }
 }
 
-Passage::Passage(PassageOptions options) : m_options(std::move(options)) {}
+Passage::Passage(PassageOptions options, base::Clock const& clock) : m_options(std::move(options)), m_clock(clock) {}
 
 Next Passage::give(messaging::Message& into)
 {
@@ -105,12 +105,11 @@ void Passage::take(amqp::Delivery&& delivery)
     ++m_taken;
     m_tally.most_returns = std::max(m_tally.most_returns, returns);
     // One at the limit is lost to the source whatever happens now, so a copy takes it, and all that follows, along.
-    bool const exhausted = m_options.dropped_at && returns >= *m_options.dropped_at;
-    m_tally.exhausted += exhausted ? 1U : 0U;
+    m_met_limit = m_met_limit || (m_options.dropped_at && returns >= *m_options.dropped_at);
     if (m_closed) {
         return; // it goes back with the channel
     }
-    if (m_options.worn_at && returns >= *m_options.worn_at && m_tally.exhausted == 0) {
+    if (m_options.worn_at && returns >= *m_options.worn_at && !m_met_limit) {
         return end(Ending::worn_out);
     }
     if (!selected) {
@@ -123,7 +122,6 @@ void Passage::take(amqp::Delivery&& delivery)
     if (m_selected == filter.room || !fits(message)) {
         return end(Ending::target_full);
     }
-    m_tally.exhausted -= exhausted && !m_options.copy ? 1U : 0U;
     m_bytes += message.body.size();
     m_waiting.push_back(
         {.tag = delivery.delivery_tag, .redelivered = delivery.redelivered, .message = std::move(message)});
@@ -194,9 +192,9 @@ bool Passage::advance(std::span<pollfd const> /*waits*/, std::vector<Verdict>& v
     std::unique_lock lock(m_mutex);
     m_settled.clear();
     if (std::exchange(m_taken_seen, m_taken) != m_taken) {
-        m_quiet_at = std::chrono::steady_clock::now() + m_options.quiet_time;
+        m_quiet_at = m_clock.now() + m_options.quiet_time;
     }
-    if (m_quiet_at != base::TimePoint{} && std::chrono::steady_clock::now() >= m_quiet_at) {
+    if (m_quiet_at != base::TimePoint{} && m_clock.now() >= m_quiet_at) {
         m_quiet_at = {};
     }
     check_target(lock);

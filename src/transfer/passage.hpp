@@ -60,7 +60,6 @@ struct Tally {
     std::uint64_t nacked = 0;      ///< of the failed
     std::uint64_t repeated = 0;    ///< at most so many may be in the target twice
     std::uint64_t redelivered = 0; ///< of those published, marked by the source as delivered before
-    std::uint64_t exhausted = 0;   ///< were at the delivery limit, and went back to the source
     std::uint64_t skipped = 0;     ///< not selected
     std::int64_t most_returns = 0; ///< the highest x-delivery-count
     std::string first_failure;     ///< why the first one failed
@@ -71,7 +70,7 @@ struct Tally {
 /// their fates back: a message is acknowledged only after the target has confirmed it. Keeps their order.
 class Passage final : public messaging::Handler {
 public:
-    explicit Passage(PassageOptions options);
+    explicit Passage(PassageOptions options, base::Clock const& clock = base::system_clock());
 
     // The publisher's side.
     messaging::Source& source() noexcept { return m_outlet; }
@@ -139,6 +138,7 @@ private:
     void tell(messaging::Verdict const& verdict, std::vector<messaging::Verdict>& verdicts);
 
     PassageOptions const m_options;
+    base::Clock const& m_clock;
     Outlet m_outlet{*this};
     Signal m_arrived; ///< readable: there are messages for the publisher, or there will be no more
     Signal m_settled; ///< readable: messages have their fate
@@ -154,6 +154,7 @@ private:
     std::vector<std::uint64_t> m_published; ///< fingerprints
     std::unordered_map<std::uint64_t, std::uint64_t> m_to_come_again; ///< of those, how many by fingerprint
     bool m_closed = false;                                            ///< no more is given to the publisher
+    bool m_met_limit = false;                                         ///< a message was at PassageOptions::dropped_at
     std::size_t m_unsettled = 0;                                      ///< of m_given
     std::uint64_t m_confirmed = 0;                                    ///< by the target
     std::uint64_t m_checked = 1;          ///< sequence of the first that target_holds was not asked about

@@ -14,7 +14,7 @@ Pump::Pump(Side source, Side target, PumpOptions options, PumpObserver observer)
       m_target(target),
       m_options(std::move(options)),
       m_observer(std::move(observer)),
-      m_passage(m_options.passage)
+      m_passage(m_options.passage, source.clock)
 {
     m_options.target.identify = false; // messages stay as they are
     m_options.source.encoded_properties = true;
@@ -27,7 +27,7 @@ Pump::Pump(Side source, Side target, PumpOptions options, PumpObserver observer)
 
 void Pump::run()
 {
-    auto const started = std::chrono::steady_clock::now();
+    auto const started = m_source.clock.now();
     messaging::Publisher publisher(
         m_target.connector, m_options.target,
         {.progress = m_observer.progress,
@@ -35,7 +35,7 @@ void Pump::run()
          .note = m_observer.note,
          .settled = [this](std::uint64_t sequence, messaging::Fate fate,
                            std::string const& reason) { m_passage.settle(sequence, fate, reason); }},
-        m_target.stop);
+        m_target.stop, m_target.clock);
     messaging::Consumer consumer(
         m_source.connector, m_options.source,
         [this](std::string const& text) {
@@ -43,7 +43,7 @@ void Pump::run()
                 m_observer.note(text);
             }
         },
-        m_source.stop);
+        m_source.stop, m_source.clock);
     auto publishing = std::async(std::launch::async, [&] {
         try {
             publisher.run(m_passage.source());
@@ -70,7 +70,7 @@ void Pump::run()
     m_reconnects = publisher.ledger().reconnects + consumer.summary().reconnects;
     m_cancelled = consumer.summary().cancelled > 0;
     m_missing = consumer.summary().missing;
-    m_elapsed = std::chrono::steady_clock::now() - started;
+    m_elapsed = m_source.clock.now() - started;
     if (failure) {
         std::rethrow_exception(failure);
     }

@@ -12,6 +12,7 @@ namespace rmqha::transfer {
 struct Side {
     client::Connector& connector;
     base::Stop& stop;
+    base::Clock& clock = base::system_clock();
 };
 
 struct PumpOptions {

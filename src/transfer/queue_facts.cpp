@@ -2,13 +2,15 @@
 
 #include "base/encoding.hpp"
 #include "base/json.hpp"
+#include "base/poll.hpp"
+#include "management/clients.hpp"
 #include "management/fields.hpp"
 #include "output/console.hpp"
 #include "policy/requests.hpp"
 #include "release/features.hpp"
+#include "session/amqp.hpp"
 #include "session/management.hpp"
 #include "topology/collect.hpp"
-#include "transfer/control.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -37,12 +39,12 @@ nlohmann::json optional_answer(session::Session& session, std::string const& pat
 }
 
 /// From RabbitMQ 3.9 on every type refuses a consumer with an offset and no prefetch limit, each in its own words.
-std::string probed_type(Control& control, std::string const& queue)
+std::string probed_type(session::Amqp& amqp, std::string const& queue)
 {
-    if (!release::has(control.version(), release::Feature::streams)) {
+    if (!release::has(amqp.version(), release::Feature::streams)) {
         return "";
     }
-    auto const refusal = control.attempt([&](amqp::Channel& channel, base::TimePoint deadline) {
+    auto const refusal = amqp.attempt([&](amqp::Channel& channel, base::TimePoint deadline) {
         channel.consume(queue, {.arguments = {{"x-stream-offset", {std::string("next")}}}}, deadline);
         channel.reopen(deadline); // a stream, on a broker with a default prefetch limit
     });
@@ -57,11 +59,11 @@ std::string probed_type(Control& control, std::string const& queue)
 
 } // namespace
 
-QueueFacts inspect_queue(session::Session& session, Control& control, std::string const& name)
+QueueFacts inspect_queue(session::Session& session, session::Amqp& amqp, std::string const& name)
 {
     QueueFacts facts{.queue = {.name = name, .type = ""}, .vhost = session.settings().vhost};
-    auto const state = control.queue_state(name, facts.vhost);
-    facts.version = control.version();
+    auto const state = amqp.queue_state(name);
+    facts.version = amqp.version();
     facts.ready = state.messages;
     facts.consumers = state.consumers;
     try {
@@ -82,11 +84,11 @@ QueueFacts inspect_queue(session::Session& session, Control& control, std::strin
     return facts;
 }
 
-QueueFacts inspect_for_reading(session::Session& session, Control& control, std::string const& name)
+QueueFacts inspect_for_reading(session::Session& session, session::Amqp& amqp, std::string const& name)
 {
-    auto facts = inspect_queue(session, control, name);
+    auto facts = inspect_queue(session, amqp, name);
     if (!facts.behavior) {
-        facts.queue.type = probed_type(control, name);
+        facts.queue.type = probed_type(amqp, name);
     }
     return facts;
 }
@@ -99,15 +101,16 @@ std::optional<std::uint64_t> ready_bytes(session::Session& session, QueueFacts c
     constexpr auto k_statistics_delay = std::chrono::seconds(12);
     constexpr auto k_pause = std::chrono::milliseconds(500);
     auto const path = management::path_of("/api/queues", facts.vhost, facts.queue.name);
-    for (auto const end = session.clock.now() + k_statistics_delay; session.clock.now() < end;
-         session.clock.sleep_until(session.clock.now() + k_pause, session.stop)) {
+    std::optional<std::uint64_t> bytes;
+    auto const is_current = [&] {
         auto const queue = optional_answer(session, path);
-        auto const bytes = management::number(queue, "message_bytes_ready");
-        if (bytes && (facts.consumers > 0 || management::number(queue, "messages_ready") >= facts.ready)) {
-            return *bytes;
-        }
-    }
-    return std::nullopt;
+        bytes = management::number(queue, "message_bytes_ready");
+        return bytes && (facts.consumers > 0 || management::number(queue, "messages_ready") >= facts.ready);
+    };
+    return base::poll_until({session.clock, session.stop, session.clock.now() + k_statistics_delay, k_pause},
+                            is_current)
+               ? bytes
+               : std::nullopt;
 }
 
 std::uint64_t last_ready_bytes(session::Session& session, QueueFacts const& facts)
@@ -117,19 +120,16 @@ std::uint64_t last_ready_bytes(session::Session& session, QueueFacts const& fact
     return facts.ready > 0 && bytes ? *bytes : 0;
 }
 
-std::uint64_t unacknowledged_messages(session::Session& session, QueueFacts const& facts)
+topology::QueueCount last_count(session::Session& session, QueueFacts const& facts)
 {
-    if (!facts.behavior || facts.queue.type != "classic") {
-        return 0;
-    }
+    topology::Depth depth{.type = facts.queue.type};
     try {
         auto api = api_for(session, k_api_timeout);
-        auto const depth = topology::get_depth(api, facts.vhost, facts.queue.name);
-        return depth && depth->unacknowledged ? *depth->unacknowledged : 0;
+        depth = facts.behavior ? topology::get_depth(api, facts.vhost, facts.queue.name).value_or(depth) : depth;
     } catch (base::Error const& error) {
         session.console.detail(error.what());
-        return 0;
     }
+    return topology::count_of({.depth = depth});
 }
 
 std::unique_ptr<topology::Model const> vhost_model(session::Session& session)
@@ -144,17 +144,20 @@ std::unique_ptr<topology::Model const> vhost_model(session::Session& session)
     }
 }
 
-std::size_t amqp10_connections(session::Session& session)
+base::Told<std::size_t> amqp10_connections(session::Session& session, bool streams)
 {
-    auto const connections = optional_answer(session, fmt::format("/api/vhosts/{}/connections?columns=protocol",
-                                                                  base::percent_encoded(session.settings().vhost)));
-    if (!connections.is_array()) {
-        return 0;
+    auto const path =
+        fmt::format("/api/vhosts/{}/connections?columns=protocol", base::percent_encoded(session.settings().vhost));
+    auto const answer = management::read_connections(api_for(session, k_api_timeout).get(path, k_api_timeout));
+    auto const* const connections = management::value_of(answer);
+    if (connections == nullptr) {
+        return {};
     }
-    return static_cast<std::size_t>(std::count_if(connections.begin(), connections.end(), [](auto const& one) {
-        auto const protocol = management::text(one, "protocol");
-        return protocol.ends_with("AMQP 1-0") || protocol.ends_with("AMQP 1.0");
-    }));
+    auto const count = std::ranges::count_if(*connections, [&](management::ClientConnection const& one) {
+        return one.uses_amqp10() || (streams && one.protocol == "stream");
+    });
+    bool const are_all_known = std::ranges::count(*connections, "", &management::ClientConnection::protocol) == 0;
+    return count > 0 || are_all_known ? base::Told<std::size_t>(count) : std::nullopt;
 }
 
 bool has_tag(session::Session& session, std::string const& tag)

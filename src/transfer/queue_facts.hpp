@@ -1,5 +1,6 @@
 #pragma once
 
+#include "topology/message_count.hpp"
 #include "topology/model.hpp"
 
 #include <cstdint>
@@ -8,12 +9,11 @@
 #include <string>
 
 namespace rmqha::session {
+class Amqp;
 class Session;
-}
+} // namespace rmqha::session
 
 namespace rmqha::transfer {
-
-class Control;
 
 /// What is known about a queue before messages are taken from it or sent to it.
 struct QueueFacts {
@@ -31,9 +31,9 @@ struct QueueFacts {
 
 /// Asks over AMQP, and the management API if the user may. Takes no message. Throws Error(no) when there is no such
 /// queue.
-QueueFacts inspect_queue(session::Session& session, Control& control, std::string const& name);
+QueueFacts inspect_queue(session::Session& session, session::Amqp& amqp, std::string const& name);
 /// The same, and finds the type without the management API, too: for a queue that is about to be read.
-QueueFacts inspect_for_reading(session::Session& session, Control& control, std::string const& name);
+QueueFacts inspect_for_reading(session::Session& session, session::Amqp& amqp, std::string const& name);
 
 // What follows needs the management API, and does without an answer.
 
@@ -42,12 +42,12 @@ QueueFacts inspect_for_reading(session::Session& session, Control& control, std:
 std::optional<std::uint64_t> ready_bytes(session::Session& session, QueueFacts const& facts);
 /// The same as the statistics have it now, which may be 5 s behind; 0 before they have any.
 std::uint64_t last_ready_bytes(session::Session& session, QueueFacts const& facts);
-/// Those that clients are seen to hold. Only a classic queue reports them as they are at this moment.
-std::uint64_t unacknowledged_messages(session::Session& session, QueueFacts const& facts);
+/// For the messages that no reader gets. Only a classic queue reports them as they are at this moment.
+topology::QueueCount last_count(session::Session& session, QueueFacts const& facts);
 /// Of the session's vhost; null when it is not known.
 std::unique_ptr<topology::Model const> vhost_model(session::Session& session);
-/// Connections of the session's vhost that are seen to use AMQP 1.0.
-std::size_t amqp10_connections(session::Session& session);
+/// Connections of the session's vhost that use AMQP 1.0 or, with `streams`, the stream protocol.
+base::Told<std::size_t> amqp10_connections(session::Session& session, bool streams = false);
 /// Whether the user is known to have this tag.
 bool has_tag(session::Session& session, std::string const& tag);
 

@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include <tuple>
 #include <utility>
 
 namespace rmqha::transfer {
@@ -20,8 +21,8 @@ bool is_relay(std::string_view exchange)
     return exchange.starts_with(k_relay_prefix);
 }
 
-Router::Router(Control& control, std::string source, std::function<topology::Model const*()> model)
-    : m_control(control), m_source(std::move(source)), m_model(std::move(model))
+Router::Router(session::Amqp& amqp, std::string source, std::function<topology::Model const*()> model)
+    : m_amqp(amqp), m_source(std::move(source)), m_model(std::move(model))
 {
 }
 
@@ -33,7 +34,7 @@ Router::Relay& Router::relay_of(std::string const& queue)
         return found->second;
     }
     auto name = fmt::format("{}{:016x}", k_relay_prefix, base::digest(queue, base::digest(m_source)));
-    auto const refusal = m_control.attempt([&, unused = name + "0"](amqp::Channel& channel, base::TimePoint deadline) {
+    auto const refusal = m_amqp.attempt([&, unused = name + "0"](amqp::Channel& channel, base::TimePoint deadline) {
         channel.delete_exchange(unused, deadline);
         channel.unbind_exchange({.source = unused, .destination = unused}, deadline);
         channel.unbind_queue({.source = unused, .destination = queue}, deadline);
@@ -52,7 +53,7 @@ bool Router::may_relay(std::string const& queue)
     return relay_of(queue).permitted;
 }
 
-Control::Request Router::take_declaration(std::string const& queue)
+session::Amqp::Request Router::take_declaration(std::string const& queue)
 {
     auto& relay = relay_of(queue);
     relay.declared = true;
@@ -74,7 +75,7 @@ Router::Way Router::way_to(std::string const& queue, Message const& message)
     auto& relay = relay_of(queue);
     if (relay.permitted) {
         if (!relay.declared) {
-            m_control.attempt(take_declaration(queue)); // without the queue, the message is returned
+            std::ignore = m_amqp.attempt(take_declaration(queue)); // without the queue, the message is returned
         }
         return Way::relay;
     }
@@ -99,7 +100,7 @@ bool Router::may_name_queue(std::string const& key)
     if (m_names.size() == k_most_questions) {
         return true;
     }
-    auto const refusal = m_control.attempt([&](amqp::Channel& channel, base::TimePoint deadline) {
+    auto const refusal = m_amqp.attempt([&](amqp::Channel& channel, base::TimePoint deadline) {
         channel.declare_queue({.name = key, .passive = true, .arguments = {}}, deadline);
     });
     return m_names[key] = !refusal || refusal->cause() != amqp::Cause::no_queue;
@@ -110,7 +111,7 @@ void Router::remove_relays()
     for (auto& entry : m_relays) {
         auto& relay = entry.second;
         if (relay.permitted && relay.temporary) {
-            m_control.attempt([&](amqp::Channel& channel, base::TimePoint deadline) {
+            std::ignore = m_amqp.attempt([&](amqp::Channel& channel, base::TimePoint deadline) {
                 channel.delete_exchange(relay.name, deadline);
             });
             relay.declared = false;

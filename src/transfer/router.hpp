@@ -1,6 +1,6 @@
 #pragma once
 
-#include "transfer/control.hpp"
+#include "session/amqp.hpp"
 
 #include <functional>
 #include <map>
@@ -38,7 +38,7 @@ public:
 
     /// `source` tells this move from others. `model` gives that of the target's vhost, or null; it is only called when
     /// that is needed.
-    Router(Control& control, std::string source, std::function<topology::Model const*()> model);
+    Router(session::Amqp& amqp, std::string source, std::function<topology::Model const*()> model);
 
     /// Takes the caller's exchange as the relay to this queue, and never declares or removes it.
     void use_relay(std::string const& queue, std::string exchange);
@@ -48,12 +48,12 @@ public:
     std::string const& relay_name(std::string const& queue) { return relay_of(queue).name; }
     /// What declares the relay, for a caller who does so on the channel that publishes: other nodes may learn of it
     /// late.
-    Control::Request take_declaration(std::string const& queue);
+    session::Amqp::Request take_declaration(std::string const& queue);
 
     /// Declares the relay, unless that was done or taken.
     Way way_to(std::string const& queue, Message const& message);
 
-    /// Of all queues that it was asked about. Throws as Control::attempt.
+    /// Of all queues that it was asked about. Throws as session::Amqp::attempt.
     void remove_relays();
 
 private:
@@ -66,7 +66,7 @@ private:
     Relay& relay_of(std::string const& queue);
     bool may_name_queue(std::string const& key);
 
-    Control& m_control;
+    session::Amqp& m_amqp;
     std::string m_source;
     std::function<topology::Model const*()> m_model;
     std::map<std::string, Relay> m_relays;         ///< by queue

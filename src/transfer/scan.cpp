@@ -3,6 +3,7 @@
 #include "base/stop.hpp"
 #include "base/units.hpp"
 #include "output/console.hpp"
+#include "release/features.hpp"
 #include "session/connection.hpp"
 #include "transfer/room.hpp"
 
@@ -24,25 +25,17 @@ Scan::Scan(session::Session& session, ScanOptions options)
     : m_session(session),
       m_options(std::move(options)),
       m_deadline(session::deadline_after_login(session, base::milliseconds::max())),
-      m_connector(make_connector(session, m_options.command)),
-      m_control(m_connector, m_deadline),
-      m_facts((m_options.preview ? inspect_queue : inspect_for_reading)(session, m_control, m_options.queue)),
+      m_amqp(session, {.command = m_options.command}),
+      m_facts((m_options.preview ? inspect_queue : inspect_for_reading)(session, m_amqp, m_options.queue)),
       m_browsing(m_facts, mark_path(session.settings(), m_options.queue))
 {
-    m_control.disconnect();
+    m_amqp.disconnect();
     if (m_options.removes || m_facts.ready == 0) {
         return;
     }
-    using Unsaved = Browsing::Unsaved;
-    auto const unsaved = m_options.saves && m_options.selection.empty()
-                             ? std::nullopt
-                             : m_browsing.objection(m_options.saves ? Unsaved::unselected : Unsaved::all);
-    if (unsaved) {
-        m_differences.push_back(*unsaved);
-    }
     if (auto const objection = m_browsing.objection()) {
         m_differences.push_back(*objection);
-    } else if (auto const cost = m_browsing.cost(); cost && !unsaved) {
+    } else if (auto const cost = m_browsing.cost()) {
         m_differences.push_back(*cost);
     }
 }
@@ -73,15 +66,43 @@ void Scan::run(Visitor const& visitor, std::optional<StreamProgress> earlier)
     if (m_facts.is_stream()) {
         read_stream(visitor, earlier.value_or(StreamProgress{}));
     } else {
-        warn_if_in_use();
+        auto const count = last_count(m_session, m_facts);
+        warn_if_in_use(count);
         read_queue(visitor);
+        count_withheld(count, started);
     }
     m_report.elapsed = m_session.clock.now() - started;
 }
 
-void Scan::warn_if_in_use()
+std::string Scan::unreadable_text() const
 {
-    auto const held = m_facts.consumers > 0 ? 0 : unacknowledged_messages(m_session, m_facts);
+    return m_facts.is_stream()
+               ? fmt::format("{} that AMQP 0-9-1 does not deliver (compressed batches, or offsets stored by consumers)",
+                             base::counted(m_report.unreadable, "message"))
+               : fmt::format("{} waiting for a delayed retry or for a dead-letter queue",
+                             base::counted(m_report.unreadable, "message"));
+}
+
+/// The last tick may be from before they became ready.
+void Scan::count_withheld(topology::QueueCount const& before, base::TimePoint started)
+{
+    auto withheld = before.withheld;
+    if (withheld > 0U) {
+        m_session.clock.sleep_until(started + topology::k_tick_time, m_session.stop);
+        auto const now = last_count(m_session, m_facts).withheld;
+        withheld = now ? now : withheld;
+    }
+    m_report.unreadable = withheld.known();
+    if (!withheld && release::has(m_facts.version, release::Feature::delayed_retries)) {
+        m_session.console.warn(fmt::format(
+            "queue \"{}\": it is not known whether messages wait for a delayed retry; rmqha cannot read those",
+            m_options.queue));
+    }
+}
+
+void Scan::warn_if_in_use(topology::QueueCount const& count)
+{
+    auto const held = m_facts.consumers > 0 || !count.total.exact ? 0 : count.unacknowledged.known();
     m_report.in_use = m_facts.consumers > 0 || held > 0;
     if (m_report.in_use) {
         m_session.console.warn(fmt::format(
@@ -119,14 +140,13 @@ void Scan::consume(messaging::ConsumeOptions const& options, ScanHandlerOptions 
     ScanHandler handler(std::move(handling), visitor, m_session.clock);
     auto const sum_up = [&] {
         console.clear_progress();
-        auto const exhausted = m_report.tally.exhausted;
         m_report.tally = handler.tally();
-        m_report.tally.exhausted += exhausted;
         record_returns();
     };
-    m_control.disconnect();
+    m_amqp.disconnect();
     messaging::Consumer consumer(
-        m_connector, options, [&](std::string const& text) { console.note(text); }, m_session.stop);
+        m_amqp.connector(), options, [&](std::string const& text) { console.note(text); }, m_session.stop,
+        m_session.clock);
     try {
         consumer.run(handler);
     } catch (...) {
@@ -144,17 +164,7 @@ void Scan::record_returns()
         return;
     }
     bool const saw_all = tally.read >= m_facts.ready;
-    bool const worn = (saw_all || !m_browsing.is_marked()) && m_browsing.record(tally.most_returns);
-    if (tally.exhausted > 0) {
-        m_session.console.error(
-            fmt::format(
-                "{} had reached the delivery limit of queue \"{}\", which has now dropped or dead-lettered them",
-                base::counted(tally.exhausted, "message"), m_options.queue),
-            fmt::format("{}Raise delivery-limit before the queue is read again.",
-                        !m_options.saves              ? "No copy of them was saved. "
-                        : m_options.selection.empty() ? ""
-                                                      : "Only the selected ones were saved. "));
-    } else if (worn) {
+    if ((saw_all || !m_browsing.is_marked()) && m_browsing.record(tally.most_returns)) {
         m_session.console.warn(fmt::format("queue \"{}\": messages may be close to its delivery limit; raise "
                                            "delivery-limit before it is read again",
                                            m_options.queue));
@@ -190,11 +200,22 @@ void Scan::read_ready(Visitor const& visitor, std::uint64_t ready)
     if (ready == 0 || m_facts.consumers > 0) {
         options.idle_timeout = k_quiet_time;
     }
+    auto facts = m_facts;
+    facts.ready = ready;
+    SafetyCopy copy(m_session, facts,
+                    {.in_flight = m_options.removes ? std::min<std::uint64_t>(wanted, options.prefetch) : wanted,
+                     .accepted = m_options.accepted});
+    copy.guard(options);
     if (m_options.removes) {
         consume(options, {.mode = ScanHandlerOptions::Mode::remove}, visitor);
     } else {
         options.prefetch = 0; // what is kept takes places for good
-        consume(options, {.count = m_options.count, .dropped_at = m_browsing.dropped_at()}, visitor);
+        consume(options, {.count = m_options.count, .counts_returns = m_browsing.counts_returns()}, visitor);
+    }
+    if (auto const& dropped = copy.finish(); dropped.messages > 0 || !dropped.file.empty()) {
+        m_report.dropped = {m_report.dropped.messages + dropped.messages, dropped.file};
+    }
+    if (!m_options.removes) {
         await_return();
     }
     m_report.missed = m_report.tally.selected == m_options.count ? 0 : rest_of(wanted, m_report.tally.read);
@@ -204,14 +225,14 @@ void Scan::read_ready(Visitor const& visitor, std::uint64_t ready)
 void Scan::await_return()
 {
     constexpr auto k_pause = std::chrono::milliseconds(50);
-    auto const expected = rest_of(m_report.tally.read, m_report.tally.exhausted);
+    auto const expected = rest_of(m_report.tally.read, m_report.dropped.messages);
     auto& clock = m_session.clock;
     auto const timeout = k_stall_time + base::milliseconds(expected / 10);
     for (auto const end = clock.now() + timeout; expected > 0 && m_facts.consumers == 0;
          clock.sleep_until(clock.now() + k_pause, m_session.stop)) {
         amqp::QueueState state;
         try {
-            state = m_control.queue_state(m_options.queue, m_facts.vhost);
+            state = m_amqp.queue_state(m_options.queue);
         } catch (base::Error const& error) { // a queue that takes a million back answers late; what was read stands
             if (error.code() != base::ExitCode::no && clock.now() < std::min(end, m_deadline)) {
                 continue;
@@ -233,13 +254,13 @@ void Scan::await_return()
             break;
         }
     }
-    m_control.disconnect();
+    m_amqp.disconnect();
 }
 
 std::uint64_t Scan::ready_now()
 {
-    auto const ready = m_control.queue_state(m_options.queue, m_facts.vhost).messages;
-    m_control.disconnect();
+    auto const ready = m_amqp.queue_state(m_options.queue).messages;
+    m_amqp.disconnect();
     return ready;
 }
 
@@ -251,7 +272,7 @@ std::optional<std::uint64_t> Scan::first_offset(messaging::StreamOffset from, ba
     options.idle_timeout = timeout;
     std::optional<std::uint64_t> offset;
     messaging::Consumer(
-        m_connector, options, [](std::string const& /*text*/) {}, m_session.stop)
+        m_amqp.connector(), options, [](std::string const& /*text*/) {}, m_session.stop, m_session.clock)
         .run({.take = [&](amqp::Delivery const& delivery) { offset = offset_of(delivery.properties.headers); },
               .flush = [] { return true; }});
     return offset;
@@ -269,7 +290,11 @@ void Scan::read_stream(Visitor const& visitor, StreamProgress const& earlier)
     using messaging::StreamPlace;
     auto const last_chunk = first_offset(StreamPlace::last, k_stall_time);
     auto const count = m_options.count ? std::optional(rest_of(*m_options.count, earlier.selected)) : std::nullopt;
-    if (!last_chunk || count == std::uint64_t{0}) {
+    if (count == std::uint64_t{0}) {
+        return;
+    }
+    if (!last_chunk && !first_offset(StreamPlace::first, k_quiet_time)) { // silence is not "empty"
+        m_report.unreadable = ready_now();
         return;
     }
     auto const end = first_offset(StreamPlace::next, k_quiet_time);
@@ -277,9 +302,12 @@ void Scan::read_stream(Visitor const& visitor, StreamProgress const& earlier)
     auto options = consume_options();
     options.offset = StreamPlace::first;
     options.idle_timeout = end ? k_stall_time : k_quiet_time;
+    std::uint64_t read_earlier = 0;
     if (earlier.next_offset > 0) {
         options.offset = earlier.next_offset;
-        if (auto const first = first_offset(StreamPlace::first, k_stall_time); first > earlier.next_offset) {
+        auto const first = first_offset(StreamPlace::first, k_stall_time);
+        read_earlier = rest_of(earlier.next_offset, first.value_or(0));
+        if (first > earlier.next_offset) {
             m_session.console.warn(fmt::format("stream \"{}\" has discarded the offsets {} to {} since the first run",
                                                m_options.queue, earlier.next_offset, *first - 1));
         }
@@ -287,8 +315,11 @@ void Scan::read_stream(Visitor const& visitor, StreamProgress const& earlier)
     consume(options, {.mode = ScanHandlerOptions::Mode::stream, .count = count, .end_offset = end}, visitor);
     auto const& tally = m_report.tally;
     bool const reached_end =
-        end ? tally.reached_end_offset : tally.next_offset.value_or(earlier.next_offset) > *last_chunk;
+        end ? tally.reached_end_offset : tally.next_offset.value_or(earlier.next_offset) > last_chunk;
     m_report.missed = reached_end || tally.selected == count ? 0 : 1;
+    if (reached_end && tally.selected != count) { // retention may have shortened it meanwhile
+        m_report.unreadable = rest_of(std::min(m_facts.ready, ready_now()), read_earlier + tally.read);
+    }
 }
 
 } // namespace rmqha::transfer

@@ -1,8 +1,9 @@
 #pragma once
 
+#include "session/amqp.hpp"
 #include "session/session.hpp"
 #include "transfer/browsing.hpp"
-#include "transfer/control.hpp"
+#include "transfer/safety_copy.hpp"
 #include "transfer/scan_handler.hpp"
 
 #include <cstdint>
@@ -19,7 +20,6 @@ struct ScanOptions {
     Selection selection{};
     std::optional<std::uint64_t> count{}; ///< of selected messages
     bool removes = false;                 ///< acknowledge what the visitor has secured; a stream keeps it all the same
-    bool saves = true;                    ///< the visitor keeps a copy of each selected message
     std::set<std::string> accepted{};     ///< keys of differences
     bool preview = false;                 ///< it will not run: send the broker nothing but questions
 };
@@ -28,6 +28,10 @@ struct ScanReport {
     ScanTally tally{};
     std::uint64_t missed = 0; ///< of those that were ready at the start; of a stream 1 if its end was not reached
     bool in_use = false;      ///< consumers or publishers were seen, so what was read is not a point in time
+    /// That AMQP 0-9-1 does not deliver: those that a quorum queue withholds, and a stream's compressed batches and
+    /// stored offsets.
+    std::uint64_t unreadable = 0;
+    Dropped dropped{};
     base::Duration elapsed{};
 };
 
@@ -41,6 +45,8 @@ struct StreamProgress {
 /// stay unacknowledged until the end, and then go back in their order. Warns on the console. Not thread-safe.
 class Scan {
 public:
+    static constexpr auto k_unreadable_key = "unreadable-messages"; ///< of --accept
+
     /// Looks at the queue, and takes no message. Throws Error(no) when it does not exist.
     Scan(session::Session& session, ScanOptions options);
 
@@ -57,6 +63,8 @@ public:
     void run(Visitor const& visitor, std::optional<StreamProgress> earlier = {});
     ScanReport const& report() const noexcept { return m_report; }
 
+    /// What report().unreadable is, in words.
+    std::string unreadable_text() const;
     /// The ready messages of the queue now.
     std::uint64_t ready_now();
     /// Whether a stream has messages at or behind this offset. Waits a second for one.
@@ -69,15 +77,15 @@ private:
     void read_stream(Visitor const& visitor, StreamProgress const& earlier);
     void read_queue(Visitor const& visitor);
     void read_ready(Visitor const& visitor, std::uint64_t ready);
-    void warn_if_in_use();
+    void warn_if_in_use(topology::QueueCount const& count);
+    void count_withheld(topology::QueueCount const& before, base::TimePoint started);
     void record_returns();
     void await_return();
 
     session::Session& m_session;
     ScanOptions const m_options;
     base::TimePoint const m_deadline;
-    client::Connector m_connector;
-    Control m_control;
+    session::Amqp m_amqp;
     QueueFacts const m_facts;
     Browsing const m_browsing;
     std::vector<topology::Difference> m_differences;

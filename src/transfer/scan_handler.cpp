@@ -22,17 +22,15 @@ void ScanHandler::take(amqp::Delivery&& delivery)
 {
     constexpr auto k_batch_time = std::chrono::milliseconds(50);
     if (std::exchange(m_must_restart, false)) {
-        m_tally = {.exhausted = m_tally.exhausted, .most_returns = m_tally.most_returns};
+        m_tally = {.most_returns = m_tally.most_returns};
         if (m_visitor.restart) {
             m_visitor.restart();
         }
     }
     ++m_delivered;
     MessageView const message(delivery, m_started);
-    if (m_options.dropped_at && delivery.redelivered) {
-        auto const returns = returns_of(message.properties().headers);
-        m_tally.most_returns = std::max(m_tally.most_returns, returns);
-        m_tally.exhausted += returns >= *m_options.dropped_at ? 1U : 0U;
+    if (m_options.counts_returns && delivery.redelivered) {
+        m_tally.most_returns = std::max(m_tally.most_returns, returns_of(message.properties().headers));
     }
     if (has_enough()) {
         return; // without a verdict it makes no room for more
@@ -82,7 +80,7 @@ bool ScanHandler::advance(std::span<pollfd const> /*waits*/, std::vector<messagi
         m_options.progress(m_tally);
     }
     // With a selection the queue delivers far ahead. All of that is looked at, so that none is dropped unnoticed.
-    bool const reads_on = m_options.dropped_at && m_delivered != m_options.expected;
+    bool const reads_on = m_options.counts_returns && m_delivered != m_options.expected;
     return !has_enough() || reads_on || busy();
 }
 

@@ -23,7 +23,6 @@ struct ScanTally {
     std::uint64_t read = 0;
     std::uint64_t selected = 0;
     std::uint64_t without_age = 0;              ///< not selected because their age is not known
-    std::uint64_t exhausted = 0;                ///< were at the delivery limit, and went back to the queue
     std::int64_t most_returns = 0;              ///< the highest x-delivery-count
     std::uint64_t repeated = 0;                 ///< when removing: at most so many were shown twice
     std::optional<std::uint64_t> next_offset{}; ///< of a stream: behind the last message that was read
@@ -37,7 +36,7 @@ struct ScanHandlerOptions {
     Selection selection{};                            ///< empty when removing
     std::optional<std::uint64_t> count{};             ///< of selected messages
     std::optional<std::uint64_t> expected{};          ///< deliveries: the consumer's count
-    std::optional<std::int64_t> dropped_at{};         ///< see Browsing
+    bool counts_returns = false;                      ///< see Browsing
     std::optional<std::uint64_t> end_offset{};        ///< of a stream: the first that is not read
     std::function<void(ScanTally const&)> progress{}; ///< at most 10 times a second; may be null
 };

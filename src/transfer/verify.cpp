@@ -1,10 +1,10 @@
 #include "transfer/verify.hpp"
 
 #include "output/console.hpp"
-#include "session/connection.hpp"
+#include "session/amqp.hpp"
 #include "transfer/browsing.hpp"
 #include "transfer/check.hpp"
-#include "transfer/control.hpp"
+#include "transfer/safety_copy.hpp"
 
 #include <fmt/format.h>
 
@@ -43,10 +43,9 @@ std::optional<std::uint64_t> verify_queue(session::Session& session, Verificatio
                                           std::vector<std::uint64_t> expected)
 {
     auto options = verification.reading;
-    auto connector = make_connector(session, "queue verify");
-    Control control(connector, options.deadline);
-    auto const facts = inspect_for_reading(session, control, options.queue);
-    control.disconnect();
+    session::Amqp amqp(session, {.command = "queue verify"});
+    auto const facts = inspect_for_reading(session, amqp, options.queue);
+    amqp.disconnect();
     Browsing const browsing(facts, mark_path(session.settings(), options.queue));
     if (auto const reason = why_not_verified(facts, browsing, verification); !reason.empty()) {
         session.console.warn(fmt::format("queue \"{}\" is not verified: {}", options.queue, reason));
@@ -56,9 +55,11 @@ std::optional<std::uint64_t> verify_queue(session::Session& session, Verificatio
     if (facts.ready > 0) {
         options.count = facts.ready; // with publishers, the queue is never idle
     }
-    auto const checked = check_queue({connector, session.stop}, options, std::move(expected));
+    SafetyCopy copy(session, facts, {.accepted = verification.accepted});
+    copy.guard(options);
+    auto const checked = check_queue({amqp.connector(), session.stop, session.clock}, options, std::move(expected));
     browsing.record(checked.most_returns);
-    return checked.missing;
+    return checked.missing + copy.finish().messages;
 }
 
 } // namespace rmqha::transfer

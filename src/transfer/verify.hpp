@@ -4,6 +4,8 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
+#include <string>
 #include <vector>
 
 namespace rmqha::session {
@@ -16,6 +18,7 @@ struct Verification {
     messaging::ConsumeOptions reading; ///< the queue, and the time limits
     bool spares_deliveries = true;     ///< do not read where that may use up a delivery limit
     bool had_messages = false;         ///< before the expected ones were published
+    std::set<std::string> accepted{};
 };
 
 /// Counts the messages with these fingerprints that a queue does not hold, as check_queue() does. Nothing, and a

@@ -7,6 +7,7 @@
 #include "http/transport.hpp"
 #include "management/answer.hpp"
 #include "management/client.hpp"
+#include "policy/requests.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -87,19 +88,19 @@ MirrorPolicy::MirrorPolicy(Target const& target, std::string prefix, std::vector
       m_path(management::path_of(management::path::k_policies, target.settings.vhost, m_prefix))
 {
     require_mirroring(target);
-    nlohmann::json policy;
-    policy["pattern"] = "^" + escaped(m_prefix);
-    policy["apply-to"] = "queues";
-    policy["priority"] = 1'000;
-    policy["definition"]["ha-mode"] = nodes.empty() ? "all" : "nodes";
+    policy::Policy mirroring{.vhost = target.settings.vhost,
+                             .name = m_prefix,
+                             .pattern = "^" + escaped(m_prefix),
+                             .apply_to = "queues",
+                             .priority = 1'000,
+                             .definition = {{"ha-mode", nodes.empty() ? R"("all")" : R"("nodes")"},
+                                            {"ha-sync-mode", R"("automatic")"}}};
     if (!nodes.empty()) {
-        policy["definition"]["ha-params"] = nodes;
+        mirroring.definition["ha-params"] = base::json_text(nlohmann::json(nodes));
     }
-    policy["definition"]["ha-sync-mode"] = "automatic";
     Conversation api(m_target, m_target.deadline);
     try {
-        required(
-            management::read_written(api.write({.method = "PUT", .path = m_path, .body = base::json_text(policy)})));
+        required(management::read_written(api.write(policy::request_of({.after = mirroring}))));
     } catch (Error const& error) {
         if (error.code() != ExitCode::denied) { // the broker may have made it all the same
             remove();

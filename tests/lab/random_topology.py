@@ -7,6 +7,7 @@ dead letters.
 import re
 
 from lab import wire
+from lab.names import AWKWARD_NAMES
 from lab.topology import Binding, Exchange, Flow, Policy, Queue, Topology
 
 SHORT_TTL = 2000
@@ -211,13 +212,22 @@ def shards(b):
         b.flow("hash", f"customer{customer}", "", backlog=2)
 
 
+def awkward(b):
+    """Command lines get options appended, so no name begins with a dash."""
+    name = b.random.choice([one for one in AWKWARD_NAMES if not one.startswith("-")])
+    b.exchange(name, "direct")
+    b.queue(name, unusual=len(name) == 255)  # no room for the suffix of a spare queue
+    b.bind(name, name, name)
+    b.flow(name, name, name)
+
+
 def random_topology(random, cluster):
     b = Builder(random, cluster)
     kinds = [celery, spring, scheduler, masstransit, openstack, mqtt, ingest, payments]
     chosen = random.sample(kinds, random.choice((1, 2, 2)))
     if b.chance(0.08) and "x-consistent-hash" in cluster.exchange_types:
         chosen[-1] = shards
-    for application in chosen:
+    for application in chosen + [awkward] * b.chance(0.5):
         application(b)
     if b.mirrors:
         b.policy("ha-all", "^(?!amq\\.)", MIRRORED, 0, random.choice(("all", "queues")))

@@ -3,6 +3,7 @@
 As a program, `stream.py HOST USER PASSWORD` logs in, prints "open", and ends when the broker closes the connection.
 """
 import contextlib
+import gzip
 import socket
 import struct
 import sys
@@ -12,11 +13,13 @@ import threading
 class StreamReader(threading.Thread):
     """Logs in, and reads `stream` from its beginning. Unless it `keeps_up`, it never renews its credit."""
     PEER_PROPERTIES, SASL_HANDSHAKE, SASL_AUTHENTICATE, TUNE, OPEN = range(0x11, 0x16)
+    DECLARE_PUBLISHER, PUBLISH, CONFIRM = 0x01, 0x02, 0x03
     SUBSCRIBE, DELIVER, CREDIT, CLOSE = 0x07, 0x08, 0x09, 0x16
 
     def __init__(self, address, user, password, vhost="/", name="", stream=None, keeps_up=True):
         super().__init__(daemon=True)
         self.label, self.keeps_up, self.closed = name, keeps_up, threading.Event()
+        self.confirmed = threading.Event()
         self.socket = socket.create_connection(address)
         self.address, self.input = "%s:%d" % self.socket.getsockname(), self.socket.makefile("rb")
         login = f"\0{user}\0{password}".encode()
@@ -29,6 +32,15 @@ class StreamReader(threading.Thread):
         if stream:
             self.call(self.SUBSCRIBE, b"\0" + self.string(stream) + struct.pack(">HHI", 1, 1, 0))
         self.start()
+
+    def publish_compressed(self, stream, bodies):
+        """As one batch. Returns when it is confirmed."""
+        messages = [b"\0\x53\x75\xa0" + bytes([len(body)]) + body for body in bodies]  # a data section of AMQP 1.0
+        plain = b"".join(struct.pack(">I", len(message)) + message for message in messages)
+        packed = gzip.compress(plain)
+        self.send(self.DECLARE_PUBLISHER, struct.pack(">IB", 1, 0) + self.string("") + self.string(stream))
+        self.send(self.PUBLISH, struct.pack(">BIQBHII", 0, 1, 1, 0x90, len(bodies), len(plain), len(packed)) + packed)
+        assert self.confirmed.wait(60)
 
     @staticmethod
     def string(text):
@@ -47,6 +59,8 @@ class StreamReader(threading.Thread):
     def run(self):
         try:
             while (key := struct.unpack(">H", self.receive()[:2])[0]) != self.CLOSE:
+                if key == self.CONFIRM:
+                    self.confirmed.set()
                 if key == self.DELIVER and self.keeps_up:
                     self.send(self.CREDIT, struct.pack(">BH", 0, 1))
         except (OSError, struct.error):

@@ -149,7 +149,7 @@ class Vhost:
     """As the subject of a `with` block, it is created and deleted."""
 
     def __init__(self, cluster, name):
-        self.cluster, self.name = cluster, name
+        self.cluster, self.name, self.path = cluster, name, quoted(name)
         self.server_names = {}  # of the queues that the broker has named
         self._client = None
 
@@ -165,7 +165,7 @@ class Vhost:
 
     @property
     def rmqha(self):
-        return self.cluster.rmqha.using("--vhost", self.name)
+        return self.cluster.rmqha.using(f"--vhost={self.name}")
 
     @property
     def client(self):
@@ -175,11 +175,11 @@ class Vhost:
     def create(self, default_queue_type=None):
         self.delete()
         metadata = {"default_queue_type": default_queue_type} if default_queue_type else {}
-        self.cluster.api("PUT", f"vhosts/{self.name}", metadata)
+        self.cluster.api("PUT", f"vhosts/{self.path}", metadata)
         self.permit()
 
     def permit(self):
-        self.cluster.api("PUT", f"permissions/{self.name}/{self.cluster.user}", ALL_PERMISSIONS)
+        self.cluster.api("PUT", f"permissions/{self.path}/{self.cluster.user}", ALL_PERMISSIONS)
 
     def delete(self):
         try:
@@ -187,10 +187,10 @@ class Vhost:
                 self._client.close()
         finally:
             self._client = None
-            self.cluster.api("DELETE", f"vhosts/{self.name}")
+            self.cluster.api("DELETE", f"vhosts/{self.path}")
 
     def _list(self, kind):
-        return self.cluster.api("GET", f"{kind}/{self.name}?disable_stats=true") or []
+        return self.cluster.api("GET", f"{kind}/{self.path}?disable_stats=true") or []
 
     def queue_types(self):
         return {queue["name"]: queue["type"] for queue in self._list("queues")}
@@ -205,7 +205,8 @@ class Vhost:
 
     def build(self, topology):
         for policy in topology.policies:
-            self.cluster.api("PUT", f"{'operator-' * policy.operator}policies/{self.name}/{policy.name}", policy.body())
+            self.cluster.api("PUT", f"{'operator-' * policy.operator}policies/{self.path}/{quoted(policy.name)}",
+                             policy.body())
         for exchange in topology.exchanges:
             self.client.channel.exchange_declare(exchange.name, exchange.type, durable=True,
                                                  auto_delete=exchange.auto_delete, arguments=exchange.arguments)

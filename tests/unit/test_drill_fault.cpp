@@ -37,7 +37,7 @@ struct Scene {
 
     std::unique_ptr<drill::Fault> fault(FaultKind kind)
     {
-        return drill::make_node_fault(kind, "r@a",
+        return drill::make_group_fault(kind, {"r@a"},
                                       {.runner = runner,
                                        .nodes = {"r@a", "r@b", "r@c"},
                                        .await =

@@ -2,7 +2,7 @@
 #include "base/file.hpp"
 #include "base/random.hpp"
 #include "base/stop.hpp"
-#include "dump/writer.hpp"
+#include "dumpfile/writer.hpp"
 #include "support/catch.hpp"
 
 using namespace rmqha;
@@ -13,7 +13,7 @@ namespace {
 struct DumpFile {
     DumpFile()
     {
-        dump::Writer writer(path, {.id = "i", .command = "dump", .vhost = "/"}, stop);
+        dumpfile::Writer writer(path, {.id = "i", .command = "dump", .vhost = "/"}, stop);
         writer.begin_queue({.queue = {.name = "q"}});
         for (int i = 0; i < 3; ++i) {
             writer.add(message);
@@ -29,10 +29,10 @@ struct DumpFile {
     DumpFile& operator=(DumpFile const&) = delete;
     ~DumpFile() { std::filesystem::remove(path); }
 
-    dump::CheckedFile checked(std::string const& content) const
+    dumpfile::CheckedFile checked(std::string const& content) const
     {
         base::write_file(path, content);
-        return dump::check_file(path, stop);
+        return dumpfile::check_file(path, stop);
     }
 
     std::filesystem::path path = std::filesystem::temp_directory_path() / ("dump-" + base::random_name());
@@ -50,7 +50,7 @@ struct DumpFile {
 TEST_CASE("a dump file gives back the bytes of its messages")
 {
     DumpFile const file;
-    dump::Reader reader(file.path, file.stop);
+    dumpfile::Reader reader(file.path, file.stop);
     for (amqp::Delivery read; reader.next(read);) {
         CHECK(std::tie(read.exchange, read.routing_key, read.encoded_properties, read.body) ==
               std::tie(file.message.exchange, file.message.routing_key, file.message.encoded_properties,

@@ -25,9 +25,10 @@ queues::Listed holding(std::uint64_t ready, std::uint64_t unacknowledged = 0, st
     return one;
 }
 
-queues::Recount finding(std::uint64_t ready, std::uint64_t unacknowledged = 0)
+queues::Doomed doomed(std::uint64_t ready, std::uint64_t unacknowledged = 0)
 {
-    return [=](health::Queue& queue) { queue = holding(ready, unacknowledged, queue.type).queue; };
+    management::Queue const queue = holding(ready, unacknowledged).queue;
+    return {.queue = queue};
 }
 
 struct Broker : test::FakeManagement {
@@ -55,41 +56,25 @@ struct Broker : test::FakeManagement {
 
 TEST_CASE_METHOD(Broker, "a purge and the conditions of a delete are passed to the broker", "[queues]")
 {
-    CHECK(queues::remove_queue(api, holding(3).queue, {}).problem.empty());
-    CHECK(queues::remove_queue(api, holding(3).queue, {.purge = true}).problem.empty());
-    CHECK(queues::remove_queue(api, holding(0).queue, {.if_empty = true, .if_unused = true}).problem.empty());
+    CHECK(queues::remove_queue(api, doomed(3), {}).problem.empty());
+    CHECK(queues::remove_queue(api, doomed(3), {.purge = true}).problem.empty());
+    CHECK(queues::remove_queue(api, doomed(0), {.if_empty = true, .if_unused = true}).problem.empty());
     CHECK(deleted() == Paths{"q", "q/contents", "q?if-empty=true&if-unused=true"});
 }
 
 TEST_CASE_METHOD(Broker, "--if-empty keeps a queue with unacknowledged messages", "[queues]")
 {
-    CHECK(queues::remove_queue(api, holding(0, 2).queue, {.if_empty = true}).problem ==
-          "it has 2 unacknowledged messages");
+    CHECK(queues::remove_queue(api, doomed(0, 2), {.if_empty = true}).problem == "it has 2 unacknowledged messages");
     CHECK(deleted().empty());
-}
-
-TEST_CASE_METHOD(Broker, "no more messages are removed than the user agreed to", "[queues]")
-{
-    auto const grown = queues::remove_agreed(api, finding(4), holding(3), {});
-    CHECK(grown.code == ExitCode::no);
-    CHECK_THAT(grown.problem, Catch::Contains("4 messages, not 3"));
-    CHECK_FALSE(queues::remove_agreed(api, finding(3, 1), holding(3), {}).problem.empty());
-    CHECK(deleted().empty());
-
-    CHECK(queues::remove_agreed(api, finding(3), holding(3), {}).problem.empty());
-    CHECK(queues::remove_agreed(api, finding(3, 1), holding(3), {.purge = true}).problem.empty());
-    CHECK(queues::remove_agreed(api, finding(0), holding(0), {}).problem.empty());
-    CHECK(queues::remove_agreed(api, finding(0), holding(0, 0, "quorum"), {}).problem.empty());
-    CHECK(deleted() == Paths{"q", "q/contents", "q?if-empty=true", "q"});
 }
 
 TEST_CASE_METHOD(Broker, "a delete without an answer has an unknown outcome", "[queues]")
 {
     transport.answer("DELETE", "/api/queues/%2F/q", http::Fault{http::FaultKind::lost, "reset"});
-    auto const outcome = queues::remove_queue(api, holding(1).queue, {});
+    auto const outcome = queues::remove_queue(api, doomed(1), {});
     CHECK(outcome.unknown);
     CHECK(queues::exit_code_of({outcome}) == ExitCode::unavailable);
-    CHECK(queues::exit_code_of({outcome, {.queue = {}, .problem = ""}}) == ExitCode::partial);
+    CHECK(queues::exit_code_of({outcome, {.doomed = {}, .problem = ""}}) == ExitCode::partial);
 }
 
 TEST_CASE_METHOD(Broker, "a queue that is not found counts as deleted only while its node is running", "[queues]")
@@ -97,7 +82,7 @@ TEST_CASE_METHOD(Broker, "a queue that is not found counts as deleted only while
     transport.answer("DELETE", "/api/queues/%2F/q", http::Response{404, R"({"error":"Object Not Found"})", {}});
     bool const running = GENERATE(true, false);
     transport.answer(management::path::k_nodes, 200, fmt::format(R"([{{"name":"rabbit@a","running":{}}}])", running));
-    CHECK(queues::remove_queue(api, holding(1).queue, {}).problem.empty() == running);
+    CHECK(queues::remove_queue(api, doomed(1), {}).problem.empty() == running);
 }
 
 TEST_CASE("what a queue's type does not support is refused before anything is removed", "[queues]")
@@ -109,21 +94,4 @@ TEST_CASE("what a queue's type does not support is refused before anything is re
     CHECK(code("quorum", {.if_empty = true}) == ExitCode::usage);
     CHECK(code("quorum", {.if_unused = true}) == ExitCode::usage);
     CHECK_NOTHROW(queues::check_removable({holding(0, 0, "quorum")}, {.purge = true}));
-}
-
-TEST_CASE("without AMQP, a recount is current for a classic queue and not for a quorum queue", "[queues]")
-{
-    test::ScriptedServer const server([](test::Peer& peer) {
-        peer.read_until("\r\n\r\n");
-        std::string const body = R"({"name":"q","messages":9,"messages_ready":7,"messages_unacknowledged":2})";
-        peer.send(
-            fmt::format("HTTP/1.1 200 OK\r\nConnection: close\r\nContent-Length: {}\r\n\r\n{}", body.size(), body));
-    });
-    test::FakeContext context(
-        {{.host = "127.0.0.1", .port = test::refusing_port(), .management_port = server.port(), .name = {}}});
-    std::vector classic{holding(1)};
-    CHECK(queues::recount(context, classic, {}, false));
-    CHECK(classic.front().queue.messages == 9U);
-    std::vector quorum{holding(1, 0, "quorum")};
-    CHECK_FALSE(queues::recount(context, quorum, {}, false));
 }

@@ -1,78 +1,94 @@
-#include "setup/counts.hpp"
 #include "support/catch.hpp"
 #include "support/fake_management.hpp"
-#include "topology/message_count.hpp"
+#include "topology/collect.hpp"
 
 using namespace rmqha;
+using topology::count_of;
+using topology::Declared;
+using topology::Depth;
+using Probe = topology::CountEvidence::Probe;
 
 namespace {
 
 constexpr char const* k_one = "/api/queues/%2F/q?disable_stats=true&enable_queue_totals=true";
 constexpr char const* k_all = "/api/queues/%2F?disable_stats=true&enable_queue_totals=true"
-                              "&columns=name,type,messages,messages_ready,messages_unacknowledged";
-constexpr char const* k_listed = R"([{"name":"other","type":"classic","messages":100,"messages_ready":100},
-                                     {"name":"q","type":"classic","messages":7,"messages_ready":5}])";
+                              "&columns=name,type,state,node,messages,messages_ready,messages_unacknowledged";
 
-setup::MessageCount count_in(test::FakeManagement& broker, setup::Kind kind = setup::Kind::queue)
+Depth ticked(std::string const& type, std::uint64_t ready, std::uint64_t unacknowledged = 0, std::uint64_t withheld = 0)
 {
-    setup::Channels channels(broker.context);
-    return setup::count_messages(broker.api, channels, {.kind = kind, .vhost = "/", .names = {"q"}});
+    return {ready, unacknowledged, ready + unacknowledged + withheld, type, "running"};
 }
 
-amqp::QueueState declared(std::uint32_t messages, std::uint32_t consumers = 0)
+/// "9", "at least 9" or "unknown".
+std::string text_of(topology::Count const& count)
 {
-    return {.name = "q", .messages = messages, .consumers = consumers};
+    return !count.number ? "unknown" : (count.exact ? "" : "at least ") + std::to_string(*count.number);
 }
 
 } // namespace
 
-TEST_CASE("a queue is counted from the list where the broker has no totals for a single queue", "[topology]")
+TEST_CASE("a queue's length comes from the list where the broker has none for a single queue", "[topology]")
 {
     test::FakeManagement broker;
-    broker.transport.answer(k_one, 200, R"({"name":"q","type":"classic"})");
-    CHECK_FALSE(count_in(broker).number);
-    broker.transport.answer(k_all, 200, k_listed);
-    CHECK(count_in(broker).number == 7U);
-    CHECK(count_in(broker).exact);
-    broker.transport.answer(k_one, 200, R"({"name":"q","type":"classic","messages":3,"messages_ready":3})");
-    CHECK(count_in(broker).number == 3U);
-    CHECK(count_in(broker, setup::Kind::vhost).number == 107U);
+    broker.transport.answer(k_all, 200, R"([{"name":"other","messages":100}, {"name":"q","messages":7}])");
+    CHECK(topology::get_depth(broker.api, "/", "q").value().total == 7U); // not found while its node is down
+    broker.transport.answer(k_one, 200, R"({"name":"q"})");
+    CHECK(topology::get_depth(broker.api, "/", "q").value().total == 7U);
+    broker.transport.answer(k_one, 200, R"({"name":"q","messages":3})");
+    CHECK(topology::get_depth(broker.api, "/", "q").value().total == 3U);
 }
 
-TEST_CASE("what does not exist has no messages; what is hidden or fails has an unknown number", "[topology]")
+TEST_CASE("a queue is gone only if two answers say so", "[topology]")
 {
     test::FakeManagement broker;
-    auto const kind = GENERATE(setup::Kind::queue, setup::Kind::vhost);
-    auto const* const path = kind == setup::Kind::queue ? k_one : k_all;
-    CHECK(count_in(broker, kind).number == 0U);
-    broker.transport.answer(path, 404, R"({"error":"not_found","reason":"Not Found"})");
-    CHECK_FALSE(count_in(broker, kind).number);
-    broker.transport.answer(path, 500, "");
-    CHECK_FALSE(count_in(broker, kind).number);
+    CHECK_FALSE(topology::get_depth(broker.api, "/", "q"));
+    broker.transport.answer("/api/vhosts/%2F", 200, R"({"name":"/"})");
+    CHECK_THROWS_AS(topology::get_depth(broker.api, "/", "q"), base::Error);
+    broker.transport.answer(k_all, 200, "[]");
+    CHECK_FALSE(topology::get_depth(broker.api, "/", "q"));
+    broker.transport.answer(k_all, 404, R"({"error":"not_found","reason":"Not Found"})"); // hidden
+    CHECK_THROWS_AS(topology::get_depth(broker.api, "/", "q"), base::Error);
 }
 
-TEST_CASE("of a quorum queue's last tick and a declare, the larger count is taken", "[topology]")
+TEST_CASE("a quorum queue without consumers is counted at once, and a busy one after a tick", "[topology]")
 {
-    topology::Depth const idle{.ready = 5, .unacknowledged = 0, .total = 5, .type = "quorum"};
-    CHECK(count_messages(idle, declared(9)).total == 9U);
-    CHECK(count_messages(idle, declared(9)).exact);
-    CHECK(count_messages(idle, declared(2)).total == 5U);
-    CHECK_FALSE(count_messages(idle, declared(2)).exact);
-    CHECK_FALSE(count_messages(idle, declared(5, 1)).exact);
-    CHECK_FALSE(count_messages(idle, std::nullopt).exact);
+    auto const idle = ticked("quorum", 5);
+    CHECK(text_of(count_of({idle, Declared{9, 0}}).total) == "9");
+    CHECK(text_of(count_of({idle, Declared{5, 1}}).total) == "at least 5");
+    CHECK(text_of(count_of({idle, Declared{5, 1}}).purged) == "5");
+    CHECK(text_of(count_of({idle}).total) == "at least 5");
+    CHECK(text_of(count_of({.depth = idle, .ticks = 1}).total) == "5");
 
-    auto const busy =
-        count_messages(topology::Depth{.ready = 5, .unacknowledged = 2, .total = 8, .type = "quorum"}, declared(6));
-    CHECK(busy.ready == 6U);
-    CHECK(busy.held == 3U);
-    CHECK(busy.total == 9U);
-    CHECK_FALSE(busy.exact);
+    auto const behind = count_of({.depth = idle, .declared = Declared{2, 0}, .ticks = 1});
+    CHECK(behind.is_behind);
+    CHECK(text_of(behind.total) == "at least 5");
+
+    auto const busy = count_of({ticked("quorum", 5, 2, 1), Declared{6, 1}});
+    CHECK(text_of(busy.total) == "at least 9");
+    CHECK(text_of(busy.purged) == "7");
 }
 
-TEST_CASE("a quorum queue that has reported nothing is not taken for empty", "[topology]")
+TEST_CASE("a quorum queue that says it is empty is not believed before a deletion", "[topology]")
 {
-    topology::Depth const silent{.ready = {}, .unacknowledged = {}, .type = "quorum"};
-    CHECK_FALSE(count_messages(silent, declared(0)).total);
-    CHECK(count_messages(silent, declared(4)).total == 4U);
-    CHECK_FALSE(count_messages(silent, declared(4)).exact);
+    auto const empty = ticked("quorum", 0);
+    CHECK(count_of({empty, Declared{}}).total.is_zero());
+    CHECK_FALSE(count_of({empty, Declared{}, Probe::missing}).total.is_zero());
+    CHECK(count_of({empty, Declared{}, Probe::empty}).total.is_zero());
+    CHECK(count_of({empty, Declared{}, Probe::missing, 1}).total.is_zero());
+}
+
+TEST_CASE("a queue that is down, or has reported nothing, is not taken for empty", "[topology]")
+{
+    Depth const silent{.type = "quorum"};
+    CHECK(text_of(count_of({.depth = silent, .declared = Declared{}, .ticks = 2}).total) == "unknown");
+    CHECK(text_of(count_of({silent, Declared{4, 0}}).total) == "at least 4");
+    auto down = ticked(GENERATE("classic", "quorum", "stream"), 0);
+    down.state = "down";
+    CHECK(text_of(count_of({.depth = down, .ticks = 2}).total) == "unknown");
+}
+
+TEST_CASE("a stream is counted exactly only after a tick", "[topology]")
+{
+    CHECK(text_of(count_of({ticked("stream", 7), Declared{7, 0}}).total) == "at least 7");
+    CHECK(text_of(count_of({.depth = ticked("stream", 7), .ticks = 1}).total) == "7");
 }

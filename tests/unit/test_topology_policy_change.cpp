@@ -70,12 +70,24 @@ TEST_CASE("what a queue holds that nobody told is not nothing")
     CHECK(lost("classic", {}, {{"max-length", "10"}}, {.messages = 0, .bytes = {}}).empty());
 }
 
-TEST_CASE("what is lost only later needs no answer now")
+TEST_CASE("a TTL for new messages needs no answer now, nor does the expiry of a queue that is in use")
 {
-    auto const losses = lost("classic", {}, {{"message-ttl", "60000"}, {"expires", "60000"}});
+    auto const losses =
+        lost("classic", {}, {{"message-ttl", "60000"}, {"expires", "60000"}}, {.messages = 50, .consumers = 1});
     REQUIRE(losses.size() == 2);
     CHECK_FALSE(losses[0].at_once);
     CHECK(policy::losses_text(losses).empty());
+    CHECK(policy::losses_text(lost("classic", {}, {{"expires", "60000"}})) ==
+          "drop 50 messages of queue \"q\" (expires 60000)");
+}
+
+TEST_CASE("a shorter retention drops messages of a stream, unless it has only one segment")
+{
+    CHECK(policy::losses_text(lost("stream", {{"max-age", R"("1D")"}}, {{"max-age", R"("23h")"}})) ==
+          R"(drop up to 50 messages of stream "q" (max-age "23h"))");
+    CHECK(lost("stream", {{"max-age", R"("1D")"}}, {{"max-age", R"("25h")"}}).empty());
+    CHECK(lost("stream", {}, {{"max-length-bytes", "9000"}}).size() == 1);
+    CHECK(lost("stream", {}, {{"max-length-bytes", "9000"}}, {.messages = 50, .segments = 1}).empty());
 }
 
 TEST_CASE("a limit that only applies while policies are being applied drops messages all the same", "[topology]")

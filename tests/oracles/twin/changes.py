@@ -56,7 +56,7 @@ def delete(trial):
 def _definitions_file(trial, edit):
     """What the applications declare, as an operator would keep it in a file; `edit` changes it first."""
     vhost = trial.source
-    document = vhost.cluster.api("GET", f"definitions/{vhost.name}")
+    document = vhost.cluster.api("GET", f"definitions/{vhost.path}")
     ours = {queue.name for queue in trial.topology.queues if queue.role not in ("session", "subscriber")}
     lists = {
         "exchanges": document["exchanges"],

@@ -40,7 +40,7 @@ def _finish(trial, words, result, preview="--dry-run", make_room=()):
 def _target_queue(trial, queue):
     """A queue like this one, sometimes with a catch. Returns its place, and the words that name it."""
     arguments = {**queue.arguments, **{"x-" + key: value for key, value in queue.settings.items()}}
-    target = replace(queue, name=queue.name + ".new", arguments=arguments, auto_delete=False)
+    target = replace(queue, name=f"new.{queue.name}"[:255], arguments=arguments, auto_delete=False)
     if queue.role != "delay" and not queue.settings and trial.chance(0.35):
         trial.ordinary = False
         catch = trial.random.choice(({"x-max-length": 2}, {"x-max-length": 2, "x-overflow": "reject-publish"},

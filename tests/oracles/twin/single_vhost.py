@@ -4,6 +4,7 @@ import json
 import sys
 import threading
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from urllib.parse import unquote
 
 
 def _narrowed(value, kind, vhost):
@@ -51,7 +52,7 @@ class _Handler(BaseHTTPRequestHandler):
                 status, answer = vhost.cluster.request("GET", self.path)
                 if status < 500:
                     break
-        elif vhost.name in path or vhost.name.encode() in (body or b""):
+        elif vhost.name in map(unquote, path) or json.dumps(vhost.name) in json.dumps(json.loads(body or "0")):
             status, answer = vhost.cluster.request(self.command, self.path, body)
         else:
             status, answer = 403, b'{"error": "forbidden", "reason": "not about the vhost of this test"}'

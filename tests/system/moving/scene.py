@@ -2,6 +2,7 @@
 import os
 
 from lab import wire
+from lab.program import run
 from lab.wait import DEADLINE, poll
 
 EVERY_PROPERTY = {"content-type": "a/b", "content-encoding": "e", "headers": wire.EVERY_TYPE, "delivery-mode": 2,
@@ -31,6 +32,10 @@ class Scene:
 
     def rmqha(self, line, exits=0, context="admin", **options):
         return self.program(f"--context {context} {line}", exits=exits, timeout=2 * DEADLINE, **options)
+
+    def paste(self, line):
+        """Runs a printed command through a shell."""
+        run(["sh", "-ec", 'rmqha() { "$0" "$@"; }; ' + line, *self.program.command], **self.program.options)
 
     def start(self, line):
         return self.program.start(f"--context admin {line} --deadline {DEADLINE // 2}s")

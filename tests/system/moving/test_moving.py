@@ -9,18 +9,13 @@ from lab.cluster import Cluster
 from lab.program import ANY
 from lab.wait import wait_until
 from lab.witness import QUORUM
-from system.moving.scene import EVERY_PROPERTY, Scene
+from system.moving.scene import EVERY_PROPERTY
 
 
 @pytest.fixture(scope="module")
 def cluster(program, version):
     with Cluster.up(program, "moving", version, nodes=3) as made:
         yield made
-
-
-@pytest.fixture
-def scene(vhost, tmp_path):
-    return Scene(vhost, tmp_path)
 
 
 @pytest.mark.main
@@ -71,9 +66,9 @@ class TestSaving:
         for name, arguments in (("classic", {}), ("quorum", QUORUM)):
             scene.queue(name, arguments, messages=3000)
             scene.queue(f"{name}-to")
-            scene.rmqha(f"queue copy {name} {name}-to --where body<5 -c 2 --accept unsaved-messages")
+            scene.rmqha(f"queue copy {name} {name}-to --where body<5 -c 2")
             scene.holds({name: 3000, f"{name}-to": 2})
-            scene.rmqha(f"queue move {name} {name}-to --where body~7$ --verify --accept unsaved-messages")
+            scene.rmqha(f"queue move {name} {name}-to --where body~7$ --verify")
             scene.holds({name: 2700, f"{name}-to": 302})
             assert scene.numbers(f"{name}-to") == [0, 1, *range(7, 3000, 10)]
             assert scene.numbers(name) == [number for number in range(3000) if number % 10 != 7]
@@ -160,10 +155,10 @@ class TestSaving:
     def test_looking_says_what_it_costs_and_what_it_has_dropped(self, scene):
         counts = scene.counts_returns
         scene.queue("low", dict(QUORUM, **{"x-delivery-limit": 2}), messages=2)
-        scene.rmqha("queue inspect low --accept unsaved-messages", 1 * counts)
+        scene.rmqha("queue inspect low", 1 * counts)
         scene.queue("worn", dict(QUORUM, **{"x-delivery-limit": 10}), messages=1)
         scene.wear("worn", 10)
-        said = scene.rmqha("queue inspect worn --accept unsaved-messages", 3 * counts)
+        said = scene.rmqha("queue inspect worn", 3 * counts)
         assert ("counts as a failed delivery" in said, "reached the delivery limit" in said) == (counts, counts)
         scene.holds({"low": 2, "worn": 0 if counts else 1})
 
@@ -206,23 +201,6 @@ class TestSaving:
             scene.rmqha(f"queue load {file}")
             assert scene.numbers("one") == [0, 1, 2]
             scene.client.channel.queue_delete("one")
-
-    def test_messages_of_which_no_copy_is_kept_are_read_only_if_their_loss_is_accepted(self, scene):
-        counts = scene.counts_returns
-        scene.queue("worn", dict(QUORUM, **{"x-delivery-limit": 10}), messages=1)
-        scene.queue("to")
-        scene.wear("worn", 10)
-        for words in (f"dump worn -o {scene.folder}/some", "copy worn to", "move worn to", "retry worn", "inspect worn"):
-            for more in ("--dry-run", "--accept delivery-limit") if counts else ("",):
-                said = scene.rmqha(f"queue {words} --where body=other {more}", 1 * counts).flat
-                loss = "messages may be lost" if "inspect" in words else "messages that are not selected may be lost"
-                assert (loss in said, "--accept unsaved-messages" in said) == (counts, counts), said
-        scene.rmqha("queue inspect worn", 1 * counts)
-        scene.rmqha(f"queue dump worn -o {scene.folder}/blind --where body=other", 1 * counts, scene.user("app"))
-        scene.holds({"worn": 1})
-        scene.rmqha(f"queue dump worn -o {scene.folder}/all", 3 * counts)
-        scene.rmqha(f"queue load {scene.folder}/all to")
-        assert scene.numbers("to") == [0]
 
     def test_the_record_of_worn_messages_goes_with_them(self, scene):
         counts = scene.counts_returns

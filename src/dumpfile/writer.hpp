@@ -1,12 +1,12 @@
 #pragma once
 
-#include "dump/reader.hpp"
+#include "dumpfile/reader.hpp"
 
 #include <filesystem>
 #include <optional>
 #include <string>
 
-namespace rmqha::dump {
+namespace rmqha::dumpfile {
 
 /// Where a dump is written until it is complete: FILE.part.
 std::filesystem::path part_of(std::filesystem::path const& file);
@@ -22,6 +22,8 @@ public:
     /// Includes what is not written out yet, but for its size.
     Contents const& contents() const noexcept { return m_contents; }
 
+    /// Throws unless so many more bytes fit, and keeps other files from taking them where the file system allows that.
+    void reserve(std::uint64_t bytes);
     void begin_queue(QueueHeader const& header);
     void add(amqp::Delivery const& message);
     /// Its totals are filled in.
@@ -48,4 +50,4 @@ private:
     int m_error = 0; ///< errno of the first failure
 };
 
-} // namespace rmqha::dump
+} // namespace rmqha::dumpfile

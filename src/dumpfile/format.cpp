@@ -1,11 +1,11 @@
-#include "dump/format.hpp"
+#include "dumpfile/format.hpp"
 
 #include "base/json.hpp"
-#include "dump/gzip.hpp"
+#include "dumpfile/gzip.hpp"
 
 #include <nlohmann/json.hpp>
 
-namespace rmqha::dump {
+namespace rmqha::dumpfile {
 
 namespace {
 
@@ -205,4 +205,4 @@ std::optional<FileEnd> file_end_in(std::string_view content)
     });
 }
 
-} // namespace rmqha::dump
+} // namespace rmqha::dumpfile

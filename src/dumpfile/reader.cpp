@@ -1,4 +1,4 @@
-#include "dump/reader.hpp"
+#include "dumpfile/reader.hpp"
 
 #include "base/stop.hpp"
 #include "base/units.hpp"
@@ -12,7 +12,7 @@
 #include <system_error>
 #include <utility>
 
-namespace rmqha::dump {
+namespace rmqha::dumpfile {
 
 namespace {
 
@@ -192,4 +192,4 @@ CheckedFile check_file(std::filesystem::path const& path, base::Stop const& stop
     return {reader.contents(), std::nullopt};
 }
 
-} // namespace rmqha::dump
+} // namespace rmqha::dumpfile

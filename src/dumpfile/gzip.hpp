@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-namespace rmqha::dump {
+namespace rmqha::dumpfile {
 
 /// The bytes as one gzip member (RFC 1952), compressed for speed.
 std::string gzip_member(std::string_view plain);
@@ -44,4 +44,4 @@ private:
     std::string m_reason;
 };
 
-} // namespace rmqha::dump
+} // namespace rmqha::dumpfile

@@ -10,7 +10,7 @@
 #include <vector>
 
 /// Messages in a file, and back. DUMP FILES in rmqha-queue(1) describes the format.
-namespace rmqha::dump {
+namespace rmqha::dumpfile {
 
 // Records as bytes. All of it is pure.
 
@@ -22,7 +22,7 @@ enum class Kind : char { file = 'F', queue = 'Q', message = 'M', queue_end = 'E'
 struct FileHeader {
     std::string id;      ///< random
     std::string created; ///< RFC 3339
-    std::string command; ///< "dump", "purge", "delete" or "migrate"
+    std::string command; ///< "dump", "purge", "delete", "migrate" or "safety copy"
     std::string cluster;
     std::string vhost;
     std::vector<std::string> where{};
@@ -80,4 +80,4 @@ bool read_message(std::string_view content, amqp::Delivery& into);
 std::optional<QueueEnd> queue_end_in(std::string_view content);
 std::optional<FileEnd> file_end_in(std::string_view content);
 
-} // namespace rmqha::dump
+} // namespace rmqha::dumpfile

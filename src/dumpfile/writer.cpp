@@ -1,18 +1,22 @@
-#include "dump/writer.hpp"
+#include "dumpfile/writer.hpp"
 
 #include "base/file.hpp"
+#include "base/units.hpp"
 
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <sys/file.h>
+#include <sys/resource.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <cstdio>
 #include <system_error>
 #include <utility>
 
-namespace rmqha::dump {
+namespace rmqha::dumpfile {
 
 std::filesystem::path part_of(std::filesystem::path const& file)
 {
@@ -80,6 +84,25 @@ void Writer::write_block()
     m_contents.size += member.size();
 }
 
+void Writer::reserve(std::uint64_t bytes)
+{
+    constexpr std::uint64_t k_most_allocated = 256U << 20U;
+    auto room = UINT64_MAX;
+    if (struct statvfs disk{}; ::fstatvfs(m_fd.get(), &disk) == 0 && disk.f_blocks > 0) {
+        room = std::uint64_t{disk.f_bavail} * disk.f_frsize;
+    }
+    if (rlimit limit{}; ::getrlimit(RLIMIT_FSIZE, &limit) == 0) {
+        room = std::min<std::uint64_t>(room, limit.rlim_cur - std::min<std::uint64_t>(limit.rlim_cur, m_contents.size));
+    }
+    if (room < bytes) {
+        base::fail(base::ExitCode::unavailable, "cannot write {}: it needs room for {}, and has {}", m_part.string(),
+                   base::format_size(bytes), base::format_size(room));
+    }
+    require(::fallocate(m_fd.get(), FALLOC_FL_KEEP_SIZE, static_cast<off_t>(m_contents.size),
+                        static_cast<off_t>(std::clamp<std::uint64_t>(bytes, 1, k_most_allocated))) == 0 ||
+            (errno != ENOSPC && errno != EDQUOT));
+}
+
 void Writer::begin_queue(QueueHeader const& header)
 {
     append_record(m_block, header);
@@ -117,6 +140,8 @@ void Writer::end_file()
     if (!std::exchange(m_contents.ended, true)) {
         append_record(m_block, FileEnd{m_contents.sections.size(), m_contents.messages()});
     }
+    write_block();
+    require(::ftruncate(m_fd.get(), static_cast<off_t>(m_contents.size)) == 0); // frees what was reserved
     sync();
 }
 
@@ -139,4 +164,4 @@ void Writer::discard() noexcept
     ::unlink(m_part.c_str());
 }
 
-} // namespace rmqha::dump
+} // namespace rmqha::dumpfile

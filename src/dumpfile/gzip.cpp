@@ -1,4 +1,4 @@
-#include "dump/gzip.hpp"
+#include "dumpfile/gzip.hpp"
 
 #include <zlib.h>
 
@@ -7,7 +7,7 @@
 #include <new>
 #include <utility>
 
-namespace rmqha::dump {
+namespace rmqha::dumpfile {
 
 namespace {
 
@@ -87,4 +87,4 @@ MemberReader::Result MemberReader::next(std::string& plain)
     return Result::member;
 }
 
-} // namespace rmqha::dump
+} // namespace rmqha::dumpfile

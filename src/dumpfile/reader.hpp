@@ -2,8 +2,8 @@
 
 #include "base/error.hpp"
 #include "base/fd.hpp"
-#include "dump/format.hpp"
-#include "dump/gzip.hpp"
+#include "dumpfile/format.hpp"
+#include "dumpfile/gzip.hpp"
 
 #include <filesystem>
 #include <optional>
@@ -14,7 +14,7 @@ namespace rmqha::base {
 class Stop;
 }
 
-namespace rmqha::dump {
+namespace rmqha::dumpfile {
 
 /// The messages of one queue in a file.
 struct Section {
@@ -84,4 +84,4 @@ struct CheckedFile {
 /// Reads a whole file. Throws as Reader does, Damage aside.
 CheckedFile check_file(std::filesystem::path const& path, base::Stop const& stop);
 
-} // namespace rmqha::dump
+} // namespace rmqha::dumpfile

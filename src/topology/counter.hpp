@@ -1,0 +1,57 @@
+#pragma once
+
+#include "session/amqp.hpp"
+#include "session/management.hpp"
+#include "topology/message_count.hpp"
+
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+
+namespace rmqha::topology {
+
+struct CountOptions {
+    /// For the next tick of a quorum queue or stream: up to twice k_tick_time after `since`.
+    enum class Wait { no, if_behind, for_exact };
+
+    Wait wait = Wait::no;
+    Count QueueCount::*needed = &QueueCount::total; ///< the figure that is waited for
+    std::optional<base::TimePoint> since{};         ///< the moment that the count is about; nothing: now
+    /// Before a deletion: believe a quorum queue that says it is empty only if basic.get finds nothing.
+    bool probes = false;
+};
+
+/// Counts the messages of queues and streams, over HTTP and AMQP. Everything that deletes or drops messages asks here.
+/// A request that fails makes a count less certain, and never throws. Not thread-safe.
+class Counter {
+public:
+    /// Connects when it first has to. `timeout` limits each request.
+    explicit Counter(session::Session& session, base::milliseconds timeout = std::chrono::seconds(30));
+
+    QueueCount count(std::string const& vhost, std::string const& queue, CountOptions const& options = {});
+
+    using Counts = std::map<std::string, QueueCount>;
+    using Filter = std::function<bool(std::string const& queue)>;
+    /// The queues of a vhost, or those that `wanted` chooses, by name. Nothing if the broker does not list them.
+    [[nodiscard]] std::optional<Counts> count_all(std::string const& vhost, CountOptions const& options = {},
+                                                  Filter const& wanted = {});
+
+    /// For a long pause: see session::Amqp.
+    void disconnect() noexcept { m_amqp.disconnect(); }
+
+private:
+    int ticks_since(base::TimePoint since) const;
+    /// Returns why the request failed; empty if it did not.
+    std::string ask_api(std::function<void(session::Management&)> const& request);
+    QueueCount complete(std::string const& queue, CountEvidence evidence, CountOptions const& options);
+    std::optional<bool> delivers(std::string const& queue);
+
+    session::Session& m_session;
+    base::milliseconds m_timeout;
+    session::Management m_api;
+    session::Amqp m_amqp;
+    std::string m_silence; ///< the management API has not answered in time, and is not asked again
+};
+
+} // namespace rmqha::topology

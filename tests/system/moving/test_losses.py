@@ -1,0 +1,126 @@
+"""What a command could lose without noticing: messages at a delivery limit, and those that AMQP 0-9-1 does not show."""
+import re
+import resource
+import shlex
+import signal
+
+import pytest
+from proton import Message
+from proton.utils import BlockingConnection
+
+from lab.cluster import Cluster
+from lab.names import AWKWARD_NAMES
+from lab.stream import StreamReader
+from lab.wait import wait_until
+from lab.witness import QUORUM
+
+LIMITED = {**QUORUM, "x-delivery-limit": 10}
+STREAM = {"x-queue-type": "stream"}
+
+
+@pytest.fixture(scope="module")
+def cluster(program, version):
+    with Cluster.up(program, "losses", version, plugins=["rabbitmq_stream"]) as made:
+        yield made
+
+
+def safety_copies(scene):
+    return list(scene.folder.glob("rmqha/safety-copies/*"))
+
+
+@pytest.mark.parametrize("command", ["queue inspect q", "queue retry q", "queue move q full", "consume q --peek -c 1",
+                                     "queue move q full --where body=other", "queue copy q full --where body=other"])
+def test_a_message_that_its_queue_drops_can_be_put_back(scene, command):
+    scene.queue("q", LIMITED, messages=1)
+    scene.queue("full", {"x-max-length": 0, "x-overflow": "reject-publish"})
+    scene.wear("q", 10)
+    said = scene.rmqha(command, (0, 3), scene.user("app") if "full" in command else "admin")
+    if not scene.client.ready("q"):
+        assert said.code == 3 and "stayed" not in said
+        assert [file.stat().st_mode & 0o777 for file in safety_copies(scene)] == [0o600]
+        scene.paste(re.search("`(rmqha queue load .*?)`", said.err)[1])
+    else:
+        assert safety_copies(scene) == []
+    assert scene.numbers("q") == [0]
+
+
+def test_without_room_for_a_safety_copy_the_queue_is_not_read(scene):
+    scene.queue("q", LIMITED, messages=1)
+    (scene.folder / "rmqha").mkdir(exist_ok=True)
+    (scene.folder / "rmqha/safety-copies").touch()
+    assert "no safety copy" in scene.rmqha("queue inspect q", 69)
+    assert not scene.client.channel.basic_get("q")[0].redelivered
+    scene.rmqha("queue inspect q --accept unsaved-messages")
+
+
+def test_saving_to_a_full_disk_does_not_use_up_the_delivery_limit(scene):
+    def fill_disk():
+        signal.signal(signal.SIGXFSZ, signal.SIG_IGN)
+        resource.setrlimit(resource.RLIMIT_FSIZE, (20000, 20000))
+
+    scene.queue("q", {**QUORUM, "x-delivery-limit": 1}, messages=3000)
+    purge = f"queue purge q --yes --save {scene.folder}/file"
+    for _ in range(3):
+        scene.rmqha(purge, 69, preexec_fn=fill_disk)
+    scene.rmqha(purge)
+    scene.rmqha(f"queue load {scene.folder}/file")
+    assert set(scene.numbers("q")) == set(range(3000))
+
+
+def test_a_stream_with_compressed_batches_is_not_deleted_as_saved(scene):
+    cluster = scene.cluster
+    scene.queue("events", STREAM)
+    client = StreamReader((cluster.host, cluster.port_of("stream")), cluster.user, cluster.password, scene.vhost.name)
+    client.publish_compressed("events", [b"%d" % number for number in range(500)])
+    client.stop()
+    said = scene.rmqha(f"queue delete events --yes --save {scene.folder}/file --accept amqp-1.0", 1)
+    assert "lacks 500 of its 500 messages" in said.flat
+    assert "lacks 500 messages" in scene.rmqha(f"queue dump events -o {scene.folder}/dump", 3).flat
+    assert "events" in scene.vhost.queue_types()
+
+
+def test_a_dump_counts_the_messages_that_wait_for_a_delayed_retry(scene):
+    if scene.cluster.version < (4, 3):
+        pytest.skip("delayed retries need RabbitMQ 4.3")
+    scene.queue("q", {**QUORUM, "x-delayed-retry-type": "all", "x-delayed-retry-min": 600000}, messages=3)
+    scene.client.channel.basic_reject(scene.client.channel.basic_get("q")[0].delivery_tag, requeue=True)
+    scene.holds({"q": 2})
+    assert "lacks 1 message waiting for a delayed retry" in scene.rmqha(f"queue dump q -o {scene.folder}/dump", 3).flat
+    scene.rmqha(f"queue delete q --yes --save {scene.folder}/file", 1)
+    assert "q" in scene.vhost.queue_types()
+
+
+def test_messages_of_amqp_1_0_are_not_removed_as_saved(scene):
+    cluster = scene.cluster
+    if cluster.version < (4, 0):
+        pytest.skip("before RabbitMQ 4.0, AMQP 1.0 needs a plugin")
+    scene.queue("q")
+    connection = BlockingConnection(f"{cluster.host}:{cluster.port}", user=cluster.user, password=cluster.password,
+                                    allowed_mechs="PLAIN", allow_insecure_mechs=True, virtual_host=f"vhost:{scene.vhost.name}")
+    connection.create_sender("/queues/q").send(Message(body="x", subject="created", durable=True))
+    wait_until("the connection is listed", lambda: any(
+        one.get("protocol") == "AMQP 1-0" for one in cluster.api("GET", f"vhosts/{scene.vhost.path}/connections")))
+    assert "--accept amqp-1.0" in scene.rmqha(f"queue purge q --yes --save {scene.folder}/file", 1)
+    assert connection.create_receiver("/queues/q").receive(60).subject == "created"
+    connection.close()
+
+
+def test_a_policy_that_would_drop_what_is_there_needs_an_answer(scene):
+    scene.queue("idle", messages=100)
+    scene.queue("events", {**STREAM, "x-stream-max-segment-size-bytes": 1000})
+    for _ in range(100):
+        scene.client.publish("", "events", b"x" * 500, {})
+    for queue, limit in (("idle", "expires=5000"), ("events", "max-length-bytes=2000"), ("events", "max-age=5s")):
+        assert "100 messages" in scene.rmqha(f"policy set p ^{queue}$ {limit}", 64).flat
+    assert scene.cluster.api("GET", f"policies/{scene.vhost.path}") == []
+
+
+def test_printed_commands_act_on_the_queue_that_they_name(scene):
+    for number, name in enumerate(AWKWARD_NAMES):
+        scene.queue(name, messages=1)
+        scene.rmqha(f"queue delete --yes --save {scene.folder}/{number} -- {shlex.quote(name)}")
+        said = scene.rmqha(f"queue load {scene.folder}/{number}", 1).err
+        scene.paste(re.search(r"`(rmqha queue declare .*)`", said)[1])
+        scene.rmqha(f"queue load {scene.folder}/{number}")
+    scene.holds(dict.fromkeys(AWKWARD_NAMES, 1))
+    assert set(scene.vhost.queue_types()) == set(AWKWARD_NAMES)
