@@ -186,6 +186,11 @@ _head -n 1_ lose nothing. A reader that exits later loses what it has read but n
 up to 64 KiB that are still in the pipe. To avoid this, use *--count*, or process each message with a _COMMAND_. When
 rmqha ends with an error, unwritten messages return to the queue, and the last line may be incomplete.
 
+*Delivery limits.* Messages that rmqha has prefetched and not used return to the queue, and a quorum queue counts that
+as a failed delivery: so use *--count* rather than _head_. Those that the queue then drops are kept in a file, as are
+those for which _COMMAND_ has failed too often: see *SAFETY COPIES* in *rmqha-queue*(1). Here a file that cannot be
+written does not stop the command, and a limit of 0 is not noticed.
+
 *Deleted queues.* Before RabbitMQ 4.0, a quorum queue that is deleted and declared again at once may send
 messages to an old subscription, where they wait until that connection ends. Restart consumers afterwards.
 
@@ -209,7 +214,7 @@ long, choose *--prefetch* so that the prefetched messages total less than 64 MiB
 	redelivered; _COMMAND_ failed with *--on-failure* stop; or *--peek* was refused because of the delivery limit.
 
 *3*
-	Some messages were rejected, or the queue has dropped messages after *--peek*.
+	Some messages were rejected, or the queue has dropped messages at its delivery limit.
 
 *64*
 	Wrong usage, or _COMMAND_ cannot be run.

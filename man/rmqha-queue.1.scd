@@ -18,7 +18,7 @@ rmqha-queue - declare, list and delete queues, move their messages, and repair t
 *rmqha queue move* [_options_] _FROM_ [_TO_]++
 *rmqha queue copy* [_options_] _FROM_ [_TO_]++
 *rmqha queue retry* [_options_] _QUEUE_++
-*rmqha queue inspect* [_options_] _QUEUE_++
+*rmqha queue inspect* [_options_] _QUEUE_|*--file* _FILE_++
 *rmqha queue dump* [_options_] _QUEUE_ *-o* _FILE_++
 *rmqha queue load* [_options_] _FILE_ [_QUEUE_]++
 *rmqha queue migrate* [_options_] _QUEUE_...
@@ -252,6 +252,10 @@ rabbitmqctl(8) for those.
 
 Drops all ready messages of queues; asks first. Unacknowledged messages stay. Streams cannot be purged.
 
+*--where* _CONDITION_
+	Drop only the messages that meet this condition; see *CONDITIONS*. The others are read and given back as by
+	*inspect*. Without *--yes*, the queue is read twice: first to count the selected messages for the question.
+
 *--save* _FILE_
 	@help. Each message is removed only when it is on disk, and messages that arrive later stay in the queue. After an
 	interruption, _FILE_.part has the only copy of the removed messages: run the same command again to finish it. The
@@ -351,10 +355,10 @@ queues.
 *move* takes as many messages as the source holds at the start. If more have arrived by the end, it says so and exits
 with 3; *--idle-timeout* and *--follow* keep it going.
 
-*What changes for consumers.* Messages keep their order, routing key and body, and their properties and headers byte
-for byte. Only the following changes:
+*What changes for consumers.* Messages keep their order and body, and their properties and headers byte for byte.
+Only the following changes:
 
-- The exchange. It is the default exchange or a temporary one, named _rmqha.move._ followed by a number.
+- The exchange or the routing key, if both cannot be kept: see *Exchange and routing key*.
 - The redelivered flag and the delivery count are reset, and a message TTL starts again.
 - The broker may reorder headers, and rewrite x-death, x-first-death-\* and x-last-death-\*. From RabbitMQ 4.0 on,
   the counts in x-death start again when the message is next dead-lettered.
@@ -363,6 +367,20 @@ for byte. Only the following changes:
   group-sequence, absolute-expiry-time and the types of their IDs. rmqha warns when it sees such clients or messages,
   but not every such message can be recognised. A shovel with the protocol _amqp10_ on both sides keeps these fields.
 - If the target is a stream, it stores messages in another format, which can change the types of headers.
+
+*Exchange and routing key.* Consumers dispatch by the routing key, and queues dead-letter by it. Some consumers also
+publish a message again to the exchange and key that it came with, as Celery does to retry a task. So rmqha takes the
+first of these ways that applies:
+
+. A message that was sent to the source by name, through the default exchange, is sent to the target by name, unless
+  the target dead-letters by the old key.
+. It goes through its own exchange, or another direct, topic or fanout exchange, if that routes its key to the target
+  and to no other queue. This needs the management API, and read and write permission on the exchange.
+. A Celery task, or a message whose key is the target's name, is sent to the target by name. To publish it again, the
+  consumer needs write permission on _amq.default_.
+. Any other message keeps its key, and shows a temporary exchange, named _rmqha.move._ followed by a number. *A
+  consumer that publishes it there again loses it.* rmqha warns before it moves the first such message, and with
+  *--dry-run*. For such consumers, use *--replace-key*.
 
 The temporary exchange is a fanout exchange that is bound to the target only. It is removed at the end, or by the next
 run if rmqha was killed, so do not run two moves between the same two queues at once. The user needs the configure,
@@ -431,6 +449,9 @@ _TO_
 	A message stays in the source if it has no usable x-death header, or if it would reach a full queue that drops its
 	oldest messages. BCC, bindings and limits are only known with the management API.
 
+*--replace-key*
+	@help.
+
 *--accept* _KEY_
 	@help.
 
@@ -485,11 +506,31 @@ Sends each dead letter back to the one queue where it last died, with the routin
 that are bound to its exchange get no copy, unlike with *move --to-origin*. Messages are moved as by *move*; see there
 for what changes for consumers. The expiration that dead-lettering has removed is not restored.
 
+*retry* also reads the error queues of frameworks. Their headers take precedence over x-death:
+
+[[ *Framework*
+:[ *Headers*
+|  Spring AMQP
+:  x-original-exchange and x-original-routingKey, if they lead to one queue
+|  MassTransit
+:  MT-Fault-InputAddress
+|  NServiceBus
+:  NServiceBus.FailedQ
+
+A message that an application has parked may have last expired in a delay queue, where it would now stay for ever. It
+goes where that queue would have sent it. If that is not known, it stays, unless you add *--accept delay-queue*.
+
 A message stays, and the exit code is 3, if it is no dead letter, if its queue no longer exists, or if that queue is
 full. Messages that die again during the run are left for the next one.
 
 *--where* _CONDITION_
 	As for *move*.
+
+*--origin-header* _NAME_
+	@help.
+
+*--replace-key*
+	@help.
 
 *-c*, *--count* _N_
 	@help.
@@ -516,6 +557,9 @@ message that is already at the limit is dropped or dead-lettered when it returns
 
 *--where* _CONDITION_
 	Only messages that meet this condition; see *CONDITIONS*.
+
+*--file* _FILE_
+	@help.
 
 *--by* _FIELD_
 	@help.
@@ -581,6 +625,9 @@ and exits with 3. Loading a file twice publishes its messages twice.
 *--restart*
 	@help.
 
+*--replace-key*
+	@help.
+
 *--check*
 	@help.
 
@@ -632,9 +679,10 @@ exchange type. Messages are moved as by *move*; see there for what changes for c
 *--delivery-limit* _N|unlimited_
 	@help. RabbitMQ 4 drops a message that was requeued more than 20 times. A queue is therefore ready only with one
 	of these: this option, a limit set by policy, a dead-letter exchange that leads to a queue, or *--accept*
-	x-delivery-limit. The limit becomes the argument x-delivery-limit (-1 for unlimited), and clients that declare the
-	quorum queue must give the same argument. On RabbitMQ 3, unlimited is the default and adds no argument: set a
-	limit by policy before you upgrade.
+	x-delivery-limit. A number becomes the argument x-delivery-limit, which clients that declare the quorum queue must
+	give too. For _unlimited_, the migration adds a policy, so that plain declarations work. On RabbitMQ 3 its limit is
+	1,000,000,000, which keeps the default of RabbitMQ 4 away after an upgrade. Before RabbitMQ 3.12, or without the
+	tag policymaker, there is no such policy: RabbitMQ 4 gets the argument -1, and RabbitMQ 3 nothing.
 
 *--relaxed*
 	State that all nodes already accept redeclarations with different arguments
@@ -665,9 +713,10 @@ exchange type. Messages are moved as by *move*; see there for what changes for c
 	of its first run.
 
 *--rollback*
-	@help. With *--in-place*, this undoes an interrupted migration: a classic queue that has already been deleted is
-	declared again, with its arguments and bindings. First stop the consumers, and any publishers that use the default
-	exchange. A completed in-place migration cannot be rolled back.
+	@help. With *--in-place*, the classic queue is declared again, with its arguments and bindings. First stop the
+	consumers, and any publishers that use the default exchange. *--all* and *--pattern* undo only interrupted
+	migrations; to undo a finished one, name its queues. If the quorum queue had to drop an argument, such as
+	x-max-priority, it has kept it in the argument x-rmqha-classic.
 
 *--resume*
 	@help.
@@ -681,13 +730,18 @@ The plan shows which policies to add to prevent both. A policy whose only purpos
 key max-in-memory-length, which has no effect. *--to-vhost* and *--to-context* add these policies to the target;
 *--in-place* refuses until you have set them.
 
+*Applications.* The plan recognises Celery, OpenStack, MQTT, Spring, MassTransit and NServiceBus by their queues,
+exchanges and connections, and names the setting or client version that each needs. It can check only the consumers
+that are connected, and says so if a queue has none: plan while they run.
+
 *Bindings* are copied with the exact types of their arguments. A queue with a binding that cannot be reproduced is not
 migrated. Behind a consistent-hash exchange, routing keys may map to different queues afterwards, because the broker
 does not report the order of the bindings. RabbitMQ cannot list a binding that has both arguments and a "~" in its
 routing key: in such a vhost *migrate* stops with HTTP status 500, before anything is changed.
 
 *Messages.* For messages to keep their routing keys, the user needs permissions on the temporary exchange of *move*.
-AMQP 1.0 clients in the vhost raise an objection, because their messages lose fields.
+AMQP 1.0 clients in the vhost raise an objection, because their messages lose fields. RabbitMQ 4 refuses messages over
+16 MiB by default; the plan says if a queue of RabbitMQ 3 holds some, or may.
 
 *In place.* The messages go to a spare queue, _QUEUE_.rmqha, and back. Programs that publish to exchanges can keep
 running. Both queues are briefly bound at the same time, so no message is lost, but messages published during that
@@ -699,6 +753,7 @@ overlap arrive twice, and some arrive out of order.
   lost. Unless the broker's statistics show that nobody in the vhost has used the default exchange, pause those
   publishers and add *--accept* default-exchange. If dead letters arrive through the default exchange, add *--accept*
   dead-letters.
+- Messages keep their exchange only if nothing is published during the migration. Otherwise their order comes first.
 - The spare queue has no limits. If a policy would set limits on it, rmqha overrides that policy with a temporary one,
   rmqha-spare-_QUEUE_; this needs the tag policymaker. A message that reaches its own expiration in the spare queue is
   dead-lettered just as in the old queue, and its x-death header names the spare queue.
@@ -715,12 +770,14 @@ overlap arrive twice, and some arrive out of order.
 - Each run moves the messages that a queue holds when rmqha gets to it, but no more than the target has room for. The
   exit code is 3 while messages remain, unacknowledged ones included. Repeat the command until no publisher uses the
   old queues and it exits with 0.
+- Messages in queues that stay classic are counted, and the exit code is 3 for them too. Those of a transient queue,
+  as OpenStack has by default, are moved once its clients have declared it in the target.
 
 # SAFETY COPIES
 
 A quorum queue drops or dead-letters a message that is given back once more than its delivery limit allows (20 by
 default from RabbitMQ 4.0 on). How often a message has been delivered shows only when it is read. So every command that
-may give messages back, including *move*, *retry*, *--save* and *rmqha consume --peek*, first writes those at the limit
+may give messages back, including *move*, *retry*, *--save* and *rmqha consume*, first writes those at the limit
 to a dump file that only you can read, in _~/.local/state/rmqha/safety-copies_. If the limit is not known, it writes all.
 
 If the queue has dropped messages, rmqha keeps the file, prints the *load* command that puts them back, and exits with
@@ -738,7 +795,8 @@ compare numbers. A message that lacks the field meets only *!=* and *!~*.
 
 _origin_, _reason_, _deaths_, _original-routing-key_
 	From the newest entry of the header x-death: the queue where the message died, why (rejected, expired, maxlen or
-	delivery_limit), how often, and its routing key there.
+	delivery_limit), how often, and its routing key there. In the error queue of a framework (see *retry*), they are
+	from its headers, and the reason is failed.
 
 _age_
 	The time since the message died, as x-death records it; for other messages, since their timestamp. Compared with

@@ -36,8 +36,12 @@ target_link_options(unit_tests PRIVATE "LINKER:--whole-archive,$<TARGET_FILE:rmq
 # Limits are against tests that never end: no machine is too slow for them.
 set(RMQHA_TEST_TIMEOUT 1500)
 # All in one go: as a process for each they take three times as long, and ctest loses those with a semicolon in their name.
-add_test(NAME unit_tests COMMAND unit_tests -d yes)
-set_tests_properties(unit_tests PROPERTIES LABELS unit TIMEOUT 3600 COST 100)
+add_test(NAME unit_tests COMMAND unit_tests -d yes ~[sweep])
+add_test(NAME sweep COMMAND unit_tests -d yes [sweep])
+set_tests_properties(unit_tests sweep PROPERTIES LABELS unit TIMEOUT 3600 COST 100)
+if(IS_DIRECTORY /dev/shm) # half of its time would go to fsync
+    set_tests_properties(sweep PROPERTIES ENVIRONMENT TMPDIR=/dev/shm)
+endif()
 
 add_subdirectory(live)
 if(RMQHA_PRECOMPILED)

@@ -35,7 +35,7 @@ endforeach()
 # and none of these.
 add_pytest(current-applications current-applications system/applications -m current)
 add_pytest(zones zones system/zones)
-foreach(suite flow sites upgrade)
+foreach(suite applications flow sites upgrade)
     add_pytest(${suite}-oracle ${suite}-oracle oracles/${suite})
 endforeach()
 foreach(platform docker kubernetes)

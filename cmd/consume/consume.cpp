@@ -12,6 +12,7 @@
 #include "base/stop.hpp"
 #include "base/units.hpp"
 #include "session/amqp.hpp"
+#include "transfer/late_safety_copy.hpp"
 #include "transfer/safety_copy.hpp"
 
 #include <fmt/format.h>
@@ -111,6 +112,22 @@ base::ExitCode receive(Context& context, messaging::ConsumeOptions const& option
     return short_of_count && !console.closed() ? base::ExitCode::no : base::ExitCode::ok;
 }
 
+/// The same, with a copy of the messages that the queue drops when they go back.
+base::ExitCode receive_safely(Context& context, messaging::ConsumeOptions options, messaging::Handler& handler,
+                              messaging::CommandHandler::Summary const& commands)
+{
+    transfer::LateSafetyCopy copy(context, options);
+    try {
+        auto const code = receive(context, options, handler, commands);
+        return copy.finish().messages > 0 ? base::ExitCode::partial : code;
+    } catch (base::Error const& error) {
+        if (copy.finish().messages == 0) {
+            throw;
+        }
+        throw base::Error(error.code(), error.what()); // its hint may say that the message stays
+    }
+}
+
 base::ExitCode run_commands(Context& context, ConsumeOptions const& options)
 {
     constexpr std::uint64_t k_each = 3; // descriptors of a running command
@@ -125,7 +142,7 @@ base::ExitCode run_commands(Context& context, ConsumeOptions const& options)
     base::allow_open_files(k_each * commands.parallel + k_others);
     context.stop.set_last_act(base::Child::kill_all);
     messaging::CommandHandler handler(commands, make_command_output(context.console));
-    return receive(context, consuming(context, options), handler, handler.summary());
+    return receive_safely(context, consuming(context, options), handler, handler.summary());
 }
 
 /// If the broker refuses the queue, only its name is known. The consumer then says why, or finds that it may read it.
@@ -188,7 +205,7 @@ base::ExitCode write_out(Context& context, ConsumeOptions const& options)
     sink.counted = consumed.count.has_value();
     messaging::SinkHandler handler(std::move(sink));
     try {
-        return receive(context, consumed, handler, {});
+        return receive_safely(context, consumed, handler, {});
     } catch (...) {
         if (depends_on_reader) { // what was not written went back
             context.console.drop_kept_back();

@@ -7,6 +7,7 @@
 #include "policy/key.hpp"
 #include "policy/losses.hpp"
 #include "policy/requests.hpp"
+#include "session/management.hpp"
 #include "topology/collect.hpp"
 #include "topology/losses.hpp"
 #include "topology/policy_change.hpp"
@@ -81,7 +82,8 @@ PolicyConsequences consequences_of(Context& context, session::Management& api,
         }
     }
     found.obstacles = topology::unaccepted_unknowns(found.differences, accepted);
-    found.losses = topology::count_losses(context, api, std::move(limits));
+    found.losses = topology::count_losses(context, api, limits);
+    found.limits = std::move(limits);
     return found;
 }
 
@@ -104,7 +106,17 @@ bool is_agreed(Context& context, std::string const& action, PolicyConsequences c
     note_differences(context, consequences.differences, consequences.obstacles);
     topology::refuse(consequences.obstacles);
     auto const question = question_of(action, consequences);
-    return question.empty() || context.confirmed(question);
+    if (question.empty()) {
+        return true;
+    }
+    if (!context.confirmed(question)) {
+        return false;
+    }
+    if (!context.assumes_yes() && !consequences.limits.empty()) {
+        session::Management api(context, policy::k_policy_time);
+        policy::require_agreed(topology::count_losses(context, api, consequences.limits), consequences.losses);
+    }
+    return true;
 }
 
 bool is_agreed(Context& context, std::string const& action, std::vector<policy::Loss> const& losses)

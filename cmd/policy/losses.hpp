@@ -26,6 +26,7 @@ struct PolicyConsequences {
     std::vector<topology::Difference> obstacles{}; ///< those that are unknown, and not accepted
     std::vector<policy::Loss> losses{};            ///< of the messages that the queues hold now
     bool known = true;                             ///< false: the broker did not say in time
+    std::vector<policy::Loss> limits{};            ///< from which the losses were counted
 };
 
 /// Of these changes, made in this order. Throws what session::Management throws.

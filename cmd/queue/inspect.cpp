@@ -4,6 +4,7 @@
 #include "cmd/queue/reading.hpp"
 
 #include "base/units.hpp"
+#include "dump/file_scan.hpp"
 #include "transfer/scan.hpp"
 
 #include <fmt/format.h>
@@ -17,11 +18,38 @@ namespace {
 
 struct InspectOptions {
     transfer::ScanOptions scan{.command = "queue inspect"};
+    std::string file;
     std::vector<std::string> where;
     std::vector<std::string> by;
     std::size_t samples = 3;
     Accepted accepted;
 };
+
+void answer_inspection(Context& context, Inspection const& inspection)
+{
+    if (context.wants_table()) {
+        context.console.answer(inspection_page(inspection, context.console.layout()));
+    } else {
+        answer_json(context, inspection_json(inspection));
+    }
+    note_without_age(context.console, inspection.scan.tally.without_age);
+}
+
+transfer::Scan scan_of(Context& context, transfer::ScanOptions const& options)
+{
+    if (options.queue.empty()) {
+        throw base::Error(base::ExitCode::usage, "queue inspect: no queue given", "Name one, or a dump with --file.");
+    }
+    try {
+        return {context, options};
+    } catch (base::Error const& error) {
+        std::error_code unknown;
+        if (!std::filesystem::is_regular_file(options.queue, unknown)) {
+            throw;
+        }
+        throw base::Error(error.code(), error.what(), "To read the file of this name, put --file before it.");
+    }
+}
 
 base::ExitCode inspect(Context& context, InspectOptions const& options)
 {
@@ -34,22 +62,23 @@ base::ExitCode inspect(Context& context, InspectOptions const& options)
     for (auto const& name : options.by) {
         by.emplace_back(name, "--by");
     }
-    transfer::Scan scan(context, reading);
+    transfer::Summary summary(by, options.samples);
+    transfer::Visitor const visitor{.take = [&](transfer::MessageView const& message) { summary.add(message); },
+                                    .restart = [&] { summary = transfer::Summary(by, options.samples); }};
+    if (!options.file.empty()) {
+        auto const scan = dump::scan_file(context, options.file, reading, visitor);
+        answer_inspection(context,
+                          {.facts = scan.facts, .where = options.where, .scan = scan.report, .summary = summary});
+        return base::ExitCode::ok;
+    }
+    auto scan = scan_of(context, reading);
     if (context.dry_run()) {
         preview_scan(context, scan, "inspect", "");
         return base::ExitCode::ok;
     }
-    transfer::Summary summary(by, options.samples);
-    scan.run({.take = [&](transfer::MessageView const& message) { summary.add(message); },
-              .restart = [&] { summary = transfer::Summary(by, options.samples); }});
+    scan.run(visitor);
     auto const& report = scan.report();
-    Inspection const inspection{.facts = scan.facts(), .where = options.where, .scan = report, .summary = summary};
-    if (context.wants_table()) {
-        context.console.answer(inspection_page(inspection, context.console.layout()));
-    } else {
-        answer_json(context, inspection_json(inspection));
-    }
-    note_without_age(context.console, report.tally.without_age);
+    answer_inspection(context, {.facts = scan.facts(), .where = options.where, .scan = report, .summary = summary});
     if (report.missed > 0) {
         context.console.warn(scan.facts().is_stream()
                                  ? "the stream stopped delivering before its end"
@@ -69,7 +98,9 @@ void add_queue_inspect(Command queue)
     auto const options = std::make_shared<InspectOptions>();
     auto const sub =
         queue.add_command("inspect", "Sum up the messages of a queue by origin, reason and age, and leave them there");
-    sub.add_text("queue", options->scan.queue, "QUEUE", "queue or stream to read").required();
+    sub.add_text("queue", options->scan.queue, "QUEUE",
+                 "queue or stream to read; with --file, all its queues by default");
+    sub.add_text("--file", options->file, "FILE", "read this dump file instead of a queue; needs no broker");
     add_where(sub, options->where);
     sub.add_text("--by", options->by, "FIELD",
                  "also count by this field, such as header.x-exception-message or type; repeat for more");
@@ -78,6 +109,7 @@ void add_queue_inspect(Command queue)
     add_accept(sub, options->accepted);
     sub.set_examples({{"rmqha queue inspect dead", "where did they die, why, and when?"},
                       {"rmqha queue inspect dead --where origin=orders --by header.tenant", "whose orders failed?"},
+                      {"rmqha queue inspect --file dead.dump", "the same for saved messages"},
                       {"rmqha queue inspect jobs -c 1", "show only the first message"}});
     sub.set_action(Effect::plans, inspect, options);
 }

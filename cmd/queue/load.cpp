@@ -4,6 +4,7 @@
 #include "cmd/queue/commands.hpp"
 #include "cmd/queue/load_page.hpp"
 #include "cmd/queue/move_page.hpp"
+#include "cmd/queue/reading.hpp"
 
 #include <memory>
 
@@ -80,6 +81,7 @@ void add_queue_load(Command queue)
                    "messages per second (default: as fast as possible)");
     sub.add_number("--window", load.window, {.low = 1, .high = 65'535},
                    "messages in flight, and the most that can arrive twice after a failure (default 1000)");
+    add_replace_key(sub, load.replaces_keys);
     add_accept(sub, arguments->accepted).excludes(check);
     sub.set_examples({{"rmqha queue load dead.dump", "back into the queue that was dumped"},
                       {"rmqha queue load dead.dump scratch --verify", "into another queue, and check the result"},

@@ -124,7 +124,10 @@ base::ExitCode migrate(Context& context, MigrateOptions const& options)
     if (facts.queues.empty() && begun.empty() && !options.way.rollback) {
         context.console.note("no classic queue matches: nothing to migrate");
     }
-    auto const plan = plan_of(facts, {.accepted = options.accepted.keys(), .named = !options.choice.names.empty()});
+    auto const plan =
+        options.way.rollback && options.way.in_place
+            ? plan_of_undoing(facts, begun, options.accepted.keys())
+            : plan_of(facts, {.accepted = options.accepted.keys(), .named = !options.choice.names.empty()});
     if (!options.plan) {
         return run_migration(
             context,
@@ -168,7 +171,7 @@ void add_queue_migrate(Command queue)
         .excludes(plan);
     add_resume(sub, way.resume).excludes(plan);
     sub.add_text("--delivery-limit", options->delivery_limit, "N|unlimited",
-                 "declare the quorum queues with this delivery limit; classic queues have none");
+                 "give the quorum queues this delivery limit; classic queues have none");
     sub.add_text("--to-version", options->version, "VERSION",
                  "plan for a cluster with this RabbitMQ version (default: this cluster's)");
     sub.add_flag("--relaxed", options->relaxed,

@@ -41,7 +41,8 @@ std::vector<std::string> migration_steps(PlannedMigration const& planned, std::s
     if (way.rollback) {
         std::vector<std::string> steps{"move the messages back to the classic queue"};
         if (way.in_place) {
-            steps.insert(steps.begin(), "declare the classic queue again if it is deleted already");
+            steps.insert(steps.begin(),
+                         "move the messages to the spare queue, and replace the quorum queue by a classic one");
         }
         return steps;
     }
@@ -70,11 +71,25 @@ void answer_steps(Context& context, std::string const& queue, std::vector<std::s
     }
 }
 
+/// Whether its messages stay in a vhost that the clients are leaving.
+bool is_left_behind(migration::QueueVerdict const& queue, MigrationWay const& way)
+{
+    return way.elsewhere() && !way.prepare && !way.rollback && queue.verdict == Verdict::stays_classic &&
+           !queue.follows && queue.messages != 0U;
+}
+
 /// What the run leaves out, so that nobody takes it for migrated.
 void note_omissions(Context& context, PlannedMigration const& planned)
 {
     for (auto const& one : planned.plan.queues) {
-        if (one.verdict == Verdict::stays_classic) {
+        if (is_left_behind(one, planned.way)) {
+            auto const& reason = one.reasons.front();
+            context.console.error(
+                fmt::format("{} stays a classic queue, with {}: {}", one.name,
+                            one.messages ? base::counted(*one.messages, "message") : "its messages", reason.text),
+                reason.remedy.empty() ? "Let its consumers empty it, or move them with `rmqha queue move`."
+                                      : reason.remedy);
+        } else if (one.verdict == Verdict::stays_classic && !one.follows) {
             context.console.note(fmt::format("{} stays a classic queue: {}", one.name, one.reasons.front().text));
         } else if (one.verdict == Verdict::done && std::ranges::count(planned.begun, one.name) == 0) {
             context.console.note(fmt::format("{} is not a classic queue", one.name));
@@ -96,16 +111,14 @@ std::vector<std::string> queues_to_migrate(Context& context, PlannedMigration co
             queues.push_back(name);
         }
     };
-    if (!planned.way.rollback) {
+    if (!planned.way.rollback || planned.way.in_place) {
         std::ranges::for_each(migration::ready_queues(planned.plan), add);
         note_omissions(context, planned);
         return queues;
     }
     for (auto const& one : planned.plan.queues) {
-        if (!planned.way.in_place && one.verdict != Verdict::stays_classic) {
+        if (one.verdict != Verdict::stays_classic || one.follows) {
             add(one.name);
-        } else if (one.verdict == Verdict::done && std::ranges::count(planned.begun, one.name) == 0) {
-            throw migration::too_late_to_restore(one.name);
         }
     }
     return queues;
@@ -115,7 +128,8 @@ std::string migration_question(std::vector<std::string> const& queues, Migration
 {
     auto const what = queues.size() == 1 ? fmt::format("queue \"{}\"", queues.front())
                                          : fmt::format("{} queues", base::format_count(queues.size()));
-    return way.rollback   ? "roll back " + what
+    return way.rollback ? "roll back " + what +
+                              (way.in_place ? " to classic queues, which only a policy of RabbitMQ 3 replicates" : "")
            : way.in_place ? fmt::format("replace {} by quorum queues of the same name", what)
                           : fmt::format("migrate {}", what);
 }
@@ -147,16 +161,21 @@ std::optional<dump::Backup> backup_of(PlannedMigration const& planned, std::vect
                         .continues = !planned.begun.empty() || journal.is_unfinished()};
 }
 
+bool leaves_messages(PlannedMigration const& planned)
+{
+    return std::ranges::any_of(planned.plan.queues, [&](auto const& one) { return is_left_behind(one, planned.way); });
+}
+
 /// Returns whether no message has stayed behind.
 bool execute(Context& context, PlannedMigration const& planned, migration::Run& run,
              std::vector<std::string> const& queues)
 {
     auto const& way = planned.way;
     if (way.in_place) {
-        return way.rollback ? run.restore(queues) : run.replace(planned.plan, queues);
+        return way.rollback ? run.restore(planned.plan, queues) : run.replace(planned.plan, queues);
     }
     if (way.rollback) {
-        bool const complete = run.move_back(*planned.target, queues);
+        bool const complete = run.move_back(*planned.target, planned.plan, queues);
         context.console.note("the quorum queues are still there; delete them when nobody uses them");
         return complete;
     }
@@ -169,7 +188,7 @@ bool execute(Context& context, PlannedMigration const& planned, migration::Run& 
             "next: switch the consumers, then the publishers; then run the same command without --prepare");
         return true;
     }
-    bool const complete = run.move(*planned.target, queues);
+    bool const complete = run.move(*planned.target, planned.plan, queues) && !leaves_messages(planned);
     context.console.note(
         complete ? "run the same command again after the last publisher was switched; then delete the classic queues"
                  : "keep the classic queues, and run the same command again");
@@ -209,8 +228,11 @@ base::ExitCode run_migration(Context& context, PlannedMigration const& planned)
     auto const queues = queues_to_migrate(context, planned);
     bool const skipped = !way.rollback && std::ranges::any_of(planned.plan.queues, &migration::QueueVerdict::is_down);
     if (queues.empty()) {
-        console.note(way.rollback && way.in_place ? "no interrupted migration to roll back" : "nothing to do");
-        return skipped ? base::ExitCode::no : base::ExitCode::ok;
+        console.note(way.rollback && way.in_place
+                         ? "no interrupted migration to roll back; to undo a finished one, name its queues"
+                     : leaves_messages(planned) ? "no queue was migrated"
+                                                : "nothing to do");
+        return skipped ? base::ExitCode::no : leaves_messages(planned) ? base::ExitCode::partial : base::ExitCode::ok;
     }
     auto const backup = backup_of(planned, queues, journal);
     bool const saves = backup && dump::check_backup(context, *backup);

@@ -58,7 +58,8 @@ std::vector<SharedReason> shared_reasons(migration::Plan const& plan)
     for (auto const& queue : plan.queues) {
         for (auto const& reason : queue.reasons) {
             auto found = std::ranges::find_if(all, [&](SharedReason const& one) {
-                return one.reason.text == reason.text && one.reason.verdict == reason.verdict;
+                return one.reason.text == reason.text && one.reason.verdict == reason.verdict &&
+                       one.reason.remedy == reason.remedy;
             });
             if (found == all.end()) {
                 all.push_back({.reason = reason, .queues = {}});
@@ -123,7 +124,7 @@ std::vector<std::string> settings_of(migration::Plan const& plan)
 
 constexpr std::array k_notices{"Consumers must be stopped and started again, or switched to the target.",
                                "Some messages can arrive twice, and moved messages after newer ones.",
-                               "Moved messages show another exchange; their delivery counts and TTLs start again."};
+                               "Moved messages may show another exchange; their delivery counts and TTLs start again."};
 
 } // namespace
 
@@ -140,9 +141,8 @@ std::string migration_page(MigrationReport const& report, output::Layout layout)
     }
     text += differences_page(plan.differences, plan.obstacles, layout);
     for (auto const& setting : settings_of(plan)) {
-        text += "\n" +
-                paragraph("The relaxed check is this line in rabbitmq.conf of every node; restart them one by one:", 0,
-                          layout.width);
+        text += "\n" + paragraph("Add this line to rabbitmq.conf of every node, and restart them one by one:", 0,
+                                 layout.width);
         text += fmt::format("  {}\n", setting);
     }
     if (!report.policy_commands.empty()) {

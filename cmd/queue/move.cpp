@@ -19,6 +19,7 @@ struct MoveOptions {
     transfer::MoveOrder order;
     session::Elsewhere target;
     bool to_origin = false;
+    bool replaces_keys = false;
     std::optional<base::milliseconds> idle_timeout;
     std::vector<std::string> where;
     Accepted accepted;
@@ -65,6 +66,7 @@ base::ExitCode run(Context& context, MoveOptions const& options)
     order.idle_timeout = options.idle_timeout.value_or(order.idle_timeout);
     order.until_idle = options.idle_timeout.has_value();
     order.full_timeout = std::chrono::minutes(1);
+    order.keys = options.replaces_keys ? transfer::Keys::replaced : transfer::Keys::as_needed;
     order.preview = context.dry_run();
     order.accepted = options.accepted.keys();
     session::OtherSession there(context, options.target, context.stop);
@@ -110,6 +112,9 @@ void add_retry(Command queue)
     auto const retry = queue.add_command("retry", "Send dead letters back to the queues where they died");
     retry.add_text("queue", options->order.from, "QUEUE", "queue that holds the dead letters").required();
     add_where(retry, options->where);
+    retry.add_text("--origin-header", options->order.origin_header, "NAME",
+                   "header in which your application names the queue where a message has failed");
+    add_replace_key(retry, options->replaces_keys);
     add_pace(retry, options->order);
     add_accept(retry, options->accepted);
     retry.set_examples({{"rmqha queue retry dead", "send all dead letters back"},
@@ -130,10 +135,12 @@ void add_options(Command sub, MoveOptions& options)
         sub.add_text("--to-context", options.target.context, "CONTEXT", "context of the target queue's cluster");
     auto const verify = sub.add_flag(
         "--verify", order.verify, "read the target queue afterwards, and check that it holds every message unchanged");
+    auto const replace_key = add_replace_key(sub, options.replaces_keys);
     if (!order.copy) {
         sub.add_flag("--to-origin", options.to_origin,
                      "republish dead letters with their original exchange and routing key")
             .excludes(to)
+            .excludes(replace_key)
             .excludes(verify)
             .excludes(vhost)
             .excludes(context);

@@ -89,6 +89,9 @@ void explain_ending(output::Console& console, MoveReport const& report)
 std::string failure_hint(MoveReport const& report)
 {
     std::vector<std::string> sentences;
+    if (auto remedy = transfer::size_remedy(report.tally.first_failure); !remedy.empty()) {
+        sentences.push_back(std::move(remedy));
+    }
     if (auto const& full = report.full_origins; !full.empty()) {
         sentences.push_back(fmt::format(
             R"({} "{}" {} at the length limit. Make room there or raise the limit, then run the same command again.)",
@@ -107,8 +110,8 @@ std::string failure_hint(MoveReport const& report)
     if (!sentences.empty()) {
         return fmt::format("{}", fmt::join(sentences, " "));
     }
-    return report.retry ? "See them with `rmqha queue inspect`. Leave them out with --where, or send them to another "
-                          "queue with `rmqha queue move`."
+    return report.retry ? "See them with `rmqha queue inspect`. Name their origin with --origin-header, leave them out "
+                          "with --where, or send them to another queue with `rmqha queue move`."
                         : "Correct the target, then run the same command again.";
 }
 
@@ -139,6 +142,7 @@ nlohmann::ordered_json alterations_json(MoveReport const& report)
 {
     auto const& altered = report.alterations;
     return {{"routing_key", altered.routing_key},
+            {"exchange", altered.exchange},
             {"cc", altered.cc},
             {"user_id", altered.user_id},
             {"amqp10", altered.amqp10}};
@@ -223,7 +227,10 @@ void warn_of_alterations(output::Console& console, MoveReport const& report)
             console.warn(fmt::format("{} {}", messages(std::min(count, report.tally.done)), what));
         }
     };
-    warn(altered.routing_key, "got the name of the target queue as routing key");
+    if (altered.routing_key > 0 && report.tally.done > 0) {
+        console.note(messages(std::min(altered.routing_key, report.tally.done)) +
+                     " got the name of the target queue as routing key");
+    }
     warn(altered.cc, "lost the header CC");
     warn(altered.user_id, "lost the user-id of another user, which takes the tag impersonator to keep");
     warn(altered.amqp10, "came from AMQP 1.0, and lost the fields that AMQP 0-9-1 does not have");

@@ -22,6 +22,12 @@ Option add_where(Command command, std::vector<std::string>& conditions)
                             "header.tenant=acme or body~timeout; repeat for more");
 }
 
+Option add_replace_key(Command command, bool& replaces)
+{
+    return command.add_flag("--replace-key", replaces,
+                            "publish through the default exchange, with the target queue's name as routing key");
+}
+
 void note_without_age(output::Console& console, std::uint64_t messages)
 {
     if (messages > 0) {

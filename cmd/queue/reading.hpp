@@ -20,6 +20,8 @@ namespace rmqha::cmd {
 
 Option add_where(Command command, std::vector<std::string>& conditions);
 
+Option add_replace_key(Command command, bool& replaces);
+
 /// Says how many messages a condition on the age could not judge, if any.
 void note_without_age(output::Console& console, std::uint64_t messages);
 

@@ -1,6 +1,7 @@
 #include "cmd/cli/differences.hpp"
 #include "cmd/cli/options.hpp"
 #include "cmd/queue/commands.hpp"
+#include "cmd/queue/reading.hpp"
 
 #include "base/stop.hpp"
 #include "base/units.hpp"
@@ -14,6 +15,7 @@
 #include "topology/collect.hpp"
 #include "topology/deletion.hpp"
 #include "transfer/browsing.hpp"
+#include "transfer/selection.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -38,10 +40,11 @@ struct RemoveOptions : queues::Removal {
     queues::Choice choice;
     Accepted accepted;
     std::optional<std::string> save;
+    std::vector<std::string> where;
 
     dump::SavedRemoval saving(Context const& context) const
     {
-        return {.removal = *this, .file = save.value(), .any_number = context.assumes_yes(), .accepted = accepted.keys()};
+        return {.removal = *this, .file = save.value_or(""), .any_number = context.assumes_yes(), .accepted = accepted.keys(), .where = where};
     }
 };
 
@@ -114,6 +117,9 @@ std::string question(std::vector<Doomed> const& chosen, RemoveOptions const& opt
     auto what = fmt::format("{} {}", options.verb(),
                             chosen.size() == 1 ? health::queue_label(chosen.front().queue)
                                                : fmt::format("these {} queues", base::format_count(chosen.size())));
+    if (!options.where.empty()) {
+        return fmt::format("drop {} from {}", base::counted(messages, "selected message"), what.substr(what.find(' ') + 1));
+    }
     if (unknown == chosen.size()) {
         return what + " with an unknown number of messages";
     }
@@ -142,7 +148,8 @@ base::ExitCode tell(Context& context, std::vector<RemovalOutcome> const& outcome
     for (auto const& one : outcomes) {
         if (context.wants_table()) {
             if (one.problem.empty()) {
-                console.answer_line(fmt::format("{}: {}", health::queue_label(one.doomed.queue), options.done()));
+                console.answer_line(fmt::format("{}: {}{}", health::queue_label(one.doomed.queue), options.done(),
+                options.where.empty() ? "" : " " + base::counted(one.doomed.messages.lower_bound(), "selected message")));
             } else if (one.unknown) {
                 console.error(fmt::format("{}: not known whether it was {}: {}", health::queue_label(one.doomed.queue),
                                           options.done(), one.problem),
@@ -175,7 +182,8 @@ base::ExitCode tell(Context& context, std::vector<RemovalOutcome> const& outcome
     } else if (context.format() == output::Format::ndjson && context.dry_run()) {
         note_differences(context, consequences.differences, consequences.obstacles);
     }
-    return queues::exit_code_of(outcomes);
+    bool const is_partial = std::ranges::count(outcomes, base::ExitCode::partial, &RemovalOutcome::code) > 0;
+    return is_partial ? base::ExitCode::partial : queues::exit_code_of(outcomes);
 }
 
 base::ExitCode preview(Context& context, std::vector<Doomed> const& chosen, Consequences const& consequences,
@@ -214,6 +222,8 @@ base::ExitCode remove_all(Context& context, std::vector<Doomed> const& chosen, C
     try {
         if (options.save) {
             dump::remove_saving(context, chosen, options.saving(context), outcomes);
+        } else if (!options.where.empty()) {
+            dump::purge_selected(context, chosen, options.saving(context), outcomes);
         }
         for (auto const& one : std::span(chosen).subspan(outcomes.size())) {
             context.stop.throw_if_requested();
@@ -230,7 +240,7 @@ base::ExitCode remove_all(Context& context, std::vector<Doomed> const& chosen, C
     }
     auto const code = tell(context, outcomes, consequences, options);
     for (auto const& one : outcomes) {
-        if (one.problem.empty()) {
+        if (one.problem.empty() && options.where.empty()) {
             transfer::clear_mark_after_removal(context, counter, one.doomed.queue.name, options.purge);
         }
     }
@@ -240,6 +250,7 @@ base::ExitCode remove_all(Context& context, std::vector<Doomed> const& chosen, C
 base::ExitCode remove(Context& context, RemoveOptions const& options)
 {
     check_queue_choice(options.choice);
+    bool const is_selective = !transfer::Selection(options.where).empty();
     if (options.save) {
         dump::check_destination(*options.save);
     }
@@ -251,7 +262,7 @@ base::ExitCode remove(Context& context, RemoveOptions const& options)
         return tell(context, {}, {}, options);
     }
     queues::check_removable(listed, options);
-    auto const chosen = queues::count_doomed(context, listed, options, context.dry_run() || !context.assumes_yes());
+    auto chosen = queues::count_doomed(context, listed, options, context.dry_run() || !context.assumes_yes());
     auto const unsaved = options.save ? dump::check_removal(context, chosen, options.saving(context))
                                       : std::vector<topology::Difference>{};
     auto consequences = consequences_of(context, chosen, options);
@@ -259,10 +270,15 @@ base::ExitCode remove(Context& context, RemoveOptions const& options)
     std::ranges::copy(topology::unaccepted(unsaved, topology::Impact::unknown, options.accepted.keys()),
                       std::back_inserter(consequences.obstacles));
     if (context.dry_run()) {
-        if (!are_current(chosen)) {
+        if (is_selective) {
+            console.note("these are all ready messages; `rmqha queue inspect --where` counts those that would go");
+        } else if (!are_current(chosen)) {
             console.note("some counts may be up to 5s old");
         }
         return preview(context, chosen, consequences, options);
+    }
+    if (is_selective && consequences.obstacles.empty() && !context.assumes_yes()) {
+        dump::count_selected(context, chosen, options.saving(context));
     }
     if (chosen.size() > 1) {
         console.note(
@@ -297,10 +313,12 @@ void add_queue_remove(Command queue)
     purging->purge = true;
     auto const purge = queue.add_command("purge", "Drop all ready messages of queues; asks first");
     add_queue_choice(purge, purging->choice, "");
+    add_where(purge, purging->where);
     purge.add_text("--save", purging->save, "FILE", "save the messages in this new dump file first");
     add_accept(purge, purging->accepted);
     purge.set_examples({{"rmqha queue purge jobs", "ask first; unacknowledged messages stay"},
                         {"rmqha queue purge jobs --save jobs.dump", "keep them in a file for `queue load`"},
+                        {"rmqha queue purge dead --where 'age>7d'", "drop only the old ones"},
                         {"rmqha queue purge --pattern '^test\\.' --yes", "do not ask, for scripts"}});
     purge.set_action(Effect::plans, remove, purging);
 }

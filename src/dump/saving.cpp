@@ -24,6 +24,8 @@ struct Emptied {
     Doomed doomed;
     std::string problem{};
     std::uint64_t next_offset = 0; ///< of a stream
+    std::uint64_t bookkeeping = 0; ///< see transfer::ScanReport
+    bool has_dropped = false;      ///< at its delivery limit; the safety copy has told
     base::TimePoint time{};        ///< when the last message had been read
 };
 
@@ -36,19 +38,34 @@ transfer::ScanOptions removing_scan(Doomed const& one, SavedRemoval const& order
 {
     return {.queue = one.queue.name,
             .command = fmt::format("queue {}", order.removal.verb()),
+            .selection = transfer::Selection(order.where),
+            .count = order.where.empty() || order.any_number ? std::nullopt : std::optional(one.messages.lower_bound()),
             .removes = true,
             .accepted = order.accepted};
 }
 
-Emptied empty_into(session::Session& session, Saver& saver, Doomed const& one, SavedRemoval const& order)
+queues::RemovalOutcome outcome_of(Emptied const& one)
+{
+    bool const is_partial = one.problem.empty() && one.has_dropped;
+    return {.doomed = one.doomed,
+            .problem = one.problem,
+            .code = is_partial ? base::ExitCode::partial : base::ExitCode::no};
+}
+
+/// Without a saver the messages are dropped.
+Emptied empty_into(session::Session& session, Saver* saver, Doomed const& one, SavedRemoval const& order)
 {
     Emptied result{.doomed = one, .problem = saving_obstacle(one, order.removal)};
-    if (!result.problem.empty()) {
+    if (!result.problem.empty() || removing_scan(one, order).count == std::uint64_t{0}) {
         return result;
     }
     std::optional<transfer::Scan> scan;
     try {
-        scan.emplace(session, removing_scan(one, order));
+        auto options = removing_scan(one, order);
+        if (options.count) { // count_selected() has warned of that before the question
+            options.accepted.insert(transfer::Browsing::k_key);
+        }
+        scan.emplace(session, options);
         scan->require_readable();
     } catch (base::Error const& error) {
         if (error.code() != base::ExitCode::no && error.code() != base::ExitCode::data) {
@@ -59,31 +76,37 @@ Emptied empty_into(session::Session& session, Saver& saver, Doomed const& one, S
     }
     auto const& facts = scan->facts();
     if (auto const agreed = one.messages.number;
-        !order.any_number && !facts.is_stream() && agreed && facts.ready > *agreed) {
+        !order.any_number && order.where.empty() && !facts.is_stream() && agreed && facts.ready > *agreed) {
         result.problem = queues::growth_text(facts.ready, *agreed);
         return result;
     }
     try {
-        saver.save(*scan);
+        if (saver != nullptr) {
+            saver->save(*scan);
+        } else {
+            scan->run({.take = [](transfer::MessageView const& /*message*/) {}, .secure = [] {}});
+        }
     } catch (IncompleteMessage const& error) {
         result.problem = error.what();
         return result;
     }
     auto const& report = scan->report();
-    if (report.tally.repeated > 0) {
+    if (report.tally.repeated > 0 && saver != nullptr) {
         session.console.warn(
             fmt::format("the connection was lost, so up to {} of queue \"{}\" may be in the file twice",
                         base::counted(report.tally.repeated, "message"), facts.queue.name));
     }
     if (report.missed > 0 && (facts.is_stream() || scan->ready_now() > 0)) {
-        result.problem = "it stopped delivering before all its messages were saved";
-    } else if (report.dropped.messages > 0) {
-        result.problem = "it has dropped messages that arrived during the run";
+        result.problem = "it stopped delivering before all its messages were read";
+    } else if (report.dropped.messages > 0 && !order.removal.purge) {
+        result.problem = "it has dropped messages at its delivery limit";
     } else if (report.unreadable > 0 && !facts.is_stream()) {
         result.problem = fmt::format("it still has {}; run the command again later", scan->unreadable_text());
     }
+    result.bookkeeping = report.bookkeeping;
+    result.has_dropped = report.dropped.messages > 0;
     result.next_offset = report.tally.next_offset.value_or(0);
-    result.doomed.messages = {report.tally.read, true};
+    result.doomed.messages = {report.tally.selected, true};
     result.time = session.clock.now();
     return result;
 }
@@ -91,6 +114,7 @@ Emptied empty_into(session::Session& session, Saver& saver, Doomed const& one, S
 SaveOptions save_options(std::vector<Doomed> const& chosen, SavedRemoval const& order)
 {
     SaveOptions options{.file = order.file, .command = order.removal.verb(), .queues = {}, .verify = true};
+    options.where = order.where;
     for (auto const& one : chosen) {
         options.queues.push_back(one.queue.name);
     }
@@ -136,7 +160,7 @@ std::string why_not_deleted(session::Session& session, topology::Counter& counte
     if (is_stream && transfer::Scan(session, removing_scan(one.doomed, order)).has_from(one.next_offset)) {
         return "it has messages that arrived after the others were saved; stop its publishers first";
     }
-    auto const unsaved = transfer::rest_of(count.total.lower_bound(), is_stream ? saved : 0);
+    auto const unsaved = transfer::rest_of(count.total.lower_bound(), is_stream ? saved + one.bookkeeping : 0);
     if (unsaved > 0 && !is_stream && (count.total.exact || count.problem.empty())) {
         return fmt::format("it still has {}, which the file lacks; stop its publishers and consumers first",
                            base::counted(unsaved, "message"));
@@ -145,10 +169,11 @@ std::string why_not_deleted(session::Session& session, topology::Counter& counte
         return "it is not known whether the file has all its messages: they could not be counted";
     }
     if (unsaved > 0 && !order.accepted.contains(transfer::Scan::k_unreadable_key)) {
-        return fmt::format("the file lacks {} of its {}, which AMQP 0-9-1 does not deliver (compressed batches, or "
-                           "offsets stored by consumers); to delete it anyway, add --accept {}",
-                           base::format_count(unsaved), base::counted(count.total.lower_bound(), "message"),
-                           transfer::Scan::k_unreadable_key);
+        return fmt::format(
+            "the file lacks {} of its {}, which AMQP 0-9-1 does not deliver (compressed batches, or "
+            "offsets stored by consumers); to delete it anyway, leave out --save, or use another file and --accept {}",
+            base::format_count(unsaved), base::counted(count.total.lower_bound(), "message"),
+            transfer::Scan::k_unreadable_key);
     }
     return "";
 }
@@ -204,9 +229,6 @@ std::vector<topology::Difference> check_removal(session::Session& session, std::
 void remove_saving(session::Session& session, std::vector<Doomed> const& chosen, SavedRemoval const& order,
                    std::vector<queues::RemovalOutcome>& outcomes)
 {
-    auto const conclude = [&](Emptied const& one) {
-        outcomes.push_back({.doomed = one.doomed, .problem = one.problem, .code = base::ExitCode::no});
-    };
     bool const continues = is_unfinished(order.file);
     Saver saver(session, save_options(chosen, order));
     if (continues) {
@@ -215,9 +237,9 @@ void remove_saving(session::Session& session, std::vector<Doomed> const& chosen,
     }
     std::vector<Emptied> to_delete;
     for (auto const& one : chosen) {
-        auto emptied = empty_into(session, saver, one, order);
+        auto emptied = empty_into(session, &saver, one, order);
         if (order.removal.purge || !emptied.problem.empty()) {
-            conclude(emptied);
+            outcomes.push_back(outcome_of(emptied));
         } else {
             to_delete.push_back(std::move(emptied));
         }
@@ -241,9 +263,36 @@ void remove_saving(session::Session& session, std::vector<Doomed> const& chosen,
             api.allow(session, queues::k_remove_time);
             outcomes.push_back(queues::remove_queue(api, one.doomed, removal));
         } else {
-            conclude(one);
+            outcomes.push_back(outcome_of(one));
         }
         add_whereabouts(session, saver.contents(), order.file, outcomes.back());
+    }
+}
+
+void count_selected(session::Session& session, std::vector<Doomed>& chosen, SavedRemoval const& order)
+{
+    for (auto& one : chosen) {
+        if (one.is_down) {
+            continue;
+        }
+        auto options = removing_scan(one, order);
+        options.removes = false;
+        options.count.reset();
+        transfer::Scan scan(session, options);
+        scan.run({.take = [](transfer::MessageView const& /*message*/) {}});
+        if (scan.report().dropped.messages > 0) {
+            throw base::Error(base::ExitCode::partial, "nothing was purged",
+                              "Put the dropped messages back as shown above, then run the same command again.");
+        }
+        one.messages = {scan.report().tally.selected, true};
+    }
+}
+
+void purge_selected(session::Session& session, std::vector<Doomed> const& chosen, SavedRemoval const& order,
+                    std::vector<queues::RemovalOutcome>& outcomes)
+{
+    for (auto const& one : chosen) {
+        outcomes.push_back(outcome_of(empty_into(session, nullptr, one, order)));
     }
 }
 

@@ -20,6 +20,7 @@ struct SavedRemoval {
     std::filesystem::path file;
     bool any_number = false; ///< nobody has agreed to the counts of the queues
     std::set<std::string> accepted{};
+    std::vector<std::string> where{}; ///< of a purge: only the messages that meet these conditions
 };
 
 /// Throws what remove_saving() would about the file before it writes, and returns what the file would lack of the
@@ -31,6 +32,12 @@ std::vector<topology::Difference> check_removal(session::Session& session, std::
 /// deletes the queues that are seen to be empty. Appends to `outcomes` as it goes, since it may throw.
 void remove_saving(session::Session& session, std::vector<queues::Doomed> const& chosen, SavedRemoval const& order,
                    std::vector<queues::RemovalOutcome>& outcomes);
+
+/// Reads the queues, and makes the numbers of their messages those that meet the conditions.
+void count_selected(session::Session& session, std::vector<queues::Doomed>& chosen, SavedRemoval const& order);
+/// Like remove_saving() for a purge with conditions, but without a file.
+void purge_selected(session::Session& session, std::vector<queues::Doomed> const& chosen, SavedRemoval const& order,
+                    std::vector<queues::RemovalOutcome>& outcomes);
 
 struct Backup {
     std::filesystem::path file;

@@ -141,7 +141,7 @@ bool SectionLoad::run(dumpfile::Reader& reader, transfer::MoveProgress const& pr
         return true;
     }
     session::Amqp amqp(m_session, {.command = k_load_command, .quiet = true, .unstoppable = true});
-    transfer::Router router(amqp, m_progress_file.filename().string(), [this] { return model(); });
+    transfer::Router router(m_session, amqp, m_progress_file.filename().string(), [this] { return model(); });
     auto const clean_up = [&] {
         m_session.console.clear_progress();
         try {
@@ -187,13 +187,14 @@ void SectionLoad::publish(dumpfile::Reader& reader, transfer::Router& router, tr
     m_amqp.disconnect();
     transfer::MoveOrder const order{.full_timeout = std::chrono::minutes(1), .accepted = m_options.accepted};
     auto const room = transfer::plan_room({.order = order, .target = &m_target});
-    transfer::Forwarder forwarder(router,
-                                  {.queue = queue,
-                                   .user = m_session.credentials().user,
-                                   .is_impersonator = [this] { return transfer::has_tag(m_session, "impersonator"); },
-                                   .model = [this] { return model(); },
-                                   .queues = comparison(),
-                                   .accepted = m_options.accepted});
+    transfer::Forwarder forwarder(
+        m_session, router,
+        {.source = report.from.queue,
+         .queue = queue,
+         .keys = m_options.replaces_keys ? transfer::Keys::replaced : transfer::Keys::as_needed,
+         .model = [this] { return model(); },
+         .queues = comparison(),
+         .accepted = m_options.accepted});
     SectionSourceOptions reading{.section = m_place.section,
                                  .messages = m_report.messages,
                                  .forward = std::bind_front(&transfer::Forwarder::forward, &forwarder),

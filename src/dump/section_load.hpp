@@ -16,7 +16,8 @@ struct LoadOptions {
     bool verify = false;
     bool resume = false;  ///< continue an interrupted load
     bool restart = false; ///< forget one
-    double rate = 0;      ///< messages per second; 0: as fast as possible
+    bool replaces_keys = false;
+    double rate = 0; ///< messages per second; 0: as fast as possible
     std::uint16_t window = 1000;
     std::set<std::string> accepted{}; ///< keys of differences
 };

@@ -79,12 +79,12 @@ void ConsumeRun::apply(Verdict const& verdict)
     }
     m_told = true;
     m_position.settled(verdict.tag, several);
+    if (m_options.guard != nullptr && !requeue) {
+        m_options.guard->acknowledged(verdict.tag, several);
+    }
     if (verdict.outcome == Outcome::acknowledge) {
         m_at.channel->ack(verdict.tag, several);
         m_summary.acknowledged += verdict.messages;
-        if (m_options.guard != nullptr) {
-            m_options.guard->acknowledged(verdict.tag, several);
-        }
         return;
     }
     m_at.channel->reject(verdict.tag, several, requeue);
@@ -313,7 +313,7 @@ void ConsumeRun::receive_rest()
 {
     constexpr auto k_quiet = std::chrono::milliseconds(250);
     constexpr auto k_longest = std::chrono::seconds(30);
-    if (!m_at.channel || !m_subscribed) {
+    if (!m_at.channel || !m_subscribed || !m_options.guard->awaits_rest()) {
         return;
     }
     m_at.channel->heed(m_unheard);

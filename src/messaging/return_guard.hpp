@@ -15,6 +15,9 @@ public:
     virtual ~ReturnGuard() = default;
 
     virtual void delivered(amqp::Delivery const& delivery) = 0;
+    /// Whether it is worth waiting at the end for the deliveries that are still on their way.
+    virtual bool awaits_rest() const { return true; }
+    /// Also of messages that were rejected for good.
     virtual void acknowledged(std::uint64_t tag, bool multiple) = 0;
     /// Puts on disk what must survive. Throws nothing.
     virtual void secure() = 0;

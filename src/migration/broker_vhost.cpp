@@ -193,6 +193,13 @@ bool BrokerVhost::remove_unused(std::string const& queue)
     return !used;
 }
 
+bool BrokerVhost::is_idle(std::string const& queue)
+{
+    auto const before = contents(queue).ready;
+    pause(k_disconnect_time);
+    return contents(queue).ready == before;
+}
+
 std::vector<topology::Binding> BrokerVhost::bindings_to(topology::Object const& destination)
 {
     auto const path = destination.kind == Kind::queue

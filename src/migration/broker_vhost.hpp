@@ -25,6 +25,7 @@ public:
     std::optional<topology::Queue> find(std::string const& queue) override;
     void declare(std::string const& queue, topology::Arguments const& arguments) override;
     bool remove_unused(std::string const& queue) override;
+    bool is_idle(std::string const& queue) override;
     std::vector<topology::Binding> bindings(std::string const& queue) override;
     void bind(std::vector<topology::Binding> const& bindings) override;
     void unbind(std::vector<topology::Binding> const& bindings) override;

@@ -2,6 +2,7 @@
 
 #include "base/encoding.hpp"
 #include "management/request.hpp"
+#include "release/features.hpp"
 #include "session/management.hpp"
 #include "topology/collect.hpp"
 #include "transfer/queue_facts.hpp"
@@ -18,7 +19,7 @@ namespace {
 constexpr base::milliseconds k_planning_time = std::chrono::seconds(30);
 constexpr auto k_subscribers =
     "/api/consumers?columns=queue.name,queue.vhost,prefetch_count,exclusive,arguments,channel_details.name,"
-    "channel_details.user";
+    "channel_details.user,consumer_tag";
 constexpr auto k_node_settings = "/api/overview?columns=rates_mode,disable_stats,default_queue_type";
 
 management::Answer<Links> get_links(session::Management& api, std::string const& vhost)
@@ -63,7 +64,12 @@ Facts get_facts(session::Session& source, Mode mode)
     if (mode == Mode::in_place) {
         facts.default_exchange_used = read_default_exchange_use(
             api.get(management::path_of("/api/exchanges", vhost, "amq.default")), settings, connections);
+    }
+    if (mode != Mode::elsewhere) {
         facts.may_set_policies = may_set_policies(api);
+    } else if (!release::has(facts.source.version, release::Feature::small_default_message_size)) {
+        facts.bytes =
+            read_bytes(api.get(fmt::format("/api/queues/{}?columns=name,message_bytes", base::percent_encoded(vhost))));
     }
     return facts;
 }
@@ -75,6 +81,7 @@ bool get_target(session::Session& target, Facts& facts)
     auto const& vhost = target.settings().vhost;
     auto const vhosts = api.get(management::path::k_vhosts);
     facts.default_queue_type = read_default_queue_type(vhosts, api.get(k_node_settings), vhost);
+    facts.may_set_policies = may_set_policies(api);
     auto const names = api.value(management::read_names(vhosts), "vhosts");
     if (std::ranges::find(names, vhost) == names.end()) {
         facts.target = {.version = api.get(management::path::k_overview, management::read_overview, "overview").version,

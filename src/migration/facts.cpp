@@ -27,7 +27,8 @@ Subscriber subscriber_of(json const& item)
             .client = {},
             .exclusive = consumer.exclusive,
             .cancels_on_failover = consumer.cancels_on_failover,
-            .prefetch = consumer.prefetch};
+            .prefetch = consumer.prefetch,
+            .application = topology::application_of({.consumer_tag = management::text(item, "consumer_tag")})};
 }
 
 /// Null unless the answer is a JSON object.
@@ -65,6 +66,17 @@ Answer<std::map<std::string, std::uint64_t>> read_messages(http::Result const& q
     return messages;
 }
 
+std::map<std::string, std::uint64_t> read_bytes(http::Result const& queues)
+{
+    std::map<std::string, std::uint64_t> bytes;
+    management::for_each_item(queues, [&](json const& queue) {
+        if (auto const size = management::number(queue, "message_bytes")) {
+            bytes[management::text(queue, "name")] = *size;
+        }
+    });
+    return bytes;
+}
+
 Answer<std::vector<Subscriber>> read_subscribers(http::Result const& consumers, http::Result const& channels,
                                                  http::Result const& connections)
 {
@@ -83,14 +95,16 @@ Answer<std::vector<Subscriber>> read_subscribers(http::Result const& consumers, 
             limited[channel.name] = *channel.global > 0;
         }
     }
-    std::map<std::string, std::string> names;
+    std::map<std::string, topology::ClientMarks> marks;
     for (auto const& connection : *management::value_of(clients)) {
-        names[connection.name] = connection.given_name;
+        marks[connection.name] = {.product = connection.product, .name = connection.given_name};
     }
     if (auto* const list = std::get_if<std::vector<Subscriber>>(&answer)) {
         for (auto& one : *list) {
             one.global_prefetch = limited[one.channel];
-            one.client = names[one.channel.substr(0, one.channel.rfind(" ("))];
+            auto const& client = marks[one.channel.substr(0, one.channel.rfind(" ("))];
+            one.client = client.name;
+            one.application = one.application != nullptr ? one.application : topology::application_of(client);
         }
     }
     return answer;

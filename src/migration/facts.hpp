@@ -1,6 +1,7 @@
 #pragma once
 
 #include "management/answer.hpp"
+#include "topology/applications.hpp"
 #include "topology/topology.hpp"
 
 #include <map>
@@ -23,6 +24,7 @@ struct Subscriber {
     bool cancels_on_failover = false; ///< argument x-cancel-on-ha-failover
     base::Told<std::uint64_t> prefetch;
     base::Told<bool> global_prefetch{}; ///< its channel has a limit for all consumers together
+    topology::Application const* application = nullptr;
 };
 
 /// The shovels and federation upstreams of a vhost.
@@ -47,6 +49,7 @@ struct Facts {
     std::vector<std::string> queues; ///< of the source: those to migrate
     /// Ready and unacknowledged, by queue. A classic queue without an entry does not answer: its node is down.
     std::map<std::string, std::uint64_t> messages{};
+    std::map<std::string, std::uint64_t> bytes{}; ///< of their bodies, where the statistics have them and they matter
     management::Answer<std::vector<Subscriber>> subscribers{};
     management::Answer<Links> links{};
     std::set<std::string> target_links{};
@@ -69,6 +72,8 @@ std::string name_of(Subscriber const& subscriber);
 
 /// Facts::messages, from /api/queues with totals.
 management::Answer<std::map<std::string, std::uint64_t>> read_messages(http::Result const& queues);
+/// Facts::bytes, from /api/queues.
+std::map<std::string, std::uint64_t> read_bytes(http::Result const& queues);
 /// Consumers with what their channels and connections say; a problem where one of the three has no answer.
 management::Answer<std::vector<Subscriber>>
 read_subscribers(http::Result const& consumers, http::Result const& channels, http::Result const& connections);

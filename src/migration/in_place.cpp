@@ -12,13 +12,25 @@ namespace {
 
 enum class Handover { done, target_full, source_in_use };
 
+/// Counts what a queue has received while its messages were moved.
+struct Arrivals {
+    int passes = 0;
+    std::uint64_t messages = 0;
+
+    Pass add(Pass const& pass)
+    {
+        messages += passes++ > 0 ? pass.moved : 0;
+        return pass;
+    }
+};
+
 /// While `from` still takes what is published, so that the order is kept: a length limit drops by it.
-bool move_backlog(VhostClient& vhost, std::string const& from, std::string const& to)
+bool move_backlog(VhostClient& vhost, std::string const& from, std::string const& to, Arrivals& arrivals)
 {
     constexpr int k_most_passes = 5;
     constexpr std::uint64_t k_few = 100;
     for (int pass = 0; pass < k_most_passes; ++pass) {
-        auto const result = vhost.move(from, to);
+        auto const result = arrivals.add(vhost.move(from, to));
         if (result.target_full || result.moved < k_few) {
             return !result.target_full;
         }
@@ -39,13 +51,13 @@ void hand_bindings_over(VhostClient& vhost, std::string const& from, std::string
 }
 
 /// Gives `to` the messages and the bindings of `from`, and deletes `from`.
-Handover hand_over(VhostClient& vhost, std::string const& from, std::string const& to)
+Handover hand_over(VhostClient& vhost, std::string const& from, std::string const& to, Arrivals& arrivals)
 {
     constexpr int k_most_rounds = 5;
-    bool const fits = move_backlog(vhost, from, to);
+    bool const fits = move_backlog(vhost, from, to, arrivals);
     hand_bindings_over(vhost, from, to);
     for (int round = 0; fits && round < k_most_rounds; ++round) {
-        if (vhost.move(from, to).target_full) {
+        if (arrivals.add(vhost.move(from, to)).target_full) {
             return Handover::target_full;
         }
         if (vhost.remove_unused(from)) {
@@ -68,10 +80,15 @@ base::Error not_emptied(std::string const& queue, Handover reason, std::string c
                         state)};
 }
 
-Progress leave_spare(VhostClient& vhost, std::string const& queue)
+/// Messages get their own exchange back only if that leads to the queue already. But then new ones overtake them, so
+/// the bindings go first only where publishers were seen to be idle.
+Progress leave_spare(VhostClient& vhost, std::string const& queue, Arrivals arrivals)
 {
     auto const spare = spare_name(queue);
-    auto const result = hand_over(vhost, spare, queue);
+    if (arrivals.passes > 0 ? arrivals.messages == 0 : vhost.is_idle(spare)) {
+        hand_bindings_over(vhost, spare, queue);
+    }
+    auto const result = hand_over(vhost, spare, queue, arrivals);
     if (result == Handover::source_in_use) {
         throw base::Error(base::ExitCode::unavailable, fmt::format("queue \"{}\" is still in use", spare),
                           "Nothing is lost. Stop the clients that use it, then run the same command again.");
@@ -125,12 +142,13 @@ Progress replace_queue(VhostClient& vhost, std::string const& queue, Spare const
         existing = {.name = aside, .arguments = spare.arguments};
     }
     auto const arguments = successor_arguments(*existing);
+    Arrivals arrivals;
     if (classic) {
         note(fmt::format("{}: moving messages to {}", queue, aside));
-        if (auto const result = hand_over(vhost, queue, aside); result != Handover::done) {
+        if (auto const result = hand_over(vhost, queue, aside, arrivals); result != Handover::done) {
             note(fmt::format("{}: cannot be emptied; moving messages back", queue));
             throw not_emptied(queue, result,
-                              leave_spare(vhost, queue) == Progress::complete
+                              leave_spare(vhost, queue, arrivals) == Progress::complete
                                   ? "It is a classic queue with all its messages, as before."
                                   : fmt::format("It is a classic queue; some messages wait in \"{}\".", aside));
         }
@@ -139,18 +157,26 @@ Progress replace_queue(VhostClient& vhost, std::string const& queue, Spare const
         vhost.declare(queue, arguments); // at once: publishers may use the default exchange
     }
     note(fmt::format("{}: is a quorum queue now; moving messages back", queue));
-    return leave_spare(vhost, queue);
+    return leave_spare(vhost, queue, arrivals);
 }
 
-Progress restore_queue(VhostClient& vhost, std::string const& queue, Note const& note)
+Progress restore_queue(VhostClient& vhost, std::string const& queue, Note const& note, Spare const& spare)
 {
     auto const aside = spare_name(queue);
     auto const now = vhost.find(queue);
-    auto const existing = vhost.find(aside);
+    auto existing = vhost.find(aside);
+    Arrivals arrivals;
+    if (!existing && now && now->type == "quorum" && !spare.arguments.empty()) {
+        if (spare.shield) {
+            vhost.set_policy(*spare.shield);
+        }
+        vhost.declare(aside, spare.arguments);
+        existing = {.name = aside, .arguments = spare.arguments};
+    }
     if (!existing) {
         vhost.remove_policy(shield_name(queue));
         if (now && now->type != "classic") {
-            throw too_late_to_restore(queue);
+            throw nothing_to_restore(queue);
         }
         return Progress::complete;
     }
@@ -159,9 +185,9 @@ Progress restore_queue(VhostClient& vhost, std::string const& queue, Note const&
         if (now) {
             note(fmt::format("{}: moving messages to {}", queue, aside));
             if (!vhost.bindings(aside).empty()) {
-                move_backlog(vhost, aside, queue); // the queue has the older messages, and they stay in front
+                move_backlog(vhost, aside, queue, arrivals); // the queue has the older messages, and they stay in front
             }
-            if (auto const result = hand_over(vhost, queue, aside); result != Handover::done) {
+            if (auto const result = hand_over(vhost, queue, aside, arrivals); result != Handover::done) {
                 hand_bindings_over(vhost, aside, queue);
                 throw not_emptied(queue, result,
                                   fmt::format("It is a quorum queue; some messages wait in \"{}\".", aside));
@@ -170,14 +196,13 @@ Progress restore_queue(VhostClient& vhost, std::string const& queue, Note const&
         vhost.declare(queue, classic);
     }
     note(fmt::format("{}: is a classic queue; moving messages back from {}", queue, aside));
-    return leave_spare(vhost, queue);
+    return leave_spare(vhost, queue, arrivals);
 }
 
-base::Error too_late_to_restore(std::string const& queue)
+base::Error nothing_to_restore(std::string const& queue)
 {
     return {base::ExitCode::no,
-            fmt::format("queue \"{}\" is not a classic queue, and no migration of it is unfinished", queue),
-            "A migration in place can only be rolled back until it is complete."};
+            fmt::format("queue \"{}\" is not a classic queue, and no migration of it can be undone", queue)};
 }
 
 std::vector<std::string> steps_to_replace(std::string const& queue, Spare const& spare)

@@ -28,12 +28,12 @@ std::vector<std::string> begun_queues(topology::Topology const& vhost);
 /// is put back into service, and this throws Error(unavailable).
 Progress replace_queue(VhostClient& vhost, std::string const& queue, Spare const& spare, Note const& note);
 
-/// Undoes a replace_queue() that was interrupted anywhere, in the same way: a classic queue that was deleted is
-/// declared again as it was. May be interrupted itself, and go on, in either direction. Throws too_late_to_restore()
-/// when the replacement was complete.
-Progress restore_queue(VhostClient& vhost, std::string const& queue, Note const& note);
+/// Undoes a replace_queue() in the same way: a classic queue that was deleted is declared again as it was. May be
+/// interrupted itself, and go on, in either direction. `spare` is needed only if the replacement was complete; without
+/// it, that throws nothing_to_restore().
+Progress restore_queue(VhostClient& vhost, std::string const& queue, Note const& note, Spare const& spare = {});
 
-base::Error too_late_to_restore(std::string const& queue);
+base::Error nothing_to_restore(std::string const& queue);
 
 /// The steps of replace_queue(), in words.
 std::vector<std::string> steps_to_replace(std::string const& queue, Spare const& spare);

@@ -1,6 +1,7 @@
 #include "migration/mover.hpp"
 
 #include "base/units.hpp"
+#include "migration/spare.hpp"
 
 #include <fmt/format.h>
 
@@ -15,8 +16,10 @@ Pass Mover::move(session::Session& source, session::Session& target, Queues cons
                          .to = queues.to,
                          .verify = verify,
                          .accepted = accepted,
-                         .compared = true,
-                         .same_queue = queues.in_place});
+                         .compared = queues.compared,
+                         .same_queue = queues.in_place,
+                         .keys = queues.in_place && queues.to == spare_name(queues.from) ? transfer::Keys::kept
+                                                                                         : transfer::Keys::as_needed});
     auto obstacles = move.obstacles();
     std::ranges::copy_if(
         move.report().differences, std::back_inserter(obstacles),
@@ -44,10 +47,15 @@ Pass Mover::move(session::Session& source, session::Session& target, Queues cons
             "They were consumed, have expired, or were dropped at a limit of that queue.");
     }
     if (result.tally.failed > 0 || result.missing > 0) {
+        auto remedy = transfer::size_remedy(result.tally.first_failure);
+        if (!result.hazard_key.empty()) {
+            remedy = fmt::format("Pause the publishers, and run the same command again; or add --accept {}.",
+                                 result.hazard_key);
+        }
         throw base::Error(base::ExitCode::partial,
                           fmt::format("some messages are still in queue \"{}\"{}{}", queues.from,
                                       result.tally.first_failure.empty() ? "" : ": ", result.tally.first_failure),
-                          "Nothing is lost. Run the same command again to continue.");
+                          "Nothing is lost. " + (remedy.empty() ? "Run the same command again to continue." : remedy));
     }
     return {.moved = result.tally.done, .target_full = result.tally.ending == transfer::Ending::target_full};
 }

@@ -20,6 +20,7 @@ struct Mover {
         std::string from;
         std::string to;
         bool in_place = false; ///< they take turns as the one queue that clients know
+        bool compared = true;  ///< by the plan
     };
     /// One pass. Throws Error when messages cannot be moved for another reason than a full target, or are not found
     /// there afterwards.

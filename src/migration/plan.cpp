@@ -20,11 +20,23 @@ using topology::Kind;
 /// Named, but no obstacle: nobody could avoid it, and each message still reaches one of the queues.
 constexpr auto k_consistent_hash = "x-consistent-hash";
 
+/// The policy keys that every quorum queue gets. Unlike an argument, they need not be repeated by the programs that
+/// declare the queue.
+management::PolicyDefinition added_keys(Facts const& facts)
+{
+    auto const rules = policy::rules_of(facts.target.version);
+    if (facts.delivery_limit != k_unlimited || !rules.applies_to_types || !facts.may_set_policies) {
+        return {};
+    }
+    return {
+        {"delivery-limit", std::to_string(rules.unlimited_deliveries ? k_unlimited : topology::k_endless_deliveries)}};
+}
+
 /// The arguments that every quorum queue is declared with.
 topology::Arguments added_arguments(Facts const& facts)
 {
     // RabbitMQ 3 has no limit by default, and with -1 drops a message when it is first requeued.
-    if (facts.delivery_limit &&
+    if (facts.delivery_limit && added_keys(facts).empty() &&
         (facts.delivery_limit != k_unlimited || policy::rules_of(facts.target.version).unlimited_deliveries)) {
         return {{"x-delivery-limit", std::to_string(*facts.delivery_limit)}};
     }
@@ -69,6 +81,7 @@ private:
             }
             one.reasons = reasons_to_stay(queue, m_facts, m_options.accepted);
             if (!one.reasons.empty()) {
+                consider_staying(one);
                 continue;
             }
             if (!one.messages) {
@@ -79,8 +92,38 @@ private:
                                        .acceptable = false});
             }
             m_places[name] = m_plan.queues.size() - 1;
-            m_successors.push_back(
-                {&queue, {.name = name, .type = "quorum", .arguments = quorum_arguments(queue.arguments, m_added)}});
+            auto arguments = quorum_arguments(queue.arguments, m_added);
+            if (m_facts.mode == Mode::in_place) {
+                note_classic_arguments(queue, arguments);
+            }
+            m_successors.push_back({&queue, {.name = name, .type = "quorum", .arguments = std::move(arguments)}});
+        }
+    }
+
+    void consider_staying(QueueVerdict& queue)
+    {
+        auto& reason = queue.reasons.front();
+        auto const* const application = topology::application_of(m_source, queue.name);
+        if (application != nullptr) {
+            reason.remedy = fmt::format("It seems to belong to {}. {}{}{}", application->name, application->for_quorum,
+                                        reason.remedy.empty() ? "" : " ", reason.remedy);
+        }
+        queue.follows = m_facts.mode == Mode::elsewhere && reason.key == k_transient &&
+                        std::ranges::count(m_facts.target.queues, queue.name, &topology::Queue::name) > 0;
+    }
+
+    void note_lifted_limits(std::vector<PolicySplit> const& splits)
+    {
+        for (auto const& split : splits) {
+            if (!added_keys(m_facts).empty() && !split.queues.empty() &&
+                split.after.definition.contains("delivery-limit")) {
+                add({{.impact = topology::Impact::note,
+                      .object = {Kind::vhost, m_facts.source.vhost},
+                      .key = "delivery-limit",
+                      .text = fmt::format("the migration adds the policy \"{}\", which lifts the delivery limit",
+                                          split.after.name),
+                      .remedy = "It outranks other policies, so add to it any keys that these queues need later."}});
+            }
         }
     }
 
@@ -130,11 +173,12 @@ private:
             }
             queue.after = *existing;
         }
-        auto needed = needed_policies(m_source, m_facts.target, m_successors, reach.exchanges);
+        auto needed = needed_policies(m_source, m_facts.target, m_successors, reach.exchanges, added_keys(m_facts));
         m_plan.declarations = declarations_of(m_facts.target, m_successors, reach);
         m_plan.declarations.policies = needed.all();
         m_plan.policies = std::move(needed.splits);
         m_after.emplace(with(m_facts.target, m_plan.declarations));
+        note_lifted_limits(m_plan.policies);
         add(differences_beside(m_successors, reach, m_facts, models()));
         judge();
     }
@@ -143,6 +187,10 @@ private:
     {
         auto needed = needed_policies(m_source, m_facts.target, m_successors, {});
         auto vhost = with(m_facts.target, {.policies = needed.all()});
+        auto const lifting = needed_policies(m_source, vhost, m_successors, {}, added_keys(m_facts));
+        m_plan.declarations.policies = lifting.all();
+        note_lifted_limits(lifting.splits);
+        vhost = with(std::move(vhost), m_plan.declarations);
         std::map<std::string_view, topology::Queue const*> replacements;
         for (auto const& queue : m_successors) {
             replacements[queue.after.name] = &queue.after;
@@ -162,7 +210,7 @@ private:
         }
     }
 
-    /// In its own vhost a migration sets no lasting policies: their owner does.
+    /// In its own vhost a migration sets no lasting policies that it was not asked for: their owner does.
     void ask_for_policies(topology::Model const& after)
     {
         std::set<std::string> waiting;
@@ -174,7 +222,9 @@ private:
             auto const& queue = *after.queue(name);
             std::vector<std::string> texts;
             for (auto& one : topology::differences({Kind::queue, name}, after.behavior(queue), today.behavior(queue))) {
-                texts.push_back(one.text.substr(0, one.text.find(": ")));
+                if (one.key != "delivery-limit" || m_plan.declarations.policies.empty()) {
+                    texts.push_back(one.text.substr(0, one.text.find(": ")));
+                }
             }
             reasons(name).push_back({.verdict = Verdict::configuration,
                                      .key = "policy",
@@ -247,11 +297,12 @@ private:
                 one.verdict = std::max(one.verdict, reason.verdict);
             }
             std::ranges::stable_sort(one.reasons, std::greater(), &Reason::verdict);
-            if (one.is_candidate()) {
+            if (one.is_candidate() || one.follows) {
                 m_plan.messages += one.messages ? *one.messages : 0;
                 m_plan.messages_known = m_plan.messages_known && one.messages.has_value();
             }
-            m_plan.ready = m_plan.ready && (one.verdict <= Verdict::ready || (!one.is_candidate() && !m_options.named));
+            m_plan.ready = m_plan.ready &&
+                           (one.verdict <= Verdict::ready || one.follows || (!one.is_candidate() && !m_options.named));
         }
         auto accepted = m_options.accepted;
         accepted.insert(k_consistent_hash);

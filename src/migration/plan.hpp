@@ -23,13 +23,14 @@ struct QueueVerdict {
     Verdict verdict = Verdict::ready;
     std::vector<Reason> reasons{}; ///< the gravest first
     Spare spare{};                 ///< for a replacement in place
+    bool follows = false; ///< it stays classic, but its clients have declared it in the target: its messages go there
 
     /// Whether it is a classic queue that need not stay one.
     bool is_candidate() const { return verdict != Verdict::done && verdict != Verdict::stays_classic; }
     bool is_down() const;
 };
 
-/// What another vhost lacks.
+/// What the vhost of the quorum queues lacks.
 struct Declarations {
     std::vector<management::Policy> policies{};
     std::vector<topology::Exchange> exchanges{};
@@ -43,7 +44,7 @@ struct Plan {
     std::vector<PolicySplit> policies;
     std::vector<topology::Difference> differences; ///< those that are not about one of `queues`
     std::vector<topology::Difference> obstacles;   ///< those of them that have to be accepted first
-    Declarations declarations;                     ///< of a migration to another vhost or cluster
+    Declarations declarations;                     ///< in place, only the policies that lift the delivery limit
     std::uint64_t messages = 0;                    ///< of queues that are classic and need not stay so
     bool messages_known = true;                    ///< of all of them
     std::chrono::seconds time_to_move{0};
@@ -52,5 +53,9 @@ struct Plan {
 
 /// What it takes to make quorum queues of Facts::queues, and what would be different afterwards. Pure.
 Plan plan_of(Facts const& facts, PlanOptions const& options);
+
+/// The way back for those of Facts::queues that are quorum queues, except for `begun` ones: they are ready, unless the
+/// plan has obstacles. Pure.
+Plan plan_of_undoing(Facts const& facts, std::vector<std::string> const& begun, std::set<std::string> const& accepted);
 
 } // namespace rmqha::migration

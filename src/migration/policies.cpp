@@ -53,10 +53,12 @@ Policy const* first_of(std::vector<Policy const*> const& policies)
 /// policies that name their queues.
 class PolicyPlanner {
 public:
-    PolicyPlanner(topology::Model const& source, topology::Topology const& target, std::vector<Successor> const& queues)
+    PolicyPlanner(topology::Model const& source, topology::Topology const& target, std::vector<Successor> const& queues,
+                  PolicyDefinition const& added)
         : m_source(source),
           m_target(target),
           m_queues(queues),
+          m_added(added),
           m_policies(target.policies),
           m_now(evaluated(m_policies))
     {
@@ -203,6 +205,9 @@ private:
             auto const actual = definition_for(winner, type, m_now.rules());
             auto needed = winner == nullptr || is_inherited(*winner, queue) ? PolicyDefinition{} : actual;
             needed.insert(kept.begin(), kept.end());
+            if (kind == PolicyKind::policy && queue.before->type == "classic") {
+                needed.insert(m_added.begin(), m_added.end());
+            }
             // definition_for() says reject-publish where the queue would really drop its head.
             if (needed != actual ||
                 (actual.contains("overflow") && winner->definition.at("overflow") != actual.at("overflow"))) {
@@ -270,6 +275,7 @@ private:
     topology::Model const& m_source;
     topology::Topology const& m_target;
     std::vector<Successor> const& m_queues;
+    PolicyDefinition const& m_added;
     std::vector<Policy> m_policies; ///< of the target, with those added so far
     topology::Policies m_now;       ///< of m_policies
     std::set<std::pair<PolicyKind, std::string>> m_tried;
@@ -289,9 +295,9 @@ std::vector<Policy> NeededPolicies::all() const
 
 NeededPolicies needed_policies(topology::Model const& source, topology::Topology const& target,
                                std::vector<Successor> const& queues,
-                               std::vector<topology::Exchange const*> const& exchanges)
+                               std::vector<topology::Exchange const*> const& exchanges, PolicyDefinition const& added)
 {
-    return PolicyPlanner(source, target, queues).plan(exchanges);
+    return PolicyPlanner(source, target, queues, added).plan(exchanges);
 }
 
 std::string pattern_for(std::vector<std::string> const& names)

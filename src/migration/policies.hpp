@@ -28,10 +28,12 @@ struct NeededPolicies {
 };
 
 /// The policies that `target` lacks for these queues and exchanges of `source` to keep their settings. None of them
-/// changes another queue or exchange of the target, or overrules a key that was set there on purpose. Pure.
+/// changes another queue or exchange of the target, or overrules a key that was set there on purpose. `added`: keys
+/// that the successors of classic queues get besides. Pure.
 NeededPolicies needed_policies(topology::Model const& source, topology::Topology const& target,
                                std::vector<Successor> const& queues,
-                               std::vector<topology::Exchange const*> const& exchanges);
+                               std::vector<topology::Exchange const*> const& exchanges,
+                               management::PolicyDefinition const& added = {});
 
 /// A pattern that matches these names and no others.
 std::string pattern_for(std::vector<std::string> const& names);

@@ -32,6 +32,14 @@ std::string rest_text(std::string const& queue, Contents const& contents)
     return fmt::format("queue \"{}\" still has {}", queue, fmt::join(parts, " and "));
 }
 
+/// An empty one for a queue whose replacement was interrupted.
+QueueVerdict const& verdict_on(Plan const& plan, std::string const& queue)
+{
+    static QueueVerdict const k_none{};
+    auto const found = std::ranges::find(plan.queues, queue, &QueueVerdict::name);
+    return found == plan.queues.end() ? k_none : *found;
+}
+
 } // namespace
 
 std::vector<std::string> ready_queues(Plan const& plan)
@@ -40,7 +48,7 @@ std::vector<std::string> ready_queues(Plan const& plan)
     std::vector<std::string> objections;
     Reason const* first = nullptr;
     for (auto const& one : plan.queues) {
-        if (one.verdict == Verdict::ready) {
+        if (one.verdict == Verdict::ready || one.follows) {
             ready.push_back(one.name);
         } else if (one.is_candidate() && !one.is_down()) {
             std::vector<std::string_view> keys;
@@ -114,25 +122,25 @@ bool Run::replace(Plan const& plan, std::vector<std::string> const& queues)
     BrokerVhost vhost(m_source, m_mover);
     Note const note = [this](std::string const& text) { m_source.console.note(text); };
     bool complete = true;
+    vhost.declare(plan.declarations);
     for (auto const& queue : queues) {
-        auto const planned = std::ranges::find(plan.queues, queue, &QueueVerdict::name);
         auto progress = Progress::complete;
-        record("replace", subject_of(queue), [&] {
-            progress = replace_queue(vhost, queue, planned == plan.queues.end() ? Spare{} : planned->spare, note);
-        });
+        record("replace", subject_of(queue),
+               [&] { progress = replace_queue(vhost, queue, verdict_on(plan, queue).spare, note); });
         complete = conclude(queue, progress == Progress::complete, "replaced by a quorum queue") && complete;
     }
     return complete;
 }
 
-bool Run::restore(std::vector<std::string> const& queues)
+bool Run::restore(Plan const& plan, std::vector<std::string> const& queues)
 {
     BrokerVhost vhost(m_source, m_mover);
     Note const note = [this](std::string const& text) { m_source.console.note(text); };
     bool complete = true;
     for (auto const& queue : queues) {
         auto progress = Progress::complete;
-        record("rollback", subject_of(queue), [&] { progress = restore_queue(vhost, queue, note); });
+        record("rollback", subject_of(queue),
+               [&] { progress = restore_queue(vhost, queue, note, verdict_on(plan, queue).spare); });
         complete = conclude(queue, progress == Progress::complete, "rolled back") && complete;
     }
     return complete;
@@ -150,7 +158,10 @@ bool Run::drain(Direction const& direction, std::vector<std::string> const& queu
     std::set<std::string> full;
     auto const pass = [&](std::string const& queue) {
         record(direction.step, subject_of(queue), [&] {
-            if (m_mover.move(direction.from, direction.to, {queue, queue}).target_full) {
+            if (m_mover
+                    .move(direction.from, direction.to,
+                          {.from = queue, .to = queue, .compared = !verdict_on(direction.plan, queue).follows})
+                    .target_full) {
                 full.insert(queue);
             }
         });
@@ -175,18 +186,18 @@ bool Run::drain(Direction const& direction, std::vector<std::string> const& queu
     return complete;
 }
 
-bool Run::move(session::Session& target, std::vector<std::string> const& queues)
+bool Run::move(session::Session& target, Plan const& plan, std::vector<std::string> const& queues)
 {
-    return drain({m_source, target, "move", "messages moved"}, queues);
+    return drain({m_source, target, plan, "move", "messages moved"}, queues);
 }
 
-bool Run::move_back(session::Session& target, std::vector<std::string> const& queues)
+bool Run::move_back(session::Session& target, Plan const& plan, std::vector<std::string> const& queues)
 {
     BrokerVhost vhost(target, m_mover);
     std::vector<std::string> present;
     std::ranges::copy_if(queues, std::back_inserter(present),
                          [&](auto const& one) { return vhost.find(one).has_value(); });
-    return drain({target, m_source, "rollback", "messages moved back"}, present);
+    return drain({target, m_source, plan, "rollback", "messages moved back"}, present);
 }
 
 } // namespace rmqha::migration

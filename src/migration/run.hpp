@@ -11,8 +11,8 @@
 
 namespace rmqha::migration {
 
-/// The queues that the plan lets be migrated now, in its order. Throws Error(no), which names the first objection,
-/// when others are not ready; those that stay classic or are down do not count. Pure.
+/// The queues whose messages the plan lets be moved now, in its order. Throws Error(no), which names the first
+/// objection, when others are not ready; those that stay classic or are down do not count. Pure.
 std::vector<std::string> ready_queues(Plan const& plan);
 
 /// Told what became of a queue: "messages moved".
@@ -31,12 +31,12 @@ public:
     void check_unused(std::vector<std::string> const& queues, char const* type);
 
     bool replace(Plan const& plan, std::vector<std::string> const& queues);
-    bool restore(std::vector<std::string> const& queues);
+    bool restore(Plan const& plan, std::vector<std::string> const& queues);
 
     /// Declares all that the plan finds missing in the target.
     void prepare(session::Session& target, Plan const& plan);
-    bool move(session::Session& target, std::vector<std::string> const& queues);
-    bool move_back(session::Session& target, std::vector<std::string> const& queues);
+    bool move(session::Session& target, Plan const& plan, std::vector<std::string> const& queues);
+    bool move_back(session::Session& target, Plan const& plan, std::vector<std::string> const& queues);
 
     /// Notes in the journal that nothing is left to resume.
     void finish();
@@ -45,6 +45,7 @@ private:
     struct Direction {
         session::Session& from;
         session::Session& to;
+        Plan const& plan;
         char const* step;
         char const* outcome;
     };

@@ -146,4 +146,22 @@ topology::Arguments classic_arguments(topology::Queue const& spare)
     return noted_arguments(spare, k_classic);
 }
 
+topology::Arguments former_arguments(topology::Queue const& quorum)
+{
+    auto arguments = quorum.arguments.contains(k_classic) ? noted_arguments(quorum, k_classic) : quorum.arguments;
+    std::erase_if(arguments, [](auto const& one) {
+        return one.first == "x-delivery-limit" || one.first == "x-dead-letter-strategy" ||
+               one.first.starts_with("x-quorum-") || one.first.starts_with("x-delayed-retry-");
+    });
+    arguments["x-queue-type"] = R"("classic")";
+    return arguments;
+}
+
+void note_classic_arguments(topology::Queue const& classic, topology::Arguments& quorum)
+{
+    if (former_arguments({.name = classic.name, .arguments = quorum}) != former_arguments(classic)) {
+        quorum[k_classic] = topology::json_of(json_text(classic.arguments));
+    }
+}
+
 } // namespace rmqha::migration

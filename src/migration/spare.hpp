@@ -37,4 +37,9 @@ Spare spare_for(topology::Model const& model, topology::Queue const& queue, Spar
 topology::Arguments successor_arguments(topology::Queue const& spare);
 topology::Arguments classic_arguments(topology::Queue const& spare);
 
+/// The arguments of the classic queue that a quorum queue has replaced.
+topology::Arguments former_arguments(topology::Queue const& quorum);
+/// Adds a note to the arguments of a quorum queue where former_arguments() could not tell them otherwise.
+void note_classic_arguments(topology::Queue const& classic, topology::Arguments& quorum);
+
 } // namespace rmqha::migration

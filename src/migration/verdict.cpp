@@ -1,6 +1,8 @@
 #include "migration/verdict.hpp"
 
+#include "base/units.hpp"
 #include "migration/declares.hpp"
+#include "migration/spare.hpp"
 #include "topology/binding_arguments.hpp"
 
 #include <fmt/format.h>
@@ -21,6 +23,13 @@ public:
           m_behavior(models.after.behavior(queue.after)),
           m_version(target_version(facts))
     {
+        if (auto const* const all = management::value_of(facts.subscribers)) {
+            for (auto const& one : *all) {
+                if (one.queue == queue.after.name && one.vhost == facts.source.vhost) {
+                    m_subscribers.push_back(&one);
+                }
+            }
+        }
     }
 
     std::vector<Reason> reasons()
@@ -31,6 +40,9 @@ public:
         judge_declares();
         judge_bindings();
         judge_shovels();
+        judge_addresses();
+        judge_sizes();
+        judge_application();
         judge_consumers();
         return std::move(m_reasons);
     }
@@ -70,7 +82,7 @@ private:
     /// A limit that somebody chose is no objection, nor is the default one where it drops nothing.
     void judge_deliveries()
     {
-        if (!m_behavior.delivery_limit) {
+        if (m_behavior.delivery_limit.value_or(topology::k_endless_deliveries) >= topology::k_endless_deliveries) {
             return;
         }
         auto const& model = m_models.after;
@@ -82,7 +94,9 @@ private:
              .key = "x-delivery-limit",
              .text = fmt::format("messages that are requeued more than {} times would be {}",
                                  *m_behavior.delivery_limit, kept ? "dead-lettered" : "dropped"),
-             .remedy = kept || chosen
+             .remedy = m_queue.after.arguments.contains("x-delivery-limit")
+                           ? "Programs that declare it as a quorum queue must give the same x-delivery-limit."
+                       : kept || chosen
                            ? ""
                            : "Add --delivery-limit unlimited, or set a dead-letter exchange by policy first."});
     }
@@ -128,6 +142,92 @@ private:
                  .text = fmt::format("shovel \"{}\" uses a queue of this name, and may declare it as a classic queue",
                                      links->shovel_queues.at(m_queue.after.name)),
                  .remedy = "Delete the shovel, and create it again after the migration."});
+        }
+    }
+
+    /// See transfer::Router.
+    void judge_addresses()
+    {
+        constexpr std::size_t k_most_compared = 100; // with more bindings, an exchange counts as shared
+        auto const& model = m_models.after;
+        auto const is_shared = [&](topology::Binding const* one) {
+            return one->routing_key != m_queue.after.name &&
+                   (model.bindings_from(one->source).size() > k_most_compared ||
+                    model.route({one->source, one->routing_key}).queues.size() > 1);
+        };
+        auto const bindings = model.bindings_to({topology::Kind::queue, m_queue.after.name});
+        if (std::ranges::any_of(bindings, is_shared) || (m_facts.mode == Mode::in_place && !bindings.empty())) {
+            add({.key = "exchange",
+                 .text = fmt::format(
+                     "{}moved messages may show a temporary exchange. A consumer other than Celery that "
+                     "publishes one there again would lose it",
+                     m_facts.mode == Mode::in_place ? "if publishers are running, or other queues get the same keys, "
+                                                    : "other queues may get the same keys, so "),
+                 .remedy = "If its consumers do that, let them empty the queue first."});
+        }
+    }
+
+    /// Only the defaults can be compared: the management API reports neither the limit nor the largest message.
+    void judge_sizes()
+    {
+        constexpr std::uint64_t k_limit = 16U << 20U;
+        constexpr auto k_feature = release::Feature::small_default_message_size;
+        auto const messages = m_facts.messages.find(m_queue.after.name);
+        auto const bytes = m_facts.bytes.find(m_queue.after.name);
+        bool const is_known = bytes != m_facts.bytes.end();
+        if (!release::has(m_version, k_feature) || release::has(m_facts.source.version, k_feature) ||
+            messages == m_facts.messages.end() || messages->second == 0 || (is_known && bytes->second <= k_limit)) {
+            return;
+        }
+        bool const is_sure = is_known && bytes->second / messages->second > k_limit;
+        add({.verdict = is_sure ? Verdict::configuration : Verdict::ready,
+             .key = "message-size",
+             .text = fmt::format("{} messages over {}, which the target refuses by default",
+                                 is_sure ? "it has" : "it may have", base::format_size(k_limit)),
+             .remedy = is_sure ? "Raise max_message_size there, then add --accept message-size."
+                               : "If so, the migration stops at the first until you raise max_message_size there.",
+             .setting = is_sure ? "max_message_size = 134217728" : ""});
+    }
+
+    /// Null if it is not known.
+    topology::Application const* application() const
+    {
+        for (auto const* const one : m_subscribers) {
+            if (one->application != nullptr) {
+                return one->application;
+            }
+        }
+        return topology::application_of(m_models.before, m_queue.after.name);
+    }
+
+    void judge_application()
+    {
+        bool const refuses_global = !release::has(m_version, release::Feature::global_prefetch_per_consumer);
+        auto const* const known = application();
+        if (known == nullptr) {
+            if (refuses_global && m_subscribers.empty() && management::value_of(m_facts.subscribers) != nullptr) {
+                add({.key = "consumers",
+                     .text = "it has no consumers now, so they could not be checked. Quorum queues refuse those with a "
+                             "prefetch limit for the whole channel (basic.qos global)",
+                     .remedy = "Plan again while they run."});
+            }
+            return;
+        }
+        auto const is_safe = [](Subscriber const* one) { return one->global_prefetch == false || one->prefetch > 0U; };
+        if (known->sets_global_prefetch && refuses_global &&
+            (m_subscribers.empty() || !std::ranges::all_of(m_subscribers, is_safe))) {
+            m_has_judged_prefetch = true;
+            add({.verdict = Verdict::clients,
+                 .key = "global-prefetch",
+                 .text = fmt::format("by default, {} workers set a prefetch limit for the whole channel (basic.qos "
+                                     "global), and cannot consume from a quorum queue",
+                                     known->name),
+                 .remedy = fmt::format("{} Then add --accept global-prefetch.", known->for_quorum),
+                 .clients = names_of([](Subscriber const&) { return true; })});
+        } else {
+            add({.key = "application",
+                 .text = fmt::format("it seems to belong to {}", known->name),
+                 .remedy = std::string(known->for_quorum)});
         }
     }
 
@@ -177,10 +277,9 @@ private:
     std::vector<std::string> names_of(Test test) const
     {
         std::vector<std::string> names;
-        auto const* const all = management::value_of(m_facts.subscribers);
-        for (auto const& one : all == nullptr ? std::vector<Subscriber>{} : *all) {
-            if (one.vhost == m_facts.source.vhost && one.queue == m_queue.after.name && test(one)) {
-                names.push_back(name_of(one));
+        for (auto const* const one : m_subscribers) {
+            if (test(*one)) {
+                names.push_back(name_of(*one));
             }
         }
         std::ranges::sort(names);
@@ -191,7 +290,7 @@ private:
     void judge_consumers_that(Test test, Reason reason)
     {
         reason.clients = names_of(test);
-        if (!reason.clients.empty()) {
+        if (!reason.clients.empty() && !(m_has_judged_prefetch && reason.key.ends_with("prefetch"))) {
             add(std::move(reason));
         }
     }
@@ -201,6 +300,8 @@ private:
     Models const& m_models;
     topology::QueueBehavior const m_behavior; ///< of the quorum queue
     release::Version const m_version;
+    std::vector<Subscriber const*> m_subscribers; ///< of this queue
+    bool m_has_judged_prefetch = false;           ///< for the application as a whole
     std::vector<Reason> m_reasons;
 };
 
@@ -262,11 +363,18 @@ std::vector<Reason> reasons_to_stay(topology::Queue const& queue, Facts const& f
     } else if (queue.auto_delete) {
         stays("auto-delete", "quorum queues cannot be auto-delete; x-expires is similar");
     } else if (!queue.durable) {
-        stays("transient", "quorum queues cannot be transient");
+        stays(k_transient, "quorum queues cannot be transient",
+              facts.mode == Mode::elsewhere
+                  ? "Once its clients have declared it in the target, this command moves its messages there."
+                  : "");
     } else if (auto const owner = owner_of(queue);
                owner != topology::Owner::nobody && !accepted.contains("plugin-queue")) {
         stays("plugin-queue", fmt::format("it belongs to {}, which may depend on it as it is", to_string(owner)),
               "To migrate it anyway, add --accept plugin-queue.");
+    }
+    if (constexpr std::size_t k_longest_name = 255;
+        facts.mode == Mode::in_place && spare_name(queue.name).size() > k_longest_name) {
+        stays("name", "its name is too long for the name of a spare queue", "Use --to-vhost.");
     }
     for (std::string const key : {"expires", "message-ttl", "overflow"}) {
         if (queue.arguments.contains("x-" + key) && policy::rules_of(facts.target.version).refuses("quorum", key)) {

@@ -39,6 +39,8 @@ struct Reason {
 /// The key of a queue that does not answer. Such a queue is skipped, and does not hold up the others.
 inline constexpr auto k_queue_down = "down";
 
+inline constexpr auto k_transient = "transient";
+
 /// Of the brokers where the quorum queues will be; an unreadable one counts as the newest.
 release::Version target_version(Facts const& facts);
 

@@ -28,6 +28,9 @@ public:
     /// Deletes the queue if it is known to have no messages, acknowledged or not, and no consumers. False: it stays.
     virtual bool remove_unused(std::string const& queue) = 0;
 
+    /// Whether the queue is seen to get no message for a moment.
+    virtual bool is_idle(std::string const& queue) = 0;
+
     virtual std::vector<topology::Binding> bindings(std::string const& queue) = 0;
     /// Returns when the broker lists all of them with the same arguments.
     virtual void bind(std::vector<topology::Binding> const& bindings) = 0;

@@ -1,5 +1,6 @@
 #include "policy/losses.hpp"
 
+#include "base/error.hpp"
 #include "base/units.hpp"
 
 #include <fmt/format.h>
@@ -16,6 +17,11 @@ bool is_real(Loss& loss, Contents const& contents)
 {
     auto const found = contents.find({loss.vhost, loss.queue});
     auto const content = found == contents.end() ? Content{} : found->second;
+    if (loss.key == "max-length" && content.messages && content.unacknowledged > 0) {
+        auto const all = *content.messages + content.unacknowledged;
+        loss.most = all - std::min<std::uint64_t>(all, std::stoull(loss.limit));
+        return *loss.most > 0;
+    }
     if (content.messages == 0U && (loss.key != "expires" || content.withheld == 0)) {
         return false;
     }
@@ -49,6 +55,23 @@ std::vector<Loss> losses_of(std::vector<Loss> limits, Contents const& contents)
         }
     }
     return losses;
+}
+
+void require_agreed(std::vector<Loss> const& now, std::vector<Loss> const& agreed)
+{
+    auto const amount = [](Loss const& loss) { return loss.messages.value_or(loss.most.value_or(UINT64_MAX)); };
+    for (auto const& loss : now) {
+        auto const covers = [&](Loss const& one) { // a stream drops by age and size, and grows all the time
+            return one.needs_consent() && one.queue == loss.queue && one.vhost == loss.vhost && one.key == loss.key &&
+                   (one.of_stream || amount(one) >= amount(loss));
+        };
+        if (loss.needs_consent() && std::ranges::none_of(agreed, covers)) {
+            throw base::Error(base::ExitCode::no,
+                              fmt::format("this would now drop {} of queue \"{}\", more than you agreed to",
+                                          amount_text(loss), loss.queue),
+                              "Nothing was changed. Run the command again, or use --yes for any number.");
+        }
+    }
 }
 
 std::string amount_text(Loss const& loss)

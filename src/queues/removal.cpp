@@ -56,10 +56,7 @@ std::vector<Doomed> count_doomed(session::Session& session, std::vector<Listed> 
     using Wait = topology::CountOptions::Wait;
     constexpr auto k_timeout = std::chrono::seconds(5); // queues have to be deleted on a cluster in trouble, too
     topology::Counter counter(session, k_timeout);
-    topology::CountOptions const options{.wait = for_question ? Wait::if_behind : Wait::no,
-                                         .needed = removal.doomed(),
-                                         .since = session.clock.now(),
-                                         .probes = !for_question};
+    topology::CountOptions options{.needed = removal.doomed(), .since = session.clock.now(), .probes = !for_question};
     std::vector<Doomed> all;
     for (auto const& one : chosen) {
         management::Queue const& queue = one.queue;
@@ -67,6 +64,7 @@ std::vector<Doomed> count_doomed(session::Session& session, std::vector<Listed> 
         if (doomed.is_down) {
             continue;
         }
+        options.wait = !for_question ? Wait::no : queue.type == "stream" ? Wait::for_exact : Wait::if_behind;
         auto const count = counter.count(queue.vhost, queue.name, options);
         doomed.messages = count.*removal.doomed();
         if (!doomed.messages.exact) {

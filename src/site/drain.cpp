@@ -158,7 +158,8 @@ void Drain::move(Route const& route)
             "max-length,max-length-bytes makes room by dropping the messages that it holds now, which may be newer.");
     }
     if (report.tally.failed > 0) {
-        throw base::Error(base::ExitCode::partial, report.tally.first_failure);
+        throw base::Error(base::ExitCode::partial, report.tally.first_failure,
+                          transfer::size_remedy(report.tally.first_failure));
     }
 }
 

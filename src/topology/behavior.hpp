@@ -11,6 +11,9 @@
 
 namespace rmqha::topology {
 
+/// A delivery limit that stands for none. RabbitMQ 3 has no word for that, and 4 takes a missing limit for 20.
+inline constexpr std::int64_t k_endless_deliveries = 1'000'000'000;
+
 /// Something about a queue or an exchange whose effect on messages rmqha does not know.
 struct Unknown {
     std::string key;  ///< what --accept names: the argument, the policy key or the type

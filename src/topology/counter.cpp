@@ -90,6 +90,11 @@ QueueCount Counter::complete(std::string const& queue, CountEvidence evidence, C
         m_session.console.detail(error.what());
     }
     auto const& declared = evidence.declared;
+    if (auto& depth = evidence.depth;
+        depth.type == "stream" && declared && !depth.total) { // the API has no totals of streams
+        depth.total = depth.ready = declared->ready;
+        depth.unacknowledged = 0U;
+    }
     if (options.probes && evidence.depth.type == "quorum" && declared && declared->ready + declared->consumers == 0) {
         try {
             auto const delivered = delivers(queue);
@@ -145,7 +150,8 @@ std::optional<Counter::Counts> Counter::count_all(std::string const& vhost, Coun
                 continue;
             }
             CountEvidence const evidence{.depth = depth, .ticks = ticks};
-            bool const declares = depth.type == "quorum" && m_session.clock.now() < last_declare;
+            bool const declares =
+                depth.type == "stream" || (depth.type == "quorum" && m_session.clock.now() < last_declare);
             (*counts)[name] = declares ? complete(name, evidence, options) : count_of(evidence);
         }
         return std::ranges::none_of(*counts, [&](auto const& one) { return is_worth_waiting(one.second, options); });

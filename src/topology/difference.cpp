@@ -76,7 +76,8 @@ private:
     {
         Values const ttl{time_text(m_before.message_ttl), time_text(m_after.message_ttl)};
         if (is_tighter(m_before.message_ttl, m_after.message_ttl)) {
-            add(impact_of_discarding(), "message-ttl", ttl, fmt::format("older messages are {}", discarded()));
+            add(impact_of_discarding(), "message-ttl", ttl,
+                fmt::format("new messages are {} when they have waited that long", discarded()));
         } else if (m_before.message_ttl != m_after.message_ttl) {
             add(Impact::change, "message-ttl", ttl, m_after.message_ttl ? "messages expire later" : "nothing expires");
         }

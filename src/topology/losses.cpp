@@ -57,8 +57,10 @@ std::vector<policy::Loss> count_losses(session::Session& session, session::Manag
             if (found == counts->end()) { // it is yet to be declared
                 contents[{vhost, name}] = {.messages = 0U};
             } else if (auto const& count = found->second; count.purged.exact) {
-                contents[{vhost, name}] = {
-                    .messages = count.ready.number, .withheld = count.withheld.known(), .consumers = count.consumers};
+                contents[{vhost, name}] = {.messages = count.ready.number,
+                                           .withheld = count.withheld.known(),
+                                           .unacknowledged = count.unacknowledged.known(),
+                                           .consumers = count.consumers};
             }
         }
         api.allow(session, policy::k_policy_time);

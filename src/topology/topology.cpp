@@ -2,6 +2,7 @@
 
 #include "base/json.hpp"
 #include "management/site_objects.hpp"
+#include "topology/applications.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -61,7 +62,7 @@ void remove(Topology& topology, std::vector<Object> const& objects)
 
 Owner owner_of(Queue const& queue)
 {
-    if (queue.name.starts_with("mqtt-subscription-") || queue.name.starts_with("mqtt-will-")) {
+    if (mqtt().has_queue(queue.name)) {
         return Owner::mqtt;
     }
     if (queue.name.starts_with("stomp-subscription-")) {

@@ -2,6 +2,7 @@
 
 #include "amqp/property_list.hpp"
 #include "base/digest.hpp"
+#include "topology/applications.hpp"
 
 #include <algorithm>
 #include <optional>
@@ -29,6 +30,7 @@ std::optional<Death> death_in(amqp::Value const& entry)
         return value == nullptr ? std::string() : *value;
     };
     Death death{.queue = text("queue"), .reason = text("reason"), .exchange = text("exchange"), .routing_keys = {}};
+    death.had_expiration = !text("original-expiration").empty();
     if (auto const* const count = value_in<std::int64_t>(*table, "count")) {
         death.count = *count;
     }
@@ -58,6 +60,36 @@ std::vector<Death> deaths_of(amqp::Table const& headers)
         }
     }
     return deaths;
+}
+
+std::optional<Death> origin_of(amqp::Table const& headers, std::string_view own_header)
+{
+    auto const text = [&](std::string_view name) {
+        return name.empty() ? nullptr : value_in<std::string>(headers, name);
+    };
+    auto const failed_in = [&](std::string const& queue) { // frameworks put an exchange of the same name in front
+        return Death{queue, std::string(k_failed), queue, {queue}};
+    };
+    if (auto const* const queue = text(own_header); queue != nullptr && !queue->empty()) {
+        return Death{*queue, std::string(k_failed), "", {*queue}};
+    }
+    for (auto const& application : topology::applications()) {
+        auto const& names = application.origin;
+        if (auto const* const queue = text(names.queue); queue != nullptr && !queue->empty()) {
+            return failed_in(*queue);
+        }
+        if (auto const* const address = text(names.address); address != nullptr && !address->empty()) {
+            auto const path = address->substr(0, address->find('?'));
+            return failed_in(
+                path.substr(path.find('/') == std::string::npos ? path.find(':') + 1 : path.rfind('/') + 1));
+        }
+        auto const* const exchange = text(names.exchange);
+        if (auto const* const key = text(names.routing_key); exchange != nullptr && key != nullptr) {
+            return Death{exchange->empty() ? *key : "", std::string(k_failed), *exchange, {*key}};
+        }
+    }
+    auto deaths = deaths_of(headers);
+    return deaths.empty() ? std::nullopt : std::optional(std::move(deaths.front()));
 }
 
 std::int64_t returns_of(amqp::Table const& headers)

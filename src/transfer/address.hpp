@@ -18,12 +18,22 @@ struct Death {
     std::vector<std::string> routing_keys; ///< never empty: the key, then those of the header CC
     std::optional<std::int64_t> count{};   ///< how often it has died there for this reason
     std::optional<std::uint64_t> time{};   ///< seconds since 1970
+    bool had_expiration = false;           ///< of its own, which dead-lettering has removed
 
+    /// For people.
+    std::string place() const { return queue.empty() ? "exchange " + exchange : queue; }
     bool operator==(Death const&) const = default;
 };
 
 /// The newest first, up to the first entry that cannot be read.
 std::vector<Death> deaths_of(amqp::Table const& headers);
+
+/// The reason of an origin that an application has recorded.
+inline constexpr std::string_view k_failed = "failed";
+
+/// Where a message has last failed: as the header `own_header` names it, else as a known application has recorded it,
+/// else its newest death. Where an application has recorded only exchange and key, the queue is empty.
+std::optional<Death> origin_of(amqp::Table const& headers, std::string_view own_header = {});
 
 /// How often a quorum queue has taken the message back: its header x-delivery-count. 0 without one.
 std::int64_t returns_of(amqp::Table const& headers);

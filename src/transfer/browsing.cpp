@@ -2,6 +2,7 @@
 
 #include "base/digest.hpp"
 #include "base/file.hpp"
+#include "base/units.hpp"
 #include "release/features.hpp"
 #include "topology/counter.hpp"
 
@@ -33,7 +34,8 @@ bool Browsing::counts_returns() const
         release::has(m_facts.version, release::Feature::uncounted_nacks)) {
         return false;
     }
-    return !m_facts.behavior || m_facts.behavior->delivery_limit;
+    return !m_facts.behavior ||
+           m_facts.behavior->delivery_limit.value_or(topology::k_endless_deliveries) < topology::k_endless_deliveries;
 }
 
 bool Browsing::has_low_limit() const
@@ -44,7 +46,17 @@ bool Browsing::has_low_limit() const
 bool Browsing::is_marked() const
 {
     std::error_code unknown;
-    return counts_returns() && std::filesystem::exists(m_mark, unknown);
+    if (!counts_returns() || !std::filesystem::exists(m_mark, unknown)) {
+        return false;
+    }
+    try { // the limit may have been raised since. Earlier versions wrote only the name.
+        auto const text = base::read_file(m_mark).value_or("");
+        auto const count = text.substr(std::min(m_facts.queue.name.size() + 1, text.size()));
+        auto const returns = base::parse_integer(count.substr(0, count.find('\n')), 0, INT64_MAX);
+        return !returns || !m_facts.behavior || returns >= worn_at();
+    } catch (base::Error const&) {
+        return true;
+    }
 }
 
 std::optional<topology::Difference> Browsing::objection() const
@@ -114,7 +126,7 @@ bool Browsing::record(std::int64_t most_returns) const
         return false;
     }
     try {
-        base::write_file(m_mark, m_facts.queue.name + "\n");
+        base::write_file(m_mark, fmt::format("{}\n{}\n", m_facts.queue.name, most_returns));
     } catch (base::Error const&) { // the caller warns all the same
     }
     return true;

@@ -1,6 +1,11 @@
 #include "transfer/forwarder.hpp"
 
 #include "amqp/property_list.hpp"
+#include "output/console.hpp"
+#include "session/session.hpp"
+#include "topology/applications.hpp"
+
+#include <fmt/format.h>
 
 #include <algorithm>
 #include <utility>
@@ -16,6 +21,7 @@ struct Marks {
     bool delivery_headers = false;
     bool cc = false;
     bool amqp10 = false;
+    bool republished = false;
 };
 
 /// Source of the marks of AMQP 1.0: convert_from() in mc_amqpl.erl of RabbitMQ 4.2.
@@ -26,6 +32,7 @@ Marks marks_of(amqp::PropertyList const& properties)
         auto const name = header.name;
         marks.delivery_headers = marks.delivery_headers || is_delivery_header(name);
         marks.cc = marks.cc || name == "CC";
+        marks.republished = marks.republished || topology::marks_republishing(name);
         marks.amqp10 = marks.amqp10 || name == "x-group-id" || name.starts_with("x-opt-");
     });
     return marks;
@@ -38,8 +45,18 @@ bool has_amqp10_marks(std::string_view encoded_properties)
     return marks_of(amqp::PropertyList(encoded_properties)).amqp10;
 }
 
-Forwarder::Forwarder(Router& router, ForwardOptions options)
-    : m_router(router), m_options(std::move(options)), m_origin_room(m_options.gauges, m_options.accepted)
+std::string lost_exchange_text(std::string const& routing_key)
+{
+    return fmt::format("no exchange routes the key \"{}\" to it alone, so such messages keep their key but not their "
+                       "exchange. A consumer that publishes one again to the exchange that it shows would lose it",
+                       routing_key);
+}
+
+Forwarder::Forwarder(session::Session& session, Router& router, ForwardOptions options)
+    : m_session(session),
+      m_router(router),
+      m_options(std::move(options)),
+      m_origin_room(m_options.gauges, m_options.accepted)
 {
 }
 
@@ -51,18 +68,8 @@ std::string Forwarder::forward(amqp::Delivery& delivery, messaging::Message& int
     amqp::PropertyList const properties(delivery.encoded_properties);
     auto const marks = marks_of(properties);
     std::optional<Death> origin;
-    if (m_options.queue.empty()) {
-        auto deaths = deaths_of(amqp::decoded(delivery.encoded_properties).headers);
-        if (deaths.empty()) {
-            return "not a dead letter: it has no x-death header";
-        }
-        origin = std::move(deaths.front());
-        if (m_options.origin_exists && (origin->queue.empty() || !m_options.origin_exists(origin->queue))) {
-            return "queue \"" + origin->queue + "\", where it died, no longer exists";
-        }
-        if (auto hazard = take_origin_room(delivery, *origin)) {
-            return note_hazard(std::move(*hazard));
-        }
+    if (auto objection = m_options.queue.empty() ? find_origin(delivery, origin) : ""; !objection.empty()) {
+        return objection;
     }
     auto const& queue = origin ? origin->queue : m_options.queue;
     auto const& key = origin ? origin->routing_keys.front() : delivery.routing_key;
@@ -70,11 +77,18 @@ std::string Forwarder::forward(amqp::Delivery& delivery, messaging::Message& int
     if (origin && returns_by_exchange(*origin)) {
         into.exchange = origin->exchange;
     } else {
-        way = m_router.way_to(queue, {.routing_key = key, .has_cc = marks.cc});
-        if (auto hazard = hazard_of(delivery, *way)) {
+        auto address = m_router.address_for(queue, {.exchange = origin ? origin->exchange : delivery.exchange,
+                                                    .routing_key = key,
+                                                    .has_cc = marks.cc,
+                                                    .renaming = renaming_of(delivery, marks.republished, marks.cc)});
+        way = address.way;
+        if (auto hazard = hazard_of(delivery, queue, key, address.way)) {
             return note_hazard(std::move(*hazard));
         }
-        into.exchange = way == Way::relay ? m_router.relay_name(queue) : "";
+        if (way == Way::relay || way == Way::blind_copy) {
+            note_lost_exchange(queue, key);
+        }
+        into.exchange = std::move(address.exchange);
     }
     into.routing_key = way == Way::key_replaced ? queue : key;
 
@@ -97,6 +111,110 @@ std::string Forwarder::forward(amqp::Delivery& delivery, messaging::Message& int
     return "";
 }
 
+std::string Forwarder::find_origin(amqp::Delivery const& delivery, std::optional<Death>& origin)
+{
+    origin = origin_of(amqp::decoded(delivery.encoded_properties).headers, m_options.origin_header);
+    if (!origin) {
+        return "not a dead letter: it has no x-death header, nor another that names its origin";
+    }
+    if (auto objection = skip_delay_queue(*origin); !objection.empty()) {
+        return objection;
+    }
+    if (m_options.origin_exists && origin->queue.empty()) {
+        auto const& key = origin->routing_keys.front();
+        auto const queues =
+            model() == nullptr ? std::set<std::string>{} : model()->route({origin->exchange, key}).queues;
+        auto const found = std::ranges::find_if( // Spring Cloud Stream names its error queues so
+            queues, [&](std::string const& one) { return queues.size() == 1 || one + ".dlq" == m_options.source; });
+        if (found == queues.end()) {
+            return fmt::format(R"(its headers name no queue, and exchange "{}" is not known to route its key "{}" to )"
+                               "exactly one; `rmqha queue move --to-origin` publishes it to that exchange",
+                               origin->exchange, key);
+        }
+        origin->queue = *found;
+    }
+    if (origin->reason == k_failed && origin->queue == m_options.source) {
+        return "its headers name this queue as its origin";
+    }
+    if (m_options.origin_exists && !m_options.origin_exists(origin->queue)) {
+        return "queue \"" + origin->queue + "\", where it died, no longer exists";
+    }
+    auto hazard = take_origin_room(delivery, *origin);
+    return hazard ? note_hazard(std::move(*hazard)) : "";
+}
+
+/// A message that an application has parked last died in its delay queue, where it would now never expire.
+std::string Forwarder::skip_delay_queue(Death& origin)
+{
+    constexpr auto k_key = "delay-queue";
+    if (origin.reason != "expired" || !origin.had_expiration || m_options.accepted.contains(k_key)) {
+        return "";
+    }
+    auto const objection = [&](std::string_view doubt) {
+        return note_hazard({k_key, fmt::format("it last expired in queue \"{}\", where it would now stay without an "
+                                               "expiration, and {}",
+                                               origin.queue, doubt)});
+    };
+    if (model() == nullptr) {
+        return objection("it is not known whether that is a delay queue");
+    }
+    auto const* const queue = model()->queue(origin.queue);
+    auto next = queue == nullptr ? std::nullopt : model()->dead_letters(*queue);
+    if (!next) {
+        return "";
+    }
+    auto const key = next->routing_key.value_or(origin.routing_keys.front());
+    auto const queues = model()->route({next->exchange, key}).queues;
+    if (queues.empty() || queues.contains(m_options.source)) {
+        return "";
+    }
+    if (queues.size() > 1) {
+        return objection("went on to several queues");
+    }
+    origin = {*queues.begin(), origin.reason, next->exchange, {key}};
+    return "";
+}
+
+Router::Renaming Forwarder::renaming_of(amqp::Delivery const& delivery, bool is_republished, bool has_cc)
+{
+    using Renaming = Router::Renaming;
+    if (m_options.keys != Keys::as_needed) {
+        return m_options.keys == Keys::kept ? Renaming::last_resort : Renaming::always;
+    }
+    bool const was_sent_by_name = m_options.queues && delivery.routing_key == m_options.source &&
+                                  m_options.source != m_options.queue &&
+                                  (delivery.exchange.empty() || is_relay(delivery.exchange));
+    if (was_sent_by_name && !m_source_key_matters) {
+        m_source_key_matters = !m_options.queues->target.behavior || renaming_hazard(m_options.queue, m_options.source);
+    }
+    if (was_sent_by_name && m_source_key_matters == false && (is_republished || !has_cc)) {
+        return Renaming::always;
+    }
+    return is_republished ? Renaming::instead_of_relay : Renaming::last_resort;
+}
+
+std::optional<Hazard> Forwarder::renaming_hazard(std::string const& queue, std::string const& routing_key) const
+{
+    std::optional<topology::QueueBehavior> behavior;
+    if (m_options.queues) {
+        behavior = m_options.queues->target.behavior;
+    } else if (auto const* const found = model() == nullptr ? nullptr : model()->queue(queue)) {
+        behavior = model()->behavior(*found);
+    }
+    if (!behavior || !behavior->dead_letter_exchange || behavior->dead_letter_routing_key) {
+        return std::nullopt;
+    }
+    return key_hazard(model(), queue, *behavior, routing_key);
+}
+
+void Forwarder::note_lost_exchange(std::string const& queue, std::string const& routing_key)
+{
+    if (m_options.keys != Keys::kept && m_alterations.exchange++ == 0) {
+        m_session.console.warn(
+            fmt::format("queue \"{}\": {}. {}", queue, lost_exchange_text(routing_key), k_lost_exchange_remedy));
+    }
+}
+
 /// Not if the first routing key may not be what brought it to its queue, or the exchange was a relay.
 bool Forwarder::returns_by_exchange(Death const& death) const
 {
@@ -104,10 +222,10 @@ bool Forwarder::returns_by_exchange(Death const& death) const
         return true;
     }
     if (m_options.origin_exists || death.routing_keys.size() > 1 || death.exchange.empty() ||
-        is_relay(death.exchange)) {
+        death.reason == k_failed || is_relay(death.exchange)) {
         return false;
     }
-    auto const* const model = m_options.model ? m_options.model() : nullptr;
+    auto const* const model = this->model();
     if (model == nullptr || model->route({.exchange = death.exchange, .routing_key = death.routing_keys.front()})
                                 .queues.contains(death.queue)) {
         return true;
@@ -118,7 +236,7 @@ bool Forwarder::returns_by_exchange(Death const& death) const
 
 std::optional<Hazard> Forwarder::take_origin_room(amqp::Delivery const& delivery, Death const& death)
 {
-    auto const* const model = m_options.model && m_options.gauges.messages ? m_options.model() : nullptr;
+    auto const* const model = m_options.gauges.messages ? this->model() : nullptr;
     if (model == nullptr) {
         return std::nullopt;
     }
@@ -140,32 +258,30 @@ std::string Forwarder::note_hazard(Hazard hazard)
 
 bool Forwarder::may_keep(std::string_view user_id)
 {
-    if (user_id == m_options.user) {
+    if (user_id == m_session.credentials().user) {
         return true;
     }
     if (!m_impersonator) {
-        m_impersonator = m_options.is_impersonator && m_options.is_impersonator();
+        m_impersonator = has_tag(m_session, "impersonator");
+        m_login_name = login_name(m_session);
     }
-    return *m_impersonator;
+    return *m_impersonator || (!m_login_name.empty() && user_id == m_login_name);
 }
 
-std::optional<Hazard> Forwarder::hazard_of(amqp::Delivery const& delivery, Way way) const
+std::optional<Hazard> Forwarder::hazard_of(amqp::Delivery const& delivery, std::string const& queue,
+                                           std::string const& routing_key, Way way) const
 {
-    if (!m_options.queues) {
-        return std::nullopt;
-    }
     auto const counts = [&](std::optional<Hazard> const& hazard) {
         return hazard && !topology::is_accepted(hazard->key, m_options.accepted);
     };
     bool const replaced = way == Way::key_replaced;
-    if (auto hazard = replaced ? key_hazard(*m_options.queues, delivery.routing_key) : std::nullopt; counts(hazard)) {
+    if (auto hazard = replaced ? renaming_hazard(queue, routing_key) : std::nullopt; counts(hazard)) {
         return hazard;
     }
-    if (!m_options.checks_expiry) {
+    if (!m_options.queues || !m_options.checks_expiry) {
         return std::nullopt;
     }
-    auto hazard = expiry_hazard(*m_options.queues, replaced ? m_options.queue : delivery.routing_key,
-                                delivery.encoded_properties);
+    auto hazard = expiry_hazard(*m_options.queues, replaced ? queue : routing_key, delivery.encoded_properties);
     return counts(hazard) ? hazard : std::nullopt;
 }
 

@@ -22,16 +22,25 @@ bool has_amqp10_marks(std::string_view encoded_properties);
 /// Numbers of messages that do not arrive as they were published.
 struct Alterations {
     std::uint64_t routing_key = 0; ///< replaced by the name of the target
+    std::uint64_t exchange = 0;    ///< replaced by one that does not lead to the target afterwards
     std::uint64_t cc = 0;          ///< header removed
     std::uint64_t user_id = 0;     ///< removed
     std::uint64_t amqp10 = 0;      ///< show that they were converted from AMQP 1.0
 };
 
+/// What becomes of routing keys that no exchange routes to the target alone.
+enum class Keys {
+    as_needed, ///< replaced by the target's name where the message was sent to the source by name, or will be published
+               ///< again
+    kept,      ///< the messages only pass through the target
+    replaced,  ///< all are
+};
+
 struct ForwardOptions {
-    std::string queue; ///< empty: each dead letter goes back to its origin
-    std::string user;  ///< who publishes
-    /// Whether that user may keep the user-id of others. Called once, if at all; null: no.
-    std::function<bool()> is_impersonator{};
+    std::string source; ///< the queue that the messages come from
+    std::string queue;  ///< empty: each dead letter goes back to its origin
+    Keys keys = Keys::as_needed;
+    std::string origin_header{};                     ///< see origin_of()
     std::function<topology::Model const*()> model{}; ///< as of Router
     std::optional<Comparison> queues{};              ///< nothing: no Hazard is looked for
     bool checks_expiry = true;
@@ -46,7 +55,9 @@ struct ForwardOptions {
 /// allows. Not thread-safe.
 class Forwarder {
 public:
-    Forwarder(Router& router, ForwardOptions options);
+    /// `session` is the one that publishes. Its console gets a warning before the first message that loses its
+    /// exchange.
+    Forwarder(session::Session& session, Router& router, ForwardOptions options);
 
     /// Fills in all but the body, and may use up the delivery's properties. Returns why the message has to stay in the
     /// source; empty when it can go.
@@ -61,20 +72,37 @@ public:
     std::vector<std::string> refusing_origins() const { return m_origin_room.refusing(); }
 
 private:
+    /// Both return why the message has to stay.
+    std::string find_origin(amqp::Delivery const& delivery, std::optional<Death>& origin);
+    std::string skip_delay_queue(Death& origin);
+    Router::Renaming renaming_of(amqp::Delivery const& delivery, bool is_republished, bool has_cc);
+    std::optional<Hazard> renaming_hazard(std::string const& queue, std::string const& routing_key) const;
+    topology::Model const* model() const { return m_options.model ? m_options.model() : nullptr; }
+    void note_lost_exchange(std::string const& queue, std::string const& routing_key);
     bool returns_by_exchange(Death const& death) const;
     std::optional<Hazard> take_origin_room(amqp::Delivery const& delivery, Death const& death);
     /// Returns its text.
     std::string note_hazard(Hazard hazard);
     bool may_keep(std::string_view user_id);
-    std::optional<Hazard> hazard_of(amqp::Delivery const& delivery, Router::Way way) const;
+    std::optional<Hazard> hazard_of(amqp::Delivery const& delivery, std::string const& queue,
+                                    std::string const& routing_key, Router::Way way) const;
 
+    session::Session& m_session;
     Router& m_router;
     ForwardOptions m_options;
     OriginRoom m_origin_room;
     std::optional<bool> m_impersonator;
+    std::string m_login_name; ///< asked for with m_impersonator
+    std::optional<bool> m_source_key_matters;
     Alterations m_alterations;
     std::string m_hazard_key;
     std::string m_hazard_text;
 };
+
+/// What is said of messages that go through a relay, and what helps.
+std::string lost_exchange_text(std::string const& routing_key);
+inline constexpr auto k_lost_exchange_remedy =
+    "If its consumers do that, bind the queue so that it alone gets the key, or use --replace-key of `queue move`, "
+    "`retry` or `load`.";
 
 } // namespace rmqha::transfer

@@ -75,7 +75,7 @@ struct KnownField {
 
 constexpr std::array<KnownField, 12> k_fields{{
     {"origin", Unit::text,
-     [](MessageView const& m, auto const&) { return m.death() ? text_value(m.death()->queue) : std::nullopt; }},
+     [](MessageView const& m, auto const&) { return m.death() ? text_value(m.death()->place()) : std::nullopt; }},
     {"reason", Unit::reason,
      [](MessageView const& m, auto const&) { return m.death() ? text_value(m.death()->reason) : std::nullopt; }},
     {"deaths", Unit::number,
@@ -121,8 +121,9 @@ struct ValueText {
 
 } // namespace
 
-MessageView::MessageView(amqp::Delivery const& delivery, std::chrono::system_clock::time_point now)
-    : m_delivery(delivery), m_now(now)
+MessageView::MessageView(amqp::Delivery const& delivery, std::chrono::system_clock::time_point now,
+                         std::string_view origin_header)
+    : m_delivery(delivery), m_now(now), m_origin_header(origin_header)
 {
 }
 
@@ -140,10 +141,11 @@ amqp::Properties const& MessageView::properties() const
 
 Death const* MessageView::death() const
 {
-    if (!m_deaths) {
-        m_deaths = deaths_of(properties().headers);
+    if (!m_death) {
+        m_death = origin_of(properties().headers, m_origin_header);
     }
-    return m_deaths->empty() ? nullptr : &m_deaths->front();
+    auto const& death = *m_death;
+    return death ? &*death : nullptr;
 }
 
 std::optional<std::chrono::seconds> MessageView::age() const

@@ -13,12 +13,13 @@ namespace rmqha::transfer {
 class MessageView {
 public:
     /// `delivery` must outlive it. Ages are counted up to `now`.
-    MessageView(amqp::Delivery const& delivery, std::chrono::system_clock::time_point now);
+    MessageView(amqp::Delivery const& delivery, std::chrono::system_clock::time_point now,
+                std::string_view origin_header = {});
 
     amqp::Delivery const& delivery() const noexcept { return m_delivery; }
     /// Empty when they cannot be decoded.
     amqp::Properties const& properties() const;
-    /// The newest entry of x-death; null unless it is a dead letter.
+    /// See origin_of(); null unless it is a dead letter.
     Death const* death() const;
     /// Since it was dead-lettered; of other messages since their timestamp, or the broker's header timestamp_in_ms.
     std::optional<std::chrono::seconds> age() const;
@@ -26,8 +27,9 @@ public:
 private:
     amqp::Delivery const& m_delivery;
     std::chrono::system_clock::time_point m_now;
+    std::string_view m_origin_header;
     mutable std::optional<amqp::Properties> m_properties;
-    mutable std::optional<std::vector<Death>> m_deaths;
+    mutable std::optional<std::optional<Death>> m_death;
 };
 
 /// A header value for people: 3, true, text, [1, two], {a: 1}.

@@ -28,7 +28,7 @@ Move::Run::Run(session::Session& here, session::Session& there, MoveOrder order)
       m_target_amqp(there, {.command = fmt::format("queue {}", m_order.verb()), .quiet = true, .unstoppable = true}),
       m_source((m_order.preview ? inspect_queue : inspect_for_reading)(here, m_source_amqp, m_order.from)),
       m_browsing(m_source, mark_path(here.settings(), m_order.from)),
-      m_router(m_target_amqp, fmt::format("{}/{}", m_source.vhost, m_order.from), [this] { return model(); }),
+      m_router(there, m_target_amqp, fmt::format("{}/{}", m_source.vhost, m_order.from), [this] { return model(); }),
       m_report{.copy = m_order.copy, .from = {m_order.from, m_source.vhost, {}}, .to = {}}
 {
     m_report.retry = m_order.retry;
@@ -133,6 +133,19 @@ void Move::Run::find_source_differences()
     }
 }
 
+/// No message is read for this: the bindings of the source show which keys its messages are likely to have.
+std::optional<std::string> Move::Run::key_without_exchange()
+{
+    Inflows inflows(m_there, m_order.to, [](std::string const& /*exchange*/) { return true; });
+    for (auto const& binding : bindings_into(m_here, m_order.from)) {
+        if (!is_relay(binding.source) && binding.routing_key != m_order.to &&
+            inflows.exchange_for(binding.source, binding.routing_key) == nullptr) {
+            return binding.routing_key;
+        }
+    }
+    return std::nullopt;
+}
+
 void Move::Run::find_differences()
 {
     auto& found = m_report.differences;
@@ -166,6 +179,9 @@ void Move::Run::find_differences()
              .text = fmt::format("above {} it drops its oldest messages{}", base::format_size(*m_room.max_bytes),
                                  m_target_bytes ? ", so rmqha stops at that limit"
                                                 : ", and it is not known how much it holds")});
+    }
+    if (auto const key = m_order.preview && m_order.keys == Keys::as_needed ? key_without_exchange() : std::nullopt) {
+        add({.key = "exchange", .text = lost_exchange_text(*key), .remedy = k_lost_exchange_remedy});
     }
     if (m_order.preview ? !has_tag(m_there, "administrator") : !m_router.may_relay(m_order.to)) {
         add({.impact = m_order.preview ? topology::Impact::note : topology::Impact::change,

@@ -40,7 +40,9 @@ struct MoveOrder {
     bool preview = false;
     bool retry = false;    ///< without `to`: only to the queue where each has died, not through its exchange
     Selection selection{}; ///< `count` counts the selected messages; not with `follow`
-    std::string relay{};   ///< an existing fanout exchange that leads to `to`; empty: a temporary one
+    Keys keys = Keys::as_needed;
+    std::string origin_header{}; ///< see origin_of()
+    std::string relay{};         ///< an existing fanout exchange that leads to `to`, instead of a temporary one
     /// Changes the encoded properties of each message; may be null.
     std::string (*edit_properties)(std::string const& encoded) = nullptr;
 

@@ -87,16 +87,18 @@ void Move::Run::pump_all(MoveProgress const& progress)
     if (m_order.retry) {
         exists = std::bind_front(&Run::origin_exists, this);
     }
-    Forwarder forwarder(m_router, {.queue = m_order.to,
-                                   .user = m_there.credentials().user,
-                                   .is_impersonator = [this] { return has_tag(m_there, "impersonator"); },
-                                   .model = [this] { return model(); },
-                                   .queues = m_target ? std::optional(comparison()) : std::nullopt,
-                                   .checks_expiry = !m_order.compared,
-                                   .accepted = m_order.accepted,
-                                   .gauges = origin_gauges(),
-                                   .origin_exists = exists,
-                                   .edit_properties = m_order.edit_properties});
+    Forwarder forwarder(m_there, m_router,
+                        {.source = m_order.from,
+                         .queue = m_order.to,
+                         .keys = m_order.keys,
+                         .origin_header = m_order.origin_header,
+                         .model = [this] { return model(); },
+                         .queues = m_target ? std::optional(comparison()) : std::nullopt,
+                         .checks_expiry = !m_order.compared,
+                         .accepted = m_order.accepted,
+                         .gauges = origin_gauges(),
+                         .origin_exists = exists,
+                         .edit_properties = m_order.edit_properties});
     auto const sum_up = [&] {
         m_report.alterations = forwarder.alterations();
         m_report.hazard_key = forwarder.hazard_key();
@@ -278,7 +280,7 @@ PumpOptions Move::Run::pump_options(Forwarder& forwarder, Quota const& quota)
 void Move::Run::add_filter(PumpOptions& options)
 {
     auto const selects = [this, now = m_here.clock.wall()](amqp::Delivery const& delivery) {
-        auto const match = m_order.selection.match(MessageView(delivery, now));
+        auto const match = m_order.selection.match(MessageView(delivery, now, m_order.origin_header));
         m_report.without_age += match == Match::unknown_age ? 1U : 0U;
         return match == Match::yes;
     };

@@ -40,6 +40,7 @@ private:
     /// Only with a target.
     Comparison comparison();
     void check_source() const;
+    std::optional<std::string> key_without_exchange();
     void find_differences();
     void find_source_differences();
 

@@ -73,8 +73,10 @@ QueueFacts inspect_queue(session::Session& session, session::Amqp& amqp, std::st
             facts.why_unknown = "the management API does not show it";
             return facts;
         }
-        facts.behavior =
-            topology::Policies(facts.version, facts.vhost, policy::get_policies(api, facts.vhost)).behavior(*queue);
+        topology::Policies const policies(facts.version, facts.vhost, policy::get_policies(api, facts.vhost));
+        facts.behavior = policies.behavior(*queue);
+        facts.delays_retries = queue->arguments.contains("x-delayed-retry-type") ||
+                               policies.effective(*queue).definition.contains("delayed-retry-type");
         facts.queue = *queue;
     } catch (base::Error const& error) {
         session.console.detail(error.what());
@@ -120,6 +122,18 @@ std::uint64_t last_ready_bytes(session::Session& session, QueueFacts const& fact
     return facts.ready > 0 && bytes ? *bytes : 0;
 }
 
+std::uint64_t segments_of(session::Session& session, QueueFacts const& facts, std::uint64_t messages)
+{
+    auto const path = management::path_of("/api/queues", facts.vhost, facts.queue.name);
+    auto& clock = session.clock;
+    nlohmann::json stream;
+    base::poll_until({clock, session.stop, clock.now() + 2 * topology::k_tick_time, std::chrono::seconds(1)}, [&] {
+        stream = optional_answer(session, path);
+        return stream.is_null() || management::number(stream, "messages") >= std::max(messages, facts.ready);
+    });
+    return management::number(stream, "segments").known();
+}
+
 topology::QueueCount last_count(session::Session& session, QueueFacts const& facts)
 {
     topology::Depth depth{.type = facts.queue.type};
@@ -142,6 +156,42 @@ std::unique_ptr<topology::Model const> vhost_model(session::Session& session)
         session.console.detail(error.what());
         return nullptr;
     }
+}
+
+std::vector<topology::Binding> bindings_into(session::Session& session, std::string const& queue)
+{
+    if (!management::has_address(queue)) {
+        return {};
+    }
+    auto const path = management::queue_path(session.settings().vhost, queue) + "/bindings";
+    auto const answer = topology::read_bindings(api_for(session, k_api_timeout).get(path, k_api_timeout));
+    return management::value_of(answer) == nullptr ? std::vector<topology::Binding>{} : *management::value_of(answer);
+}
+
+std::optional<topology::Topology> exchange_with_bindings(session::Session& session, std::string const& exchange)
+{
+    if (!management::has_address(exchange)) {
+        return std::nullopt;
+    }
+    auto const& vhost = session.settings().vhost;
+    auto const path = management::path_of("/api/exchanges", vhost, exchange);
+    auto const object = optional_answer(session, path + "?disable_stats=true");
+    auto const is_internal = management::truth(object, "internal");
+    auto const answer =
+        topology::read_bindings(api_for(session, k_api_timeout).get(path + "/bindings/source", k_api_timeout));
+    if (!is_internal || management::value_of(answer) == nullptr) {
+        return std::nullopt;
+    }
+    return topology::Topology{
+        .version = {},
+        .vhost = vhost,
+        .exchanges = {{.name = exchange, .type = management::text(object, "type"), .internal = *is_internal}},
+        .bindings = *management::value_of(answer)};
+}
+
+std::string login_name(session::Session& session)
+{
+    return management::text(optional_answer(session, management::path::k_whoami), "name");
 }
 
 base::Told<std::size_t> amqp10_connections(session::Session& session, bool streams)

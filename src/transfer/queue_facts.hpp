@@ -24,6 +24,7 @@ struct QueueFacts {
     std::uint32_t consumers = 0;
     std::optional<topology::QueueBehavior> behavior{}; ///< nothing: the management API did not tell
     std::string why_unknown{};
+    bool delays_retries = false; ///< messages that are given back may wait before they are ready again
 
     topology::Object object() const { return {topology::Kind::queue, queue.name}; }
     bool is_stream() const { return queue.type == "stream"; }
@@ -42,12 +43,20 @@ QueueFacts inspect_for_reading(session::Session& session, session::Amqp& amqp, s
 std::optional<std::uint64_t> ready_bytes(session::Session& session, QueueFacts const& facts);
 /// The same as the statistics have it now, which may be 5 s behind; 0 before they have any.
 std::uint64_t last_ready_bytes(session::Session& session, QueueFacts const& facts);
+/// Of a stream, once the statistics count at least so many messages; 0 if they do not say.
+std::uint64_t segments_of(session::Session& session, QueueFacts const& facts, std::uint64_t messages);
 /// For the messages that no reader gets. Only a classic queue reports them as they are at this moment.
 topology::QueueCount last_count(session::Session& session, QueueFacts const& facts);
 /// Of the session's vhost; null when it is not known.
 std::unique_ptr<topology::Model const> vhost_model(session::Session& session);
+/// Empty without an answer.
+std::vector<topology::Binding> bindings_into(session::Session& session, std::string const& queue);
+/// One exchange, and the bindings from it.
+std::optional<topology::Topology> exchange_with_bindings(session::Session& session, std::string const& exchange);
 /// Connections of the session's vhost that use AMQP 1.0 or, with `streams`, the stream protocol.
 base::Told<std::size_t> amqp10_connections(session::Session& session, bool streams = false);
+/// What the broker calls the user, who may have logged in with a token; empty when it does not say.
+std::string login_name(session::Session& session);
 /// Whether the user is known to have this tag.
 bool has_tag(session::Session& session, std::string const& tag);
 

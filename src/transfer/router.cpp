@@ -21,8 +21,9 @@ bool is_relay(std::string_view exchange)
     return exchange.starts_with(k_relay_prefix);
 }
 
-Router::Router(session::Amqp& amqp, std::string source, std::function<topology::Model const*()> model)
-    : m_amqp(amqp), m_source(std::move(source)), m_model(std::move(model))
+Router::Router(session::Session& session, session::Amqp& amqp, std::string source,
+               std::function<topology::Model const*()> model)
+    : m_session(session), m_amqp(amqp), m_source(std::move(source)), m_model(std::move(model))
 {
 }
 
@@ -63,23 +64,43 @@ session::Amqp::Request Router::take_declaration(std::string const& queue)
     };
 }
 
-Router::Way Router::way_to(std::string const& queue, Message const& message)
+Router::Address Router::address_for(std::string const& queue, Message const& message)
 {
-    if (auto const given = m_relays.find(queue); given != m_relays.end() && !given->second.temporary) {
-        return Way::relay;
-    }
     bool const is_name = message.routing_key == queue;
-    if (is_name && !message.has_cc) {
-        return Way::by_name;
+    auto const named = is_name ? Way::by_name : Way::key_replaced;
+    if (message.renaming == Renaming::always) {
+        return {named};
+    }
+    if (!message.has_cc && !(is_name && message.exchange.empty())) { // an exchange would route by the keys of CC too
+        auto& inflows =
+            m_inflows.try_emplace(queue, m_session, queue, [this](std::string const& one) { return may_publish(one); })
+                .first->second;
+        if (auto const* const exchange = inflows.exchange_for(message.exchange, message.routing_key)) {
+            return {Way::exchange, *exchange};
+        }
+    }
+    auto const given = m_relays.find(queue);
+    bool const is_given = given != m_relays.end() && !given->second.temporary;
+    if (message.renaming == Renaming::instead_of_relay || (is_name && !message.has_cc && !is_given)) {
+        return {named};
     }
     auto& relay = relay_of(queue);
     if (relay.permitted) {
         if (!relay.declared) {
             std::ignore = m_amqp.attempt(take_declaration(queue)); // without the queue, the message is returned
         }
-        return Way::relay;
+        return {Way::relay, relay.name};
     }
-    return is_name ? Way::by_name : may_name_queue(message.routing_key) ? Way::key_replaced : Way::blind_copy;
+    return {is_name || may_name_queue(message.routing_key) ? named : Way::blind_copy};
+}
+
+/// As in relay_of(). This asks for the permission to read as well.
+bool Router::may_publish(std::string const& exchange)
+{
+    return !m_amqp.attempt([&](amqp::Channel& channel, base::TimePoint deadline) {
+        channel.unbind_exchange(
+            {.source = exchange, .destination = exchange, .routing_key = std::string(k_relay_prefix)}, deadline);
+    });
 }
 
 bool Router::may_name_queue(std::string const& key)

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "session/amqp.hpp"
+#include "transfer/inflows.hpp"
 
 #include <functional>
 #include <map>
@@ -8,50 +9,57 @@
 #include <string_view>
 #include <unordered_map>
 
-namespace rmqha::topology {
-class Model;
-}
-
 namespace rmqha::transfer {
 
 /// Whether this is the name of a relay: see Router.
 bool is_relay(std::string_view exchange);
 
-/// Finds a way into one queue that keeps a message's routing key.
+/// Decides how a message gets into one queue, and so which exchange and routing key its consumer sees. Consumers
+/// dispatch by the key, queues dead-letter by it, and some consumers publish a message again to that exchange and key.
 ///
-/// The best is a relay: an auto-delete fanout exchange that is bound to this queue alone. Its name follows from source
-/// and target, so a run that was killed leaves nothing that the next does not reuse and remove. A user who may not
-/// declare one publishes to the default exchange with the queue in the header BCC, unless the key is the name of
-/// another queue, which would get a copy. Not thread-safe.
+/// All of that keeps working with an exchange that routes the key to this queue alone. Without one, either the key
+/// goes, or the message takes a relay: an auto-delete fanout exchange that is bound to this queue alone. Its name
+/// follows from source and target, so a run that was killed leaves nothing that the next does not reuse and remove. A
+/// user who may not declare one publishes to the default exchange with the queue in the header BCC, unless the key is
+/// the name of another queue, which would get a copy. Not thread-safe.
 class Router {
 public:
     enum class Way {
+        exchange,     ///< one that is bound to the queue
         by_name,      ///< default exchange; the key is the queue's name already
         relay,        ///< the only one that lets a header CC stay
         blind_copy,   ///< default exchange and BCC
         key_replaced, ///< default exchange, with the queue's name instead of the key
     };
+    /// When the queue's name takes the place of the routing key.
+    enum class Renaming { last_resort, instead_of_relay, always };
     struct Message {
+        std::string const& exchange;
         std::string const& routing_key;
         bool has_cc = false;
+        Renaming renaming = Renaming::last_resort;
+    };
+    struct Address {
+        Way way;
+        std::string exchange{};
     };
 
-    /// `source` tells this move from others. `model` gives that of the target's vhost, or null; it is only called when
-    /// that is needed.
-    Router(session::Amqp& amqp, std::string source, std::function<topology::Model const*()> model);
+    /// `session` and `amqp` are of the target's vhost. `source` tells this move from others. `model` gives that of the
+    /// vhost, or null; it is only called when that is needed.
+    Router(session::Session& session, session::Amqp& amqp, std::string source,
+           std::function<topology::Model const*()> model);
 
     /// Takes the caller's exchange as the relay to this queue, and never declares or removes it.
     void use_relay(std::string const& queue, std::string exchange);
 
     /// Whether the user may have a relay to this queue. Changes nothing.
     bool may_relay(std::string const& queue);
-    std::string const& relay_name(std::string const& queue) { return relay_of(queue).name; }
     /// What declares the relay, for a caller who does so on the channel that publishes: other nodes may learn of it
     /// late.
     session::Amqp::Request take_declaration(std::string const& queue);
 
     /// Declares the relay, unless that was done or taken.
-    Way way_to(std::string const& queue, Message const& message);
+    Address address_for(std::string const& queue, Message const& message);
 
     /// Of all queues that it was asked about. Throws as session::Amqp::attempt.
     void remove_relays();
@@ -65,11 +73,14 @@ private:
     };
     Relay& relay_of(std::string const& queue);
     bool may_name_queue(std::string const& key);
+    bool may_publish(std::string const& exchange);
 
+    session::Session& m_session;
     session::Amqp& m_amqp;
     std::string m_source;
     std::function<topology::Model const*()> m_model;
     std::map<std::string, Relay> m_relays;         ///< by queue
+    std::map<std::string, Inflows> m_inflows;      ///< by queue
     std::unordered_map<std::string, bool> m_names; ///< keys that the broker was asked about
 };
 

@@ -131,7 +131,7 @@ void SafetyCopy::delivered(amqp::Delivery const& delivery)
     auto const returns = !delivery.redelivered ? 0
                          : is_encoded          ? returns_of(delivery.encoded_properties)
                                                : returns_of(delivery.properties.headers);
-    if (returns < m_at_risk_from) {
+    if (!m_at_risk_from || returns < *m_at_risk_from) {
         return;
     }
     m_tags.push_back(delivery.delivery_tag);
@@ -302,10 +302,9 @@ void SafetyCopy::report(std::optional<std::uint64_t> dropped, std::uint64_t retu
                                                   name, copy));
     }
     bool const dead_letters = m_facts.behavior && m_facts.behavior->dead_letter_exchange;
-    m_session.console.error(
-        fmt::format("{} had reached the delivery limit of queue \"{}\", which {} them when they were given back",
-                    base::counted(*dropped, "message"), name, dead_letters ? "dead-lettered" : "dropped"),
-        (dead_letters ? "Look for them in its dead-letter queue first. " : "") + copy);
+    m_session.console.error(fmt::format("queue \"{}\" has {} {} that had reached the delivery limit", name,
+                                        dead_letters ? "dead-lettered" : "dropped", base::counted(*dropped, "message")),
+                            (dead_letters ? "Look for them in its dead-letter queue first. " : "") + copy);
 }
 
 Dropped const& SafetyCopy::finish() noexcept

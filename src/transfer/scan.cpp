@@ -30,7 +30,7 @@ Scan::Scan(session::Session& session, ScanOptions options)
       m_browsing(m_facts, mark_path(session.settings(), m_options.queue))
 {
     m_amqp.disconnect();
-    if (m_options.removes || m_facts.ready == 0) {
+    if (!m_options.gives_back() || m_facts.ready == 0) {
         return;
     }
     if (auto const objection = m_browsing.objection()) {
@@ -66,6 +66,11 @@ void Scan::run(Visitor const& visitor, std::optional<StreamProgress> earlier)
     if (m_facts.is_stream()) {
         read_stream(visitor, earlier.value_or(StreamProgress{}));
     } else {
+        if (m_facts.delays_retries) { // the last tick may not have them, and the next will have those that were read
+            m_session.console.warn(
+                fmt::format("queue \"{}\" may delay the messages that are given back", m_options.queue));
+            m_session.clock.sleep_until(started + topology::k_tick_time, m_session.stop);
+        }
         auto const count = last_count(m_session, m_facts);
         warn_if_in_use(count);
         read_queue(visitor);
@@ -87,7 +92,7 @@ std::string Scan::unreadable_text() const
 void Scan::count_withheld(topology::QueueCount const& before, base::TimePoint started)
 {
     auto withheld = before.withheld;
-    if (withheld > 0U) {
+    if (withheld > 0U && !m_facts.delays_retries) {
         m_session.clock.sleep_until(started + topology::k_tick_time, m_session.stop);
         auto const now = last_count(m_session, m_facts).withheld;
         withheld = now ? now : withheld;
@@ -160,7 +165,7 @@ void Scan::consume(messaging::ConsumeOptions const& options, ScanHandlerOptions 
 void Scan::record_returns()
 {
     auto const& tally = m_report.tally;
-    if (m_options.removes || tally.read == 0) {
+    if (!m_options.gives_back() || tally.read == 0) {
         return;
     }
     bool const saw_all = tally.read >= m_facts.ready;
@@ -203,19 +208,22 @@ void Scan::read_ready(Visitor const& visitor, std::uint64_t ready)
     auto facts = m_facts;
     facts.ready = ready;
     SafetyCopy copy(m_session, facts,
-                    {.in_flight = m_options.removes ? std::min<std::uint64_t>(wanted, options.prefetch) : wanted,
+                    {.in_flight = m_options.gives_back() ? wanted : std::min<std::uint64_t>(wanted, options.prefetch),
                      .accepted = m_options.accepted});
     copy.guard(options);
-    if (m_options.removes) {
-        consume(options, {.mode = ScanHandlerOptions::Mode::remove}, visitor);
-    } else {
+    if (m_options.gives_back()) {
         options.prefetch = 0; // what is kept takes places for good
-        consume(options, {.count = m_options.count, .counts_returns = m_browsing.counts_returns()}, visitor);
     }
+    using Mode = ScanHandlerOptions::Mode;
+    consume(options,
+            {.mode = m_options.removes ? Mode::remove : Mode::keep,
+             .count = m_options.count,
+             .counts_returns = m_options.gives_back() && m_browsing.counts_returns()},
+            visitor);
     if (auto const& dropped = copy.finish(); dropped.messages > 0 || !dropped.file.empty()) {
         m_report.dropped = {m_report.dropped.messages + dropped.messages, dropped.file};
     }
-    if (!m_options.removes) {
+    if (m_options.gives_back()) {
         await_return();
     }
     m_report.missed = m_report.tally.selected == m_options.count ? 0 : rest_of(wanted, m_report.tally.read);
@@ -225,10 +233,11 @@ void Scan::read_ready(Visitor const& visitor, std::uint64_t ready)
 void Scan::await_return()
 {
     constexpr auto k_pause = std::chrono::milliseconds(50);
-    auto const expected = rest_of(m_report.tally.read, m_report.dropped.messages);
+    auto const expected =
+        rest_of(m_report.tally.read, m_report.dropped.messages + (m_options.removes ? m_report.tally.selected : 0));
     auto& clock = m_session.clock;
     auto const timeout = k_stall_time + base::milliseconds(expected / 10);
-    for (auto const end = clock.now() + timeout; expected > 0 && m_facts.consumers == 0;
+    for (auto const end = clock.now() + timeout; expected > 0 && m_facts.consumers == 0 && !m_facts.delays_retries;
          clock.sleep_until(clock.now() + k_pause, m_session.stop)) {
         amqp::QueueState state;
         try {
@@ -318,7 +327,14 @@ void Scan::read_stream(Visitor const& visitor, StreamProgress const& earlier)
         end ? tally.reached_end_offset : tally.next_offset.value_or(earlier.next_offset) > last_chunk;
     m_report.missed = reached_end || tally.selected == count ? 0 : 1;
     if (reached_end && tally.selected != count) { // retention may have shortened it meanwhile
-        m_report.unreadable = rest_of(std::min(m_facts.ready, ready_now()), read_earlier + tally.read);
+        auto const read = read_earlier + tally.read;
+        auto const next_offset = tally.next_offset.value_or(earlier.next_offset);
+        auto const length = std::min(m_facts.ready, ready_now());
+        if (length > read || next_offset > read) {
+            auto const segments = segments_of(m_session, m_facts, read); // the newest may not be counted yet
+            m_report.bookkeeping = segments > 1 ? segments : 0;
+        }
+        m_report.unreadable = rest_of(length, read + m_report.bookkeeping);
     }
 }
 

@@ -22,6 +22,8 @@ struct ScanOptions {
     bool removes = false;                 ///< acknowledge what the visitor has secured; a stream keeps it all the same
     std::set<std::string> accepted{};     ///< keys of differences
     bool preview = false;                 ///< it will not run: send the broker nothing but questions
+
+    bool gives_back() const { return !removes || !selection.empty(); }
 };
 
 struct ScanReport {
@@ -31,6 +33,7 @@ struct ScanReport {
     /// That AMQP 0-9-1 does not deliver: those that a quorum queue withholds, and a stream's compressed batches and
     /// stored offsets.
     std::uint64_t unreadable = 0;
+    std::uint64_t bookkeeping = 0; ///< at most so many entries that a stream counts as messages begin its segments
     Dropped dropped{};
     base::Duration elapsed{};
 };

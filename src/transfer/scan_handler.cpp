@@ -43,6 +43,10 @@ void ScanHandler::take(amqp::Delivery&& delivery)
             m_visitor.take(message);
             ++m_tally.selected;
         }
+        if (m_options.mode == ScanMode::remove && !m_options.selection.empty()) {
+            m_singles.push_back({.tag = delivery.delivery_tag,
+                                 .outcome = match == Match::yes ? m_pending.outcome : messaging::Outcome::keep});
+        }
     }
     m_pending.tag = delivery.delivery_tag;
     if (m_pending.messages++ == 0) {
@@ -67,13 +71,14 @@ bool ScanHandler::advance(std::span<pollfd const> /*waits*/, std::vector<messagi
     auto const now = m_clock.now();
     bool const removes = m_options.mode == ScanMode::remove;
     if (m_pending.messages > 0 && (!removes || m_pending.messages >= k_prefetch / 2 || now >= m_secure_at)) {
-        auto const verdict = m_pending;
+        auto const given = m_singles.empty() ? std::vector{m_pending} : std::exchange(m_singles, {});
+        auto const messages = m_pending.messages;
         m_pending.messages = 0; // after a failure to secure them they must go back
         if (removes) {
             m_visitor.secure();
         }
-        m_acknowledged += verdict.messages;
-        verdicts.push_back(verdict);
+        m_acknowledged += messages;
+        verdicts.insert(verdicts.end(), given.begin(), given.end());
     }
     if (m_options.progress && now >= m_progress_at) {
         m_progress_at = now + k_progress_interval;
@@ -100,6 +105,7 @@ void ScanHandler::forget()
         m_tally.repeated += std::min<std::uint64_t>(m_pending.messages + m_acknowledged, k_prefetch);
     }
     m_must_restart = m_options.mode == ScanMode::keep && m_tally.read > 0 && !has_enough();
+    m_singles.clear();
     m_pending.messages = m_delivered = m_acknowledged = 0;
 }
 

@@ -33,7 +33,7 @@ struct ScanHandlerOptions {
     enum class Mode { keep, remove, stream };
 
     Mode mode = Mode::keep;
-    Selection selection{};                            ///< empty when removing
+    Selection selection{};                            ///< when removing, the others are kept
     std::optional<std::uint64_t> count{};             ///< of selected messages
     std::optional<std::uint64_t> expected{};          ///< deliveries: the consumer's count
     bool counts_returns = false;                      ///< see Browsing
@@ -66,7 +66,8 @@ private:
     base::Clock const& m_clock;
     std::chrono::system_clock::time_point const m_started;
     ScanTally m_tally;
-    messaging::Verdict m_pending; ///< for all that was taken since the last verdict
+    messaging::Verdict m_pending;              ///< for all that was taken since the last verdict
+    std::vector<messaging::Verdict> m_singles; ///< instead of it, when only some are removed
     base::TimePoint m_secure_at{};
     base::TimePoint m_progress_at{};
     std::uint64_t m_delivered = 0;    ///< over this channel

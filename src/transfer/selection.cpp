@@ -74,14 +74,14 @@ char const* example_of(MessageField::Unit unit)
 /// As x-death writes it.
 std::string reason_named(std::string const& word, std::string_view typed)
 {
-    std::vector<std::string> const reasons{"rejected", "expired", "maxlen", "delivery_limit"};
+    std::vector<std::string> const reasons{"rejected", "expired", "maxlen", "delivery_limit", std::string(k_failed)};
     for (auto const& reason : reasons) {
         if (folded(reason) == folded(word)) {
             return reason;
         }
     }
     refuse_condition(typed, "no such reason",
-                     "Use rejected, expired, maxlen or delivery_limit." + base::did_you_mean(word, reasons));
+                     "Use rejected, expired, maxlen, delivery_limit or failed." + base::did_you_mean(word, reasons));
 }
 
 } // namespace

@@ -227,12 +227,19 @@ std::optional<Hazard> expiry_hazard(Comparison const& queues, std::string const&
     return std::nullopt;
 }
 
-std::optional<Hazard> key_hazard(Comparison const& queues, std::string const& routing_key)
+std::string size_remedy(std::string const& failure)
 {
-    auto const& target = behavior_of(queues.target);
-    if (queues.model == nullptr ||
-        std::ranges::includes(dead_letter_queues(*queues.model, target, queues.target.queue.name),
-                              dead_letter_queues(*queues.model, target, routing_key))) {
+    return failure.find("is larger than") == std::string::npos
+               ? ""
+               : "Raise max_message_size in rabbitmq.conf of the target's nodes and restart them, then run the same "
+                 "command again.";
+}
+
+std::optional<Hazard> key_hazard(topology::Model const* model, std::string const& queue, QueueBehavior const& behavior,
+                                 std::string const& routing_key)
+{
+    if (model != nullptr && std::ranges::includes(dead_letter_queues(*model, behavior, queue),
+                                                  dead_letter_queues(*model, behavior, routing_key))) {
         return std::nullopt;
     }
     return Hazard{"routing-key",

@@ -40,7 +40,11 @@ struct Hazard {
 /// What is lost when the message expires in the target, and would not be in the source.
 std::optional<Hazard> expiry_hazard(Comparison const& queues, std::string const& routing_key,
                                     std::string_view encoded_properties);
-/// What is lost when a message is dead-lettered from the target with the target's name instead of `routing_key`.
-std::optional<Hazard> key_hazard(Comparison const& queues, std::string const& routing_key);
+/// What is lost when a queue dead-letters a message by the queue's name instead of `routing_key`. `model` may be null.
+std::optional<Hazard> key_hazard(topology::Model const* model, std::string const& queue,
+                                 topology::QueueBehavior const& behavior, std::string const& routing_key);
+
+/// What helps if this is why the broker refused a message: that it is too large. Otherwise empty.
+std::string size_remedy(std::string const& failure);
 
 } // namespace rmqha::transfer

@@ -7,7 +7,7 @@ dead letters.
 import re
 
 from lab import wire
-from lab.names import AWKWARD_NAMES
+from lab.names import names_for
 from lab.topology import Binding, Exchange, Flow, Policy, Queue, Topology
 
 SHORT_TTL = 2000
@@ -214,7 +214,7 @@ def shards(b):
 
 def awkward(b):
     """Command lines get options appended, so no name begins with a dash."""
-    name = b.random.choice([one for one in AWKWARD_NAMES if not one.startswith("-")])
+    name = b.random.choice([one for one in names_for(b.cluster.version) if not one.startswith("-")])
     b.exchange(name, "direct")
     b.queue(name, unusual=len(name) == 255)  # no room for the suffix of a spare queue
     b.bind(name, name, name)

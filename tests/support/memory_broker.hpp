@@ -82,7 +82,7 @@ public:
     void catch_up();
     /// Records a request, and returns what goes wrong with it.
     std::optional<Mishap> begin_request(std::string const& label);
-    /// Of the argument x-KEY, or else of a policy; null without one.
+    /// Of the argument x-KEY, or else of a policy whose pattern names just this queue; null without one.
     nlohmann::json setting(std::string const& queue, std::string const& key) const;
     /// The bodies in all queues.
     std::multiset<std::string> bodies() const;

@@ -227,6 +227,7 @@ private:
         if (!mishap || mishap->kind == Kind::missing_field) {
             return work();
         }
+        m_broker.clock.advance(std::chrono::seconds(1)); // or whoever tries again at once would never meet a deadline
         if (mishap->kind == Kind::refusal) {
             refuse(k_denied, "ACCESS_REFUSED - access refused");
         }

@@ -1,7 +1,6 @@
 #include "support/memory_broker.hpp"
 
 #include <algorithm>
-#include <regex>
 #include <sstream>
 
 namespace rmqha::test {
@@ -64,8 +63,9 @@ public:
             return write();
         }
         auto body = read();
-        if (std::smatch columns; std::regex_search(m_query, columns, std::regex("columns=([^&]*)"))) {
-            auto const wanted = "," + columns.str(1) + ",";
+        if (auto const at = m_query.find("columns="); at != std::string::npos) {
+            auto const columns = m_query.substr(m_query.find('=', at) + 1);
+            auto const wanted = "," + columns.substr(0, columns.find('&')) + ",";
             for_objects(body, [&](json& item) {
                 std::erase_if(item.get_ref<json::object_t&>(),
                               [&](auto const& one) { return wanted.find("," + one.first + ",") == std::string::npos; });
@@ -86,7 +86,7 @@ private:
         if (queue.type == "quorum") {
             item.update({{"leader", k_node}, {"members", json::array({k_node})}, {"online", json::array({k_node})}});
         }
-        if (has("enable_queue_totals")) {
+        if (has("enable_queue_totals") && queue.type != "stream") {
             item.update(queue.type == "classic" ? totals_of(queue) : queue.last_tick);
         } else if (!has("disable_stats")) {
             item.update(queue.last_tick);
@@ -158,20 +158,25 @@ private:
             (m_path.size() > 3) == (kind == "exchanges")) {
             return {{"name", m_path.back()}, {"value", "id"}};
         }
-        std::map<std::string, json> const answers{
-            {"whoami", {{"name", "guest"}, {"tags", json::array({"administrator"})}}},
-            {"whoami%2F", json()},
-            {"overview", {{"node", k_node}, {"rabbitmq_version", m_broker.version}, {"rates_mode", "basic"}}},
-            {"nodes", json::array({{{"name", k_node}, {"running", true}, {"partitions", json::array()}}})},
-            {"health", {{"status", "ok"}}},
-            {"vhosts", m_path.size() > 2 ? json::array() : json::array({{{"name", "/"}}})},
-            {"queues", queues_json()},
-            {"exchanges", exchanges_json()},
-            {"bindings", bindings_json()},
-            {"policies", m_broker.policies},
-            {"definitions", definitions_json()}};
-        auto const found = answers.find(kind);
-        return found == answers.end() ? json::array() : found->second;
+        if (kind == "whoami") {
+            return {{"name", "guest"}, {"tags", json::array({"administrator"})}};
+        }
+        if (kind == "overview") {
+            return {{"node", k_node}, {"rabbitmq_version", m_broker.version}, {"rates_mode", "basic"}};
+        }
+        if (kind == "nodes") {
+            return json::array({{{"name", k_node}, {"running", true}, {"partitions", json::array()}}});
+        }
+        if (kind == "vhosts" && m_path.size() == 2) {
+            return json::array({{{"name", "/"}}});
+        }
+        return kind == "health"        ? json{{"status", "ok"}}
+               : kind == "queues"      ? queues_json()
+               : kind == "exchanges"   ? exchanges_json()
+               : kind == "bindings"    ? bindings_json()
+               : kind == "policies"    ? m_broker.policies
+               : kind == "definitions" ? definitions_json()
+                                       : json::array();
     }
 
     http::Response write()
@@ -306,7 +311,7 @@ json MemoryBroker::setting(std::string const& queue, std::string const& key) con
 {
     auto value = queues.at(queue).arguments.value("x-" + key, json());
     for (auto const& policy : policies) {
-        if (value.is_null() && std::regex_search(queue, std::regex(policy["pattern"].get<std::string>()))) {
+        if (value.is_null() && (policy["pattern"] == "^" + queue + "$" || policy["pattern"] == "^(" + queue + ")$")) {
             value = policy["definition"].value(key, json());
         }
     }

@@ -47,6 +47,7 @@ public:
         auto const type = topology::string_in(arguments.at("x-queue-type"));
         queues.try_emplace(queue, Queue{.found = {.name = queue, .type = type, .arguments = arguments}});
     }
+    bool is_idle(std::string const& /*queue*/) override { return false; }
     bool remove_unused(std::string const& queue) override
     {
         act();
@@ -259,7 +260,7 @@ TEST_CASE("messages that a full quorum queue refuses wait in the spare queue for
     CHECK(has_everything(vhost));
 }
 
-TEST_CASE("a replacement that is complete cannot be rolled back, and says so")
+TEST_CASE("a replacement that is complete is not rolled back without a plan for that")
 {
     BusyVhost vhost;
     replace(vhost);

@@ -21,7 +21,7 @@ struct Scene {
                            .default_queue_type = "classic",
                            .default_exchange_used = false,
                            .relaxed = true,
-                           .delivery_limit = migration::k_unlimited};
+                           .delivery_limit = 50};
     migration::PlanOptions options{};
 
     /// With the queue "jobs", which is bound to the exchange "work".
@@ -201,6 +201,7 @@ TEST_CASE("a queue is only ready when both forms of its old declare are accepted
 
     Scene scene("3.13.7");
     scene.facts.default_queue_type = "quorum";
+    scene.facts.delivery_limit.reset();
     CHECK(scene.judged() == "ready");
     scene.facts.relaxed = false;
     CHECK_THAT(scene.verdict().reasons.front().text, Catch::Contains("with x-queue-type classic"));
@@ -395,6 +396,41 @@ TEST_CASE("queues for dead letters are migrated first, then those with few messa
     CHECK(plan.time_to_move == std::chrono::seconds(14));
 }
 
+TEST_CASE("no delivery limit is a policy that lasts through an upgrade, if the user may set one", "[migration]")
+{
+    auto const [version, limit] = GENERATE(std::pair("3.13.7", "1000000000"), std::pair("4.2.5", "-1"));
+    Scene scene(version, {}, GENERATE(Mode::in_place, Mode::elsewhere));
+    scene.facts.delivery_limit = migration::k_unlimited;
+    CHECK(scene.judged() == "ready");
+    REQUIRE(scene.plan().declarations.policies.size() == 1);
+    CHECK(scene.plan().declarations.policies.front().definition.at("delivery-limit") == limit);
+    scene.facts.may_set_policies = false;
+    CHECK(scene.plan().declarations.policies.empty());
+    CHECK(scene.judged() == "ready");
+}
+
+TEST_CASE("Celery's queues are not ready where quorum queues refuse its prefetch", "[migration]")
+{
+    Scene scene("4.2.5");
+    scene.facts.source.exchanges.insert(scene.facts.source.exchanges.end(),
+                                        {{.name = "celery.pidbox"}, {.name = "jobs"}});
+    CHECK(scene.judged() == "ready");
+    scene.facts.source.bindings.front().source = "jobs";
+    CHECK(scene.judged() == "clients global-prefetch");
+    scene.facts.source.version = "4.3.6";
+    CHECK(scene.judged() == "ready");
+}
+
+TEST_CASE("messages that are surely too large for RabbitMQ 4 are an objection", "[migration]")
+{
+    Scene scene("4.2.5", {}, Mode::elsewhere);
+    scene.facts.messages["jobs"] = 2;
+    scene.facts.bytes["jobs"] = 100'000'000;
+    CHECK(scene.judged() == "configuration message-size");
+    scene.facts.messages["jobs"] = 1000;
+    CHECK(scene.judged() == "ready");
+}
+
 TEST_CASE("the default delivery limit of RabbitMQ 4 is not ready until somebody has dealt with it", "[migration]")
 {
     auto const limit = [](std::string const& version, std::int64_t chosen) {
@@ -402,7 +438,7 @@ TEST_CASE("the default delivery limit of RabbitMQ 4 is not ready until somebody 
         scene.facts.delivery_limit = chosen;
         return scene.plan().declarations.queues.front().arguments["x-delivery-limit"];
     };
-    CHECK(limit("4.0.5", migration::k_unlimited) == "-1");
+    CHECK(limit("4.0.5", migration::k_unlimited).empty());
     CHECK(limit("3.13.7", migration::k_unlimited).empty());
     CHECK(limit("3.13.7", 5) == "5");
 

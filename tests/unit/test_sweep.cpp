@@ -186,7 +186,7 @@ private:
     void run(Scenario const& scenario)
     {
         static auto const node = fmt::format("127.0.0.1:{}", test::refusing_port());
-        std::vector<std::string> words{"rmqha", "--node", node, "--deadline", "1h"};
+        std::vector<std::string> words{"rmqha", "--node", node, "--deadline", "100s"};
         std::istringstream line(scenario.command);
         for (std::string word; line >> word;) {
             words.push_back(word == "FILE"    ? (m_folder / "saved.dump").string()
@@ -204,7 +204,8 @@ private:
                 scenario.meanwhile(broker);
                 m_precious = broker.bodies();
             }
-            return !scenario.declines && !std::regex_search(question, std::regex("unknown|at least|not known"));
+            static std::regex const k_doubt("unknown|at least|not known");
+            return !scenario.declines && !std::regex_search(question, k_doubt);
         };
         code = cmd::run_program(static_cast<int>(argv.size()), argv.data(),
                                 {m_stop, broker.clock, broker, {output.get(), output.get()}, confirm})
@@ -219,7 +220,7 @@ private:
 std::vector<Mishap> mishaps_among(std::vector<MemoryBroker::Request> const& requests)
 {
     using Kind = Mishap::Kind;
-    constexpr int k_most_repeats = 4; // of a request that is polled
+    constexpr int k_most_repeats = 2; // of a request that is polled
     std::vector<Mishap> mishaps;
     std::map<std::string, int> repeats;
     for (std::size_t i = 0; i < requests.size(); ++i) {
@@ -333,6 +334,14 @@ TEST_CASE("sweep: a policy drops no message without a question", "[sweep]")
         };
         sweep({.command = fmt::format("policy set p ^q$ {}", limit), .prepare = prepare, .exits = 1, .declines = true});
     }
+}
+
+TEST_CASE("sweep: a policy drops no more than was agreed to", "[sweep]")
+{
+    sweep({.command = "policy set p ^q$ max-length=1",
+           .prepare = filled("classic"),
+           .exits = 1,
+           .meanwhile = messages_arrive});
 }
 
 TEST_CASE("sweep: pruning deletes no more than was agreed to", "[sweep]")

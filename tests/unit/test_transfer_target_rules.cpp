@@ -81,7 +81,8 @@ TEST_CASE("a message stays if the target would let it expire into nothing")
     CHECK(retry.hazard("later", died_in_work("rejected")).empty());
     retry.target.version = "4.2.5";
     CHECK(retry.hazard("later", died_in_work("expired")).empty());
-    CHECK(transfer::key_hazard(retry.queues(), "work"));
+    CHECK(transfer::key_hazard(retry.queues().model, retry.queues().target.queue.name, *retry.queues().target.behavior,
+                               "work"));
 
     QueuePair parking(Behavior{});
     CHECK(parking.hazard("work", {.expiration = "5"}).empty());

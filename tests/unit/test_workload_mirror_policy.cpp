@@ -48,7 +48,7 @@ private:
         std::string status = "200 OK";
         std::string body = R"([{"name":"classic_queue_mirroring","deprecation_phase":"permitted_by_default"}])";
         if (request.starts_with("PUT")) {
-            peer.read_until(R"("priority":1000})");
+            peer.read_until(R"("apply-to":"queues"})");
             status = m_answers.made;
             body = m_answers.refusal;
         } else if (request.starts_with("DELETE")) {

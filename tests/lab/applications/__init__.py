@@ -38,13 +38,14 @@ class Application:
     protocol = "amqp"
     permissions = {}
 
-    def __init__(self, vhost, folder):
+    def __init__(self, vhost, folder, **options):
+        """`options` change its settings, also later: see the program."""
+        self.options = options
         self.folder = Path(tempfile.mkdtemp(dir=folder))  # the jobs in another's ledger have the same names
         self.vhost, self.user = vhost, f"{vhost.name}-{type(self).__name__}"
         self.ledger, self.processes, self.numbers = self.folder / "ledger", {}, itertools.count()
         self.ledger.touch()
-        vhost.cluster.add_user(self.user, "secret", vhost.name, self.permissions)
-        self.connect_to(vhost.cluster)
+        self.switch_to(vhost)
 
     def __enter__(self):
         return self
@@ -57,6 +58,12 @@ class Application:
 
     def command(self, role):
         raise NotImplementedError
+
+    def switch_to(self, vhost):
+        """For the processes that start from now on."""
+        self.vhost = vhost
+        vhost.cluster.add_user(self.user, "secret", vhost.name, self.permissions)
+        self.connect_to(vhost.cluster)
 
     def connect_to(self, cluster):
         """For the processes that start from now on."""
@@ -71,7 +78,8 @@ class Application:
         before = self.entries("ready").count(role)
         process = self.processes[role] = Process(
             self.command(role), cwd=self.folder, start_new_session=True,
-            env=dict(os.environ, APPLICATION=json.dumps(self.settings), PYTHONDONTWRITEBYTECODE="1", PYTHONPATH=str(HERE)))
+            env=dict(os.environ, APPLICATION=json.dumps(self.settings | self.options), PYTHONDONTWRITEBYTECODE="1",
+                     PYTHONPATH=str(HERE)))
         wait_until(f"the {role} is ready", lambda: process.poll() is not None or self.entries("ready").count(role) > before)
         assert process.poll() is None, process.out + process.err
 
@@ -122,7 +130,7 @@ class Celery(PythonApplication):
     file, queue = "celery_app.py", "celery"
     kinds = ("plain", "routed", "retrying", "eta", "result")
     # Its queues, those for remote control and events, and those for results, which are named by a UUID.
-    _own = r"celery|mail|(reply\.)?celery\.pidbox|.*\.celery\.pidbox|celeryev(\..*)?|[0-9a-f-]{36}"
+    _own = r"celery|mail|tasks|(reply\.)?celery\.pidbox|.*\.celery\.pidbox|celeryev(\..*)?|[0-9a-f-]{36}"
     permissions = {"configure": f"^({_own})$", "read": f"^({_own})$", "write": rf"^({_own}|amq\.default)$"}
 
 

@@ -1,13 +1,27 @@
-"""Celery with its default settings, one route, and results by RPC."""
+"""Celery with its default settings, one route, and results by RPC.
+
+Options: `topic` routes the tasks through a topic exchange; `quorum` has the settings that `queue migrate` advises.
+"""
 import queue
 import threading
 
-from celery import Celery, signals
+from celery import VERSION, Celery, signals
+from kombu import Exchange, Queue
 
-from common import ADDRESS, jobs, main, note
+from common import ADDRESS, SETTINGS, jobs, main, note
 
 app = Celery("shop", broker="amqp://" + ADDRESS, backend="rpc://")
 app.conf.task_routes = {"routed": {"queue": "mail"}}
+arguments = {"x-queue-type": "quorum"} if SETTINGS.get("quorum") else None
+if SETTINGS.get("topic"):
+    app.conf.task_queues = [Queue(name, Exchange("tasks", "topic"), f"{name}.#", queue_arguments=arguments)
+                            for name in ("celery", "mail")]
+    app.conf.task_routes = {"routed": {"queue": "mail", "routing_key": "mail.job"},
+                            "*": {"queue": "celery", "routing_key": "celery.job"}}
+elif arguments and VERSION < (5, 5):
+    app.conf.task_queues = [Queue(name, Exchange(name), name, queue_arguments=arguments) for name in ("celery", "mail")]
+if arguments:
+    app.conf.update({"worker_prefetch_multiplier": 0} if VERSION < (5, 5) else {"task_default_queue_type": "quorum"})
 
 
 @app.task(name="plain", ignore_result=True)

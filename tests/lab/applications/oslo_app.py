@@ -1,12 +1,18 @@
-"""OpenStack's oslo.messaging with its default settings: RPC casts and calls, and notifications."""
+"""OpenStack's oslo.messaging with its default settings: RPC casts and calls, and notifications.
+
+The option `quorum` has the setting that `queue migrate` advises.
+"""
 import signal
 import threading
 
 import oslo_messaging as messaging
 from oslo_config import cfg
 
-from common import ADDRESS, jobs, main, note
+from common import ADDRESS, SETTINGS, jobs, main, note
 
+with open("oslo.conf", "w") as file:
+    file.write(f"[oslo_messaging_rabbit]\nrabbit_quorum_queue = {bool(SETTINGS.get('quorum'))}\n")
+cfg.CONF(["--config-file", "oslo.conf"])
 rpc = messaging.get_rpc_transport(cfg.CONF, "rabbit://" + ADDRESS)
 notifications = messaging.get_notification_transport(cfg.CONF, "rabbit://" + ADDRESS)
 

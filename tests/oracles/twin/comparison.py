@@ -75,7 +75,7 @@ def _way(delivery):
 def _content(message, expected, got, expectation):
     where = f'{_title(message)} in "{got.queue}"'
     causes = _causes(message, [expected, got], expectation) if expected.deaths or got.deaths else set()
-    if expected.key != got.key:
+    if expected.key != got.key and (expected.key, got.key) != (expected.place[1], got.place[1]):  # both were sent by name
         yield Difference("routing key", f'{where}: "{expected.key}" became "{got.key}"', causes | {("routing-key", got.queue)})
     if expected.body != got.body:
         yield Difference("body", f"{where}: {got.body!r}")

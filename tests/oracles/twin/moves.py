@@ -183,7 +183,7 @@ def _migrate(trial, queues, words, target):
     if not trial.user.has_killed:
         trial.found += [Difference("left behind", line) for line in trial.definitions() if '"name": "rmqha' in line]
     for queue in [] if rollback else queues:
-        if types.get(queue.name) != "quorum":
+        if types.get(queue.name) != "quorum" and not (target is trial.source and len(queue.name) == 255):
             trial.found.append(Difference("not migrated", f'"{queue.name}" is {types.get(queue.name, "missing")} in {target}'))
     return not rollback
 

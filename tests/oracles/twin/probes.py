@@ -1,5 +1,6 @@
 """How the twins treat new messages and declares after the command. Each probe starts with an empty queue."""
 from lab.topology import Flow
+from lab.wait import DEADLINE, poll
 from lab.witness import CONFIRMED, REFUSED
 from oracles.twin.comparison import Difference
 from oracles.twin.traffic import number_of
@@ -26,6 +27,7 @@ def _overflow(traffic, queue):
     sent = [traffic.send(_direct(queue), "overflow") for _ in range(limit + 6)]
     results = []
     for twin in traffic.twins:
+        poll(lambda: twin.home.client.ready(queue.name), DEADLINE / 8)  # a busy quorum queue says that it is empty
         kept = set(twin.consume((twin.home, queue.name)))
         outcomes = [message.outcomes[twin.name] for message in sent]
         results.append({

@@ -7,7 +7,7 @@ import traceback
 from contextlib import contextmanager
 from dataclasses import dataclass
 
-from lab.names import AWKWARD_NAMES
+from lab.names import names_for
 from lab.random_topology import random_topology
 from lab.wait import DEADLINE, poll
 from lab.witness import Vhost
@@ -52,7 +52,8 @@ class Trial:
         return self.random.random() < probability
 
     def vhost(self, role, cluster=None):
-        name = f"twin-{self.seed}-{role} {AWKWARD_NAMES[self.seed % len(AWKWARD_NAMES)]}"[:255]
+        names = names_for(self.options.source.version)
+        name = f"twin-{self.seed}-{role} {names[self.seed % len(names)]}"[:255]
         self.vhosts.append(Vhost(cluster or self.options.source, name))
         return self.vhosts[-1]
 

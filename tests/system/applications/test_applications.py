@@ -9,10 +9,6 @@ DEBIAN = [OsloMessaging, Mqtt, Proton]
 CURRENT = [pytest.param(kind, marks=pytest.mark.current) for kind in (CurrentCelery, NestJs, StreamClient)]
 
 
-class WorkLost(Exception):
-    """What an expected failure must be about."""
-
-
 @pytest.fixture(scope="module")
 def cluster(program, version):
     plugins = [plugin for plugin in PLUGINS if series(version) >= (3, 9) or plugin != "rabbitmq_stream"]
@@ -59,15 +55,11 @@ def test_a_message_that_is_taken_away_is_reported(application):
 
 
 @pytest.mark.main
-@pytest.mark.xfail(raises=WorkLost, reason="a task that retries after `queue move` publishes to a deleted exchange")
 @pytest.mark.parametrize("application", [Celery], indirect=True)
 def test_celery_finishes_tasks_that_were_moved_to_its_other_queue(application):
-    retrying = application.give(5, ["retrying"])
-    application.give(5, ["plain"])
+    application.give(5, ["retrying", "plain"])
     await_backlog(application, 10)
     application.vhost.rmqha("queue move celery mail")
+    application.vhost.client.channel.queue_delete("celery")
     application.start()
-    lost = application.unfinished()
-    assert lost <= retrying
-    if lost:
-        raise WorkLost(lost)
+    assert application.unfinished() == set()

@@ -90,7 +90,7 @@ def test_the_first_administrator_gets_its_name_and_password(site, version):
 
 def test_a_cluster_is_formed_with_the_name_and_settings_of_its_file(site, version):
     servers = [site.network.add_server(host, version) for host in ("rabbit1", "rabbit2")]
-    name = " ".join(AWKWARD_NAMES[:4] + AWKWARD_NAMES[5:-1])  # rabbitmq.conf has no way to write an apostrophe beside these
+    name = " ".join(one for one in AWKWARD_NAMES[:-1] if "$(" not in one)  # which rabbitmq.conf takes for another key
     site.operator.write("prod.toml", 'node = ["rabbit1", "rabbit2"]\n[runner]\nuser = "admin"\nsudo = true\n[cluster]\n'
                         f'name = "prod"\n[settings]\ndefault_vhost = {json.dumps(name)}\n', OPERATOR)
     site.rmqha("cluster form prod.toml")

@@ -35,7 +35,7 @@ class Scene:
 
     def paste(self, line):
         """Runs a printed command through a shell."""
-        run(["sh", "-ec", 'rmqha() { "$0" "$@"; }; ' + line, *self.program.command], **self.program.options)
+        return run(["sh", "-ec", 'rmqha() { "$0" "$@"; }; ' + line, *self.program.command], **self.program.options)
 
     def start(self, line):
         return self.program.start(f"--context admin {line} --deadline {DEADLINE // 2}s")

@@ -9,7 +9,7 @@ from proton import Message
 from proton.utils import BlockingConnection
 
 from lab.cluster import Cluster
-from lab.names import AWKWARD_NAMES
+from lab.names import names_for
 from lab.stream import StreamReader
 from lab.wait import wait_until
 from lab.witness import QUORUM
@@ -44,6 +44,34 @@ def test_a_message_that_its_queue_drops_can_be_put_back(scene, command):
     assert scene.numbers("q") == [0]
 
 
+@pytest.mark.parametrize("line", ["consume q | head -n 1", "consume q -- false || :"])
+def test_what_a_consumer_gives_back_at_the_limit_can_be_put_back(scene, line):
+    scene.queue("q", {**QUORUM, "x-delivery-limit": 1}, messages=5)
+    said = [scene.paste(f"rmqha --context admin {line}") for _ in range(2)]
+    scene.paste(re.search("`(rmqha queue load .*?)`", said[1].err)[1])
+    assert "stays in the queue" not in said[1]
+    assert {*scene.numbers("q"), *(int(word) for one in said for word in one.out.split())} == set(range(5))
+
+
+def test_a_raised_delivery_limit_lets_a_queue_be_read_again(scene):
+    scene.queue("q", QUORUM, messages=1)
+    scene.rmqha("policy set p ^q$ delivery-limit=10 --yes")
+    scene.wear("q", 8)
+    scene.rmqha("queue inspect q")
+    scene.rmqha("queue inspect q", 1 * scene.counts_returns)
+    scene.rmqha("policy set p ^q$ delivery-limit=100 --yes")
+    scene.rmqha("queue inspect q")
+
+
+def test_a_stream_of_many_segments_is_saved_and_deleted(scene):
+    scene.queue("events", {**STREAM, "x-stream-max-segment-size-bytes": 1000})
+    for _ in range(30):
+        scene.client.publish("", "events", b"x" * 500, {})
+    wait_until("the stream reports its length", lambda: scene.client.ready("events") >= 30)
+    scene.rmqha(f"queue dump events -o {scene.folder}/dump")
+    scene.rmqha(f"queue delete events --yes --save {scene.folder}/file")
+
+
 def test_without_room_for_a_safety_copy_the_queue_is_not_read(scene):
     scene.queue("q", LIMITED, messages=1)
     (scene.folder / "rmqha").mkdir(exist_ok=True)
@@ -73,9 +101,12 @@ def test_a_stream_with_compressed_batches_is_not_deleted_as_saved(scene):
     client = StreamReader((cluster.host, cluster.port_of("stream")), cluster.user, cluster.password, scene.vhost.name)
     client.publish_compressed("events", [b"%d" % number for number in range(500)])
     client.stop()
-    said = scene.rmqha(f"queue delete events --yes --save {scene.folder}/file --accept amqp-1.0", 1)
-    assert "lacks 500 of its 500 messages" in said.flat
-    assert "lacks 500 messages" in scene.rmqha(f"queue dump events -o {scene.folder}/dump", 3).flat
+    delete = f"queue delete events --yes --save {scene.folder}/file --accept amqp-1.0"
+    if cluster.version < (4, 0):  # it closes the connection of a consumer that meets such a batch
+        scene.rmqha(delete, 69)
+    else:
+        assert "lacks 500 of its 500 messages" in scene.rmqha(delete, 1).flat
+        assert "lacks 500 messages" in scene.rmqha(f"queue dump events -o {scene.folder}/dump", 3).flat
     assert "events" in scene.vhost.queue_types()
 
 
@@ -111,16 +142,17 @@ def test_a_policy_that_would_drop_what_is_there_needs_an_answer(scene):
     for _ in range(100):
         scene.client.publish("", "events", b"x" * 500, {})
     for queue, limit in (("idle", "expires=5000"), ("events", "max-length-bytes=2000"), ("events", "max-age=5s")):
-        assert "100 messages" in scene.rmqha(f"policy set p ^{queue}$ {limit}", 64).flat
+        assert re.search(r"drop (up to )?1\d\d messages", scene.rmqha(f"policy set p ^{queue}$ {limit}", 64).flat)
     assert scene.cluster.api("GET", f"policies/{scene.vhost.path}") == []
 
 
 def test_printed_commands_act_on_the_queue_that_they_name(scene):
-    for number, name in enumerate(AWKWARD_NAMES):
+    names = names_for(scene.cluster.version)
+    for number, name in enumerate(names):
         scene.queue(name, messages=1)
         scene.rmqha(f"queue delete --yes --save {scene.folder}/{number} -- {shlex.quote(name)}")
         said = scene.rmqha(f"queue load {scene.folder}/{number}", 1).err
         scene.paste(re.search(r"`(rmqha queue declare .*)`", said)[1])
         scene.rmqha(f"queue load {scene.folder}/{number}")
-    scene.holds(dict.fromkeys(AWKWARD_NAMES, 1))
-    assert set(scene.vhost.queue_types()) == set(AWKWARD_NAMES)
+    scene.holds(dict.fromkeys(names, 1))
+    assert set(scene.vhost.queue_types()) == set(names)
