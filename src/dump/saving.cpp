@@ -103,6 +103,12 @@ Emptied empty_into(session::Session& session, Saver* saver, Doomed const& one, S
     } else if (report.unreadable > 0 && !facts.is_stream()) {
         result.problem = fmt::format("it still has {}; run the command again later", scan->unreadable_text());
     }
+    if (auto const left =
+            order.removal.purge && order.where.empty() && result.problem.empty() ? scan->ready_now() : 0) {
+        session.console.warn(
+            fmt::format("queue \"{}\" has {} again: new ones, or saved ones whose acknowledgements did not arrive",
+                        facts.queue.name, base::counted(left, "message")));
+    }
     result.bookkeeping = report.bookkeeping;
     result.has_dropped = report.dropped.messages > 0;
     result.next_offset = report.tally.next_offset.value_or(0);

@@ -78,7 +78,7 @@ std::string amount_text(Loss const& loss)
 {
     return loss.messages ? base::counted(*loss.messages, "message")
            : loss.most   ? "up to " + base::counted(*loss.most, "message")
-                         : "messages";
+                         : "an unknown number of messages";
 }
 
 std::string losses_text(std::vector<Loss> const& losses)

@@ -87,7 +87,7 @@ void Amqp::call(std::string const& subject, Request const& request)
     try {
         for (int attempts = 1; auto const refusal = attempt(request); ++attempts) {
             if (refusal->retry() == amqp::Retry::never || attempts >= m_options.attempts) {
-                throw base::Error(*refusal);
+                throw base::Error(refusal->code(), refusal->what(), refusal->hint());
             }
             disconnect();
         }
@@ -104,7 +104,7 @@ std::optional<amqp::QueueState> Amqp::find_queue(std::string const& queue)
         state = channel.declare_queue({.name = queue, .passive = true}, deadline);
     });
     if (refusal && refusal->cause() != amqp::Cause::no_queue) {
-        throw base::Error(*refusal);
+        throw base::Error(refusal->code(), refusal->what(), refusal->hint());
     }
     return state;
 }

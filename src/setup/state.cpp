@@ -115,8 +115,11 @@ void read_clients(session::Management& api, ClusterState& cluster, std::string c
 
 ClusterState get_setup(session::Management& api, policy::Checkpoint const& checkpoint)
 {
-    auto read = parse_setup(body_of(api, k_definitions, "definitions"),
-                            {.path = "definitions of the cluster", .of_cluster = true, .checkpoint = checkpoint});
+    auto const body = body_of(api, k_definitions, "definitions");
+    if (body.find(R"("queues")") == std::string::npos && body.find(R"("vhosts")") != std::string::npos) {
+        api.fail(management::unreadable("definitions with a list of queues"), "definitions");
+    }
+    auto read = parse_setup(body, {.path = "definitions of the cluster", .of_cluster = true, .checkpoint = checkpoint});
     // The definitions of RabbitMQ 4.3 do not include the cluster's ID.
     ClusterState state{.version = read.version,
                        .id = api.get(management::path::k_cluster_id, management::read_cluster_id, "cluster ID")};

@@ -25,8 +25,10 @@ nlohmann::json json_of(amqp::Table const& table)
     for (auto const& [name, value] : table) {
         if (auto const* const text = std::get_if<std::string>(&value.data)) {
             object[name] = *text;
-        } else {
-            object[name] = std::get<std::int64_t>(value.data);
+        } else if (auto const* const number = std::get_if<std::int64_t>(&value.data)) {
+            object[name] = *number;
+        } else { // a time in a stream, which all its messages are older than
+            object[name] = "next";
         }
     }
     return object;
@@ -37,6 +39,7 @@ public:
     MemoryChannel(MemoryBroker& broker, base::Stop const& stop) : m_broker(broker), m_stop(&stop) {}
     MemoryChannel(MemoryChannel const&) = delete;
     MemoryChannel& operator=(MemoryChannel const&) = delete;
+    // NOLINTNEXTLINE(bugprone-exception-escape): the JSON that it builds is well formed
     ~MemoryChannel() override { end_channel(); }
 
     void listen(amqp::Listener* listener) override { m_listener = listener; }
@@ -131,7 +134,7 @@ public:
 
     void get(std::string const& name) override
     {
-        m_unsent.emplace_back("get " + name, [=, this] {
+        m_unsent.emplace_back("get " + name, [this, name] {
             if (queue(name).ready.empty()) {
                 m_events.emplace_back([](amqp::Listener& listener) { listener.on_empty(); });
             } else {
@@ -142,16 +145,17 @@ public:
     void publish(amqp::Publication const& message) override
     {
         StoredMessage const stored{message.body, message.routing_key, amqp::decoded(message.encoded_properties)};
-        m_unsent.emplace_back("publish", [=, this, exchange = message.exchange] { route(exchange, stored); });
+        m_unsent.emplace_back("publish", [this, stored, exchange = message.exchange] { route(exchange, stored); });
     }
     void ack(std::uint64_t tag, bool multiple) override
     {
-        m_unsent.emplace_back("ack", [=, this] { settle(tag, multiple, Fate::done); });
+        m_unsent.emplace_back("ack", [this, tag, multiple] { settle(tag, multiple, Fate::done); });
     }
     void reject(std::uint64_t tag, bool multiple, bool /*requeue*/) override
     {
         bool const counts = !release::has(m_broker.version, release::Feature::uncounted_nacks);
-        m_unsent.emplace_back("nack", [=, this] { settle(tag, multiple, counts ? Fate::failed : Fate::returned); });
+        m_unsent.emplace_back(
+            "nack", [this, tag, multiple, counts] { settle(tag, multiple, counts ? Fate::failed : Fate::returned); });
     }
 
     std::size_t unsent() const override { return m_unsent.size(); }
@@ -190,6 +194,7 @@ public:
         end_channel();
         m_events.clear();
     }
+    // NOLINTNEXTLINE(bugprone-exception-escape): as in the destructor
     void close(TimePoint deadline) noexcept override
     {
         try {

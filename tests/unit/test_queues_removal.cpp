@@ -27,7 +27,8 @@ queues::Listed holding(std::uint64_t ready, std::uint64_t unacknowledged = 0, st
 
 queues::Doomed doomed(std::uint64_t ready, std::uint64_t unacknowledged = 0)
 {
-    management::Queue const queue = holding(ready, unacknowledged).queue;
+    auto const listed = holding(ready, unacknowledged);
+    management::Queue const& queue = listed.queue;
     return {.queue = queue};
 }
 

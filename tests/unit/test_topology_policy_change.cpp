@@ -66,7 +66,7 @@ TEST_CASE("what a queue holds that nobody told is not nothing")
     auto const losses = lost("classic", {}, {{"max-length", "10"}}, {});
     REQUIRE(losses.size() == 1);
     CHECK_FALSE(losses[0].messages);
-    CHECK(policy::losses_text(losses) == "drop messages of queue \"q\" (max-length 10)");
+    CHECK(policy::losses_text(losses) == "drop an unknown number of messages of queue \"q\" (max-length 10)");
     CHECK(lost("classic", {}, {{"max-length", "10"}}, {.messages = 0, .bytes = {}}).empty());
 }
 

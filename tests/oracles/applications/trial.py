@@ -9,6 +9,7 @@ WITHOUT_REPLY = ("plain", "routed", "retrying", "eta", "cast", "notification")  
 QUORUM_SETTINGS = ("worker_prefetch_multiplier = 0", "rabbit_quorum_queue = true")
 # What an operator can vouch for who has paused the publishers and changed the settings.
 ACCEPTABLE = ("default-exchange", "declare", "global-prefetch")
+OF_ITS_OWN_QUEUE = ("expires", "plugin-queue")  # where the messages were before
 
 
 class Trial:
@@ -41,7 +42,7 @@ class Trial:
         wait_until("the worker is gone", lambda: not vhost.client.channel.queue_declare(
             self.application.queue, passive=True).method.consumer_count)
 
-    def read(self, said, options):
+    def read(self, said, options, acceptable=ACCEPTABLE):
         """Follows the advice. Returns whether there was any."""
         before = list(options), dict(self.application.options)
         if any(setting in said.flat for setting in QUORUM_SETTINGS):
@@ -50,7 +51,7 @@ class Trial:
             options += ["--delivery-limit", "unlimited"]
         if re.search("--resume|--restart", said) and "--resume" not in options:
             options.append("--resume")
-        for key in set(re.findall(r"--accept ([\w.-]*\w)", said.flat)) & set(ACCEPTABLE) - set(options):
+        for key in set(re.findall(r"--accept ([\w.-]*\w)", said.flat)) & set(acceptable) - set(options):
             options += ["--accept", key]
         return before != (options, self.application.options)
 
@@ -75,7 +76,7 @@ class Trial:
             print(process.wait(), process.out, process.err)
             if process.returncode == 0 or is_done():
                 return
-        repeats = 0
+        repeats, acceptable = 0, OF_ITS_OWN_QUEUE if line.startswith("queue move") else ACCEPTABLE
         while (said := rmqha(f"{line} --yes", *options, exits=ANY)).code:
             repeats += 1
-            assert repeats < 5 and (self.read(said, options) or "same command again" in said.flat), "no remedy"
+            assert repeats < 5 and (self.read(said, options, acceptable) or "same command again" in said.flat), "no remedy"
