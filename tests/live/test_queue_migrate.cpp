@@ -53,7 +53,7 @@ TEST_CASE("a classic queue is replaced in place under a publisher, and no messag
     auto const arguments = migration.queue(vhost, "jobs").at("arguments");
     CHECK(arguments.at("x-queue-type") == "quorum");
     CHECK(arguments.at("x-max-length") == 100'000);
-    CHECK(arguments.value("x-delivery-limit", 0) == (cluster.version().starts_with("3.") ? 0 : -1));
+    CHECK(arguments.value("x-delivery-limit", -1) == -1); // from RabbitMQ 3.12 on, a policy lifts the limit
     CHECK(migration.queue(vhost, "jobs.rmqha").is_null());
 
     CHECK(migration.different_lines("jobs") == k_messages);
