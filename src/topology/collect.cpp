@@ -36,6 +36,12 @@ Arguments arguments_in(json const& item)
     return arguments;
 }
 
+/// A queue that does not run must not make its whole vhost unreadable.
+bool lacks_arguments(json const& queue)
+{
+    return management::text(queue, "state") == "running" && !queue.contains("arguments");
+}
+
 Queue queue_in(json const& item)
 {
     auto type = management::text(item, "type");
@@ -84,7 +90,7 @@ management::Answer<std::vector<Queue>> read_queues(http::Result const& result)
 {
     bool have_arguments = true;
     auto answer = management::named_list_of<Queue>(result, [&](json const& item) {
-        have_arguments = have_arguments && item.contains("arguments");
+        have_arguments = have_arguments && !lacks_arguments(item);
         return queue_in(item);
     });
     if (!have_arguments) {
@@ -142,7 +148,7 @@ Topology get_topology(session::Management& api, std::string const& vhost)
 std::optional<Queue> get_queue(session::Management& api, std::string const& vhost, std::string const& name)
 {
     auto const object = queue_object(api, management::queue_path(vhost, name) + "?disable_stats=true", name);
-    if (!object.is_null() && !object.contains("arguments")) {
+    if (lacks_arguments(object)) {
         api.fail(management::unreadable("a queue with its arguments"), title_of({Kind::queue, name}));
     }
     return object.is_null() ? std::nullopt : std::optional(queue_in(object));

@@ -9,7 +9,7 @@ import urllib.request
 import pika
 
 from lab import wire
-from lab.wait import DEADLINE
+from lab.wait import DEADLINE, wait_until
 
 CONFIRMED, REFUSED, NO_EXCHANGE = "confirmed", "refused", "no exchange"
 ALL_PERMISSIONS = {"configure": ".*", "write": ".*", "read": ".*"}
@@ -64,7 +64,8 @@ class Broker:
         self.api("PUT", f"permissions/{quoted(vhost)}/{quoted(name)}", permissions)
 
     def port_of(self, protocol):
-        return next(one["port"] for one in self.api("GET", "overview")["listeners"] if one["protocol"] == protocol)
+        return wait_until(f"the listener for {protocol} is listed", lambda: [
+            one["port"] for one in self.api("GET", "overview")["listeners"] if one["protocol"] == protocol])[0]
 
 
 class Client:

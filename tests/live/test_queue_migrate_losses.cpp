@@ -122,7 +122,8 @@ TEST_CASE("a policy's length limit drops nothing from the spare queue", "[live][
     CHECK(app.migrate_in_place().status == 0);
     app.collect(app.from.name(), "jobs", bodies);
     CHECK(bodies.size() == 150);
-    CHECK(json::parse(app.cluster.manage(1, "GET", "/api/policies/" + app.from.name()).body).size() == 1);
+    CHECK(json::parse(app.cluster.manage(1, "GET", "/api/policies/" + app.from.name()).body).size() ==
+          2); // with the one for the delivery limit
 }
 
 TEST_CASE("a queue whose worker still holds messages is neither replaced nor called moved", "[live][once]")

@@ -91,7 +91,7 @@ private:
 
 json classic(std::string const& name)
 {
-    return {{"vhost", "/"}, {"name", name}, {"type", "classic"}, {"node", "rabbit@r1"}, {"state", "running"}};
+    return {{"vhost", "/"}, {"name", name}, {"type", "classic"}, {"arguments", json::object()}, {"node", "rabbit@r1"}, {"state", "running"}};
 }
 
 json quorum(std::string const& name, std::vector<std::string> const& members)
