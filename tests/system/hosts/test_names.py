@@ -90,9 +90,10 @@ def test_the_first_administrator_gets_its_name_and_password(site, version):
 
 def test_a_cluster_is_formed_with_the_name_and_settings_of_its_file(site, version):
     servers = [site.network.add_server(host, version) for host in ("rabbit1", "rabbit2")]
-    name = " ".join(one for one in AWKWARD_NAMES[:-1] if "$(" not in one)  # which rabbitmq.conf takes for another key
+    # rabbitmq.conf takes "$(…)" for another key, and this key has no room for other scripts.
+    name = " ".join(one for one in AWKWARD_NAMES[:-1] if "$(" not in one and one.isascii())
     site.operator.write("prod.toml", 'node = ["rabbit1", "rabbit2"]\n[runner]\nuser = "admin"\nsudo = true\n[cluster]\n'
-                        f'name = "prod"\n[settings]\ndefault_vhost = {json.dumps(name)}\n', OPERATOR)
+                        f'name = "prod"\n[settings]\ncluster_name = {json.dumps(name)}\n', OPERATOR)
     site.rmqha("cluster form prod.toml")
-    assert servers[1].ctl("list_vhosts") == [{"name": name}]
+    assert servers[1].ctl("cluster_status")["cluster_name"] == name
     assert_no_command_ran(servers[0])
