@@ -43,15 +43,37 @@ length limit or TTL of a queue applies to its copies.
 Each message is written once more at the active site, and its confirm waits for the buffer too. A message for three queues
 crosses the line three times. While the standby is unreachable, buffers grow without a limit.
 
-When a binding or a queue is deleted, rmqha's binding stays until the next *setup*. Until then its messages still count as routed:
-they are not returned, and do not go to an alternate exchange. Leave queues whose bindings often change out with *--queues*.
+*run* follows changes of a covered queue's bindings within two intervals. Until then, and without *run* until the next *setup*, the
+messages for a deleted binding still count as routed: they are not returned, and do not go to an alternate exchange. *run* keeps
+their copies in rmqha.site.unrouted._QUEUE_ at the standby, and *status* reports them.
 
-All that rmqha declares has "rmqha.site" in its name. The *--prune* of *setup apply* and *policy apply* leaves it alone.
+Each covered queue takes two connections at each site, and one or two more for *run*. It adds two or three quorum queues at each site.
+*plan* compares that with the limits of the vhost. Both sites need the same max_message_size, whose default fell from 128 MiB
+to 16 MiB in RabbitMQ 4.0: one message that the standby refuses stops the link of its queue.
+
+All that rmqha declares has "rmqha.site" in its name. Exports and backups leave it out, and *setup apply*, *policy apply* and the
+*--pattern* of *queue delete* and *purge* leave it alone. What rmqha's own commands move into a covered queue is copied too.
+
+## What "covered" means
+
+Bindings show what can be copied, and traffic shows what is. *plan* and *status* compare the broker's counters of the last five minutes.
+*run* compares counters and lengths all the time, and remembers messages without a copy until the queue has finished with them.
+Either takes up to half a minute to notice.
+
+*yes*
+	All that the broker has counted got a copy, or would get one.
+
+*unproved*
+	Its bindings can be copied, but the broker has counted no publish. It counts neither dead letters, nor MQTT, nor AMQP 1.0 on RabbitMQ 4.
+
+*partly*, *no*
+	Some or all of its messages get no copy. The note says why, and what to do.
 
 ## What is not covered
 
 *default-exchange*
-	Messages that are published or dead-lettered through the default exchange, which cannot be federated.
+	Messages that are published or dead-lettered through the default exchange, which cannot be federated. Celery and NestJS
+	publish that way, and so do AMQP 1.0 clients that address a queue. Publish through a named exchange, or see EXTRA_BCC.
 
 *exchange-type*
 	Messages that reach a queue straight from a plugin's exchange, such as x-consistent-hash.
@@ -63,11 +85,15 @@ All that rmqha declares has "rmqha.site" in its name. The *--prune* of *setup ap
 	Queues that are exclusive, auto-delete, not durable or expiring, and those of MQTT and STOMP subscribers.
 
 *name*
-	Queues whose name is longer than 130 bytes.
+	Queues whose name is longer than 130 bytes, or begins with "rmqha.".
 
-Nor are messages that came before *setup* saw their queue or binding. Shovels, your own federation upstreams, global
-parameters and rabbitmq.conf are not copied. At most 500 queues can be covered. Queues and exchanges whose names begin with
-"rmqha." or "federation: ", or end in ".before-switch", stay at their site, and *plan* does not list them.
+Nor are messages that came before *setup* saw their queue, or what plugins keep outside queues: the retained messages of MQTT, and
+those in a delayed-message exchange. Shovels, your own federation upstreams, global parameters, rabbitmq.conf, and users without
+permissions in the covered vhosts are not copied. At most 500 queues can be covered. Queues and exchanges whose names begin with
+"rmqha." or "federation: ", or end in ".before-switch", stay at their site.
+
+Some messages are copied although the queue does not keep them: those that it rejects when it is full, and each round of a retry
+loop. A disaster delivers these too.
 
 # COMMANDS
 
@@ -82,12 +108,16 @@ permission there, it asks; without a terminal it then needs *--yes*. A vhost tha
 replace a site that is gone for good, run *setup* with an empty cluster as *--standby*.
 
 Definitions are translated for a newer standby as *setup restore* does. An older standby keeps its mirroring policies.
+The applications' queues are declared on one node of the standby; *queue rebalance* there spreads their leaders.
 
 *--vhosts* _PATTERN_
 	@help. Other vhosts are left alone at both sites.
 
 *--queues* _PATTERN_
 	@help. Other queues are still declared at the standby, and moved by a planned switch.
+
+*--extra-bcc* _PATTERN_
+	@help. An empty pattern switches it off. See EXTRA_BCC.
 
 *--active-uri* _URI_
 	@help. The form is amqp[s]://_HOST_[:_PORT_][?_PARAMETERS_], without login and vhost. It is required if the context uses TLS
@@ -106,7 +136,7 @@ Sends a probe through each link, which no application sees, and compares the sit
 
 LAG is the time that the probe took. Without one, it is the age of the oldest message in the buffer, from the broker's
 samples of the last ten minutes. BUFFER, MESSAGES and COPIES are the lengths of the buffer, of the queue at the active site,
-and of its copy queue. AT RISK is what has no copy at the standby. Lengths are up to five seconds old, so the messages lost and
+and of its copy queue. AT RISK is what has no copy at the standby, whether or not its gap is accepted. Lengths are up to five seconds old, so the messages lost and
 repeated are estimates. "?" means not known.
 
 *SITE-DOWN*
@@ -133,10 +163,13 @@ These are critical, except for a probe behind a backlog. The following are warni
 	*setup* has something to change, or a buffer is left from an earlier cluster name.
 
 *SITE-UNCOVERED*, *SITE-NOT-COPIED*
-	There are messages of a kind that is not covered, or a covered queue has more messages than copies.
+	There are messages of a kind that is not covered, or a covered queue holds messages without a copy.
 
 *SITE-DEFAULT-EXCHANGE*
-	The default exchange was used in the last minute. The moves of a planned switch can count too.
+	Messages came to a queue through the default exchange in the last five minutes, and got no copy.
+
+*SITE-UNROUTED*
+	There are messages that came just after a binding was deleted, and may have reached no queue.
 
 *SITE-STRAY*
 	An application's queue at the standby holds messages.
@@ -183,7 +216,7 @@ Makes *--standby* the active site. A planned switch loses nothing:
 
 - It checks for drift, alarms at the standby, queues that are down, and clients that it cannot fence. Then it asks.
 - It _fences_ the old site: it revokes the applications' permissions, and closes their connections.
-- It moves the messages of all durable queues, covered or not, as *queue move* does.
+- It moves the messages of all queues that outlive their clients, covered or not, as *queue move* does. RabbitMQ 4.3 takes only durable ones.
 - It grants the permissions at the new site, and runs *--hook*.
 - It moves what did not fit into a queue before, checks that the old site is empty, and discards the old copies.
 
@@ -194,14 +227,15 @@ To continue an interrupted switch, run the same command again, with its hooks; u
 it, or to switch back, swap *--active* and *--standby*. After an undo, the standby has two copies of each moved message until they
 are trimmed. *--dry-run* makes the checks, and lists the steps.
 
-Messages keep their body, properties and routing key. They arrive from the exchange rmqha.site.to._QUEUE_, or from a temporary
-one if the queue is not covered. TTLs and delivery counts start again, and repeats are not marked as redelivered. A user-id is
+Messages keep their body, properties and routing key. They arrive from their own exchange where that leads to the queue alone; see
+*queue move* in *rmqha-queue*(1). TTLs and delivery counts start again, and repeats are not marked as redelivered. A user-id is
 kept only if rmqha's login has the tag impersonator. Messages published over AMQP 1.0 lose the fields that 0-9-1 lacks.
 
 *--disaster*
 	@help, and refuses *--yes*: with two sites, an outage looks the same as a network partition. It first shows how many messages
 	were at risk when *run* last saw the site, and the most that can be repeated. Then it moves the copies into their queues,
-	grants the permissions of the last *setup*, and runs *--hook*. Continuing needs no terminal.
+	grants the permissions of the last *setup*, and runs *--hook*. Continuing needs no terminal. The standby needs
+	a majority of its nodes, and does not need *run*. Classic queues on a node that is down are deleted and declared on another.
 
 *--force*
 	@help. rmqha then tries to fence it.
@@ -217,7 +251,7 @@ kept only if rmqha's login has the tag impersonator. Messages published over AMQ
 	@help.
 
 *--accept* _KEY_
-	@help. _stream_ and _transient_ leave the messages of such queues behind. _links_ leaves shovels and federation upstreams
+	@help. _stream_, _transient_ and _name_ leave the messages of such queues behind. _links_ leaves shovels and federation upstreams
 	behind. _unfenced-clients_ starts despite clients that use LDAP, tokens or rmqha's login; the switch only finishes once they are
 	gone. _max-length_ and _max-length-bytes_ make room in a full drop-head queue by dropping what it holds, including
 	what clients have published since the switch. Without them, the switch stays unfinished until consumers make room, the limit is
@@ -249,10 +283,24 @@ grant permissions there. If
 the standby does not answer, only the active site is cleaned up, which stops its buffers from growing; run it again when the
 standby is back.
 
+# EXTRA_BCC
+
+RabbitMQ has an internal option that passes every message of a queue on to a second queue, however it was routed. With
+*--extra-bcc*, rmqha points it at the buffer, in place of the bindings. That covers applications that cannot be changed.
+
+It is no public interface. rmqha allows it on RabbitMQ 3.13, 4.1, 4.2 and 4.3, and tries it on a scratch queue first. It lasts through
+restarts, a rolling upgrade from 3.13 to 4.2, and the change to Khepri; *cluster upgrade-check* mentions it. Only *rabbitmqctl eval* can
+set it, so *plan*, *setup* and *remove* need the host of a node at each site: see the runner options in *rmqha*(1). *status*, *run* and
+*switch* do not.
+
+It ends when the queue is deleted and declared again, also by *queue migrate --in-place*. *status* then says so, and *setup* sets it
+again. While *setup* changes a queue over, the messages of that second can get two copies. Shovels of the protocol _local_ ignore it.
+
 # TRIMMING
 
 *run* consumes the copies, and leaves them unacknowledged until their originals are known to be finished. If it is killed, or
 cut off from either site, the copies stay. It holds up to a million per queue; later ones wait their turn.
+Of more than 2,000 it deletes 2,000 at a time.
 
 The length of a queue does not show which messages are finished: a consumer can hold or requeue an old message while it
 acknowledges newer ones. So a copy is deleted only in these cases:
@@ -260,7 +308,7 @@ acknowledges newer ones. So a copy is deleted only in these cases:
 - The queue was empty after the message came. Copies then go after 10 to 30 seconds.
 - The queue has moved past the message, nothing has been redelivered, and the delivery must have ended: there was a moment
   without unacknowledged messages, or the broker's consumer timeout has passed. That is 30 minutes by default, and RabbitMQ 4.3 has
-  it only for quorum queues.
+  it only for quorum queues. There it counts only for consumers that came after *run* saw its current value.
 - With *--max-hold*: the queue has moved past the message, and has had consumers for that long since.
 
 A queue that is never empty and often redelivers is therefore only trimmed with *--max-hold*. In a backlog, progress is measured
@@ -282,7 +330,7 @@ data: without it, nothing is trimmed.
 
 *3*
 	Done in part; run the same command again. *plan*: something is not possible, or needs *--accept*. *remove*: the
-	standby does not answer.
+	standby does not answer, or extra_bcc could not be cleared. *switch*: also when it is finished, but the new site lacks a user.
 
 *64*
 	Wrong usage, or a question without a terminal and without *--yes*.

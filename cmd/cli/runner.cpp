@@ -1,6 +1,5 @@
 #include "cmd/cli/runner.hpp"
 
-#include "cmd/cli/command.hpp"
 #include "cmd/cli/node_naming.hpp"
 
 #include "base/error.hpp"
@@ -10,9 +9,11 @@
 #include "failover/sightings.hpp"
 #include "health/snapshots.hpp"
 #include "local/manifest.hpp"
+#include "output/console.hpp"
 #include "runner/host_access.hpp"
 #include "runner/make.hpp"
 #include "runner/ssh.hpp"
+#include "session/session.hpp"
 
 #include <fmt/format.h>
 
@@ -37,7 +38,7 @@ failover::Sightings remembered(config::Settings const& settings)
 }
 
 /// The nodes as the brokers see them; none when nobody can be asked, as without a password.
-health::Snapshot seen(Context& context, base::milliseconds timeout)
+health::Snapshot seen(session::Session& context, base::milliseconds timeout)
 {
     try {
         return health::Snapshots(context, {.queues = false, .traffic = false}).take(context.clock.now() + timeout);
@@ -60,7 +61,7 @@ KnownNodes known_by(config::Settings const& settings, health::Snapshot const& sn
     return known;
 }
 
-std::unique_ptr<runner::Runner> host_runner(Context& context, config::Settings const& settings)
+std::unique_ptr<runner::Runner> host_runner(session::Session& context, config::Settings const& settings)
 {
     auto& configuration = context.configuration();
     auto const kind = configuration.text("runner.kind");
@@ -86,7 +87,7 @@ std::unique_ptr<runner::Runner> host_runner(Context& context, config::Settings c
 }
 
 /// The context's nodes, which are called `names`; those of a local cluster with their numbers.
-std::vector<base::NodeIdentity> node_identities(Context& context, std::vector<std::string> const& names)
+std::vector<base::NodeIdentity> node_identities(session::Session& context, std::vector<std::string> const& names)
 {
     auto const& settings = context.settings();
     auto const cluster = runs_local_cluster(context) ? local::load_manifest(settings.context) : std::nullopt;
@@ -103,25 +104,25 @@ std::vector<base::NodeIdentity> node_identities(Context& context, std::vector<st
 
 } // namespace
 
-bool runs_local_cluster(Context& context)
+bool runs_local_cluster(session::Session& context)
 {
     auto const* const entry = context.configuration().context();
     return entry != nullptr && entry->local &&
            context.settings().runner.kind == config::RunnerSettings::Kind::automatic;
 }
 
-bool runs_in_pods(Context& context)
+bool runs_in_pods(session::Session& context)
 {
     return context.configuration().text("runner.kind") == "kubectl";
 }
 
-std::unique_ptr<runner::Runner> make_runner(Context& context)
+std::unique_ptr<runner::Runner> make_runner(session::Session& context)
 {
     return runs_local_cluster(context) ? runner::make_cluster_runner(context.settings().context)
                                        : host_runner(context, context.settings());
 }
 
-std::unique_ptr<runner::Runner> make_runner(Context& context, std::vector<std::string> const& names)
+std::unique_ptr<runner::Runner> make_runner(session::Session& context, std::vector<std::string> const& names)
 {
     if (runs_local_cluster(context)) {
         return make_runner(context);
@@ -133,26 +134,26 @@ std::unique_ptr<runner::Runner> make_runner(Context& context, std::vector<std::s
     return host_runner(context, settings);
 }
 
-KnownNodes known_nodes(Context& context)
+KnownNodes known_nodes(session::Session& context)
 {
     auto const& settings = context.settings();
     return runs_local_cluster(context) ? KnownNodes{.names = runner::node_names(settings), .serving = {}}
                                        : known_by(settings, seen(context, k_runner_time));
 }
 
-SeenNodes seen_nodes(Context& context, base::milliseconds timeout)
+SeenNodes seen_nodes(session::Session& context, base::milliseconds timeout)
 {
     auto snapshot = seen(context, timeout);
     auto names = known_by(context.settings(), snapshot).names;
     return {.snapshot = std::move(snapshot), .names = std::move(names)};
 }
 
-std::string known_node(Context& context, std::vector<std::string> const& names, std::string const& word)
+std::string known_node(session::Session& context, std::vector<std::string> const& names, std::string const& word)
 {
     return names[base::resolve_node(node_identities(context, names), word).value()];
 }
 
-std::string known_or_new_node(Context& context, std::vector<std::string> const& names, std::string const& word)
+std::string known_or_new_node(session::Session& context, std::vector<std::string> const& names, std::string const& word)
 {
     if (runs_local_cluster(context)) { // it has no other nodes
         auto cluster = local::require_manifest(context.settings().context);
@@ -169,7 +170,7 @@ std::string known_or_new_node(Context& context, std::vector<std::string> const& 
     return word.find('@') != std::string::npos ? word : runner::node_name({.host = word}, runner::own_host_name());
 }
 
-std::vector<std::string> known_names(Context& context)
+std::vector<std::string> known_names(session::Session& context)
 {
     auto const& settings = context.settings();
     bool const given = std::ranges::none_of(settings.nodes, [](auto const& node) { return node.name.empty(); });

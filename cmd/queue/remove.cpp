@@ -255,8 +255,11 @@ base::ExitCode remove(Context& context, RemoveOptions const& options)
         dump::check_destination(*options.save);
     }
     auto const view = queues::read_removable(context);
-    auto const listed = chosen_queues(context, view, options.choice);
+    auto listed = chosen_queues(context, view, options.choice);
     auto& console = context.console;
+    if (auto const skipped = queues::skip_site_queues(listed, options.choice); skipped > 0) {
+        console.note(fmt::format("skipping {} of `rmqha site`", base::counted(skipped, "queue")));
+    }
     if (listed.empty()) {
         console.note("no queue matches: nothing to do");
         return tell(context, {}, {}, options);

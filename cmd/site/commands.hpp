@@ -2,6 +2,7 @@
 
 #include "cmd/cli/options.hpp"
 
+#include "output/table.hpp"
 #include "site/pair.hpp"
 
 namespace rmqha::cmd {
@@ -20,6 +21,9 @@ site::PairNames const& checked(Context& context, site::PairNames const& names);
 
 /// Throws Error(usage) for a key of --accept that is not among `known`.
 std::set<std::string> accepted_keys(std::vector<std::string> const& words, std::vector<std::string> const& known);
+
+/// For a word of site::verdict_on().
+output::Cell coverage_cell(std::string_view verdict);
 
 /// Wrapped text with a line end. Lines after the first are indented by `indent`.
 std::string site_paragraph(std::string const& text, output::Layout layout, std::size_t indent = 0);

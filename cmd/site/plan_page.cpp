@@ -7,6 +7,7 @@
 #include "output/json.hpp"
 #include "output/or_null.hpp"
 #include "output/table.hpp"
+#include "site/cautions.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -20,13 +21,18 @@ using nlohmann::ordered_json;
 
 constexpr std::size_t k_most_plan_rows = 50;
 
-output::Cell coverage_cell(site::QueueCoverage const& queue)
+std::string_view verdict_of(site::QueueCoverage const& queue)
 {
-    if (!queue.is_covered()) {
-        return {"no", output::Style::bad};
-    }
-    return queue.gap == site::Gap::none ? output::Cell("yes", output::Style::good)
-                                        : output::Cell("partly", output::Style::warning);
+    return site::verdict_on(queue.is_covered(), queue.gap, queue.proof);
+}
+
+std::string note_with_remedy(site::QueueCoverage const& queue)
+{
+    std::vector<std::string> parts{
+        queue.note, queue.remedy, queue.uses_extra_bcc ? "by extra_bcc" : "",
+        verdict_of(queue) == "unproved" ? "no traffic seen; check with site status once there is some" : ""};
+    std::erase(parts, "");
+    return fmt::format("{}", fmt::join(parts, "; "));
 }
 
 std::string coverage_table(site::Plan const& plan, output::Layout layout)
@@ -39,11 +45,11 @@ std::string coverage_table(site::Plan const& plan, output::Layout layout)
     std::ranges::stable_sort(queues, {}, [](auto const& queue) { // what may surprise comes first
         return queue.gap == site::Gap::transient || queue.gap == site::Gap::excluded
                    ? 2
-                   : static_cast<int>(queue.gap == site::Gap::none);
+                   : static_cast<int>(queue.gap == site::Gap::none && queue.bypassed == 0);
     });
     queues.resize(std::min(queues.size(), k_most_plan_rows));
     for (auto const& queue : queues) {
-        table.add({queue.vhost, queue.name, coverage_cell(queue), queue.note});
+        table.add({queue.vhost, queue.name, coverage_cell(verdict_of(queue)), note_with_remedy(queue)});
     }
     auto const more = plan.queues.size() - queues.size();
     return table.empty() ? "no queues\n"
@@ -54,7 +60,12 @@ std::string coverage_table(site::Plan const& plan, output::Layout layout)
 /// What is not covered, besides whole queues.
 std::vector<std::string> limits_of(site::Plan const& plan)
 {
-    std::vector<std::string> limits{"messages published to the default exchange"};
+    auto limits = site::kept_by_plugins(plan);
+    limits.insert(limits.begin(), std::string("messages published to the default exchange") +
+                                      (plan.record.extra_bcc_pattern.empty() ? "" : ", for queues without extra_bcc"));
+    if (auto const users = site::users_left_out(plan); !users.empty()) {
+        limits.push_back("users without permissions in these vhosts: " + site::first_and_more(users));
+    }
     std::uint64_t backlog = 0;
     for (auto const& queue : plan.queues) {
         auto const& vhost = plan.active.vhosts.at(queue.vhost);
@@ -124,6 +135,9 @@ std::string site_plan_page(site::Plan const& plan, std::vector<topology::Differe
     for (auto const& limit : limits_of(plan)) {
         page += site_paragraph("- " + limit, layout, 2);
     }
+    for (auto const& caution : plan.cautions) {
+        page += "\n" + site_paragraph("caution: " + caution, layout, 2);
+    }
     auto const& compared = plan.definitions.compared;
     if (!compared.empty() || !compared.plan.obstacles.empty()) {
         page += "\nDefinitions at the standby:\n";
@@ -156,9 +170,12 @@ ordered_json site_plan_json(site::Plan const& plan, std::vector<topology::Differ
     for (auto const& queue : plan.queues) {
         queues.push_back({{"vhost", queue.vhost},
                           {"name", queue.name},
-                          {"covered", queue.is_covered()},
+                          {"covered", verdict_of(queue) != "no"},
+                          {"coverage", verdict_of(queue)},
+                          {"extra_bcc", queue.uses_extra_bcc},
                           {"gap", to_string(queue.gap)},
-                          {"note", queue.note}});
+                          {"note", queue.note},
+                          {"remedy", queue.remedy}});
     }
     auto links = ordered_json::array();
     for (auto const& change : plan.links) {
@@ -181,6 +198,7 @@ ordered_json site_plan_json(site::Plan const& plan, std::vector<topology::Differ
                              {"vhosts", plan.record.vhosts},
                              {"queues", queues},
                              {"not_covered", limits_of(plan)},
+                             {"cautions", plan.cautions},
                              {"notes", plan.definitions.notes},
                              {"definitions", setup_json(plan.definitions.compared, objections)},
                              {"links", links},

@@ -1,6 +1,7 @@
 #include "cmd/page/setup.hpp"
 
 #include "cmd/cli/differences.hpp"
+#include "cmd/cli/runner.hpp"
 #include "cmd/site/commands.hpp"
 #include "cmd/site/plan_page.hpp"
 
@@ -25,6 +26,12 @@ struct SiteSetupOptions {
     bool only_plans = false;
 };
 
+site::Hosts hosts_of(session::Session& site)
+{
+    auto names = known_names(site);
+    return {make_runner(site, names), std::move(names)};
+}
+
 /// Empty when nothing is deleted or revoked.
 std::string setup_question(site::Plan const& plan)
 {
@@ -48,6 +55,7 @@ ExitCode set_up_sites(Context& context, SiteSetupOptions const& options)
 {
     auto wanted = options.setup;
     wanted.accepted = options.accepted.keys();
+    wanted.hosts_of = hosts_of;
     site::check(wanted);
     site::Pair pair(context, checked(context, options.names), "site setup");
     pair.refresh();
@@ -79,7 +87,7 @@ ExitCode set_up_sites(Context& context, SiteSetupOptions const& options)
         context.console.note("nothing changed");
         return ExitCode::no;
     }
-    site::apply_setup(pair, plan);
+    site::apply_setup(pair, plan, hosts_of);
     auto const covered = static_cast<std::size_t>(std::ranges::count_if(plan.queues, &site::QueueCoverage::is_covered));
     auto const result = covered == 0
                             ? "no queue is covered"
@@ -115,16 +123,17 @@ ExitCode remove_pair(Context& context, site::PairNames const& names)
         context.console.warn(
             fmt::format("{}; it keeps its part, and may have taken over without this site knowing", failure->what()));
     }
+    bool is_complete = !pair.failure(pair.standby());
     if (!context.dry_run()) {
         if (!context.confirmed("delete " + what)) {
             context.console.note("nothing changed");
             return ExitCode::no;
         }
-        site::apply_removal(pair, changes);
+        is_complete = site::apply_removal(pair, changes, hosts_of) && is_complete;
     }
     answer(context, site_paragraph((context.dry_run() ? "would delete " : "deleted ") + what, context.console.layout()),
            output::document({{"dry_run", context.dry_run()}, {"objects", changes.size()}, {"sites", members}}));
-    return pair.failure(pair.standby()) ? ExitCode::partial : ExitCode::ok;
+    return is_complete ? ExitCode::ok : ExitCode::partial;
 }
 
 void add_setup_options(Command command, SiteSetupOptions& options)
@@ -134,6 +143,9 @@ void add_setup_options(Command command, SiteSetupOptions& options)
                      "cover the vhosts that match this regular expression (default: as before, or all)");
     command.add_text("--queues", options.setup.queues, "PATTERN",
                      "copy the messages of the queues that match (default: as before, or all)");
+    command.add_text("--extra-bcc", options.setup.extra_bcc, "PATTERN",
+                     "copy all messages of the queues that match, also from the default exchange, with an internal "
+                     "option of RabbitMQ; needs a node's host at each site (default: as before, or none)");
     command.add_text("--active-uri", options.setup.active_uris, "URI",
                      "address at which the standby reaches a node of the active site; repeatable (default: as before, "
                      "or the context's nodes)");
@@ -158,7 +170,8 @@ void add_site_setup(Command site)
     add_setup_options(setup, *options);
     setup.set_examples(
         {{"rmqha site setup --active east --standby west", "the first time, and after each change of definitions"},
-         {"rmqha site setup --active east --standby west --vhosts '^shop$'", "only one vhost"}});
+         {"rmqha site setup --active east --standby west --vhosts '^shop$'", "only one vhost"},
+         {"rmqha site setup --active east --standby west --extra-bcc '^celery$'", "cover an unchanged Celery"}});
     setup.set_action(Effect::plans, set_up_sites, options);
 }
 

@@ -43,6 +43,13 @@ std::set<std::string> accepted_keys(std::vector<std::string> const& words, std::
     return {words.begin(), words.end()};
 }
 
+output::Cell coverage_cell(std::string_view verdict)
+{
+    return {std::string(verdict), verdict == "yes"  ? output::Style::good
+                                  : verdict == "no" ? output::Style::bad
+                                                    : output::Style::warning};
+}
+
 std::string site_paragraph(std::string const& text, output::Layout layout, std::size_t indent)
 {
     return wrapped(output::escaped(text), layout.width, indent) + "\n";

@@ -9,6 +9,7 @@
 #include "health/perfdata.hpp"
 #include "output/json.hpp"
 #include "output/or_null.hpp"
+#include "site/plan.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -50,9 +51,12 @@ std::string status_table(site::Status const& status, output::Layout layout)
                          {"BUFFER", k_right},
                          {"MESSAGES", k_right},
                          {"COPIES", k_right},
-                         {"AT RISK", k_right}});
+                         {"AT RISK", k_right},
+                         {"COVERED"}});
     auto queues = status.queues;
-    std::erase_if(queues, [](QueueStatus const& queue) { return !queue.is_covered && queue.messages == 0U; });
+    std::erase_if(queues, [](QueueStatus const& queue) {
+        return !queue.is_covered && queue.messages == 0U && queue.bypassed == 0;
+    });
     auto const more = queues.size() - std::min(queues.size(), k_most_rows);
     if (more > 0) {
         std::ranges::stable_sort(queues, std::greater(),
@@ -63,7 +67,8 @@ std::string status_table(site::Status const& status, output::Layout layout)
         auto const if_covered = [&](std::string const& text) { return queue.is_covered ? text : "-"; };
         auto const lag = queue.lag ? (queue.lag->is_minimum ? ">" : "") + base::format_duration(queue.lag->time) : "?";
         table.add({queue.vhost, queue.name, link_cell(queue), if_covered(lag), if_covered(count_text(queue.buffered)),
-                   count_text(queue.messages), if_covered(count_text(queue.copies)), count_text(queue.lost())});
+                   count_text(queue.messages), if_covered(count_text(queue.copies)), count_text(queue.lost()),
+                   coverage_cell(queue.verdict())});
     }
     return table.empty() ? ""
                          : "\n" + table.render(layout) +
@@ -77,10 +82,18 @@ std::string exposure_text(site::Status const& status)
     if (!lost || !repeated) {
         return fmt::format("It is not known what the loss of {} would cost.", status.active.name);
     }
-    return fmt::format(
-        "If {} died now: about {} lost, and {} repeated.{}", status.active.name, base::counted(*lost, "message"),
-        base::format_count(*repeated),
-        status.default_exchange.empty() ? "" : " Messages sent through the default exchange may add to the loss.");
+    std::vector<std::string> unproved;
+    for (auto const& queue : status.queues) {
+        if (queue.verdict() == "unproved" && queue.messages != 0U) {
+            unproved.push_back(fmt::format("queue \"{}\"", queue.name));
+        }
+    }
+    return fmt::format("If {} died now: about {} lost, and {} repeated.{}", status.active.name,
+                       base::counted(*lost, "message"), base::format_count(*repeated),
+                       unproved.empty()
+                           ? ""
+                           : fmt::format(" For {}, this rests on lengths alone: the broker has counted no publishes.",
+                                         site::first_and_more(unproved)));
 }
 
 ordered_json site_json(site::SiteStatus const& site)
@@ -133,7 +146,11 @@ ordered_json site_status_json(SiteReport const& report)
     for (auto const& queue : status.queues) {
         queues.push_back({{"vhost", queue.vhost},
                           {"name", queue.name},
-                          {"covered", queue.is_covered},
+                          {"covered", queue.verdict() != "no"},
+                          {"coverage", queue.verdict()},
+                          {"extra_bcc", queue.uses_extra_bcc},
+                          {"note", queue.note},
+                          {"remedy", queue.remedy},
                           {"gap", to_string(queue.gap)},
                           {"link", queue.link ? ordered_json(queue.link->status) : ordered_json()},
                           {"probe_passed", queue.probe == site::ProbeResult::not_sent

@@ -4,6 +4,7 @@
 #include "base/units.hpp"
 #include "output/json.hpp"
 #include "output/or_null.hpp"
+#include "site/plan.hpp"
 #include "site/switchover.hpp"
 
 #include <nlohmann/json.hpp>
@@ -49,6 +50,15 @@ std::string bounds_page(Context& context, site::Bounds const& bounds)
             fmt::format("Caution: the site may be alive, and more copies may come. The standby reports {} to it.",
                         base::counted(bounds.running_links, "running link")));
     }
+    std::vector<std::string> stranded;
+    for (auto const& [vhost, queue] : bounds.stranded) {
+        stranded.push_back(site::queue_title(vhost, queue));
+    }
+    if (!stranded.empty()) {
+        lines.push_back(fmt::format("Deleted and declared again, because their node is down: {}. At a standby they are "
+                                    "empty, unless site status has reported SITE-STRAY.",
+                                    site::first_and_more(stranded)));
+    }
     std::string page;
     for (auto const& line : lines) {
         page += site_paragraph(line, context.console.layout(), 2);
@@ -67,6 +77,7 @@ ordered_json switch_json(Context& context, site::Switch const& planned, site::Ou
         auto const& seen = planned.bounds->last_seen;
         bounds = {{"repeats_max", output::or_null<ordered_json>(planned.bounds->copies)},
                   {"running_links", planned.bounds->running_links},
+                  {"redeclared_queues", planned.bounds->stranded.size()},
                   {"last_check", seen ? ordered_json{{"time", base::format_time(seen->time)},
                                                      {"buffered", seen->buffered},
                                                      {"uncovered", seen->uncovered},
@@ -79,7 +90,8 @@ ordered_json switch_json(Context& context, site::Switch const& planned, site::Ou
                              {"bounds", bounds},
                              {"steps", steps},
                              {"moved", outcome.moved},
-                             {"set_aside", outcome.set_aside}});
+                             {"set_aside", outcome.set_aside},
+                             {"missing_users", outcome.missing_users}});
 }
 
 std::string outcome_text(site::Pair& pair, site::Outcome const& outcome)
@@ -128,13 +140,19 @@ ExitCode run_switch(Context& context, site::Pair& pair, site::Switch const& plan
     auto const outcome = site::run(pair, procedure);
     answer(context, site_paragraph(outcome_text(pair, outcome), console.layout()),
            switch_json(context, planned, outcome));
+    if (!outcome.missing_users.empty()) {
+        throw base::Error(
+            ExitCode::partial,
+            fmt::format("{} lacks the users {}", pair.active().title(), fmt::join(outcome.missing_users, ", ")),
+            "Create them there, with their permissions. The switch itself is finished.");
+    }
     return ExitCode::ok;
 }
 
 ExitCode switch_sites(Context& context, SiteSwitchOptions const& options)
 {
     auto wanted = options.wanted;
-    wanted.accepted = accepted_keys(options.accepted, {"stream", "transient", site::k_foreign_links_key,
+    wanted.accepted = accepted_keys(options.accepted, {"stream", "transient", "name", site::k_foreign_links_key,
                                                        site::k_unfenced_key, "max-length", "max-length-bytes"});
     site::Pair pair(context, checked(context, options.names), "site switch");
     pair.refresh();

@@ -119,9 +119,12 @@ std::uint64_t PropertyList::digest_without_headers(std::uint64_t before) const
     return base::digest(m_after, base::digest(m_before, before + (m_flags & ~k_headers_flag)));
 }
 
-std::string PropertyList::list_header(std::string_view name, std::string_view element)
+std::string PropertyList::list_header(std::string_view name, std::vector<std::string_view> const& elements)
 {
-    auto const value = ("S" + big_endian(element.size(), k_long_size)).append(element);
+    std::string value;
+    for (auto const element : elements) {
+        value.append("S").append(big_endian(element.size(), k_long_size)).append(element);
+    }
     return big_endian(name.size(), 1).append(name) + "A" + big_endian(value.size(), k_long_size) + value;
 }
 

@@ -7,6 +7,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace rmqha::amqp {
 
@@ -49,8 +50,8 @@ public:
     /// Tells lists apart by all but their headers.
     std::uint64_t digest_without_headers(std::uint64_t before) const;
 
-    /// The encoded field of this name whose value is an array of one string. Both are at most 255 bytes.
-    static std::string list_header(std::string_view name, std::string_view element);
+    /// The encoded field of this name whose value is an array of strings. Each is at most 255 bytes.
+    static std::string list_header(std::string_view name, std::vector<std::string_view> const& elements);
 
 private:
     static Header take_header(std::string_view& fields);

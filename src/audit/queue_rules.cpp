@@ -98,7 +98,8 @@ Findings quorum_members(Facts const& facts)
     Seen seen;
     std::string remedy;
     for (auto const& queue : *facts.snapshot.queues) {
-        if (queue.type == "quorum" && !queue.members.empty() && queue.members.size() < k_members_min) {
+        if (queue.type == "quorum" && !queue.members.empty() && queue.members.size() < k_members_min &&
+            !(management::is_site_queue(queue.name) && facts.snapshot.running.size() < k_members_min)) {
             seen.add(health::queue_label(queue));
             if (remedy.empty()) {
                 remedy = "rmqha queue repair --target 3 " + queue_words(queue.vhost, queue.name);

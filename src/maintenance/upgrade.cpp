@@ -2,6 +2,7 @@
 
 #include "base/units.hpp"
 #include "maintenance/upgrade_rules.hpp"
+#include "management/site_objects.hpp"
 
 #include <fmt/format.h>
 
@@ -218,6 +219,16 @@ Upgrade upgrade_of(UpgradeFacts const& facts, release::Version const& to, Accept
         if (upgrade.steps.empty() && !upgrade.done) {
             add_patch_upgrade(facts, to, upgrade.findings);
         }
+    }
+    if (facts.uses_extra_bcc && !upgrade.done) {
+        bool const is_tested = std::ranges::count(management::k_extra_bcc_series, to_string(to.series)) > 0;
+        upgrade.findings.push_back(about_cluster(
+            "UPGRADE-EXTRA-BCC", Severity::warning,
+            fmt::format(
+                "its standby gets copies through extra_bcc, which is no public interface, and was {}tested on {}",
+                is_tested ? "" : "not ", to_string(to.series)),
+            is_tested ? "after the upgrade, check the copies with rmqha site status"
+                      : "switch it off first: rmqha site setup --extra-bcc ''"));
     }
     upgrade.verdict = verdict_on(upgrade);
     return upgrade;

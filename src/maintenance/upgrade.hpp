@@ -35,6 +35,7 @@ struct UpgradeFacts {
     Answer<std::set<std::string>> hidden_vhosts;        ///< whose policies and queues the user may not see
     Answer<std::vector<std::string>> deprecated_in_use; ///< as the broker lists them
     Answer<std::vector<NodeConfig>> configs;
+    bool uses_extra_bcc = false; ///< for a standby; only an administrator is told
 };
 
 /// One release series on the way, and what has to be done before it.

@@ -21,6 +21,7 @@ using management::Problem;
 constexpr char const* k_versions = "/api/nodes?columns=name,running,applications,enabled_plugins";
 constexpr char const* k_deprecated_in_use = "/api/deprecated-features/used";
 
+constexpr char const* k_site_record = "/api/global-parameters/rmqha.site";
 /// Prints "COUNT NAME" for each channel.
 constexpr char const* k_print_global_prefetch =
     R"([io:format("~b ~ts~n", [G, N]) || [{_, G}, {_, N}] <- rabbit_channel:info_all([global_prefetch_count, name])], ok.)";
@@ -78,7 +79,7 @@ UpgradeFacts collect_upgrade_facts(health::CollectOptions options, http::Transpo
     auto const answers = health::collect_first(options, transport, stop);
     health::Asker asker(answers, options, transport, stop);
     auto const results = asker.ask({k_versions, path::k_overview, path::k_queues, path::k_channels, path::k_connections,
-                                    path::k_vhosts, k_deprecated_in_use});
+                                    path::k_vhosts, k_deprecated_in_use, k_site_record});
 
     UpgradeFacts facts;
     facts.nodes = management::named_list_of<UpgradeFacts::Node>(results[0], node_of);
@@ -99,6 +100,10 @@ UpgradeFacts collect_upgrade_facts(health::CollectOptions options, http::Transpo
     facts.hidden_vhosts = asker.has_tag("administrator") ? Answer<std::set<std::string>>(std::set<std::string>{})
                                                          : health::hidden_vhosts(asker, results[5]);
     facts.deprecated_in_use = management::read_names(results[6]);
+    if (auto const* const response = std::get_if<http::Response>(&results[7])) {
+        facts.uses_extra_bcc =
+            management::object_in(base::parsed_json<nlohmann::json>(response->body), "value").contains("extra_bcc");
+    }
     facts.configs = Problem{Problem::Kind::unreachable, "the nodes' hosts were not asked"};
     snapshot = health::assemble(answers);
     add_versions(facts.nodes, snapshot);

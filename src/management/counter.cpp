@@ -12,23 +12,6 @@ namespace rmqha::management {
 
 namespace {
 
-using CounterSamples = std::map<std::uint64_t, std::uint64_t>; ///< by milliseconds since 1970
-
-CounterSamples samples_in(nlohmann::json const& details)
-{
-    CounterSamples samples;
-    if (auto const* const list = member(details, "samples"); list != nullptr && list->is_array()) {
-        for (auto const& item : *list) {
-            auto const time = number(item, "timestamp");
-            auto const value = number(item, "sample");
-            if (time && value) {
-                samples[*time] = *value;
-            }
-        }
-    }
-    return samples;
-}
-
 /// A counter grows in steps, one for each collect_statistics_interval. The rate is that of the last steps that came
 /// without a break, so that it depends neither on that interval nor on what happened before.
 void add_growth(Counter& counter, CounterSamples const& samples)
@@ -64,6 +47,22 @@ void add_growth(Counter& counter, CounterSamples const& samples)
 
 } // namespace
 
+CounterSamples samples_of(nlohmann::json const& object, std::string const& name)
+{
+    CounterSamples samples;
+    auto const* const list = member(object_in(object, (name + "_details").c_str()), "samples");
+    if (list != nullptr && list->is_array()) {
+        for (auto const& item : *list) {
+            auto const time = number(item, "timestamp");
+            auto const value = number(item, "sample");
+            if (time && value) {
+                samples[*time] = *value;
+            }
+        }
+    }
+    return samples;
+}
+
 Counter counter_in(nlohmann::json const& statistics, std::string const& name)
 {
     Counter counter;
@@ -71,7 +70,7 @@ Counter counter_in(nlohmann::json const& statistics, std::string const& name)
         counter.total = *total;
     }
     auto const& details = object_in(statistics, (name + "_details").c_str());
-    if (auto const samples = samples_in(details); !samples.empty()) {
+    if (auto const samples = samples_of(statistics, name); !samples.empty()) {
         add_growth(counter, samples);
     } else if (auto const* const rate = member(details, "rate"); rate != nullptr && rate->is_number()) {
         counter.rate = std::max(0.0, rate->get<double>());

@@ -4,6 +4,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <map>
 #include <string>
 
 namespace rmqha::management {
@@ -24,6 +25,11 @@ struct Counter {
         return {total + other.total, recent + other.recent, rate + other.rate};
     }
 };
+
+using CounterSamples = std::map<std::uint64_t, std::uint64_t>; ///< by milliseconds since 1970
+
+/// Those of the figure `name` of an object, if the query asked for samples.
+CounterSamples samples_of(nlohmann::json const& object, std::string const& name);
 
 /// The counter `name` of a message_stats object; 0 where it is missing. Without samples, the rate is the broker's.
 Counter counter_in(nlohmann::json const& statistics, std::string const& name);

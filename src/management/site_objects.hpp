@@ -1,5 +1,7 @@
 #pragma once
 
+#include <array>
+#include <string>
 #include <string_view>
 
 namespace rmqha::management {
@@ -20,5 +22,17 @@ inline bool is_site_queue(std::string_view name)
     constexpr std::string_view k_plugin = "federation: ";
     return is_site_object(name.substr(name.starts_with(k_plugin) ? k_plugin.size() : 0));
 }
+
+/// Leads to this queue, and to the link that copies its messages.
+inline std::string inlet_exchange(std::string const& queue)
+{
+    return "rmqha.site.to." + queue;
+}
+
+/// Begins the key of a second binding from the inlet, which shows that the queue has extra_bcc. No API reports that
+/// option, and both end when the queue is deleted.
+inline constexpr std::string_view k_extra_bcc_mark = "extra_bcc ";
+/// The releases on which extra_bcc was tested.
+inline constexpr std::array<std::string_view, 4> k_extra_bcc_series{"3.13", "4.1", "4.2", "4.3"};
 
 } // namespace rmqha::management

@@ -6,6 +6,7 @@
 #include "base/poll.hpp"
 #include "base/units.hpp"
 #include "management/request.hpp"
+#include "management/site_objects.hpp"
 #include "messaging/envelope_value.hpp"
 #include "migration/arguments.hpp"
 #include "output/console.hpp"
@@ -211,7 +212,9 @@ std::vector<topology::Binding> BrokerVhost::bindings_to(topology::Object const& 
 std::vector<topology::Binding> BrokerVhost::bindings(std::string const& queue)
 {
     auto all = bindings_to({Kind::queue, queue});
-    std::erase_if(all, [](topology::Binding const& one) { return transfer::is_relay(one.source); });
+    std::erase_if(all, [](topology::Binding const& one) {
+        return transfer::is_relay(one.source) || one.routing_key.starts_with(management::k_extra_bcc_mark);
+    });
     return all;
 }
 

@@ -168,9 +168,9 @@ std::vector<Change> changes_to(Desired const& desired, std::vector<Policy> const
 {
     auto changes = changes_between(actual, desired.policies);
     std::erase_if(changes, [&](Change const& change) {
-        return change.kind == ChangeKind::remove &&
-               (!prune || !std::ranges::binary_search(desired.vhosts, change.before.vhost) ||
-                management::is_site_object(change.before.name));
+        return management::is_site_object(subject(change).name) || // older files have them
+               (change.kind == ChangeKind::remove &&
+                (!prune || !std::ranges::binary_search(desired.vhosts, change.before.vhost)));
     });
     return changes;
 }

@@ -2,6 +2,7 @@
 
 #include "base/json.hpp"
 #include "config/document.hpp"
+#include "management/site_objects.hpp"
 #include "policy/toml_text.hpp"
 
 #include <fmt/format.h>
@@ -17,8 +18,10 @@ namespace {
 using nlohmann::json;
 using nlohmann::ordered_json;
 
-void sort(Exported& exported)
+/// The policies of a standby depend on the role of the site.
+void prepare(Exported& exported)
 {
+    std::erase_if(exported.policies, [](Policy const& one) { return management::is_site_object(one.name); });
     std::ranges::sort(exported.vhosts);
     std::ranges::sort(exported.policies, [](Policy const& a, Policy const& b) {
         return std::tie(a.vhost, a.kind, a.name) < std::tie(b.vhost, b.kind, b.name);
@@ -59,7 +62,7 @@ std::string to_toml(Policy const& one)
 
 std::string to_toml(Exported exported)
 {
-    sort(exported);
+    prepare(exported);
     std::string text = fmt::format("# The vhosts this file covers: --prune deletes any other policies in them.\n"
                                    "vhosts = {}\n",
                                    toml_value(exported.vhosts));
@@ -71,7 +74,7 @@ std::string to_toml(Exported exported)
 
 ordered_json to_definitions(Exported exported)
 {
-    sort(exported);
+    prepare(exported);
     ordered_json root{
         {"vhosts", ordered_json::array()}, {"policies", ordered_json::array()}, {"parameters", ordered_json::array()}};
     for (auto const& vhost : exported.vhosts) {

@@ -2,6 +2,7 @@
 
 #include "base/error.hpp"
 #include "base/spelling.hpp"
+#include "management/site_objects.hpp"
 #include "session/session.hpp"
 
 #include <fmt/format.h>
@@ -55,6 +56,12 @@ std::vector<Listed> chosen_queues(session::Session& session, View const& view, C
     }
     sort(chosen, SortBy::name, false);
     return chosen;
+}
+
+std::size_t skip_site_queues(std::vector<Listed>& chosen, Choice const& choice)
+{
+    return std::erase_if(
+        chosen, [&](Listed const& one) { return choice.names.empty() && management::is_site_queue(one.queue.name); });
 }
 
 } // namespace rmqha::queues

@@ -18,4 +18,7 @@ Test meant_by(session::Session& session, Choice const& choice);
 /// check_visible does.
 std::vector<Listed> chosen_queues(session::Session& session, View const& view, Choice const& choice);
 
+/// Removes the buffers and copies of a standby, unless they were chosen by name. Returns how many.
+std::size_t skip_site_queues(std::vector<Listed>& chosen, Choice const& choice);
+
 } // namespace rmqha::queues

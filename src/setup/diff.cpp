@@ -1,5 +1,6 @@
 #include "setup/diff.hpp"
 
+#include "management/site_objects.hpp"
 #include "setup/ownership.hpp"
 #include "setup/password.hpp"
 #include "setup/secrets.hpp"
@@ -52,6 +53,7 @@ Desired completed(DiffSide side, std::set<std::string> const& vhosts)
     auto const* const file = std::get_if<Setup>(&side);
     auto state = file != nullptr ? expanded(*file, vhosts) : std::get<Desired>(std::move(side));
     set_aside_unmanaged(state, Listing::partial);
+    std::erase_if(state.policies.policies, [](auto const& one) { return management::is_site_object(one.name); });
     resolve_queue_types(state);
     for (auto& object : state.objects) {
         if (object.id.kind == Kind::vhost) {

@@ -1,6 +1,7 @@
 #include "setup/export.hpp"
 
 #include "base/json.hpp"
+#include "management/site_objects.hpp"
 #include "policy/export.hpp"
 #include "policy/toml_text.hpp"
 #include "setup/backups.hpp"
@@ -206,10 +207,12 @@ Exported to_toml(Desired const& actual)
         auto const& lines = lists[form.kind];
         text += fmt::format("\n{} = [{}{}]\n", form.list, lines.empty() ? "" : "\n", lines);
     }
-    if (actual.policies.policies.empty()) {
+    auto policies = actual.policies.policies;
+    std::erase_if(policies, [](policy::Policy const& one) { return management::is_site_object(one.name); });
+    if (policies.empty()) {
         text += "\npolicies = []\n";
     }
-    for (auto policy : actual.policies.policies) {
+    for (auto& policy : policies) {
         policy.vhost = literal(policy.vhost);
         policy.name = without_variables(policy.name);
         policy.pattern = without_variables(policy.pattern);

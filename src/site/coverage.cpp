@@ -21,6 +21,9 @@ void set_gap(QueueCoverage& queue, Gap gap, std::string note)
 {
     queue.gap = gap;
     queue.note = std::move(note);
+    queue.remedy = gap == Gap::default_exchange ? k_default_exchange_remedy
+                   : gap == Gap::exchange_type  ? "use --extra-bcc"
+                                                : "";
 }
 
 void add_bindings(topology::Model const& model, QueueCoverage& queue)
@@ -42,28 +45,69 @@ void add_bindings(topology::Model const& model, QueueCoverage& queue)
     }
 }
 
-QueueCoverage coverage_of_queue(topology::Model const& model, topology::Queue const& queue,
-                                policy::Pattern const& pattern)
+/// Whether its dead letters come back from a queue that dead-letters them in turn.
+bool has_retry_loop(topology::Model const& model, topology::Queue const& queue)
 {
+    auto const targets = [&](topology::Queue const& from) {
+        auto const letters = model.dead_letters(from);
+        return letters ? model.route(*letters).queues : std::set<std::string>{};
+    };
+    return std::ranges::any_of(targets(queue), [&](std::string const& name) {
+        auto const* const next = model.queue(name);
+        return next != nullptr && targets(*next).contains(queue.name);
+    });
+}
+
+/// How its copies differ from what it holds.
+std::string limits_of_copies(topology::Model const& model, topology::Queue const& queue,
+                             topology::QueueBehavior const& behavior)
+{
+    std::vector<std::string_view> notes;
+    if (behavior.has_length_limit() && behavior.overflow != topology::Overflow::drop_head) {
+        notes.emplace_back("rejected publishes are copied too, and a disaster delivers them");
+    } else if (behavior.max_length) {
+        notes.emplace_back("after a disaster, copies beyond its length limit wait for its consumers");
+    }
+    if (has_retry_loop(model, queue)) {
+        notes.emplace_back("each round of its retry loop is copied, and a disaster can repeat all of them");
+    }
+    if (queue.arguments.contains("x-max-priority")) {
+        notes.emplace_back("with mixed priorities, copies are not trimmed during a backlog");
+    }
+    return fmt::format("{}", fmt::join(notes, "; "));
+}
+
+struct Patterns {
+    policy::Pattern queues;
+    std::optional<policy::Pattern> extra_bcc;
+};
+
+QueueCoverage coverage_of_queue(topology::Model const& model, topology::Queue const& queue, Patterns const& patterns)
+{
+    auto as_durable = queue;
+    as_durable.durable = true;
     QueueCoverage result{.vhost = model.topology().vhost,
                          .name = queue.name,
                          .behavior = model.behavior(queue),
-                         .movable = outlives_clients(queue) && queue.type != "stream"};
+                         .movable =
+                             outlives_clients(as_durable) && queue.type != "stream" && !is_site_local(queue.name),
+                         .is_durable = queue.durable};
     if (queue.type == "stream") {
         set_gap(result, Gap::stream, "the messages and offsets of a stream stay at their site");
     } else if (is_transient(queue, result.behavior)) {
         set_gap(result, Gap::transient, "it is transient, expires, or belongs to one client");
-    } else if (!pattern.matches(queue.name)) {
+    } else if (!patterns.queues.matches(queue.name)) {
         set_gap(result, Gap::excluded, "it does not match --queues");
     } else if (queue.name.size() > k_longest_queue_name) {
         set_gap(result, Gap::name, fmt::format("its name is longer than {} bytes", k_longest_queue_name));
+    } else if (is_site_local(queue.name)) {
+        set_gap(result, Gap::name, "names that begin with \"rmqha.\" stay at their site");
     } else {
-        if (queue.arguments.contains("x-max-priority")) {
-            result.note = "with mixed priorities, copies are not trimmed during a backlog";
-        } else if (result.behavior.max_length) {
-            result.note = "after a disaster, copies beyond its length limit wait for its consumers";
+        result.note = limits_of_copies(model, queue, result.behavior);
+        result.uses_extra_bcc = patterns.extra_bcc && patterns.extra_bcc->matches(queue.name);
+        if (!result.uses_extra_bcc) {
+            add_bindings(model, result);
         }
-        add_bindings(model, result);
     }
     return result;
 }
@@ -74,6 +118,14 @@ std::string_view to_string(Gap gap)
 {
     constexpr std::array k_words{"", "default-exchange", "exchange-type", "stream", "transient", "name", "excluded"};
     return k_words.at(static_cast<std::size_t>(gap));
+}
+
+std::string_view verdict_on(bool has_link, Gap gap, Proof proof)
+{
+    if (!has_link || proof == Proof::none_copied) {
+        return "no";
+    }
+    return gap != Gap::none || proof == Proof::some_copied ? "partly" : proof == Proof::none ? "unproved" : "yes";
 }
 
 bool has_inlet(topology::Model const& model, std::string const& queue)
@@ -92,16 +144,19 @@ bool is_transient(topology::Queue const& queue, topology::QueueBehavior const& b
     return !outlives_clients(queue) || behavior.expires || owner_of(queue) != topology::Owner::nobody;
 }
 
-std::vector<QueueCoverage> coverage_of(topology::Model const& model, std::string const& pattern)
+std::vector<QueueCoverage> coverage_of(topology::Model const& model, Record const& record)
 {
-    policy::Pattern const compiled(pattern);
+    Patterns const patterns{
+        policy::Pattern(record.queue_pattern),
+        record.extra_bcc_pattern.empty() ? std::nullopt : std::optional(policy::Pattern(record.extra_bcc_pattern))};
     std::vector<QueueCoverage> queues;
     std::map<std::string, std::string> dead_letter_sources; // by the queue that they reach through the default exchange
     for (auto const& queue : model.topology().queues) {
-        if (is_site_local(queue.name)) {
+        if (management::is_site_object(queue.name) || queue.name.starts_with("federation: ") ||
+            queue.name.ends_with(k_set_aside_suffix)) {
             continue;
         }
-        auto const& behavior = queues.emplace_back(coverage_of_queue(model, queue, compiled)).behavior;
+        auto const& behavior = queues.emplace_back(coverage_of_queue(model, queue, patterns)).behavior;
         if (!behavior.dead_letter_exchange || !behavior.dead_letter_exchange->empty()) {
             continue;
         }
@@ -115,7 +170,7 @@ std::vector<QueueCoverage> coverage_of(topology::Model const& model, std::string
     }
     for (auto& queue : queues) {
         if (auto const source = dead_letter_sources.find(queue.name);
-            source != dead_letter_sources.end() && queue.gap == Gap::none) {
+            source != dead_letter_sources.end() && queue.gap == Gap::none && !queue.uses_extra_bcc) {
             set_gap(queue, Gap::default_exchange,
                     fmt::format("dead letters from \"{}\" come through the default exchange, and are not copied",
                                 source->second));

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "site/record.hpp"
 #include "topology/model.hpp"
 
 #include <string>
@@ -16,6 +17,9 @@ enum class Gap { none, default_exchange, exchange_type, stream, transient, name,
 /// "default-exchange", "stream", ...: what --accept names.
 std::string_view to_string(Gap gap);
 
+/// What traffic shows of a queue's coverage.
+enum class Proof { none, all_copied, some_copied, none_copied };
+
 struct QueueCoverage {
     std::string vhost;
     std::string name;
@@ -23,15 +27,25 @@ struct QueueCoverage {
     std::string note{};                        ///< the gap in words, or a limit of the coverage
     std::vector<topology::Binding> bindings{}; ///< those that are repeated for its link exchange
     topology::QueueBehavior behavior{};
-    bool movable = false;     ///< a planned switch takes its messages along
-    bool is_draining = false; ///< it has lost its last binding, and keeps its copies until it is empty
+    bool movable = false; ///< a planned switch takes its messages along
+    bool is_durable = true;
+    bool is_draining = false;    ///< it has lost its last binding, and keeps its copies until it is empty
+    bool uses_extra_bcc = false; ///< instead of `bindings`
+    std::string remedy{};        ///< for the gap, or for `bypassed`
+    Proof proof = Proof::none;
+    std::uint64_t bypassed = 0; ///< messages of the last minutes that got no copy
 
-    /// With a gap, only in part.
-    bool is_covered() const { return !bindings.empty() || is_draining; }
+    /// Whether it has a link. With a gap, only some of its messages take that.
+    bool is_covered() const { return !bindings.empty() || is_draining || uses_extra_bcc; }
 };
 
-/// The queues of the applications in a vhost, sorted by name. Only those that match `pattern` are covered. Pure.
-std::vector<QueueCoverage> coverage_of(topology::Model const& model, std::string const& pattern);
+/// "yes", "unproved", "partly" or "no".
+std::string_view verdict_on(bool has_link, Gap gap, Proof proof);
+
+inline constexpr char const* k_default_exchange_remedy = "publish through a named exchange, or use --extra-bcc";
+
+/// The queues of the applications in a vhost, sorted by name, judged by their bindings alone. Pure.
+std::vector<QueueCoverage> coverage_of(topology::Model const& model, Record const& record);
 
 /// Whether the queue's inlet exists, and leads to it.
 bool has_inlet(topology::Model const& model, std::string const& queue);

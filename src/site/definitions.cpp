@@ -3,6 +3,7 @@
 #include "base/units.hpp"
 #include "output/console.hpp"
 #include "policy/requests.hpp"
+#include "release/features.hpp"
 #include "setup/changer.hpp"
 #include "setup/ownership.hpp"
 #include "setup/pruning.hpp"
@@ -25,11 +26,15 @@ std::vector<setup::Identity> ends_of(setup::Identity const& id)
 }
 
 /// Whether a queue, exchange, binding or topic permission is to be the same at both sites.
-bool is_shared(setup::Identity const& id, setup::Desired const& state)
+bool is_shared(setup::Identity const& id, setup::Desired const& state, DefinitionQuestion const& question)
 {
+    auto const lasts = [&](topology::Queue queue) { // a switch also takes non-durable queues along
+        queue.durable = queue.durable || (question.previous == nullptr && takes_non_durable_queues(question.standby));
+        return outlives_clients(queue);
+    };
     return std::ranges::all_of(ends_of(id), [&](setup::Identity const& end) {
         auto const* const queue = end.kind == Kind::queue ? setup::find_anywhere(state, end) : nullptr;
-        return !is_site_local(end.names.front()) && (queue == nullptr || outlives_clients(setup::queue_of(*queue)));
+        return !is_site_local(end.names.front()) && (queue == nullptr || lasts(setup::queue_of(*queue)));
     });
 }
 
@@ -42,8 +47,9 @@ std::set<std::string> users_of(Record const& record, SiteFacts const& standby)
 }
 
 /// The part of a site's definitions that the other site gets.
-setup::Desired shared_part(setup::Desired state, Record const& record, std::set<std::string> const& users)
+setup::Desired shared_part(setup::Desired state, DefinitionQuestion const& question, std::set<std::string> const& users)
 {
+    auto const& record = question.record;
     setup::keep_subscriptions(state);
     setup::Desired part;
     std::ranges::copy_if(state.objects, std::back_inserter(part.objects), [&](setup::Object const& object) {
@@ -53,7 +59,8 @@ setup::Desired shared_part(setup::Desired state, Record const& record, std::set<
         }
         bool const is_routing =
             setup::is_routing(id.kind) || (id.kind == Kind::topic_permission && users.contains(id.names.front()));
-        return record.vhosts.contains(id.vhost) && (id.kind == Kind::vhost || (is_routing && is_shared(id, state)));
+        return record.vhosts.contains(id.vhost) &&
+               (id.kind == Kind::vhost || (is_routing && is_shared(id, state, question)));
     });
     std::ranges::copy_if(state.policies.policies, std::back_inserter(part.policies.policies), [&](auto const& one) {
         return record.vhosts.contains(one.vhost) && !management::is_site_object(one.name);
@@ -110,7 +117,7 @@ std::vector<setup::Object> standby_objects(setup::Desired const& wanted, Definit
     std::vector<setup::Object> objects;
     for (auto const& object : standby.state.setup.objects) {
         bool const is_local = record.vhosts.contains(object.id.vhost) && setup::is_routing(object.id.kind) &&
-                              !is_shared(object.id, standby.state.setup);
+                              !is_shared(object.id, standby.state.setup, question);
         if (setup::find_object(wanted.objects, object.id) == nullptr && (is_local || stays(object.id))) {
             objects.push_back(object);
         }
@@ -147,11 +154,16 @@ bool is_transient_at(SiteFacts const& site, setup::Identity const& id)
 
 } // namespace
 
+bool takes_non_durable_queues(SiteFacts const& site)
+{
+    return !release::has(site.state.version, release::Feature::denies_deprecated_features);
+}
+
 DefinitionPlan plan_definitions(DefinitionQuestion const& question)
 {
     auto const& [active, standby, record, previous] = question;
     auto const users = users_of(record, standby);
-    setup::ClusterState const source{.setup = shared_part(active.state.setup, record, users),
+    setup::ClusterState const source{.setup = shared_part(active.state.setup, question, users),
                                      .version = active.state.version};
     setup::ClusterState target{.setup = source.setup, .version = standby.state.version};
     bool const deletes = previous != nullptr;
@@ -159,7 +171,7 @@ DefinitionPlan plan_definitions(DefinitionQuestion const& question)
         .options = {.prune = deletes, .prune_cluster = deletes, .replace = deletes, .user = standby.user}};
     plan.notes = setup::translate(target.setup, {.from = source.version, .to = target.version, .offers_quorum = false});
     if (setup::is_older(target.version, source.version)) {
-        keep_untranslated(target.setup, shared_part(standby.state.setup, record, users), question);
+        keep_untranslated(target.setup, shared_part(standby.state.setup, question, users), question);
     }
 
     auto wanted = target.setup;

@@ -21,6 +21,8 @@ struct DefinitionQuestion {
     Record const* previous = nullptr;
 };
 
+bool takes_non_durable_queues(SiteFacts const& site);
+
 /// Covers the record's vhosts with their users, exchanges, queues, bindings and policies, translated for the standby's
 /// version. Left out are permissions that give access, shovels, federation upstreams and global parameters. Pure.
 DefinitionPlan plan_definitions(DefinitionQuestion const& question);

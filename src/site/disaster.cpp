@@ -1,5 +1,6 @@
 #include "output/console.hpp"
 #include "site/fence.hpp"
+#include "site/stranded.hpp"
 #include "site/switch_steps.hpp"
 #include "topology/message_count.hpp"
 
@@ -8,11 +9,10 @@
 namespace rmqha::site {
 namespace {
 
-std::optional<std::uint64_t> count_copies(Handover const& handover)
+std::optional<std::uint64_t> count_copies(SiteFacts const& site)
 {
-    pause(handover.pair.session(), topology::k_tick_time); // the last copies show only after a tick
     std::uint64_t sum = 0;
-    for (auto const& entry : inspect_all(handover.to, handover.pair.record()).vhosts) {
+    for (auto const& entry : site.vhosts) {
         auto const copies = copies_in(entry.second);
         if (!copies) {
             return std::nullopt;
@@ -24,8 +24,11 @@ std::optional<std::uint64_t> count_copies(Handover const& handover)
 
 Bounds bounds_of(Handover const& handover)
 {
-    Bounds bounds{.copies = count_copies(handover),
-                  .last_seen = read_trim_report(handover.to, handover.pair.record().epoch)};
+    pause(handover.pair.session(), topology::k_tick_time); // the last copies show only after a tick
+    auto const facts = inspect_all(handover.to, handover.pair.record());
+    Bounds bounds{.copies = count_copies(facts),
+                  .last_seen = read_trim_report(handover.to, handover.pair.record().epoch),
+                  .stranded = stranded_queues(handover.to, facts, handover.pair.record())};
     if (auto const links = get_links(handover.to, handover.pair.slot_of(handover.from))) {
         bounds.running_links = static_cast<std::size_t>(
             std::ranges::count_if(*links, [](auto const& link) { return link.second.is_running(); }));
@@ -114,7 +117,9 @@ Switch plan_disaster_switch(Handover const& handover)
         steps.push_back(attempted_fence(handover));
     }
     if (!is_open) {
-        steps.push_back({"deliver", "deliver the copies to their queues", [handover](Outcome& outcome) {
+        steps.push_back({"deliver", "deliver the copies to their queues",
+                         [handover, stranded = result.bounds.value_or(Bounds{}).stranded](Outcome& outcome) {
+                             replace_stranded(handover.to, stranded);
                              close_trimmers(handover.to);
                              Drain drain(handover.to, handover.to, handover.options.accepted);
                              drain.start(routes_of_copies(inspect_all(handover.to, handover.pair.record())));

@@ -15,15 +15,6 @@ namespace {
 
 constexpr auto k_poll_interval = std::chrono::milliseconds(500);
 
-Route route_to(SiteFacts const& target, Route route)
-{
-    auto const vhost = target.vhosts.find(route.vhost);
-    if (vhost != target.vhosts.end() && has_inlet(*vhost->second.model, route.to)) {
-        route.inlet = inlet_exchange(route.to);
-    }
-    return route;
-}
-
 struct Remainder {
     std::uint64_t messages = 0;
     std::vector<Place> places{}; ///< not known to be empty
@@ -35,7 +26,7 @@ struct Remainder {
         return {base::ExitCode::partial,
                 fmt::format("{}: {} {}", first.site->title(), queue_title(first.vhost, first.queue),
                             messages > 0 ? "is not empty" : "does not report its length"),
-                "`rmqha queue status` shows its state."};
+                "`rmqha queue status` shows its state, and who consumes from it."};
     }
 };
 
@@ -76,11 +67,12 @@ public:
 
     bool is_stalled(std::uint64_t messages)
     {
+        constexpr auto k_timeout = std::chrono::seconds(75); // RabbitMQ 4.3 waits 60 s for the consumers of a dead node
         if (messages > 0 && messages < m_least) {
             m_least = messages;
             m_shrunk = m_clock.now();
         }
-        return m_clock.now() - m_shrunk > std::chrono::seconds(45);
+        return m_clock.now() - m_shrunk > k_timeout;
     }
 
 private:
@@ -92,12 +84,12 @@ private:
 
 } // namespace
 
-std::vector<Route> routes_between(std::vector<QueueCoverage> const& queues, SiteFacts const& target)
+std::vector<Route> routes_between(std::vector<QueueCoverage> const& queues)
 {
     std::vector<Route> routes;
     for (auto const& queue : queues) {
         if (queue.movable) {
-            routes.push_back(route_to(target, {queue.vhost, queue.name, queue.name}));
+            routes.push_back({queue.vhost, queue.name, queue.name});
         }
     }
     return routes;
@@ -109,7 +101,7 @@ std::vector<Route> routes_of_copies(SiteFacts const& site)
     for (auto const& [name, vhost] : site.vhosts) {
         for (auto const& queue : vhost.model->topology().queues) {
             if (auto const original = original_queue(queue.name); !original.empty()) {
-                routes.push_back(route_to(site, {name, queue.name, original}));
+                routes.push_back({name, queue.name, original});
             }
         }
     }
@@ -135,7 +127,6 @@ void Drain::move(Route const& route)
                          .to = route.to,
                          .accepted = m_accepted,
                          .compared = true,
-                         .relay = route.inlet,
                          .edit_properties = original_queue(route.from).empty() ? nullptr : original_properties});
     move.run([&](messaging::Ledger const& ledger, std::size_t /*in_flight*/, std::string const& /*node*/,
                  std::optional<std::uint64_t> /*total*/) {
@@ -166,15 +157,20 @@ void Drain::move(Route const& route)
 Drain::Pass Drain::pass(std::vector<Route> const& routes)
 {
     Pass result;
+    bool closed_trimmers = false;
     for (auto const& route : routes) {
         try {
-            auto const state = m_source.queue_state(route.vhost, route.from).value_or(amqp::QueueState{});
-            result.found += state.messages;
-            if (state.consumers > 0) {
+            auto const read = [&] {
+                return m_source.queue_state(route.vhost, route.from).value_or(amqp::QueueState{});
+            };
+            auto state = read();
+            // Consumers are no obstacle: a quorum queue also lists those of a dead node, whose messages it has taken
+            // back.
+            if (state.consumers > 0 && !original_queue(route.from).empty() && !std::exchange(closed_trimmers, true)) {
                 close_trimmers(m_source);
-                throw base::Error(base::ExitCode::partial, "it has a consumer",
-                                  "`rmqha client list` shows who that is.");
+                state = read();
             }
+            result.found += state.messages;
             if (state.messages > 0) {
                 move(route);
             }

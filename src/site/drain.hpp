@@ -10,12 +10,11 @@ struct Route {
     std::string vhost;
     std::string from;
     std::string to;
-    std::string inlet{};          ///< through it they are also copied to the other site; empty if the target has none
     bool declares_target = false; ///< as a quorum queue, once there is a message for it
 };
 
-/// From the applications' queues to those of the same names at `target`. Pure.
-std::vector<Route> routes_between(std::vector<QueueCoverage> const& queues, SiteFacts const& target);
+/// From the applications' queues to those of the same names at the other site. Pure.
+std::vector<Route> routes_between(std::vector<QueueCoverage> const& queues);
 
 /// From the copy queues of a site to its applications' queues. Pure.
 std::vector<Route> routes_of_copies(SiteFacts const& site);

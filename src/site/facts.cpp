@@ -11,12 +11,14 @@ namespace rmqha::site {
 
 SiteFacts inspect(Site& site, Record const& record)
 {
+    auto const overview = site.api().get(management::path::k_overview, management::read_overview, site.title());
     SiteFacts facts{
         .name = site.name(),
         .user = site.user(),
-        .cluster_name =
-            site.api().get(management::path::k_overview, management::read_overview, site.title()).cluster_name,
+        .cluster_name = overview.cluster_name,
         .has_cluster_name = site.parameter("cluster_name").has_value(),
+        .has_mqtt = std::ranges::any_of(overview.listeners,
+                                        [](auto const& one) { return one.protocol.find("mqtt") != std::string::npos; }),
         .state = setup::get_exact_setup(site.session(), site.api())};
     facts.state.abilities = setup::get_abilities(site.api());
     policy::Pattern const pattern(record.vhost_pattern);
@@ -47,12 +49,23 @@ SiteFacts inspect_all(Site& site, Record const& record)
     return facts;
 }
 
+void add_traffic(Site& site, SiteFacts& facts)
+{
+    for (auto& entry : facts.vhosts) {
+        entry.second.traffic = get_traffic(site, *entry.second.model);
+    }
+}
+
 std::vector<QueueCoverage> coverage_of(SiteFacts const& site, Record const& record)
 {
     std::vector<QueueCoverage> queues;
     for (auto const& [name, vhost] : site.vhosts) {
         if (record.vhosts.contains(name)) {
-            std::ranges::move(coverage_of(*vhost.model, record.queue_pattern), std::back_inserter(queues));
+            auto own = coverage_of(*vhost.model, record);
+            if (vhost.traffic) {
+                apply_traffic(own, *vhost.model, *vhost.traffic, record.active);
+            }
+            std::ranges::move(own, std::back_inserter(queues));
         }
     }
     for (auto& queue : queues) {

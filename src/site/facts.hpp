@@ -4,6 +4,7 @@
 #include "site/coverage.hpp"
 #include "site/readings.hpp"
 #include "site/record.hpp"
+#include "site/traffic.hpp"
 
 #include <map>
 #include <memory>
@@ -13,7 +14,8 @@ namespace rmqha::site {
 struct VhostFacts {
     std::shared_ptr<topology::Model const> model;
     Readings readings{};
-    bool is_anchored = false; ///< see k_anchor
+    bool is_anchored = false;         ///< see k_anchor
+    std::optional<Traffic> traffic{}; ///< see add_traffic()
 };
 
 /// What one site has.
@@ -22,6 +24,7 @@ struct SiteFacts {
     std::string user{};
     std::string cluster_name{};
     bool has_cluster_name = false; ///< else each node uses a name of its own
+    bool has_mqtt = false;
     setup::ClusterState state{};
     std::map<std::string, VhostFacts> vhosts{}; ///< only those in which `user` has all permissions
 };
@@ -31,6 +34,9 @@ SiteFacts inspect(Site& site, Record const& record);
 
 /// inspect(), which must reach every vhost of the record that the site has. Throws Error.
 SiteFacts inspect_all(Site& site, Record const& record);
+
+/// For a coverage that is proved. Throws Error.
+void add_traffic(Site& site, SiteFacts& facts);
 
 /// The queues of the record's vhosts, as far as the site has them. Pure.
 std::vector<QueueCoverage> coverage_of(SiteFacts const& site, Record const& record);

@@ -2,10 +2,12 @@
 
 #include "base/json.hpp"
 #include "base/process.hpp"
+#include "base/units.hpp"
 #include "flow/answers.hpp"
 #include "flow/clients.hpp"
 #include "management/fields.hpp"
 #include "management/users.hpp"
+#include "output/console.hpp"
 #include "site/site.hpp"
 
 #include <nlohmann/json.hpp>
@@ -62,30 +64,40 @@ std::vector<flow::Connection> named_connections(Site& site)
     return site.api().get(flow::k_connections_path, flow::read_connections, site.title() + ": connections");
 }
 
+/// The broker ends the channels at once, and then waits 30 s for a client that does not read its socket. A second
+/// request ends that wait.
+void close_connections(Site& site, std::vector<flow::Connection> connections)
+{
+    auto const& clock = site.session().clock;
+    auto const end = clock.now() + std::chrono::seconds(60);
+    for (auto next = clock.now(); !connections.empty();) {
+        if (clock.now() > end) {
+            base::fail(base::ExitCode::timeout, R"({}: connection "{}" of user "{}" does not close)", site.title(),
+                       connections.front().name, connections.front().user);
+        }
+        if (clock.now() >= next) {
+            site.session().console.progress(
+                fmt::format("waiting for {} to close", base::counted(connections.size(), "connection")));
+            for (auto const& connection : connections) {
+                flow::close_connection(site.api(), connection);
+            }
+            next = clock.now() + std::chrono::seconds(1);
+        }
+        pause(site.session(), std::chrono::milliseconds(100));
+        std::set<std::string> open;
+        std::ranges::transform(current_connections(site), std::inserter(open, open.end()), &flow::Connection::name);
+        std::erase_if(connections, [&](flow::Connection const& one) { return !open.contains(one.name); });
+    }
+    site.session().console.clear_progress();
+}
+
 /// A channel caches its permissions, so revoking them does not stop a client that is connected.
 void close_clients(Site& site, FenceScope const& scope)
 {
-    constexpr auto k_timeout = std::chrono::seconds(60); // the broker waits 30 s for a client that does not answer
-    std::set<std::string> closing;
-    for (auto const& connection : current_connections(site)) {
-        if (scope.includes(connection.vhost, connection.user) && !is_internal(connection)) {
-            flow::close_connection(site.api(), connection);
-            closing.insert(connection.name);
-        }
-    }
-    auto const end = site.session().clock.now() + k_timeout;
-    while (!closing.empty()) {
-        auto const open = current_connections(site);
-        auto const left = std::ranges::find_if(open, [&](auto const& one) { return closing.contains(one.name); });
-        if (left == open.end()) {
-            return;
-        }
-        if (site.session().clock.now() > end) {
-            base::fail(base::ExitCode::timeout, R"({}: connection "{}" of user "{}" does not close)", site.title(),
-                       left->name, left->user);
-        }
-        pause(site.session(), std::chrono::milliseconds(200));
-    }
+    auto connections = current_connections(site);
+    std::erase_if(connections,
+                  [&](auto const& one) { return !scope.includes(one.vhost, one.user) || is_internal(one); });
+    close_connections(site, std::move(connections));
 }
 
 /// Commands of rmqha that touch no message of an application, and the moves of a switch.
@@ -250,11 +262,9 @@ Clients get_clients(Site& site, FenceScope const& scope)
 
 void close_trimmers(Site& site)
 {
-    for (auto const& connection : named_connections(site)) {
-        if (connection.given_name.starts_with("rmqha site run ")) {
-            flow::close_connection(site.api(), connection);
-        }
-    }
+    auto connections = named_connections(site);
+    std::erase_if(connections, [](auto const& one) { return !one.given_name.starts_with("rmqha site run "); });
+    close_connections(site, std::move(connections));
 }
 
 } // namespace rmqha::site

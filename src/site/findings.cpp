@@ -1,6 +1,7 @@
 #include "site/findings.hpp"
 
 #include "base/units.hpp"
+#include "site/cautions.hpp"
 #include "site/plan.hpp"
 
 #include <fmt/format.h>
@@ -46,6 +47,18 @@ private:
     {
         return fmt::format("rmqha site {} {}", words, m_status.options);
     }
+    std::string size_advice() const
+    {
+        return has_both() && takes_larger_messages(m_status.active.version, m_status.standby.version)
+                   ? "if the standby logs \"message size\", raise its max_message_size; else "
+                   : "";
+    }
+
+    std::string line_remedy() const
+    {
+        return size_advice() + "check the line between the sites, and the standby for alarms";
+    }
+
     bool has_both() const { return m_status.active.failure.empty() && m_status.standby.failure.empty(); }
 
     void add(health::Finding finding)
@@ -112,13 +125,11 @@ private:
                  fmt::format("rmqha --context {} queue move QUEUE --to-context {}",
                              base::shell_word(m_status.standby.name), base::shell_word(m_status.active.name))});
         }
-        for (auto const& [vhost, count] : m_status.default_exchange) {
-            if (!m_limits.accepted.contains("default-exchange")) {
-                add({"SITE-DEFAULT-EXCHANGE", Severity::warning, vhost_object(vhost),
-                     fmt::format("{} went through the default exchange in the last minute, without a copy",
-                                 base::counted(count, "message")),
-                     "publish to a named exchange, or add --accept default-exchange"});
-            }
+        for (auto const& [site, queue] : m_status.unrouted) {
+            add({"SITE-UNROUTED", Severity::warning, health::Object::of_queue(queue.first, queue.second),
+                 "its messages came just after a binding was deleted, and may have reached no other queue",
+                 fmt::format("move or purge them after: rmqha --context {} --vhost {} queue inspect {}",
+                             base::shell_word(site), base::shell_word(queue.first), base::shell_word(queue.second))});
         }
     }
 
@@ -140,15 +151,26 @@ private:
     {
         auto const object = health::Object::of_queue(queue.vhost, queue.name);
         std::string const gap(to_string(queue.gap));
-        if (queue.gap != Gap::none && queue.gap != Gap::excluded && queue.messages > 0U &&
-            !m_limits.accepted.contains(gap)) {
+        auto const remedy = queue.remedy.empty() ? "" : queue.remedy + "; ";
+        if (queue.gap != Gap::none && queue.gap != Gap::excluded &&
+            (queue.messages > 0U || queue.proof == Proof::none_copied) && !m_limits.accepted.contains(gap)) {
             add({"SITE-UNCOVERED", Severity::warning, object, queue.note,
-                 "if these messages may be lost with the site, add --accept " + gap});
+                 remedy + "if its messages may be lost with the site, add --accept " + gap});
+        }
+        if (queue.bypassed > 0 && !m_limits.accepted.contains("default-exchange")) {
+            add({"SITE-DEFAULT-EXCHANGE", Severity::warning, object,
+                 fmt::format("{} came through the default exchange in the last {}, without a copy",
+                             base::counted(queue.bypassed, "message"), base::format_duration(k_traffic_time)),
+                 remedy + "if they may be lost with the site, add --accept default-exchange"});
+        }
+        if (queue.uses_extra_bcc && !queue.is_set_up) {
+            add({"SITE-UNCOVERED", Severity::warning, object,
+                 "it has no extra_bcc: the queue is new, or was deleted and declared again", command("setup")});
         }
         if (queue.lag && queue.lag->time > m_limits.lag_max) {
             add({"SITE-LAG", Severity::warning, object,
                  fmt::format("its copies are more than {} behind", base::format_duration(m_limits.lag_max)),
-                 "check the line between the sites, and the standby for alarms"});
+                 line_remedy()});
         }
         if (!queue.is_covered || !has_both()) {
             return;
@@ -184,14 +206,16 @@ private:
             auto const& link = *queue.link;
             add({"SITE-LINK-DOWN", Severity::critical, object,
                  link.error.empty() ? "its link is " + link.status : "its link is down: " + link.error,
-                 queue.is_set_up ? "check that the standby's nodes reach the active site; the link reconnects by itself"
-                                 : command("setup")});
+                 queue.is_set_up
+                     ? size_advice() +
+                           "check that the standby's nodes reach the active site; the link reconnects by itself"
+                     : command("setup")});
         } else if (queue.probe == ProbeResult::missing) {
             bool const is_queued = queue.buffered > 0U;
             add({"SITE-PROBE", is_queued ? Severity::warning : Severity::critical, object,
                  is_queued ? "a probe did not get through its buffer in time"
                            : "its link is running, but a probe did not arrive",
-                 queue.is_set_up ? "check the line between the sites, and the standby for alarms" : command("setup")});
+                 queue.is_set_up ? line_remedy() : command("setup")});
         } else if (queue.probe == ProbeResult::not_sent) {
             add({"SITE-NOT-CHECKED", Severity::unknown, object,
                  "no probe was sent" + (m_status.probe_failure.empty() ? "" : ": " + m_status.probe_failure), ""});

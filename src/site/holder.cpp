@@ -7,6 +7,7 @@ namespace rmqha::site {
 namespace {
 
 constexpr std::uint16_t k_window = 2000;
+constexpr std::size_t k_most_keys = 100;
 
 } // namespace
 
@@ -29,12 +30,12 @@ base::TimePoint Holder::deadline() const
     return m_clock.now() + std::chrono::seconds(20);
 }
 
-/// A cancelled consumer keeps what it holds. With one window at a time, the broker never reads a whole backlog into
-/// memory.
+/// With one window at a time, the broker never reads a whole backlog into memory. A consumer is only cancelled when all
+/// that it holds may go: if its node dies, a quorum queue does not take back the messages of a cancelled one.
 void Holder::subscribe()
 {
     if (!m_consumer.empty()) {
-        m_channel->cancel(m_consumer, deadline());
+        m_full.push_back({m_consumer, m_last});
     }
     m_subscribed_at = m_last;
     m_consumer = m_channel->consume(m_queue, {}, deadline());
@@ -60,6 +61,9 @@ void Holder::on_delivery(amqp::Delivery&& delivery)
         m_last_of_other_priority = m_last;
     }
     m_distinct += !delivery.redelivered && is_first_copy(properties) ? 1U : 0U;
+    if (m_keys && m_keys->insert(delivery.routing_key).second && m_keys->size() > k_most_keys) {
+        m_keys.reset();
+    }
     m_last = delivery.delivery_tag;
     if (auto const now = m_clock.now(); m_marks.empty() || m_marks.back().time < now) {
         m_marks.push_back({now + std::chrono::seconds(1)});
@@ -76,8 +80,14 @@ std::uint64_t Holder::trim(base::TimePoint before)
 {
     auto const earlier = m_trimmed;
     for (; !m_marks.empty() && m_marks.front().time < before; m_marks.pop_front()) {
-        m_trimmed = m_marks.front().tag;
-        m_channel->ack(m_trimmed, true);
+        m_finished = m_marks.front().tag;
+    }
+    for (; !m_full.empty() && m_full.front().last <= m_finished; m_full.pop_front()) {
+        m_channel->cancel(m_full.front().consumer, deadline());
+        m_channel->ack(m_trimmed = m_full.front().last, true);
+    }
+    if (m_full.empty() && m_finished > m_trimmed) { // only the newest consumer may get more, so that order is kept
+        m_channel->ack(m_trimmed = m_finished, true);
     }
     return m_trimmed - earlier;
 }

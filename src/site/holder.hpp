@@ -5,6 +5,7 @@
 #include <deque>
 #include <memory>
 #include <optional>
+#include <set>
 
 namespace rmqha::site {
 
@@ -28,10 +29,14 @@ public:
     /// Acknowledges the copies that were received before this time, and returns how many.
     std::uint64_t trim(base::TimePoint before);
 
+    std::uint64_t received() const { return m_last; }
     std::uint64_t held() const { return m_last - m_trimmed; }
     /// Copies so far that came over the link, and are known to be no duplicates.
     std::uint64_t distinct() const { return m_distinct; }
     bool has_mixed_priorities() const { return m_last_of_other_priority > m_trimmed; }
+    /// The routing keys that have come since forget_keys(); nothing if there were too many.
+    std::optional<std::set<std::string>> const& keys() const { return m_keys; }
+    void forget_keys() { m_keys.emplace(); }
     /// Copies that have not been delivered yet; nothing if the queue does not say.
     std::optional<std::uint64_t> waiting();
 
@@ -40,6 +45,12 @@ private:
     struct Mark {
         base::TimePoint time;
         std::uint64_t tag = 0;
+    };
+
+    /// A consumer whose prefetch window is full.
+    struct Window {
+        std::string consumer;
+        std::uint64_t last = 0; ///< delivery tag
     };
 
     void on_delivery(amqp::Delivery&& delivery) override;
@@ -51,9 +62,12 @@ private:
     std::string m_queue;
     base::Clock const& m_clock;
     std::string m_consumer;
+    std::deque<Window> m_full;
+    std::optional<std::set<std::string>> m_keys{std::in_place};
     bool m_cancelled = false;
     std::deque<Mark> m_marks;
     std::uint64_t m_last = 0; ///< delivery tags
+    std::uint64_t m_finished = 0;
     std::uint64_t m_trimmed = 0;
     std::uint64_t m_subscribed_at = 0;
     std::uint64_t m_last_of_other_priority = 0;

@@ -22,7 +22,9 @@ void change_binding(Site& site, LinkChange const& change, topology::Binding cons
     }
     amqp::BindingSpec const spec{binding.source, binding.destination.name, binding.routing_key, *arguments};
     site.call(change.vhost, [&](amqp::Channel& channel, base::TimePoint deadline) {
-        if (change.deletes) {
+        if (change.deletes && binding.destination.kind == topology::Kind::queue) {
+            channel.unbind_queue(spec, deadline);
+        } else if (change.deletes) {
             channel.unbind_exchange(spec, deadline);
         } else if (binding.destination.kind == topology::Kind::queue) {
             channel.bind_queue(spec, deadline);

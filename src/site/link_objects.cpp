@@ -2,6 +2,7 @@
 
 #include "base/encoding.hpp"
 #include "base/json.hpp"
+#include "site/extra_bcc.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -58,9 +59,9 @@ void add_path(LinkObjects& objects, QueueCoverage const& covered, Slot slot, std
     objects.bindings.push_back({{incoming, {Kind::exchange, k_probe_exchange}, "", {{k_probe_header, json_of("yes")}}},
                                 Stage::start_links,
                                 name});
-    objects.queues.push_back(
-        {quorum_queue(copy_queue(name), {{"x-dead-letter-exchange", json_of(expired_queue(name))}}), Stage::declare,
-         name});
+    objects.queues.push_back({quorum_queue(copy_queue(name), {{"x-dead-letter-exchange", json_of(expired_queue(name))},
+                                                              {"x-queue-leader-locator", json_of("balanced")}}),
+                              Stage::declare, name});
     fanout_to(copy_queue(name), copy_queue(name));
     if (covered.behavior.dead_letter_exchange) {
         objects.queues.push_back({quorum_queue(expired_queue(name)), Stage::declare, name});
@@ -68,7 +69,11 @@ void add_path(LinkObjects& objects, QueueCoverage const& covered, Slot slot, std
     }
 
     fanout_to(inlet_exchange(name), name);
-    objects.bindings.push_back({{inlet_exchange(name), {Kind::exchange, outgoing}}, Stage::bind, name});
+    if (covered.uses_extra_bcc) {
+        objects.bindings.push_back({extra_bcc_mark(name, peer_cluster), Stage::mark, name});
+    } else {
+        objects.bindings.push_back({{inlet_exchange(name), {Kind::exchange, outgoing}}, Stage::bind, name});
+    }
 }
 
 } // namespace

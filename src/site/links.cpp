@@ -4,6 +4,7 @@
 #include "management/password.hpp"
 #include "policy/requests.hpp"
 #include "setup/ownership.hpp"
+#include "site/extra_bcc.hpp"
 #include "site/link_objects.hpp"
 
 #include <nlohmann/json.hpp>
@@ -21,6 +22,11 @@ constexpr char const* k_upstreams_path = "/api/parameters/federation-upstream";
 BindingKey key_of(topology::Binding const& binding)
 {
     return {binding.source, binding.destination, binding.routing_key, binding.arguments};
+}
+
+bool is_mark(topology::Binding const& binding)
+{
+    return management::is_site_object(binding.source) && binding.routing_key.starts_with(management::k_extra_bcc_mark);
 }
 
 json arguments_json(topology::Arguments const& arguments)
@@ -188,8 +194,8 @@ private:
         }
         for (auto const& queue : facts.model->topology().queues) {
             bool const is_buffer = queue.name.starts_with(k_buffer_prefix);
-            if ((is_buffer || management::is_site_object(queue.name)) && !queue.exclusive &&
-                !names.contains(queue.name)) {
+            bool const is_kept = is_covered() && queue.name.starts_with(k_unrouted_prefix);
+            if (management::is_site_queue(queue.name) && !queue.exclusive && !is_kept && !names.contains(queue.name)) {
                 auto& change = remove(queue.name == k_anchor ? Stage::clean_up : Stage::delete_queues,
                                       title_of(topology::Object{topology::Kind::queue, queue.name}),
                                       management::queue_path(m_vhost, queue.name));
@@ -229,8 +235,10 @@ private:
     void plan_bindings(LinkObjects const& wanted, topology::Model const& model)
     {
         auto const add_binding = [&](Stage stage, topology::Binding const& binding) -> LinkChange& {
-            auto& change = add(stage, fmt::format(R"(binding "{}" -> {} with key "{}")", binding.source,
-                                                  title_of(binding.destination), binding.routing_key));
+            auto& change =
+                add(stage, is_mark(binding) ? "extra_bcc of " + title_of(binding.destination)
+                                            : fmt::format(R"(binding "{}" -> {} with key "{}")", binding.source,
+                                                          title_of(binding.destination), binding.routing_key));
             change.binding = binding;
             return change;
         };
@@ -240,8 +248,8 @@ private:
         }
         std::map<topology::Object, std::string> tapped;
         for (auto const& [binding, stage, original] : wanted.bindings) {
-            if (binding.destination.name.starts_with(k_link_prefix)) {
-                tapped[binding.destination] = original;
+            if (!original.empty()) {
+                tapped[{topology::Kind::exchange, link_exchange(m_slot, original)}] = original;
             }
             if (existing.erase(key_of(binding)) == 0) {
                 add_binding(stage, binding).queue = original;
@@ -252,6 +260,8 @@ private:
                 auto& change = add_binding(Stage::unbind, *binding);
                 change.deletes = true;
                 change.queue = original->second;
+            } else if (is_mark(*binding)) {
+                add_binding(Stage::unbind, *binding).deletes = true;
             }
         }
     }
@@ -292,6 +302,26 @@ std::string link_password(SiteFacts const& site)
     return {};
 }
 
+TapChanges tap_changes(topology::Model const& model, std::string const& link, QueueCoverage const* queue)
+{
+    topology::Object const destination{topology::Kind::exchange, link};
+    std::map<BindingKey, topology::Binding> wanted;
+    for (auto tap : queue != nullptr ? queue->bindings : std::vector<topology::Binding>{}) {
+        tap.destination = destination;
+        wanted.emplace(key_of(tap), tap);
+    }
+    TapChanges changes;
+    for (auto const* const tap : model.bindings_to(destination)) {
+        if (wanted.erase(key_of(*tap)) == 0 && !management::is_site_object(tap->source)) {
+            changes.stale.push_back(*tap);
+        }
+    }
+    for (auto& entry : wanted) {
+        changes.missing.push_back(std::move(entry.second));
+    }
+    return changes;
+}
+
 bool is_tapped_exactly(topology::Model const& model, Slot slot, std::string const& queue)
 {
     auto const sources = [&](topology::Object const& destination) {
@@ -301,7 +331,8 @@ bool is_tapped_exactly(topology::Model const& model, Slot slot, std::string cons
         }
         return keys;
     };
-    return sources({topology::Kind::queue, queue}) == sources({topology::Kind::exchange, link_exchange(slot, queue)});
+    auto const taps = sources({topology::Kind::exchange, link_exchange(slot, queue)});
+    return has_extra_bcc(model, queue) ? taps.empty() : taps == sources({topology::Kind::queue, queue});
 }
 
 } // namespace rmqha::site

@@ -14,8 +14,9 @@ enum class Stage {
     bind,
     receive,
     start_links,
-    tap,
+    tap, ///< extra_bcc is set after this stage
     unbind,
+    mark,
     delete_exchanges,
     delete_queues,
     clean_up
@@ -50,7 +51,16 @@ std::vector<LinkChange> plan_links(LinkQuestion const& question);
 /// The password in the site's upstreams; empty if it has none. Pure.
 std::string link_password(SiteFacts const& site);
 
-/// Whether the queue and its link exchange have the same bindings, and so get the same messages. Pure.
+/// What would make a queue's link get the same messages as the queue, which may have been deleted.
+struct TapChanges {
+    std::vector<topology::Binding> missing{};
+    std::vector<topology::Binding> stale{};
+};
+
+/// `queue` is null if there is none of that name. Pure.
+TapChanges tap_changes(topology::Model const& model, std::string const& link, QueueCoverage const* queue);
+
+/// Whether the queue and its link get the same messages. Pure.
 bool is_tapped_exactly(topology::Model const& model, Slot slot, std::string const& queue);
 
 /// Of our policies. One of the operator's that reaches it could put limits on the copies.

@@ -2,12 +2,22 @@
 
 #include "site/fence.hpp"
 #include "site/pair.hpp"
+#include "site/readings.hpp"
 
 namespace rmqha::site {
 namespace {
 
 constexpr std::uint16_t k_resource_locked = 405;
 constexpr auto k_lock_timeout = std::chrono::seconds(20);
+
+/// With Khepri, an exclusive queue stays until its node is back.
+std::string usable_name(Site& site, std::string const& vhost, std::string name)
+{
+    while (is_on_stopped_node(site, vhost, name)) {
+        name += "+";
+    }
+    return name;
+}
 
 } // namespace
 
@@ -16,7 +26,7 @@ std::unique_ptr<Lock> Lock::try_acquire(Site& site, std::string const& vhost, st
     auto const deadline = site.session().clock.now() + k_lock_timeout;
     auto channel = site.connector(vhost).connect(deadline).channel;
     try {
-        channel->declare_queue({.name = name, .durable = false, .exclusive = true}, deadline);
+        channel->declare_queue({.name = usable_name(site, vhost, name), .durable = false, .exclusive = true}, deadline);
     } catch (amqp::Failure const& failure) {
         if (failure.reply_code() != k_resource_locked) {
             throw;

@@ -16,12 +16,16 @@ namespace rmqha::site {
 //                   | at a switch
 //                   '--> inlet --> the queue, and the link exchange of the other direction
 //
+// With extra_bcc, the queue itself passes each message on to the buffer, and nothing is bound to the link exchange.
+//
 // Federating the applications' own exchanges instead would repeat messages wherever exchanges are bound to each other
 // or receive dead letters, subject the copies to the queues' limits, and deliver probes to applications.
 
+using management::inlet_exchange;
 using management::k_site_name; ///< of the record, the upstream and the links' user
 
 inline constexpr char const* k_report_parameter = "rmqha.site.trim";
+inline constexpr char const* k_stranded_parameter = "rmqha.site.stranded";
 inline constexpr char const* k_link_policy = "rmqha.site.links";
 inline constexpr char const* k_queue_policy = "rmqha.site.queues";
 inline constexpr char const* k_probe_exchange = "rmqha.site.probes";
@@ -33,6 +37,7 @@ inline constexpr char const* k_anchor = "rmqha.site.anchor";
 
 inline constexpr std::string_view k_copy_prefix = "rmqha.site.copy.";
 inline constexpr std::string_view k_expired_prefix = "rmqha.site.expired.";
+inline constexpr std::string_view k_unrouted_prefix = "rmqha.site.unrouted.";
 inline constexpr std::string_view k_link_prefix = "rmqha.site.from-";
 inline constexpr std::string_view k_buffer_prefix = "federation: rmqha.site.";
 inline constexpr std::string_view k_set_aside_suffix = ".before-switch";
@@ -72,9 +77,10 @@ inline std::string expired_queue(std::string const& queue)
     return std::string(k_expired_prefix) + queue;
 }
 
-inline std::string inlet_exchange(std::string const& queue)
+/// Keeps the copies of messages that a deleted binding had routed to the link alone.
+inline std::string unrouted_queue(std::string const& queue)
 {
-    return "rmqha.site.to." + queue;
+    return std::string(k_unrouted_prefix) + queue;
 }
 
 /// The queue whose copies are in this copy queue or expired queue; empty for any other name.

@@ -6,6 +6,7 @@
 #include "policy/pattern.hpp"
 #include "policy/requests.hpp"
 #include "release/features.hpp"
+#include "release/version.hpp"
 #include "site/fence.hpp"
 
 #include <fmt/format.h>
@@ -15,13 +16,21 @@
 namespace rmqha::site {
 namespace {
 
-void add_site_obstacles(SiteFacts const& site, std::vector<setup::Obstacle>& obstacles)
+void add_site_obstacles(SiteFacts const& site, Plan& plan)
 {
+    auto& obstacles = plan.obstacles;
     auto const title = fmt::format("site \"{}\"", site.name);
     if (!release::has(site.state.version, release::Feature::federation_queue_type)) {
         obstacles.push_back(
             {title, fmt::format("the federation of RabbitMQ {} cannot use a replicated buffer", site.state.version),
              "Upgrade it to 3.13.1 or later."});
+    }
+    if (!plan.record.extra_bcc_pattern.empty() &&
+        std::ranges::count(management::k_extra_bcc_series, release::series_text(site.state.version)) == 0) {
+        obstacles.push_back({title,
+                             fmt::format("extra_bcc was tested on RabbitMQ {}, not on {}",
+                                         fmt::join(management::k_extra_bcc_series, ", "), site.state.version),
+                             "Switch it off with --extra-bcc ''."});
     }
     if (site.cluster_name.size() > k_longest_cluster_name) {
         obstacles.push_back({title, fmt::format("its cluster name is longer than {} bytes", k_longest_cluster_name),
@@ -133,8 +142,8 @@ Plan plan_of(Record const& record, SiteFacts active, SiteFacts standby)
             plan.emptied_vhosts.push_back(name);
         }
     }
-    add_site_obstacles(plan.active, plan.obstacles);
-    add_site_obstacles(plan.standby, plan.obstacles);
+    add_site_obstacles(plan.active, plan);
+    add_site_obstacles(plan.standby, plan);
     add_scope_obstacles(plan);
     add_policy_obstacles(plan);
     return plan;

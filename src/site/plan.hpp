@@ -19,6 +19,7 @@ struct Plan {
     std::vector<std::string> foreign_links{};  ///< the active site's own shovels and upstreams, which are not copied
     std::vector<std::string> emptied_vhosts{}; ///< the active site has lost its data there, and the standby has copies
     std::vector<std::string> unfenceable{};    ///< clients of the active site; only plan_setup() looks for them
+    std::vector<std::string> cautions{};       ///< see add_cautions()
     std::vector<setup::Obstacle> obstacles{};
     bool changes_record = false; ///< this and the next are set by plan_setup()
     bool replaces_standby = false;

@@ -1,4 +1,6 @@
 #include "base/units.hpp"
+#include "output/console.hpp"
+#include "site/cautions.hpp"
 #include "site/fence.hpp"
 #include "site/plan.hpp"
 #include "site/switch_steps.hpp"
@@ -20,6 +22,15 @@ void require_no_alarm(Site& site)
     }
 }
 
+std::vector<QueueCoverage> queues_to_move(SiteFacts const& from, SiteFacts const& to, Record const& record)
+{
+    auto queues = coverage_of(from, record);
+    for (auto& queue : queues) {
+        queue.movable = queue.movable && (queue.is_durable || takes_non_durable_queues(to));
+    }
+    return queues;
+}
+
 /// Returns how many messages are to be moved.
 std::uint64_t check_queues(Handover const& handover, Plan const& plan)
 {
@@ -34,7 +45,7 @@ std::uint64_t check_queues(Handover const& handover, Plan const& plan)
         }
     }
     std::uint64_t messages = 0;
-    for (auto const& queue : plan.queues) {
+    for (auto const& queue : queues_to_move(plan.active, plan.standby, plan.record)) {
         auto const total = total_of(plan.active.vhosts.at(queue.vhost).readings, queue.name);
         std::string const key(to_string(queue.gap));
         if (queue.movable) {
@@ -74,6 +85,9 @@ std::string check_readiness(Handover const& handover)
                 k_unfenced_key));
     }
     require_no_alarm(handover.to);
+    for (auto const& kept : kept_by_plugins(plan)) {
+        pair.session().console.warn(fmt::format("{} stay at {}", kept, handover.from.title()));
+    }
     return fmt::format("disconnect the clients of {}, and move about {} to {}", handover.from.title(),
                        base::counted(check_queues(handover, plan), "message"), handover.to.title());
 }
@@ -87,7 +101,7 @@ std::vector<Route> prepare_routes(Handover const& handover)
     if (record.phase == Phase::switching) {
         apply_definitions(handover.to, to, plan_definitions({from, to, record}));
     }
-    return routes_between(coverage_of(from, record), to);
+    return routes_between(queues_to_move(from, to, record));
 }
 
 /// The originals have been moved, so their copies are of no more use.

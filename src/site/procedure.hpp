@@ -8,8 +8,9 @@ namespace rmqha::site {
 
 /// What a switch or a rejoin has done.
 struct Outcome {
-    std::uint64_t moved = 0;     ///< into the queues of the active site
-    std::uint64_t set_aside = 0; ///< at the site that has rejoined
+    std::uint64_t moved = 0;                  ///< into the queues of the active site
+    std::uint64_t set_aside = 0;              ///< at the site that has rejoined
+    std::vector<std::string> missing_users{}; ///< whose clients the active site cannot admit
 };
 
 /// Each step looks at the brokers first, and can be repeated.

@@ -1,11 +1,14 @@
 #include "site/readings.hpp"
 
 #include "base/encoding.hpp"
+#include "base/json.hpp"
 #include "management/fields.hpp"
 #include "site/site.hpp"
 #include "topology/collect.hpp"
 
 #include <nlohmann/json.hpp>
+
+#include <algorithm>
 
 namespace rmqha::site {
 namespace {
@@ -16,7 +19,8 @@ constexpr auto k_collection_interval = std::chrono::seconds(5);
 
 void add_consumer(nlohmann::json const& consumer, Statistics& queue)
 {
-    queue.has_consumers = true;
+    queue.consumers.insert(management::text(management::object_in(consumer, "channel_details"), "name") +
+                           management::text(consumer, "consumer_tag"));
     queue.only_channels =
         queue.only_channels && management::number(management::object_in(consumer, "channel_details"), "number") > 0U;
     queue.has_own_timeouts =
@@ -57,6 +61,18 @@ std::optional<std::uint64_t> total_of(Readings const& readings, std::string cons
     return found == readings.end() ? std::nullopt : std::optional(found->second.total);
 }
 
+bool is_on_stopped_node(Site& site, std::string const& vhost, std::string const& queue)
+{
+    auto const result = site.api().get(management::queue_path(vhost, queue) + "?disable_stats=true");
+    auto const* const response = std::get_if<http::Response>(&result);
+    auto const name =
+        response == nullptr ? "" : management::text(base::parsed_json<nlohmann::json>(response->body), "node");
+    return !name.empty() &&
+           std::ranges::any_of(
+               site.api().get(management::path::k_nodes, management::read_nodes, site.title() + ": nodes"),
+               [&](management::Node const& node) { return node.name == name && !node.running; });
+}
+
 std::map<std::string, Statistics> get_statistics(Site& site, std::string const& vhost)
 {
     std::map<std::string, Statistics> queues;
@@ -65,11 +81,14 @@ std::map<std::string, Statistics> get_statistics(Site& site, std::string const& 
         auto const& counters = management::object_in(queue, "message_stats");
         queues[management::text(queue, "name")] = {.reductions = management::number(queue, "reductions"),
                                                    .has_counters = !counters.empty(),
-                                                   .redeliveries = management::number(counters, "redeliver")};
+                                                   .redeliveries = management::number(counters, "redeliver"),
+                                                   .published = management::number(counters, "publish")};
     };
     bool const failed =
         management::for_each_item(
-            site.api().get("/api/queues/" + encoded + "?columns=name,reductions,message_stats.redeliver"), add_queue) ||
+            site.api().get("/api/queues/" + encoded +
+                           "?columns=name,reductions,message_stats.redeliver,message_stats.publish"),
+            add_queue) ||
         management::for_each_item(site.api().get("/api/consumers/" + encoded), [&](nlohmann::json const& consumer) {
             add_consumer(consumer, queues[management::text(management::object_in(consumer, "queue"), "name")]);
         });

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 
 namespace rmqha::site {
@@ -28,12 +29,16 @@ Readings get_readings(Site& site, std::string const& vhost);
 
 std::optional<std::uint64_t> total_of(Readings const& readings, std::string const& queue);
 
+/// Whether the queue exists, and its node is known not to run. Throws Error.
+bool is_on_stopped_node(Site& site, std::string const& vhost, std::string const& queue);
+
 /// What only the management plugin's statistics have of a queue.
 struct Statistics {
     std::optional<std::uint64_t> reductions{}; ///< of its process; grows with every tick of a quorum queue
     bool has_counters = false;                 ///< false until its first message, and with rates_mode = none
     base::Told<std::uint64_t> redeliveries{};  ///< not reported until a channel has delivered from it
-    bool has_consumers = false;
+    base::Told<std::uint64_t> published{};
+    std::set<std::string> consumers{}; ///< their channels and tags
     bool only_channels = true; ///< no consumer uses a protocol without channels, to which the next two may not apply
     std::optional<base::milliseconds> consumer_timeout{};
     bool has_own_timeouts = false; ///< a consumer has x-consumer-timeout

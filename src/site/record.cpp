@@ -31,19 +31,23 @@ bool is_newer(Record const& record, Record const& than)
 std::string record_json(StoredRecord const& stored)
 {
     auto const& record = stored.record;
-    return base::json_text(nlohmann::json{{"version", k_record_version},
-                                          {"self", stored.self},
-                                          {"members", record.members},
-                                          {"active", record.active},
-                                          {"epoch", record.epoch},
-                                          {"decided", base::format_time(record.decided)},
-                                          {"revision", record.revision},
-                                          {"phase", to_string(record.phase)},
-                                          {"needs_hook", record.needs_hook},
-                                          {"vhost_pattern", record.vhost_pattern},
-                                          {"queue_pattern", record.queue_pattern},
-                                          {"vhosts", record.vhosts},
-                                          {"permissions", record.permissions}});
+    nlohmann::json json{{"version", k_record_version},
+                        {"self", stored.self},
+                        {"members", record.members},
+                        {"active", record.active},
+                        {"epoch", record.epoch},
+                        {"decided", base::format_time(record.decided)},
+                        {"revision", record.revision},
+                        {"phase", to_string(record.phase)},
+                        {"needs_hook", record.needs_hook},
+                        {"vhost_pattern", record.vhost_pattern},
+                        {"queue_pattern", record.queue_pattern},
+                        {"vhosts", record.vhosts},
+                        {"permissions", record.permissions}};
+    if (!record.extra_bcc_pattern.empty()) {
+        json["extra_bcc"] = record.extra_bcc_pattern;
+    }
+    return base::json_text(json);
 }
 
 std::optional<StoredRecord> parse_record(std::string const& text)
@@ -60,6 +64,7 @@ std::optional<StoredRecord> parse_record(std::string const& text)
         json.at("needs_hook").get_to(record.needs_hook);
         json.at("vhost_pattern").get_to(record.vhost_pattern);
         json.at("queue_pattern").get_to(record.queue_pattern);
+        record.extra_bcc_pattern = json.value("extra_bcc", "");
         json.at("vhosts").get_to(record.vhosts);
         json.at("permissions").get_to(record.permissions);
         auto const decided = base::parse_time(json.at("decided").get<std::string>());

@@ -54,6 +54,7 @@ struct Record {
     bool needs_hook = false; ///< the switch was started with a hook, which has not succeeded yet
     std::string vhost_pattern{};
     std::string queue_pattern{};
+    std::string extra_bcc_pattern{}; ///< empty: no queue
     std::set<std::string> vhosts{};
     std::vector<Permission> permissions{}; ///< of the applications, sorted; only the active site has them in force
 

@@ -6,6 +6,7 @@
 #include "policy/pattern.hpp"
 #include "session/identity.hpp"
 #include "setup/counts.hpp"
+#include "site/cautions.hpp"
 #include "site/fence.hpp"
 #include "site/lock.hpp"
 #include "site/probe.hpp"
@@ -92,6 +93,7 @@ Record wanted_record(Pair& pair, SetupOptions const& options)
     }
     record.vhost_pattern = options.vhosts.value_or(record.vhost_pattern);
     record.queue_pattern = options.queues.value_or(record.queue_pattern);
+    record.extra_bcc_pattern = options.extra_bcc.value_or(record.extra_bcc_pattern);
     update_member(record.members.at(record.active), pair.active(), {"--active-uri", options.active_uris});
     update_member(record.members.at(record.standby()), pair.standby(), {"--standby-uri", options.standby_uris});
     return record;
@@ -170,7 +172,49 @@ void add_live_obstacles(Pair& pair, Plan& plan, SetupOptions const& options)
     }
 }
 
-void apply_links(Pair& pair, std::vector<LinkChange> const& changes)
+/// Also while it is being switched off.
+bool involves_extra_bcc(Pair const& pair, Record const& wanted)
+{
+    return !wanted.extra_bcc_pattern.empty() || (pair.has_record() && !pair.record().extra_bcc_pattern.empty());
+}
+
+void add_host_obstacles(Pair& pair, Plan& plan, HostsOf const& hosts_of)
+{
+    for (auto* const site : {&pair.active(), &pair.standby()}) {
+        try {
+            ExtraBcc const reachable(*site, hosts_of);
+        } catch (Error const& error) {
+            plan.obstacles.push_back({site->title(), error.what(), error.hint()});
+        }
+    }
+}
+
+/// The active site comes last: until its taps are gone, it copies a message twice.
+void apply_extra_bcc(Pair& pair, Plan const& plan, std::set<std::string> const& vhosts, HostsOf const& hosts_of)
+{
+    bool const is_new = std::ranges::count(plan.links, Stage::mark, &LinkChange::stage) > 0;
+    for (auto const& [site, facts, other] : {std::tuple(&pair.standby(), &plan.standby, &plan.active),
+                                             std::tuple(&pair.active(), &plan.active, &plan.standby)}) {
+        ExtraBcc option(*site, hosts_of);
+        if (is_new) {
+            option.try_out(*plan.record.vhosts.begin());
+        }
+        for (auto const& vhost : vhosts) {
+            ExtraBcc::Targets targets{
+                vhost, {}, "federation: " + link_exchange(pair.slot_of(*site), ""), " -> " + other->cluster_name};
+            for (auto const& queue : plan.queues) {
+                if (queue.vhost == vhost && queue.uses_extra_bcc) {
+                    targets.queues.push_back(queue.name);
+                }
+            }
+            if (facts->vhosts.contains(vhost)) {
+                option.set(targets);
+            }
+        }
+    }
+}
+
+void apply_links(Pair& pair, std::span<LinkChange const> changes)
 {
     auto& console = pair.session().console;
     std::size_t done = 0;
@@ -215,6 +259,7 @@ void check(SetupOptions const& options)
 {
     check_pattern("--vhosts", options.vhosts);
     check_pattern("--queues", options.queues);
+    check_pattern("--extra-bcc", options.extra_bcc);
     check_uris("--active-uri", options.active_uris);
     check_uris("--standby-uri", options.standby_uris);
 }
@@ -231,17 +276,23 @@ Plan plan_setup(Pair& pair, SetupOptions const& options)
         require_no_switch(pair);
     }
     auto const record = wanted_record(pair, options);
-    auto plan = plan_of(record, inspect(pair.active(), record), inspect(pair.standby(), record));
+    auto active = inspect(pair.active(), record);
+    add_traffic(pair.active(), active);
+    auto plan = plan_of(record, std::move(active), inspect(pair.standby(), record));
     require_no_late_messages(pair, plan.active);
     plan.replaces_standby = pair.has_record() && !pair.is_member(pair.standby());
     plan.changes_record =
         !pair.has_record() || pair.has_stale_record() || record_json({plan.record}) != record_json({pair.record()});
     setup::count_deletions(pair.standby().session(), pair.standby().api(), plan.definitions.compared.plan);
     add_live_obstacles(pair, plan, options);
+    add_cautions(plan, setup::get_usage(pair.active().api()));
+    if (involves_extra_bcc(pair, plan.record)) {
+        add_host_obstacles(pair, plan, options.hosts_of);
+    }
     return plan;
 }
 
-void apply_setup(Pair& pair, Plan plan)
+void apply_setup(Pair& pair, Plan plan, HostsOf const& hosts_of)
 {
     constexpr int k_passes = 3;
     auto const locks = lock_changes(pair, {&pair.active(), &pair.standby()});
@@ -255,6 +306,17 @@ void apply_setup(Pair& pair, Plan plan)
         pair.write(plan.record);
     }
     restart_renamed_links(pair, plan);
+    if (involves_extra_bcc(pair, plan.record)) {
+        if (auto record = pair.record(); !plan.record.extra_bcc_pattern.empty() && plan.changes_record) { // likewise
+            record.extra_bcc_pattern = plan.record.extra_bcc_pattern;
+            pair.write(record);
+        }
+        auto const changes = remaining_links(pair, plan, inspected);
+        auto const rest = std::ranges::upper_bound(changes, Stage::tap, {}, &LinkChange::stage);
+        apply_links(pair, {changes.begin(), rest});
+        apply_extra_bcc(pair, plan, inspected.vhosts, hosts_of);
+        apply_links(pair, {rest, changes.end()});
+    }
     for (int pass = 0; !plan.empty(); ++pass) {
         auto const changes = remaining_links(pair, plan, inspected);
         if (changes.empty()) {
@@ -295,9 +357,24 @@ std::vector<LinkChange> plan_removal(Pair& pair)
     return plan_links({.record = {}, .queues = {}, .sites = sites, .password = {}});
 }
 
-void apply_removal(Pair& pair, std::vector<LinkChange> const& changes)
+bool apply_removal(Pair& pair, std::vector<LinkChange> const& changes, HostsOf const& hosts_of)
 {
     auto const locks = lock_changes(pair, {&pair.active(), &pair.standby()});
+    bool is_clear = true;
+    for (auto* const site : {&pair.active(), &pair.standby()}) {
+        try {
+            if (pair.is_member(*site) && involves_extra_bcc(pair, pair.record())) {
+                ExtraBcc option(*site, hosts_of);
+                for (auto const& vhost : pair.record().vhosts) {
+                    option.set({vhost, {}, std::string(k_buffer_prefix)});
+                }
+            }
+        } catch (Error const& error) {
+            is_clear = false;
+            pair.session().console.warn(fmt::format("{} keeps extra_bcc, which has no effect without the buffers: {}",
+                                                    site->title(), error.what()));
+        }
+    }
     apply_links(pair, changes);
     if (auto const left = plan_removal(pair); !left.empty()) {
         throw Error(ExitCode::partial, left.front().title + " is still there", "Run the same command again.");
@@ -308,6 +385,7 @@ void apply_removal(Pair& pair, std::vector<LinkChange> const& changes)
             site->clear_parameter(k_site_name);
         }
     }
+    return is_clear;
 }
 
 } // namespace rmqha::site

@@ -1,15 +1,10 @@
 #include "site/status.hpp"
 
-#include "base/json.hpp"
-#include "management/counter.hpp"
-#include "management/fields.hpp"
 #include "site/fence.hpp"
 #include "site/pair.hpp"
 #include "site/plan.hpp"
 #include "topology/message_count.hpp"
 #include "transfer/room.hpp"
-
-#include <nlohmann/json.hpp>
 
 #include <algorithm>
 
@@ -31,7 +26,10 @@ public:
     Status collect(std::optional<base::Duration> probe_timeout)
     {
         at_standby([&] { m_standby = inspect_all(m_pair.standby(), m_record); });
-        at_active([&] { m_active = inspect_all(m_pair.active(), m_record); });
+        at_active([&] {
+            m_active = inspect_all(m_pair.active(), m_record);
+            add_traffic(m_pair.active(), m_active);
+        });
         m_status.active.version = m_active.state.version;
         m_status.standby.version = m_standby.state.version;
         list_queues();
@@ -83,7 +81,11 @@ private:
                                        .name = queue.name,
                                        .is_covered = queue.is_covered(),
                                        .gap = queue.gap,
-                                       .note = queue.note});
+                                       .note = queue.note,
+                                       .remedy = queue.remedy,
+                                       .proof = queue.proof,
+                                       .bypassed = queue.bypassed,
+                                       .uses_extra_bcc = queue.uses_extra_bcc});
         }
     }
 
@@ -103,6 +105,15 @@ private:
         }
         for (auto const& obstacle : plan.obstacles) {
             plan.drift.push_back(obstacle.object);
+        }
+        for (auto const* const site : {&m_active, &m_standby}) {
+            for (auto const& [vhost, facts] : site->vhosts) {
+                for (auto const& [name, reading] : facts.readings) {
+                    if (name.starts_with(k_unrouted_prefix) && reading.total > 0) {
+                        m_status.unrouted.emplace_back(site->name, QueueKey{vhost, name});
+                    }
+                }
+            }
         }
         m_status.drift = std::move(plan.drift);
         m_status.emptied_vhosts = std::move(plan.emptied_vhosts);
@@ -131,8 +142,15 @@ private:
             }
         }
         m_status.trim = read_trim_report(site, m_record.epoch);
-        m_status.is_trimming = std::ranges::any_of(
-            m_standby.vhosts, [](auto const& vhost) { return vhost.second.model->queue(k_run_lock) != nullptr; });
+        m_status.is_trimming = std::ranges::any_of(m_standby.vhosts, [](auto const& vhost) {
+            auto const lock = vhost.second.readings.lower_bound(k_run_lock);
+            return lock != vhost.second.readings.end() && lock->first.starts_with(k_run_lock);
+        });
+        for (auto& queue : m_status.queues) {
+            if (QueueKey const key{queue.vhost, queue.name}; m_status.trim && m_status.trim->uncopied.contains(key)) {
+                queue.seen_uncopied = m_status.trim->uncopied.at(key);
+            }
+        }
     }
 
     /// Without the standby its cluster name is not known. An orphan is longer than the buffer that has replaced it.
@@ -181,7 +199,8 @@ private:
     void recount()
     {
         if (std::ranges::none_of(m_status.queues, [](auto const& queue) {
-                return queue.is_covered && queue.is_set_up && queue.uncopied() > 0U;
+                return queue.is_covered && queue.is_set_up &&
+                       queue.uncopied() > std::max(queue.bypassed, queue.seen_uncopied);
             })) {
             return;
         }
@@ -236,18 +255,6 @@ private:
                 queue.lag = get_lag(site, queue.vhost, buffer_of(queue));
             }
         }
-        for (auto const& entry : m_active.vhosts) {
-            auto const result = site.api().get(management::path_of("/api/exchanges", entry.first, "amq.default") + "?" +
-                                               management::k_with_samples);
-            if (auto const* const response = std::get_if<http::Response>(&result)) {
-                auto const exchange = base::parsed_json<nlohmann::json>(response->body);
-                if (auto const recent =
-                        management::counter_in(management::object_in(exchange, "message_stats"), "publish_in").recent;
-                    recent > 0) {
-                    m_status.default_exchange[entry.first] = recent;
-                }
-            }
-        }
     }
 
     Pair& m_pair;
@@ -261,7 +268,18 @@ private:
 
 Count QueueStatus::uncopied() const
 {
-    return messages && buffered && copies ? Count(transfer::rest_of(*messages, *buffered + *copies)) : std::nullopt;
+    if (!messages || !buffered || !copies) {
+        return std::nullopt;
+    }
+    return std::max(transfer::rest_of(*messages, *buffered + *copies),
+                    std::min(*messages, std::max(bypassed, seen_uncopied)));
+}
+
+std::string_view QueueStatus::verdict() const
+{
+    bool const has_leak = !is_set_up || uncopied() > 0U;
+    return verdict_on(is_covered && (is_set_up || !uses_extra_bcc), gap,
+                      has_leak && proof != Proof::none_copied ? Proof::some_copied : proof);
 }
 
 Count QueueStatus::lost() const

@@ -18,6 +18,11 @@ struct QueueStatus {
     bool is_covered = false;
     Gap gap = Gap::none;
     std::string note{};
+    std::string remedy{};
+    Proof proof = Proof::all_copied;
+    std::uint64_t bypassed = 0;      ///< in the last minutes, whether or not they are finished
+    std::uint64_t seen_uncopied = 0; ///< unfinished, as `site run` has counted them
+    bool uses_extra_bcc = false;
     bool is_set_up = true; ///< else some of its messages may not be copied
     Count messages{};      ///< at the active site
     Count buffered{};
@@ -26,8 +31,10 @@ struct QueueStatus {
     std::optional<LinkState> link{};
     ProbeResult probe = ProbeResult::not_sent;
 
-    /// Messages that are neither in the buffer nor at the standby, as far as the lengths show.
+    /// Messages that are neither in the buffer nor at the standby, as far as traffic and lengths show.
     Count uncopied() const;
+    /// See verdict_on().
+    std::string_view verdict() const;
     /// If the active site died now.
     Count lost() const;
     Count repeated() const;
@@ -54,7 +61,8 @@ struct Status {
     std::vector<std::string> emptied_vhosts{};
     std::vector<std::string> unfenced{}; ///< users and clients that can use the standby
     std::vector<std::string> strays{};   ///< queues of the applications that hold messages at the standby
-    std::map<std::string, std::uint64_t> default_exchange{}; ///< publishes of the last minute, by vhost
+    std::vector<std::pair<std::string, QueueKey>>
+        unrouted{}; ///< sites and their queues of this kind that hold messages
     std::optional<TrimReport> trim{};
     bool is_trimming = false; ///< an instance of `site run` has the lock
     std::string probe_failure{};

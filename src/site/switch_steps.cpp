@@ -62,10 +62,11 @@ void add_fence_hook(Handover const& handover, std::vector<Step>& steps)
 void add_opening(Handover const& handover, std::vector<Step>& steps)
 {
     steps.push_back(
-        {"unfence", "admit the clients at " + handover.to.title(), [handover](Outcome& /*outcome*/) {
+        {"unfence", "admit the clients at " + handover.to.title(), [handover](Outcome& outcome) {
              auto const& record = handover.pair.record();
              for (auto const& user :
                   unfence(handover.to, fence_scope(record, record.active, handover.to.user()), record.permissions)) {
+                 outcome.missing_users.push_back(user);
                  handover.pair.session().console.warn(fmt::format(
                      "user \"{}\" does not exist at {}, so its clients cannot connect", user, handover.to.title()));
              }

@@ -23,7 +23,8 @@ struct SwitchOptions {
 struct Bounds {
     std::optional<std::uint64_t> copies{}; ///< no more messages are delivered, and so no more can be repeats
     std::optional<TrimReport> last_seen{};
-    std::size_t running_links = 0; ///< the standby still reaches the site that is given up
+    std::size_t running_links = 0;    ///< the standby still reaches the site that is given up
+    std::vector<QueueKey> stranded{}; ///< see stranded_queues()
 };
 
 struct Switch {

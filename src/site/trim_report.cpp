@@ -6,6 +6,8 @@
 
 #include <nlohmann/json.hpp>
 
+#include <algorithm>
+
 namespace rmqha::site {
 
 std::optional<TrimReport> read_trim_report(Site& standby, std::uint64_t epoch)
@@ -21,6 +23,8 @@ std::optional<TrimReport> read_trim_report(Site& standby, std::uint64_t epoch)
         json.at("backlog").get_to(report.backlog);
         json.at("complete").get_to(report.is_complete);
         json.at("obstacles").get_to(report.obstacles);
+        report.uncopied = json.value("uncopied", report.uncopied);
+        report.unbound = json.value("unbound", report.unbound);
         auto const time = base::parse_time(json.at("time").get<std::string>());
         if (!time || report.epoch != epoch) {
             return std::nullopt;
@@ -34,10 +38,16 @@ std::optional<TrimReport> read_trim_report(Site& standby, std::uint64_t epoch)
 
 void write_trim_report(Site& standby, TrimReport const& report)
 {
-    auto obstacles = nlohmann::json::array();
-    for (auto const& [key, text] : report.obstacles) {
-        obstacles.push_back(nlohmann::json::array({nlohmann::json::array({key.first, key.second}), text}));
-    }
+    auto const key_json = [](QueueKey const& key) { return nlohmann::json::array({key.first, key.second}); };
+    auto const pairs = [&](auto const& map) {
+        auto list = nlohmann::json::array();
+        for (auto const& [key, value] : map) {
+            list.push_back(nlohmann::json::array({key_json(key), value}));
+        }
+        return list;
+    };
+    auto unbound = nlohmann::json::array();
+    std::ranges::transform(report.unbound, std::back_inserter(unbound), key_json);
     standby.set_parameter(k_report_parameter, base::json_text(nlohmann::json{{"process", report.process},
                                                                              {"epoch", report.epoch},
                                                                              {"time", base::format_time(report.time)},
@@ -45,7 +55,9 @@ void write_trim_report(Site& standby, TrimReport const& report)
                                                                              {"uncovered", report.uncovered},
                                                                              {"backlog", report.backlog},
                                                                              {"complete", report.is_complete},
-                                                                             {"obstacles", obstacles}}));
+                                                                             {"obstacles", pairs(report.obstacles)},
+                                                                             {"uncopied", pairs(report.uncopied)},
+                                                                             {"unbound", unbound}}));
 }
 
 } // namespace rmqha::site

@@ -9,11 +9,13 @@ struct TrimReport {
     std::string process{}; ///< "host (pid 123)"
     std::uint64_t epoch = 0;
     std::chrono::system_clock::time_point time{};
-    std::uint64_t buffered = 0;                  ///< messages that had not crossed the links
-    std::uint64_t uncovered = 0;                 ///< messages that may have no copy for another reason
-    std::uint64_t backlog = 0;                   ///< messages in the covered queues
-    bool is_complete = true;                     ///< every queue reported its length
-    std::map<QueueKey, std::string> obstacles{}; ///< why copies are kept
+    std::uint64_t buffered = 0;                   ///< messages that had not crossed the links
+    std::uint64_t uncovered = 0;                  ///< messages that may have no copy for another reason
+    std::uint64_t backlog = 0;                    ///< messages in the covered queues
+    bool is_complete = true;                      ///< every queue reported its length
+    std::map<QueueKey, std::string> obstacles{};  ///< why copies are kept
+    std::map<QueueKey, std::uint64_t> uncopied{}; ///< unfinished messages that were seen to get no copy
+    std::set<QueueKey> unbound{};                 ///< see TapKeeper::is_busy()
 };
 
 /// Nothing if there is none of this epoch. Both throw Error.

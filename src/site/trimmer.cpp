@@ -103,7 +103,11 @@ private:
             standby.api().get(management::path::k_overview, management::read_overview, standby.title()).cluster_name;
         bool observed_all = true;
         for (auto const& name : m_record.vhosts) {
-            auto& vhost = m_vhosts.try_emplace(name, m_pair, name, m_options.max_hold).first->second;
+            if (!m_vhosts.contains(name)) {
+                m_vhosts.try_emplace(name, m_pair, name, m_options.max_hold,
+                                     read_trim_report(standby, m_record.epoch).value_or(TrimReport{}));
+            }
+            auto& vhost = m_vhosts.at(name);
             try {
                 vhost.subscribe();
                 vhost.observe(cluster, report);

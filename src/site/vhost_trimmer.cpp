@@ -16,6 +16,7 @@ struct VhostTrimmer::Observation {
     std::map<std::string, Statistics> statistics;
     Readings readings;
     topology::Model model; ///< read after the lengths, so that a queue that was declared again shows
+    std::vector<QueueCoverage> queues{};
 };
 
 void VhostTrimmer::Copies::interrupt()
@@ -24,8 +25,9 @@ void VhostTrimmer::Copies::interrupt()
     queue = buffer = {};
 }
 
-VhostTrimmer::VhostTrimmer(Pair& pair, std::string vhost, std::optional<base::milliseconds> max_hold)
-    : m_pair(pair), m_vhost(std::move(vhost)), m_max_hold(max_hold)
+VhostTrimmer::VhostTrimmer(Pair& pair, std::string vhost, std::optional<base::milliseconds> max_hold,
+                           TrimReport earlier)
+    : m_pair(pair), m_vhost(std::move(vhost)), m_max_hold(max_hold), m_earlier(std::move(earlier))
 {
 }
 
@@ -44,7 +46,14 @@ void VhostTrimmer::subscribe()
             continue;
         }
         auto const name = original_queue(entry.first);
+        QueueKey const key{m_vhost, name};
+        auto const [ledger, is_new] =
+            m_ledgers.try_emplace(name, Ledger{{m_pair, m_vhost, name, m_earlier.unbound.contains(key)}});
+        if (is_new && m_earlier.uncopied.contains(key)) {
+            ledger->second.by_counters.note(m_pair.session().clock.now(), m_earlier.uncopied.at(key));
+        }
         if (!m_queues.contains(name)) {
+            ledger->second.by_lengths.interrupt();
             m_queues.emplace(name, Copies{Watermark(m_max_hold), hold(entry.first)});
         }
         if (auto& expired = m_queues.at(name).expired; !expired && total_of(m_standby, expired_queue(name)) > 0U) {
@@ -62,31 +71,89 @@ void VhostTrimmer::observe(std::string const& standby_cluster, TrimReport& repor
         base::fail(base::ExitCode::no, "{} may have lost its data: {} shows no message", active.title(),
                    queue_title(m_vhost, k_anchor));
     }
-    for (auto& [name, copies] : m_queues) {
-        if (auto const sample = sample_of(seen, name, copies)) {
-            copies.watermark.add(*sample);
-        } else {
-            copies.watermark.interrupt();
+    seen.queues = coverage_of(seen.model, m_pair.record());
+    for (auto one = m_queues.begin(); one != m_queues.end();) {
+        try {
+            observe_queue(seen, one->first, one->second);
+        } catch (base::Error const& error) { // the next round tries again
+            m_pair.session().console.warn(fmt::format("{}: {}", queue_title(m_vhost, one->first), error.what()));
+            one->second.interrupt();
         }
+        one = one->second.holder ? std::next(one) : m_queues.erase(one);
     }
     add_to_report(seen, report);
 }
 
-std::optional<Sample> VhostTrimmer::sample_of(Observation& seen, std::string const& name, Copies& copies)
+void VhostTrimmer::observe_queue(Observation& seen, std::string const& name, Copies& copies)
+{
+    auto& taps = m_ledgers.at(name).taps;
+    auto const queue = std::ranges::lower_bound(seen.queues, name, {}, &QueueCoverage::name);
+    taps.follow(seen.model, queue != seen.queues.end() && queue->name == name ? &*queue : nullptr, *copies.holder);
+    compare_traffic(seen, name, *copies.holder);
+
+    auto const buffer = buffer_queue(m_pair.record().active, name, seen.standby_cluster);
+    auto const buffered = seen.readings.find(buffer);
+    auto const buffer_as_of = copies.buffer.as_of(
+        buffered == seen.readings.end() ? Reading{} : buffered->second,
+        buffered == seen.readings.end() ? std::nullopt : seen.statistics[buffer].reductions, seen.requested);
+    auto sample = sample_of(seen, name, copies);
+    bool const counts_transit = buffer_as_of && (taps.is_busy() || (sample && sample->ready > 0));
+    auto const waiting = counts_transit ? copies.holder->waiting() : std::nullopt;
+    if (sample) {
+        sample->in_transit = waiting ? std::optional(*waiting + buffered->second.total) : std::nullopt;
+        sample->in_transit_as_of = buffer_as_of.value_or(base::TimePoint{});
+        sample->received = copies.holder->distinct();
+        sample->time = m_pair.session().clock.now();
+        copies.watermark.add(*sample);
+    } else {
+        copies.watermark.interrupt();
+    }
+    if (taps.is_busy() && waiting && buffer_as_of &&
+        taps.has_all(*copies.holder, *waiting + buffered->second.total, *buffer_as_of)) {
+        taps.set_aside(copies.holder);
+    }
+}
+
+/// The counters are exact, but miss what does not come through a channel. The lengths miss what is consumed at once.
+void VhostTrimmer::compare_traffic(Observation& seen, std::string const& name, Holder const& holder)
+{
+    constexpr std::uint64_t k_tolerance = 100; // of so many, one can be counted a sample later in the buffer
+    auto& ledger = m_ledgers.at(name);
+    auto const buffer = buffer_queue(m_pair.record().active, name, seen.standby_cluster);
+    auto const figure = [](std::uint64_t count) { return static_cast<std::int64_t>(count); };
+    auto const published = seen.statistics[name].published.known();
+    auto const buffered = seen.statistics[buffer].published;
+    if (!buffered || published < ledger.published || *buffered < ledger.buffered) {
+        ledger.by_counters.interrupt();
+    } else {
+        ledger.by_counters.add({.time = seen.requested,
+                                .entered = figure(published) - figure(*buffered),
+                                .tolerance = figure((*buffered - ledger.buffered + k_tolerance / 2) / k_tolerance)});
+    }
+    ledger.published = published;
+    ledger.buffered = buffered.known();
+
+    auto const length = total_of(seen.readings, name);
+    auto const in_buffer = total_of(seen.readings, buffer);
+    if (auto const copies = m_standby.find(copy_queue(name)); length && in_buffer && copies != m_standby.end()) {
+        ledger.by_lengths.add({.time = seen.requested,
+                               .entered = figure(*length),
+                               .copied = figure(holder.received() + copies->second.ready + *in_buffer)});
+    } else {
+        ledger.by_lengths.interrupt();
+    }
+}
+
+std::optional<Sample> VhostTrimmer::sample_of(Observation& seen, std::string const& name, Copies& copies) const
 {
     auto const slot = m_pair.record().active;
     auto const* const queue = seen.model.queue(name);
     auto const reading = seen.readings.find(name);
     // A queue that was deleted and declared again has lost its inlet, and its messages were not consumed.
     if (queue == nullptr || reading == seen.readings.end() || !has_inlet(seen.model, name)) {
-        copies.interrupt();
+        copies.queue = {};
         return std::nullopt;
     }
-    auto const buffer = buffer_queue(slot, name, seen.standby_cluster);
-    auto const buffered = seen.readings.find(buffer);
-    auto const buffer_as_of = copies.buffer.as_of(
-        buffered == seen.readings.end() ? Reading{} : buffered->second,
-        buffered == seen.readings.end() ? std::nullopt : seen.statistics[buffer].reductions, seen.requested);
     auto const& statistics = seen.statistics[name];
     auto const as_of = copies.queue.as_of(reading->second, statistics.reductions, seen.requested);
     if (!as_of) {
@@ -98,30 +165,34 @@ std::optional<Sample> VhostTrimmer::sample_of(Observation& seen, std::string con
                   .ready = reading->second.ready,
                   .unacknowledged = reading->second.unacknowledged,
                   .total = reading->second.total,
-                  .has_consumers = statistics.has_consumers};
-    if (is_understood && statistics.reductions && statistics.only_channels && seen.statistics[buffer].has_counters) {
+                  .has_consumers = !statistics.consumers.empty()};
+    auto const& version = seen.model.topology().version;
+    // An AMQP 1.0 client that comes and goes between two samples leaves no trace in the counter. A consumer that stays
+    // gets what that client has released.
+    bool const sees_all =
+        statistics.only_channels && (sample.has_consumers || !release::has(version, release::Feature::native_amqp10));
+    if (is_understood && statistics.reductions && sees_all &&
+        seen.statistics[buffer_queue(slot, name, seen.standby_cluster)].has_counters) {
         sample.redeliveries = statistics.redeliveries;
     }
-    // From the release in which consumers can set their own timeout, only quorum queues enforce one.
-    if (!statistics.has_own_timeouts &&
-        (queue->type == "quorum" ||
-         !release::has(seen.model.topology().version, release::Feature::consumer_timeout_argument))) {
-        sample.consumer_timeout = statistics.consumer_timeout;
+    // From the release in which consumers can set their own timeout, only quorum queues enforce one. A consumer then
+    // keeps the one that it has subscribed with, while the broker reports that of the current policy.
+    if (std::exchange(copies.timeout, statistics.consumer_timeout) != statistics.consumer_timeout) {
+        copies.older_consumers = statistics.consumers;
     }
-    if (auto const waiting = sample.ready > 0 && buffer_as_of ? copies.holder->waiting() : std::nullopt) {
-        sample.in_transit = *waiting + buffered->second.total;
-        sample.in_transit_as_of = *buffer_as_of;
+    std::erase_if(copies.older_consumers, [&](std::string const& one) { return !statistics.consumers.contains(one); });
+    if (!statistics.has_own_timeouts && (!release::has(version, release::Feature::consumer_timeout_argument) ||
+                                         (queue->type == "quorum" && copies.older_consumers.empty()))) {
+        sample.consumer_timeout = statistics.consumer_timeout;
     }
     bool const refuses = behavior.has_length_limit() && behavior.overflow != topology::Overflow::drop_head;
     sample.in_order = is_understood && !refuses &&
                       (behavior.priorities == 1 || !copies.holder->has_mixed_priorities()) &&
                       is_tapped_exactly(seen.model, slot, name);
-    sample.received = copies.holder->distinct();
-    sample.time = m_pair.session().clock.now();
     return sample;
 }
 
-void VhostTrimmer::add_to_report(Observation const& seen, TrimReport& report) const
+void VhostTrimmer::add_to_report(Observation const& seen, TrimReport& report)
 {
     auto const slot = m_pair.record().active;
     auto const length = [&](std::string const& queue) {
@@ -129,7 +200,19 @@ void VhostTrimmer::add_to_report(Observation const& seen, TrimReport& report) co
         report.is_complete = report.is_complete && total;
         return total.value_or(0);
     };
-    for (auto const& queue : coverage_of(seen.model, m_pair.record().queue_pattern)) {
+    for (auto& [name, ledger] : m_ledgers) {
+        auto const copies = m_queues.find(name);
+        auto const finished = copies == m_queues.end() ? base::TimePoint{} : copies->second.watermark.finished_before();
+        if (auto const count =
+                std::max(ledger.by_counters.unfinished(finished), ledger.by_lengths.unfinished(finished));
+            count > 0) {
+            report.uncopied[{m_vhost, name}] = count;
+        }
+        if (ledger.taps.is_busy() && m_standby.contains(copy_queue(name))) {
+            report.unbound.emplace(m_vhost, name);
+        }
+    }
+    for (auto const& queue : seen.queues) {
         auto const messages = length(queue.name);
         auto const copies = m_queues.find(queue.name);
         if (copies == m_queues.end()) {
@@ -142,7 +225,11 @@ void VhostTrimmer::add_to_report(Observation const& seen, TrimReport& report) co
         bool const is_whole = queue.gap == Gap::none && is_tapped_exactly(seen.model, slot, queue.name);
         report.buffered += buffered;
         report.backlog += messages;
-        report.uncovered += is_whole ? transfer::rest_of(messages, buffered + held) : messages;
+        auto const uncopied = report.uncopied.find({m_vhost, queue.name});
+        report.uncovered += is_whole
+                                ? std::max(transfer::rest_of(messages, buffered + held),
+                                           uncopied == report.uncopied.end() ? 0 : std::min(messages, uncopied->second))
+                                : messages;
         if (auto const obstacle = copies->second.watermark.obstacle(); held > messages && !obstacle.empty()) {
             report.obstacles[{m_vhost, queue.name}] = obstacle;
         }
@@ -153,6 +240,7 @@ void VhostTrimmer::interrupt()
 {
     for (auto& entry : m_queues) {
         entry.second.interrupt();
+        m_ledgers.at(entry.first).by_lengths.interrupt();
     }
 }
 
@@ -160,7 +248,7 @@ std::uint64_t VhostTrimmer::trim()
 {
     std::uint64_t trimmed = 0;
     for (auto& [name, copies] : m_queues) {
-        auto const before = copies.watermark.finished_before();
+        auto const before = m_ledgers.at(name).taps.is_busy() ? base::TimePoint{} : copies.watermark.finished_before();
         trimmed += copies.holder->trim(before) + (copies.expired ? copies.expired->trim(before) : 0);
     }
     return trimmed;

@@ -3,6 +3,8 @@
 #include "site/holder.hpp"
 #include "site/pair.hpp"
 #include "site/readings.hpp"
+#include "site/shortfall.hpp"
+#include "site/tap_keeper.hpp"
 #include "site/trim_report.hpp"
 #include "site/watermark.hpp"
 
@@ -11,7 +13,8 @@ namespace rmqha::site {
 /// The copies of one vhost, and what is known about their originals. Internal to src/site.
 class VhostTrimmer {
 public:
-    VhostTrimmer(Pair& pair, std::string vhost, std::optional<base::milliseconds> max_hold);
+    /// `earlier`: the last report of any process.
+    VhostTrimmer(Pair& pair, std::string vhost, std::optional<base::milliseconds> max_hold, TrimReport earlier);
 
     /// Consumes from the copy queues that the standby has now. Throws Error.
     void subscribe();
@@ -33,19 +36,34 @@ private:
         std::unique_ptr<Holder> expired{};
         Freshness queue{};
         Freshness buffer{};
+        std::optional<base::milliseconds> timeout{};
+        std::set<std::string> older_consumers{}; ///< than `timeout`
 
         void interrupt();
     };
 
+    /// What must outlast a lost connection.
+    struct Ledger {
+        TapKeeper taps;
+        Shortfall by_counters{};
+        Shortfall by_lengths{};
+        std::uint64_t published = 0;
+        std::uint64_t buffered = 0;
+    };
+
     struct Observation;
-    std::optional<Sample> sample_of(Observation& seen, std::string const& name, Copies& copies);
-    void add_to_report(Observation const& seen, TrimReport& report) const;
+    void observe_queue(Observation& seen, std::string const& name, Copies& copies);
+    std::optional<Sample> sample_of(Observation& seen, std::string const& name, Copies& copies) const;
+    void compare_traffic(Observation& seen, std::string const& name, Holder const& holder);
+    void add_to_report(Observation const& seen, TrimReport& report);
     std::unique_ptr<Holder> hold(std::string const& queue);
 
     Pair& m_pair;
     std::string m_vhost;
     std::optional<base::milliseconds> m_max_hold;
     std::map<std::string, Copies> m_queues; ///< by the application's queue
+    std::map<std::string, Ledger> m_ledgers;
+    TrimReport m_earlier;
     Readings m_standby;
 };
 

@@ -11,8 +11,8 @@ namespace rmqha::topology {
 
 namespace {
 
-/// Sources: Celery 5.2 and 5.5, app/task.py (signature_from_request) and worker/consumer/tasks.py; "Using RabbitMQ" in
-/// its manual.
+/// Sources: Celery 5.2 and 5.5, app/task.py (signature_from_request), app/amqp.py (send_task_message) and
+/// worker/consumer/tasks.py; "Using RabbitMQ" in its manual.
 constexpr Application k_celery{
     .name = "Celery",
     .queues = "celery",
@@ -22,7 +22,8 @@ constexpr Application k_celery{
     .sets_global_prefetch = true,
     .for_quorum = "With Celery 5.5 or later, set task_default_queue_type = \"quorum\". With earlier versions, set "
                   "worker_prefetch_multiplier = 0, and give each of task_queues the queue argument x-queue-type "
-                  "quorum."};
+                  "quorum.",
+    .for_named_exchange = R"(in task_routes, give its tasks {{"exchange": "{}", "routing_key": "{}"}})"};
 
 /// Source: oslo.messaging 14, _drivers/impl_rabbit.py, and its release notes for Yoga.
 constexpr Application k_openstack{

@@ -31,6 +31,9 @@ struct Application {
     std::string_view republished{};
     bool sets_global_prefetch = false;
     std::string_view for_quorum{}; ///< what it needs for quorum queues, in full sentences
+    /// If it publishes through the default exchange although it binds its queues: the setting that changes that. A
+    /// format with the exchange and the routing key.
+    std::string_view for_named_exchange{};
     OriginHeaders origin{};
 
     bool has_queue(std::string const& queue) const;

@@ -73,6 +73,7 @@ std::string Forwarder::forward(amqp::Delivery& delivery, messaging::Message& int
     }
     auto const& queue = origin ? origin->queue : m_options.queue;
     auto const& key = origin ? origin->routing_keys.front() : delivery.routing_key;
+    std::vector<std::string_view> blind_copies;
     std::optional<Way> way; // nothing: by the exchange that it came from
     if (origin && returns_by_exchange(*origin)) {
         into.exchange = origin->exchange;
@@ -88,6 +89,12 @@ std::string Forwarder::forward(amqp::Delivery& delivery, messaging::Message& int
         if (way == Way::relay || way == Way::blind_copy) {
             note_lost_exchange(queue, key);
         }
+        if (way == Way::blind_copy) {
+            blind_copies.emplace_back(queue);
+        }
+        if (!address.buffer.empty()) {
+            blind_copies.push_back(address.buffer);
+        }
         into.exchange = std::move(address.exchange);
     }
     into.routing_key = way == Way::key_replaced ? queue : key;
@@ -98,11 +105,11 @@ std::string Forwarder::forward(amqp::Delivery& delivery, messaging::Message& int
     m_alterations.cc += removes_cc ? 1U : 0U;
     m_alterations.user_id += removes_user_id ? 1U : 0U;
     m_alterations.amqp10 += marks.amqp10 ? 1U : 0U;
-    if (!marks.delivery_headers && !removes_cc && !removes_user_id && way != Way::blind_copy) {
+    if (!marks.delivery_headers && !removes_cc && !removes_user_id && blind_copies.empty()) {
         into.encoded_properties = std::move(delivery.encoded_properties);
         return "";
     }
-    auto const added = way == Way::blind_copy ? amqp::PropertyList::list_header("BCC", queue) : "";
+    auto const added = blind_copies.empty() ? "" : amqp::PropertyList::list_header("BCC", blind_copies);
     auto const removed = [&](std::string_view name) {
         return is_delivery_header(name) || name == "BCC" || (removes_cc && name == "CC");
     };

@@ -4,18 +4,47 @@
 #include "transfer/queue_facts.hpp"
 #include "transfer/router.hpp"
 
+#include <algorithm>
 #include <utility>
 
 namespace rmqha::transfer {
 
+namespace {
+
+std::string first_destination(session::Session& session, std::string const& exchange, topology::Kind kind)
+{
+    auto const part = exchange_with_bindings(session, exchange).value_or(topology::Topology{});
+    auto const found = std::ranges::find(part.bindings, kind, [](auto const& one) { return one.destination.kind; });
+    return found == part.bindings.end() ? "" : found->destination.name;
+}
+
+} // namespace
+
 Inflows::Inflows(session::Session& session, std::string queue, std::function<bool(std::string const&)> may_publish)
     : m_session(session), m_queue(std::move(queue)), m_may_publish(std::move(may_publish))
 {
+    bool has_inlet = false;
+    bool has_extra_bcc = false;
     for (auto const& binding : bindings_into(session, m_queue)) {
-        if (!is_relay(binding.source) && !management::is_site_object(binding.source)) {
+        if (binding.source == management::inlet_exchange(m_queue)) {
+            has_inlet = true;
+            has_extra_bcc = has_extra_bcc || binding.routing_key.starts_with(management::k_extra_bcc_mark);
+        } else if (!is_relay(binding.source) && !management::is_site_object(binding.source)) {
             m_inflows.try_emplace(binding.source);
         }
     }
+    if (has_inlet && !has_extra_bcc) {
+        auto const link = first_destination(session, management::inlet_exchange(m_queue), topology::Kind::exchange);
+        m_buffer = link.empty() ? "" : first_destination(session, link, topology::Kind::queue);
+    }
+}
+
+bool Inflows::may_use_inlet()
+{
+    if (!m_inlet_permitted) {
+        m_inlet_permitted = !m_buffer.empty() && m_may_publish(management::inlet_exchange(m_queue));
+    }
+    return *m_inlet_permitted;
 }
 
 std::string const* Inflows::exchange_for(std::string const& own, std::string const& routing_key)

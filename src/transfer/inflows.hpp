@@ -24,6 +24,11 @@ public:
     /// One that routes this key to the queue and to no other, `own` if that does; null if there is none.
     std::string const* exchange_for(std::string const& own, std::string const& routing_key);
 
+    /// The queue in which a standby's link takes its copies, if the default exchange would pass it by; else empty.
+    std::string const& buffer() const { return m_buffer; }
+    /// Whether the queue has a standby's inlet, and the user may publish to it.
+    bool may_use_inlet();
+
 private:
     struct Inflow {
         std::optional<std::unique_ptr<topology::Model const>> model{}; ///< of this exchange alone; null: of no use
@@ -37,6 +42,8 @@ private:
     std::string m_queue;
     std::function<bool(std::string const&)> m_may_publish;
     std::map<std::string, Inflow> m_inflows; ///< by exchange
+    std::string m_buffer;
+    std::optional<bool> m_inlet_permitted;
     // The last question, which the next message is likely to repeat.
     std::optional<std::pair<std::string, std::string>> m_asked;
     std::string const* m_answer = nullptr;

@@ -33,9 +33,6 @@ Move::Run::Run(session::Session& here, session::Session& there, MoveOrder order)
 {
     m_report.retry = m_order.retry;
     m_report.where = m_order.selection.texts();
-    if (!m_order.relay.empty()) {
-        m_router.use_relay(m_order.to, m_order.relay);
-    }
     check_source();
     if (!m_order.to.empty()) {
         session::Amqp interruptible(there, {.command = fmt::format("queue {}", m_order.verb())});

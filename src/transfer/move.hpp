@@ -42,7 +42,6 @@ struct MoveOrder {
     Selection selection{}; ///< `count` counts the selected messages; not with `follow`
     Keys keys = Keys::as_needed;
     std::string origin_header{}; ///< see origin_of()
-    std::string relay{};         ///< an existing fanout exchange that leads to `to`, instead of a temporary one
     /// Changes the encoded properties of each message; may be null.
     std::string (*edit_properties)(std::string const& encoded) = nullptr;
 

@@ -264,7 +264,7 @@ PumpOptions Move::Run::pump_options(Forwarder& forwarder, Quota const& quota)
     if (is_selective()) {
         add_filter(options);
     }
-    if (m_target && m_order.relay.empty() && m_router.may_relay(m_order.to)) {
+    if (m_target && m_router.may_relay(m_order.to)) {
         options.target.prepare = m_router.take_declaration(m_order.to);
     }
     if (m_target && !m_target->behavior && !m_order.compared && !accepts(k_unknown_target)) {

@@ -1,6 +1,7 @@
 #include "transfer/router.hpp"
 
 #include "base/digest.hpp"
+#include "management/site_objects.hpp"
 #include "topology/model.hpp"
 
 #include <fmt/format.h>
@@ -44,11 +45,6 @@ Router::Relay& Router::relay_of(std::string const& queue)
     return m_relays[queue] = {.name = std::move(name), .permitted = permitted};
 }
 
-void Router::use_relay(std::string const& queue, std::string exchange)
-{
-    m_relays[queue] = {.name = std::move(exchange), .permitted = true, .declared = true, .temporary = false};
-}
-
 bool Router::may_relay(std::string const& queue)
 {
     return relay_of(queue).permitted;
@@ -67,22 +63,23 @@ session::Amqp::Request Router::take_declaration(std::string const& queue)
 Router::Address Router::address_for(std::string const& queue, Message const& message)
 {
     bool const is_name = message.routing_key == queue;
+    auto& inflows =
+        m_inflows.try_emplace(queue, m_session, queue, [this](std::string const& one) { return may_publish(one); })
+            .first->second;
     auto const named = is_name ? Way::by_name : Way::key_replaced;
     if (message.renaming == Renaming::always) {
-        return {named};
+        return {named, "", inflows.buffer()};
     }
     if (!message.has_cc && !(is_name && message.exchange.empty())) { // an exchange would route by the keys of CC too
-        auto& inflows =
-            m_inflows.try_emplace(queue, m_session, queue, [this](std::string const& one) { return may_publish(one); })
-                .first->second;
         if (auto const* const exchange = inflows.exchange_for(message.exchange, message.routing_key)) {
             return {Way::exchange, *exchange};
         }
     }
-    auto const given = m_relays.find(queue);
-    bool const is_given = given != m_relays.end() && !given->second.temporary;
-    if (message.renaming == Renaming::instead_of_relay || (is_name && !message.has_cc && !is_given)) {
-        return {named};
+    if (message.renaming == Renaming::instead_of_relay || (is_name && !message.has_cc)) {
+        return {named, "", inflows.buffer()};
+    }
+    if (inflows.may_use_inlet()) {
+        return {Way::relay, management::inlet_exchange(queue)};
     }
     auto& relay = relay_of(queue);
     if (relay.permitted) {
@@ -91,7 +88,7 @@ Router::Address Router::address_for(std::string const& queue, Message const& mes
         }
         return {Way::relay, relay.name};
     }
-    return {is_name || may_name_queue(message.routing_key) ? named : Way::blind_copy};
+    return {is_name || may_name_queue(message.routing_key) ? named : Way::blind_copy, "", inflows.buffer()};
 }
 
 /// As in relay_of(). This asks for the permission to read as well.
@@ -131,7 +128,7 @@ void Router::remove_relays()
 {
     for (auto& entry : m_relays) {
         auto& relay = entry.second;
-        if (relay.permitted && relay.temporary) {
+        if (relay.permitted) {
             std::ignore = m_amqp.attempt([&](amqp::Channel& channel, base::TimePoint deadline) {
                 channel.delete_exchange(relay.name, deadline);
             });

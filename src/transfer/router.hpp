@@ -21,7 +21,7 @@ bool is_relay(std::string_view exchange);
 /// goes, or the message takes a relay: an auto-delete fanout exchange that is bound to this queue alone. Its name
 /// follows from source and target, so a run that was killed leaves nothing that the next does not reuse and remove. A
 /// user who may not declare one publishes to the default exchange with the queue in the header BCC, unless the key is
-/// the name of another queue, which would get a copy. Not thread-safe.
+/// the name of another queue, which would get a copy. Whichever way it takes, a standby gets its copy. Not thread-safe.
 class Router {
 public:
     enum class Way {
@@ -42,15 +42,13 @@ public:
     struct Address {
         Way way;
         std::string exchange{};
+        std::string_view buffer{}; ///< of a standby, for the header BCC; valid while the router lives
     };
 
     /// `session` and `amqp` are of the target's vhost. `source` tells this move from others. `model` gives that of the
     /// vhost, or null; it is only called when that is needed.
     Router(session::Session& session, session::Amqp& amqp, std::string source,
            std::function<topology::Model const*()> model);
-
-    /// Takes the caller's exchange as the relay to this queue, and never declares or removes it.
-    void use_relay(std::string const& queue, std::string exchange);
 
     /// Whether the user may have a relay to this queue. Changes nothing.
     bool may_relay(std::string const& queue);
@@ -69,7 +67,6 @@ private:
         std::string name;
         bool permitted = false;
         bool declared = false;
-        bool temporary = true;
     };
     Relay& relay_of(std::string const& queue);
     bool may_name_queue(std::string const& key);

@@ -1,6 +1,8 @@
 #include "setup/topologies.hpp"
+#include "site/cautions.hpp"
 #include "site/findings.hpp"
 #include "site/plan.hpp"
+#include "site/shortfall.hpp"
 #include "support/catch.hpp"
 #include "support/setup_samples.hpp"
 
@@ -154,4 +156,80 @@ TEST_CASE("the metrics of a pair leave out what is not known", "[site]")
     status.queues.front().buffered.reset();
     CHECK_FALSE(has("rmqha_site_at_risk_messages"));
     CHECK_FALSE(has("rmqha_site_lag_messages"));
+}
+
+TEST_CASE("coverage is proved by traffic, and probes prove nothing", "[site]")
+{
+    using Counters = std::map<std::string, site::Traffic::Counter>;
+    auto const grown = [](std::uint64_t from, std::uint64_t to) {
+        return site::Traffic::Counter{to, {{15'000, from}, {30'000, to}, {45'000, to}}};
+    };
+    auto const verdict = [](Counters queues, Counters exchanges) {
+        auto east = site_with("east", k_bound_queue);
+        east.vhosts.at("/").traffic = {.queues = std::move(queues), .exchanges = std::move(exchanges)};
+        auto const queue = site::coverage_of(east, {.vhosts = {"/"}}).at(0);
+        return fmt::format("{} {}", site::verdict_on(queue.is_covered(), queue.gap, queue.proof), queue.bypassed);
+    };
+    auto const buffer = site::buffer_queue(0, "q", "west");
+    CHECK(verdict({}, {}) == "unproved 0");
+    CHECK(verdict({{"q", grown(0, 9)}}, {{"amq.direct", grown(0, 9)}, {"", grown(0, 50)}}) == "yes 0");
+    CHECK(verdict({{"q", grown(0, 9)}}, {{"", grown(0, 9)}}) == "no 9");
+    CHECK(verdict({{"q", grown(0, 9)}, {buffer, grown(1, 7)}}, {{"amq.direct", grown(0, 90)}, {"", grown(0, 9)}}) ==
+          "partly 3");
+    CHECK(verdict({{"q", grown(0, 3)}, {buffer, grown(1, 4)}},
+                  {{"rmqha.site.from-1.q", grown(1, 4)}, {"", grown(0, 3)}}) == "no 3");
+}
+
+TEST_CASE("messages that were seen without a copy are at risk, however many old copies there are", "[site]")
+{
+    auto queue = healthy_pair().queues.front();
+    queue.seen_uncopied = 5;
+    CHECK(queue.lost() == 7U);
+    CHECK(queue.verdict() == "partly");
+}
+
+TEST_CASE("a shortfall counts what stays without a copy, not what is reported late", "[site]")
+{
+    site::Shortfall shortfall;
+    auto const start = base::TimePoint{} + 1h;
+    for (std::int64_t second = 0; second < 300; ++second) {
+        auto const sent = std::min<std::int64_t>(second, 100) * 10;
+        auto const reported = std::min<std::int64_t>(second / 10 * 10, 100) * 10;
+        shortfall.add({start + std::chrono::seconds(second), sent + (second < 200 ? 0 : 7), reported});
+        CHECK((shortfall.unfinished({}) == 0 || second >= 200));
+    }
+    CHECK(shortfall.unfinished(start + 200s) == 7);
+    CHECK(shortfall.unfinished(start + 300s) == 0);
+}
+
+TEST_CASE("the plan says where copies differ from a queue, and which messages a link cannot carry", "[site]")
+{
+    auto const east = site_with("east", R"(
+        exchanges = [{name = "late", type = "x-delayed-message"}]
+        queues = [{name = "full", arguments = {x-max-length = 1, x-overflow = "reject-publish"}},
+                  {name = "wait", arguments = {x-dead-letter-exchange = "amq.direct", x-dead-letter-routing-key = "work"}},
+                  {name = "work", arguments = {x-dead-letter-exchange = "amq.direct", x-dead-letter-routing-key = "wait"}}]
+        bindings = [{source = "amq.direct", destination = "full"},
+                    {source = "amq.direct", destination = "wait", routing_key = "wait"},
+                    {source = "amq.direct", destination = "work", routing_key = "work"}])",
+                                "3.13.7");
+    auto plan = site::plan_of({}, east, site_with("west", "", "9.0.0"));
+    site::add_cautions(plan, {});
+    CHECK_THAT(plan.queues.at(0).note, Catch::Matchers::StartsWith("rejected publishes"));
+    CHECK_THAT(plan.queues.at(2).note, Catch::Matchers::StartsWith("each round of its retry loop"));
+    CHECK(site::kept_by_plugins(plan).size() == 1);
+    REQUIRE(plan.cautions.size() == 2);
+    CHECK_THAT(plan.cautions.at(0), Catch::Matchers::StartsWith("by default, west refuses messages over 16 MiB"));
+    CHECK_THAT(plan.cautions.at(1), Catch::Matchers::StartsWith("rmqha does not know RabbitMQ 9.0.0"));
+}
+
+TEST_CASE("extra_bcc takes the place of the taps, on tested releases only", "[site]")
+{
+    site::Record const record{.extra_bcc_pattern = "q"};
+    auto const plan = site::plan_of(record, site_with("east", k_bound_queue), site_with("west", ""));
+    CHECK(std::ranges::count(plan.links, site::Stage::tap, &site::LinkChange::stage) == 0);
+    CHECK(std::ranges::count(plan.links, site::Stage::mark, &site::LinkChange::stage) == 2);
+    CHECK(plan.obstacles.empty());
+    CHECK(site::plan_of(record, site_with("east", k_bound_queue), site_with("west", "", "4.4.0")).obstacles.size() ==
+          1);
 }

@@ -63,7 +63,7 @@ TEST_CASE("editing encoded properties changes only what is asked for")
     amqp::PropertyList const view(list);
     CHECK(view.expiration() == "5");
     CHECK(view.edited({}) == list);
-    auto const bcc = amqp::PropertyList::list_header("BCC", "q");
+    auto const bcc = amqp::PropertyList::list_header("BCC", {"q"});
     properties.user_id.reset();
     properties.headers = {properties.headers[1], {"BCC", {amqp::Array{{std::string("q")}}}}};
     CHECK(view.edited({.removes_header = [](std::string_view name) { return name == "drop"; },

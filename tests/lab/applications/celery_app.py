@@ -1,6 +1,7 @@
 """Celery with its default settings, one route, and results by RPC.
 
-Options: `topic` routes the tasks through a topic exchange; `quorum` has the settings that `queue migrate` advises.
+Options: `topic` routes the tasks through a topic exchange; `quorum` has the settings that `queue migrate` advises;
+`named` has the routes that `site plan` advises; `confirms` waits for the broker to have each task.
 """
 import queue
 import threading
@@ -20,6 +21,11 @@ if SETTINGS.get("topic"):
                             "*": {"queue": "celery", "routing_key": "celery.job"}}
 elif arguments and VERSION < (5, 5):
     app.conf.task_queues = [Queue(name, Exchange(name), name, queue_arguments=arguments) for name in ("celery", "mail")]
+if SETTINGS.get("named"):
+    app.conf.task_routes = {"routed": {"queue": "mail", "exchange": "mail", "routing_key": "mail"},
+                            "*": {"exchange": "celery", "routing_key": "celery"}}
+if SETTINGS.get("confirms"):
+    app.conf.broker_transport_options = {"confirm_publish": True}
 if arguments:
     app.conf.update({"worker_prefetch_multiplier": 0} if VERSION < (5, 5) else {"task_default_queue_type": "quorum"})
 

@@ -15,6 +15,7 @@ from system.sites import line
 
 VHOST = USER = PASSWORD = "shop"
 PLUGINS = ["rabbitmq_federation", "rabbitmq_federation_management", "rabbitmq_consistent_hash_exchange"]
+FOR_CELERY = "deprecated_features.permit.transient_nonexcl_queues = true\ndeprecated_features.permit.global_qos = true"
 
 
 class Site(Cluster):
@@ -25,6 +26,18 @@ class Site(Cluster):
         """With unacknowledged messages. Those of quorum queues are up to 5 s old."""
         return {queue["name"]: queue.get("messages")
                 for queue in self.api("GET", f"queues/{VHOST}?disable_stats=true&enable_queue_totals=true")}
+
+    @contextlib.contextmanager
+    def without_node(self, name):
+        number = [node["name"] for node in self.nodes].index(name)
+        self.control("kill", name)
+        ports, other = (self.port, self.management_port), self.nodes[number - 1]
+        self.port, self.management_port = other["amqp_port"], other["management_port"]
+        try:
+            yield
+        finally:
+            self.control("restart", name)
+            self.port, self.management_port = ports
 
     def wipe(self):
         if not self.is_up:
@@ -38,7 +51,7 @@ class Site(Cluster):
 class Pair:
     @classmethod
     @contextlib.contextmanager
-    def started(cls, program, options):
+    def started(cls, program, options, standby_nodes=1):
         """East has the oldest of --brokers that can be a site, west the newest."""
         versions = [version for version in options.brokers if series(version) >= (3, 13)]
         if not versions:
@@ -48,8 +61,8 @@ class Pair:
                 for version in versions:
                     server_of(version)  # while there is a network to get it from
                 stack.enter_context(own_network())
-            east = stack.enter_context(Site.up(program, "east", versions[0], options.nodes, PLUGINS))
-            west = stack.enter_context(Site.up(program, "west", versions[-1], 1, PLUGINS))
+            east = stack.enter_context(Site.up(program, "east", versions[0], options.nodes, PLUGINS, FOR_CELERY))
+            west = stack.enter_context(Site.up(program, "west", versions[-1], standby_nodes, PLUGINS, FOR_CELERY))
             yield cls(program, east, west, options.line)
 
     def __init__(self, program, east, west, has_line):
@@ -84,9 +97,9 @@ class Pair:
     def spawn(self, command, *words, back=False, **options):
         return self.rmqha.start("site " + command, *words, *self._roles(back), **options)
 
-    def set_up(self):
+    def set_up(self, *words):
         """Accepts what the newer version does differently. Returns the plan."""
-        words = ["--vhosts", f"^{VHOST}$"]
+        words = ["--vhosts", f"^{VHOST}$", *words]
         if self.line:
             words += ["--standby-uri", f"amqp://{line.FAR}:{self.west.port}"]
         for difference in self.json("plan", *words, exits=(0, 1, 3))["definitions"]["differences"]:

@@ -3,13 +3,15 @@ import re
 import signal
 import time
 
+import pika
 import pytest
 
 from lab import wire
+from lab.applications import Celery, Proton
 from lab.program import Process
 from lab.topology import Flow
 from lab.wait import wait_until
-from lab.witness import ALL_PERMISSIONS, quoted
+from lab.witness import ALL_PERMISSIONS, Vhost, quoted
 from system.sites.clients import Consumer, Publisher
 from system.sites.pair import USER, VHOST
 from system.sites.scene import Scene
@@ -124,7 +126,13 @@ class TestSetup:
         planned = scene.rmqha("--context west setup plan", str(file), "--prune", exits=(1, 3)).out
         assert re.search(r'(?m)^(-|delete).*"mail"', planned)
         assert not re.search(r'(?m)^(-|delete).*"rmqha\.site', planned)
-        assert "rmqha.site.expired" not in scene.rmqha("--context west monitor audit", exits=(0, 1, 2, 3)).out
+        for command in ("monitor audit", "setup export", "policy export --all-vhosts"):
+            assert "rmqha.site" not in scene.rmqha("--context west " + command, exits=(0, 1, 2, 3)).out
+        assert "skipping" in scene.rmqha(f"--context west --vhost {VHOST} queue purge --pattern . --yes")
+        file.write_text(f'[[policies]]\nname = "rmqha.site.links"\nvhost = "{VHOST}"\npattern = "old"\n'
+                        'definition = {federation-upstream = "rmqha.site"}\n')
+        scene.rmqha("--context west policy apply --yes", str(file))
+        assert scene.findings() == {"SITE-NOT-TRIMMED"} and scene.status()["queues"][0]["copies"] == 1500
         assert "rmqha.site" not in scene.rmqha("--context west monitor check", exits=(0, 1)).out
 
     def test_the_buffers_of_a_renamed_standby_are_found_and_deleted(self, scene):
@@ -145,6 +153,106 @@ class TestSetup:
         scene.site("setup --yes", back=True)
         scene.site("switch --yes", back=True)
         assert scene.numbers(scene.east, "mail") == list(range(5))
+
+
+class TestCoverage:
+    @staticmethod
+    def row(answer, name):
+        return next(queue for queue in answer["queues"] if queue["name"] == name)
+
+    @pytest.fixture
+    def celery(self, scene, tmp_path):
+        with Celery(Vhost(scene.east, VHOST), tmp_path) as made:
+            made.kinds = ("plain", "retrying")
+            made.start()
+            made.stop()
+            yield made
+
+    def test_celery_is_covered_once_it_has_the_printed_route(self, scene, celery):
+        row = self.row(scene.set_up(), "celery")
+        assert (row["covered"], row["coverage"]) == (False, "no")
+        assert '{"exchange": "celery", "routing_key": "celery"}' in row["remedy"]
+        celery.options["named"] = True
+        celery.give(5)
+        scene.await_copies(scene.west, celery=10)
+        wait_until("traffic proves it", lambda: self.row(scene.status(), "celery")["coverage"] == "yes")
+
+    def test_extra_bcc_copies_each_message_once_until_the_queue_is_declared_anew(self, scene, celery):
+        def options(site):
+            return site.ctl("rabbitmqctl", "eval", f'[amqqueue:get_options(Q) || Q <- rabbit_amqqueue:list(<<"{VHOST}">>)].')
+
+        scene.set_up()
+        scene.set_up("--extra-bcc", "^(celery|orders)$")
+        celery.give(5)
+        scene.publish("orders", range(3))
+        scene.publish("orders", range(4), exchange="")
+        scene.await_copies(scene.west, celery=10, orders=7)
+        status = scene.status()
+        assert (status["at_risk"], [one["code"] for one in status["findings"]]) == (0, ["SITE-NOT-TRIMMED"])
+        assert "UPGRADE-EXTRA-BCC" in scene.east.rmqha("cluster upgrade-check --to 4.3.99", exits=(0, 1, 3))
+        scene.east.api("DELETE", f"queues/{VHOST}/orders")
+        scene.declare("orders", {"x-queue-type": "quorum"})
+        assert self.row(scene.status(), "orders")["coverage"] == "no"
+        scene.set_up()
+        scene.publish("orders", [1], exchange="")
+        scene.await_copies(scene.west, orders=8)
+        celery.stop("producer")
+        scene.site("switch --yes")
+        scene.await_copies(scene.east, celery=10, orders=1)
+        assert "extra_bcc" in options(scene.west)
+        scene.site("remove --yes")
+        assert "extra_bcc" not in options(scene.east) + options(scene.west)
+        celery.connect_to(scene.west)
+        celery.start()
+        assert celery.unfinished() == set()
+
+    def test_old_copies_do_not_hide_messages_without_one(self, scene):
+        scene.set_up()
+        scene.publish("mail", range(100))
+        assert len(scene.numbers(scene.east, "mail")) == 100
+        scene.await_copies(scene.west, mail=100)
+        scene.publish("mail", range(30), exchange="")
+        wait_until("status has counted them", lambda: scene.status()["at_risk"] == 30)
+        assert "SITE-DEFAULT-EXCHANGE" in scene.findings()
+        assert scene.status("--accept", "default-exchange")["at_risk"] == 30
+
+    def test_what_rmqha_moves_is_copied(self, scene):
+        scene.set_up()
+        scene.publish("orders", range(4))
+        scene.publish("orders", range(3), exchange="")
+        scene.east.rmqha(f"--vhost {VHOST} queue move orders mail --yes")
+        scene.await_copies(scene.west, mail=7)
+
+    def test_an_amqp10_sender_that_addresses_the_queue_is_named(self, scene, tmp_path):
+        if scene.east.version < (4, 0):
+            scene.east.ctl("rabbitmq-plugins", "enable", "rabbitmq_amqp1_0")
+        with Proton(Vhost(scene.east, VHOST), tmp_path) as proton:
+            scene.declare("jobs")
+            proton.give()
+            wait_until("the plan says so", lambda: self.row(scene.json("plan", exits=(1, 3)), "jobs")["coverage"] in ("partly", "no"))
+
+    def test_a_deleted_binding_stops_routing_and_what_it_swallowed_is_kept(self, scene):
+        scene.set_up()
+        scene.east.api("DELETE", f"bindings/{VHOST}/e/shop/q/mail/mail")
+        scene.east.api("POST", f"bindings/{VHOST}/e/shop/q/mail", {"routing_key": "letters"})
+        scene.publish("mail", range(5))
+        assert scene.spawn("run --interval 1s").prints("5 messages may have reached no queue")
+        with scene.east.connect_application() as connection, pytest.raises(pika.exceptions.UnroutableError):
+            channel = connection.channel()
+            channel.confirm_delivery()
+            channel.basic_publish("shop", "mail", "", mandatory=True)
+        scene.publish("letters", [5])
+        wait_until("it is reported", lambda: "SITE-UNROUTED" in scene.findings())
+        scene.west.rmqha(f"--vhost {VHOST} queue move rmqha.site.unrouted.mail mail --to-context east --yes")
+        assert scene.numbers(scene.east, "mail") == [5, 0, 1, 2, 3, 4]
+        scene.await_copies(scene.west, mail=0)
+
+    def test_the_plan_compares_its_needs_with_the_limits_of_the_vhost(self, scene):
+        for limit, needed in (("max-connections", 10), ("max-queues", 10)):
+            scene.east.api("PUT", f"vhost-limits/{VHOST}/{limit}", {"value": needed - 1})
+            obstacle, = scene.json("plan", "--vhosts", VHOST, exits=3)["obstacles"]
+            scene.east.api("PUT", f"vhost-limits/{VHOST}/{limit}", {"value": int(re.search(r"\d+", obstacle["remedy"])[0])})
+        scene.set_up()
 
 
 class TestStatus:
@@ -269,6 +377,16 @@ class TestSwitch:
         assert "nothing to do" in scene.site("switch").out
         scene.site("switch --yes", back=True)
         assert [scene.numbers(scene.east, queue) for queue in ("mail", "orders", "session")] == [[], list(range(300)), [7]]
+
+    def test_a_queue_that_is_not_durable_is_moved_or_named(self, scene):
+        scene.set_up()
+        scene.east.api("PUT", f"queues/{VHOST}/brief", {"durable": False})
+        scene.publish("brief", [1], exchange="")
+        if scene.west.version >= (4, 3):
+            scene.assert_refused("--accept transient", "switch --yes")
+        else:
+            scene.site("switch --yes")
+            assert scene.numbers(scene.west, "brief") == [1]
 
     def test_a_switch_whose_hook_fails_can_be_undone(self, scene):
         scene.set_up()

@@ -1,0 +1,113 @@
+#include "site/extra_bcc.hpp"
+
+#include "base/encoding.hpp"
+#include "base/last_line.hpp"
+#include "base/random.hpp"
+#include "recover/erlang.hpp"
+#include "runner/tool.hpp"
+#include "site/site.hpp"
+
+#include <algorithm>
+
+namespace rmqha::site {
+namespace {
+
+/// The arguments are in Base64: vhost, prefix, suffix, and the queues between commas. Returns how many queues are not
+/// as they should be. An option that is somebody else's stays.
+constexpr char const* k_set_extra_bcc = R"(
+    [Vhost, Prefix, Suffix] = [base64:decode(binary:part(A, 1, byte_size(A) - 1)) || A <- [_1, _2, _3]],
+    Names = [base64:decode(N) || N <- binary:split(_4, <<44>>, [global, trim_all])],
+    Has = fun(Q) -> maps:with([extra_bcc], amqqueue:get_options(Q)) end,
+    Wanted = fun(Q) -> N = element(4, amqqueue:get_name(Q)),
+        maps:from_list([{extra_bcc, <<Prefix/binary, N/binary, Suffix/binary>>} || lists:member(N, Names)]) end,
+    IsOurs = fun(Q) -> binary:longest_common_prefix([maps:get(extra_bcc, Has(Q), Prefix), Prefix]) =:= byte_size(Prefix) end,
+    Wrong = fun() -> [Q || Q <- rabbit_amqqueue:list(Vhost), Has(Q) =/= Wanted(Q), IsOurs(Q) or (map_size(Wanted(Q)) > 0)] end,
+    Set = fun(Q) -> amqqueue:set_options(Q, maps:merge(maps:remove(extra_bcc, amqqueue:get_options(Q)), Wanted(Q))) end,
+    [rabbit_amqqueue:update(amqqueue:get_name(Q), Set) || Q <- Wrong(), IsOurs(Q)],
+    length(Wrong()).)";
+
+} // namespace
+
+topology::Binding extra_bcc_mark(std::string const& queue, std::string const& downstream_cluster)
+{
+    return {inlet_exchange(queue),
+            {topology::Kind::queue, queue},
+            std::string(management::k_extra_bcc_mark) + downstream_cluster};
+}
+
+bool has_extra_bcc(topology::Model const& model, std::string const& queue)
+{
+    return std::ranges::any_of(model.bindings_from(inlet_exchange(queue)), [](topology::Binding const* one) {
+        return one->routing_key.starts_with(management::k_extra_bcc_mark);
+    });
+}
+
+ExtraBcc::ExtraBcc(Site& site, HostsOf const& hosts_of) : m_site(site), m_hosts(hosts_of(site.session()))
+{
+    std::string failure;
+    for (auto const& node : m_hosts.nodes) {
+        try {
+            m_node = node;
+            evaluate("true = rabbit:is_running().", {});
+            return;
+        } catch (base::Error const& error) {
+            failure = failure.empty() ? error.what() : failure;
+        }
+    }
+    throw base::Error(base::ExitCode::unavailable, "extra_bcc needs rabbitmqctl on the host of a node: " + failure,
+                      "Put the way to the hosts into the site's context: see the runner options in rmqha(1).");
+}
+
+std::string ExtraBcc::evaluate(std::string_view expressions, std::vector<std::string> const& arguments)
+{
+    auto& session = m_site.session();
+    runner::Job const job{
+        recover::eval_command(expressions, arguments), {}, session.clock.now() + std::chrono::minutes(2)};
+    return base::last_line(runner::run_well(*m_hosts.runner, m_node, job, session.stop));
+}
+
+void ExtraBcc::set(Targets const& targets)
+{
+    auto const argument = [](std::string const& text) { return "," + base::to_base64(text); }; // never empty
+    std::string queues = ",";
+    for (auto const& queue : targets.queues) {
+        queues += argument(queue);
+    }
+    auto const wrong = evaluate(k_set_extra_bcc,
+                                {argument(targets.vhost), argument(targets.prefix), argument(targets.suffix), queues});
+    if (wrong != "0") {
+        throw base::Error(base::ExitCode::partial,
+                          fmt::format(R"({}: extra_bcc is not as planned in vhost "{}" (queues: {}))", m_site.title(),
+                                      targets.vhost, wrong),
+                          "Something else may use this option. Leave such queues out of --extra-bcc.");
+    }
+}
+
+void ExtraBcc::try_out(std::string const& vhost)
+{
+    auto const& clock = m_site.session().clock;
+    auto const soon = [&] { return clock.now() + std::chrono::seconds(20); };
+    auto const name = fmt::format("{}.trial.{}", k_site_name, base::random_name());
+    auto const second = name + name;
+    auto const channel = m_site.connector(vhost).connect(soon()).channel;
+    for (auto const& queue : {name, second}) {
+        channel->declare_queue({.name = queue, .durable = false, .exclusive = true}, soon());
+    }
+    set({.vhost = vhost, .queues = {name}, .prefix = name});
+    auto const length = [&](std::string const& queue) {
+        return channel->declare_queue({.name = queue, .passive = true}, soon()).messages;
+    };
+    channel->publish({.exchange = "", .routing_key = name, .properties = {}, .body = ""});
+    for (auto const end = soon(); (length(name) == 0 || length(second) == 0) && clock.now() < end;) {
+        pause(m_site.session(), std::chrono::milliseconds(50));
+    }
+    bool const works = length(name) == 1 && length(second) == 1;
+    channel->close(soon());
+    if (!works) {
+        throw base::Error(base::ExitCode::partial,
+                          m_site.title() + ": extra_bcc did not copy a message of a scratch queue",
+                          "This broker cannot be used with --extra-bcc.");
+    }
+}
+
+} // namespace rmqha::site

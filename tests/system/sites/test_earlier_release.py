@@ -1,0 +1,35 @@
+"""What an earlier rmqha has set up keeps working. --earlier names its program."""
+import pytest
+
+from lab.program import Program, Unavailable
+from system.sites.scene import Scene
+
+
+@pytest.fixture(scope="module")
+def pair(program, pytestconfig):
+    if not pytestconfig.option.earlier:
+        raise Unavailable("--earlier names no program")
+    with Scene.started(program, pytestconfig.option) as started:
+        yield started
+
+
+@pytest.mark.parametrize("is_interrupted", [False, True])
+def test_its_pair_is_checked_trimmed_switched_and_removed(pair, program, pytestconfig, cleanup, is_interrupted):
+    pair.prepare(cleanup)
+    pair.rmqha = Program(pytestconfig.option.earlier, **program.options)
+    pair.set_up()
+    pair.publish("mail", range(20))
+    pair.publish("orders", range(30))
+    pair.await_copies(pair.west, mail=20, orders=30)
+    if is_interrupted:
+        pair.site("switch --yes --fence-hook false", exits=3)
+    pair.rmqha = program
+    if not is_interrupted:
+        assert (pair.findings(), pair.status()["at_risk"]) == ({"SITE-NOT-TRIMMED"}, 0)
+        pair.spawn("run --interval 1s")
+        assert len(pair.numbers(pair.east, "mail")) == 20
+        pair.await_copies(pair.west, mail=0, orders=30)
+    pair.site("switch --yes")
+    pair.await_copies(pair.east, orders=30)
+    pair.site("remove --yes")
+    assert pair.numbers(pair.west, "orders") == list(range(30))
