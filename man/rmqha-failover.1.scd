@@ -604,6 +604,7 @@ combines them by time, and shows
 
 - a timeline of important events with the node that logged them; similar events within a minute are combined into one
   row with a count,
+- errors that no rule knows, grouped by their text and counted; with these it never says "no incident",
 - the causes, root causes first, each with its evidence, the next step, and how certain it is. _certain_: a
   node reports it; _probable_: nothing else fits as well; _possible_: one of several explanations,
 - a summary of what was read.
@@ -625,7 +626,8 @@ A _LOG_ is a file, a pipe, or - for standard input, in any of these forms:
 - output of *journalctl -u rabbitmq-server* (short, short-iso, json), and syslog files,
 - output of *docker logs*, *docker compose logs* and *kubectl logs* (also with \-\-prefix and \-\-timestamps),
   and the files that docker and containerd keep on the host,
-- any of these compressed with gzip, or in UTF-16, as written by PowerShell.
+- any of these compressed with gzip, or in UTF-16, as written by PowerShell,
+- an archive of *rmqha monitor bundle*.
 
 Memory use stays low, however long the logs are.
 
@@ -676,8 +678,14 @@ The causes have these codes:
 	A node waits for others that stopped after it, or for a majority of the metadata store (Khepri). From RabbitMQ 4.2
 	on it logs nothing meanwhile, so a log that has ended early in the boot for a minute counts as such a wait.
 
+*COOKIE-PERMISSIONS*
+	Others may access the node's cookie file, so Erlang does not start.
+
 *BOOT-FAILED*
 	A node could not start for another reason.
+
+*BOOT-UNFINISHED*
+	A node began to start RabbitMQ a minute ago or more, and has not finished.
 
 *NODE-HUNG*
 	A node froze and later resumed: the other nodes timed out waiting for it, and it noticed only afterwards.
@@ -736,6 +744,10 @@ The causes have these codes:
 *CLIENTS-VANISH*, *HANDSHAKES-UNFINISHED*, *LOGINS-REFUSED*
 	At least ten times, clients dropped their connections without closing them, did not finish the handshake, or were
 	refused at login.
+
+*CLIENTS-REFUSED*
+	The broker closed channels or connections with an error, or TLS handshakes failed. There is one cause for each reason,
+	with the objects, users and hosts. A passive declaration of something that is missing counts from the tenth time.
 
 *NEGOTIATION-REFUSED*
 	Clients could not connect because their _frame_max_ or _channel_max_ is outside the node's limits. From RabbitMQ

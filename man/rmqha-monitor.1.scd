@@ -12,6 +12,8 @@ rmqha-monitor - check the health of a cluster
 *rmqha monitor serve* [_options_]++
 *rmqha monitor views* [_options_]++
 *rmqha monitor audit* [_options_]++
+*rmqha monitor usage* [_options_]++
+*rmqha monitor bundle* [_options_] [_FILE_]++
 *rmqha monitor record* [_options_]++
 *rmqha monitor diff* [_options_] _FILE_ [_FILE_]
 
@@ -106,7 +108,11 @@ become critical at the second level.
 	A client has too many connections, or too many channels on one connection: it probably leaks them.
 
 *CLIENT-CHURN* (clients)
-	Clients keep opening new connections, perhaps one per message.
+	Clients keep opening new connections, perhaps one per message. A client is named only if it was seen to open most of them.
+
+*LOGINS-FAILING* (logins)
+	Five or more logins have failed, each less than a minute or one run after the last. It compares counters over time: see
+	*MESSAGE FLOW*. *rmqha failover diagnose* names the users and hosts.
 
 *CLIENT-REDELIVERIES* (clients)
 	Most deliveries are redeliveries: a consumer keeps requeuing messages. Its connection and queue are named.
@@ -133,7 +139,11 @@ become critical at the second level.
 	known only if management statistics are enabled.
 
 *QUEUE-NO-CONSUMER* (consumers)
-	Messages are waiting and there is no consumer. Delay queues are exempt: see *MESSAGE FLOW*.
+	Messages are waiting and there is no consumer. Delay queues and MQTT sessions are exempt: see *MESSAGE FLOW*.
+
+*QUEUE-LEAK* (consumers)
+	A thousand or more queues whose names differ only from a number or random word on have no consumers.
+	_needs\_consumers = false_ exempts them.
 
 *CONSUMER-STUCK* (flow)
 	A consumer has held messages for _stuck\_after_ without acknowledging or rejecting any. Critical: messages are
@@ -208,7 +218,7 @@ For example, to check only for queues that are unavailable, or close to it:
 The topics _flow_ and _links_ find the places where messages stop while all nodes are up. *rmqha queue why* explains one
 queue; the guide _/usr/share/doc/rmqha/messages-do-not-flow.md_ has an example.
 
-CONSUMER-STUCK, STREAM-LAG, MESSAGES-DROPPED and most of LINK-STALLED compare counters over time. *watch*, *serve* and
+CONSUMER-STUCK, STREAM-LAG, MESSAGES-DROPPED, LOGINS-FAILING and most of LINK-STALLED compare counters over time. *watch*, *serve* and
 *check --state-file* do this by themselves; a single run needs *--observe*. Without either, these are SKIPPED, which
 leaves the result OK, and a line names how many queues may be affected. A consumer is reported _stuck\_after_ after the
 first run that saw it stand still. For a short test, use *--stuck-after 20s* or
@@ -219,7 +229,8 @@ One cause is one finding. A stuck consumer, a poison message, a broken link or a
 findings that it explains, such as QUEUE-BACKLOG, and has the worst of their severities. In JSON, _covers_ lists their
 codes, and _rmqha\_findings_ still counts them. The metric _rmqha\_flow\_problem_ names up to 100 of these findings.
 
-Two harmless cases are recognised. A queue with a message TTL, a dead-letter exchange and no consumers is a delay
+These harmless cases are recognised. An MQTT session keeps messages while its client is offline. A Celery worker
+holds tasks until their ETA, so it is stuck only if other tasks wait. A queue with a message TTL, a dead-letter exchange and no consumers is a delay
 queue, and has neither QUEUE-NO-CONSUMER nor QUEUE-BACKLOG. A queue that drops its oldest messages is QUEUE-FULL only
 if it has consumers, no dead-letter exchange, and a limit from a policy that does not set _overflow_. Describe other
 cases in the context:
@@ -245,7 +256,8 @@ about the queues that have both messages and consumers. At most 100 queues and 2
 with waiting messages first; the others take turns in later runs.
 
 Without management statistics, only QUEUE-FULL and LINK-DOWN are checked. Consumers that have no channel (MQTT from
-RabbitMQ 3.12, AMQP 1.0 from 4.0) are never reported as stuck. *record* and *diff* do not check the flow.
+RabbitMQ 3.12, AMQP 1.0 from 4.0) cannot be seen to be stuck. Before RabbitMQ 4.2, what a consumer sends to the default
+exchange is not checked, as direct replies count as dropped. *check* has a line "not checked" for each such case. *record* and *diff* do not check the flow.
 
 # COMMANDS
 
@@ -720,6 +732,34 @@ Rules:
 JSON has _rules_, each with its _state_, and _findings_ with _code_, _severity_, _objects_ (the first few),
 _count_, _evidence_ and _remedy_. ndjson has a line for each finding.
 
+## usage
+
+Shows for each node what takes its memory, by category, and which causes are behind that and behind its file descriptors.
+Then come the largest and busiest queues and clients, and the families of twenty or more queues without consumers.
+Memory and descriptor findings of *status* and *check* name the same first cause, with its remedy.
+
+The causes are _backlog_, _unacknowledged_, _connections_, _queues_, _write-ahead-log_ and _binaries_. Their sizes are
+estimates: the request that would show who owns binaries can take down a node that is short of memory, so it is never sent.
+Nor are more than 20,000 queues or connections listed. The disk use of a queue is the size of its bodies, and that of a
+stream assumes segments of 500 MB. It needs only the management API, and the tag monitoring.
+
+*--limit* _N_
+	@help.
+
+## bundle
+
+Writes one archive (tar and gzip) for a colleague or for support: *status* with its findings, *audit* and *usage*, each as
+text and JSON, the definitions, and the settings and recent logs of each node. Settings and logs come from the hosts: see
+*NODE HOSTS* in *rmqha*(1). Each part has a share of *--deadline*, by default two minutes. What cannot be collected, as from
+a cluster that is down, is listed on the screen and in the README.txt of the bundle. *rmqha failover diagnose* _FILE_ reads
+its logs without the cluster.
+
+Passwords, hashes, tokens, cookies and keys are replaced by three asterisks. No queue and no environment is read. But logs can
+quote messages, and all files name hosts, users and queues, so check the bundle before you share it.
+
+*--log-size* _SIZE_
+	@help.
+
 ## record
 
 Records snapshots of the cluster, each as a line of JSON: nodes, versions, alarms, findings (except skipped
@@ -774,7 +814,7 @@ All others:
 
 *0*
 	*status*: the cluster is healthy. *views*: the nodes agree. *audit*: all rules pass. *diff*: there is no
-	difference. *record*: the snapshots were recorded.
+	difference. *record*: the snapshots were recorded. *usage*, *bundle*: nothing is missing.
 
 *1*
 	*status*: there is a critical finding, or the score is below its threshold. *views*: the nodes disagree. *audit*:

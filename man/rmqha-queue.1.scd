@@ -194,8 +194,8 @@ It ends with the place where the messages stop, and the next command. Rates are 
 minute; the time until the queue is empty or full is from the last 20 seconds. The broker does not report which queue a
 connection publishes to, so the busiest publishers of the vhost are shown.
 
-A consumer that holds messages may be stuck, or at a long job. Without *--observe*, the answer is then "may stop". JSON
-has _verdict_ (flowing, stopped, unknown), _stops\_at_, _reason_ and _next_.
+An empty queue that nothing is sent to is idle, which is no fault. A consumer that holds messages may be stuck, or at a long job. Without *--observe*, the answer is then "may stop". JSON
+has _verdict_ (flowing, idle, stopped, unknown), _stops\_at_, _reason_ and _next_.
 
 *--observe* _DURATION_
 	@help. It must be at least _stuck\_after_.

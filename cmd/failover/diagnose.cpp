@@ -4,6 +4,7 @@
 #include "cmd/failover/diagnose_page.hpp"
 
 #include "base/units.hpp"
+#include "bundle/archive.hpp"
 #include "health/snapshots.hpp"
 #include "logs/diagnosis.hpp"
 
@@ -119,7 +120,8 @@ std::vector<logs::LogInput> named_logs(DiagnoseOptions const& options)
     }
     std::vector<logs::LogInput> inputs;
     for (auto const& path : options.logs) {
-        inputs.push_back({path, {}});
+        auto const logs = path == "-" ? std::nullopt : bundle::logs_in(path);
+        std::ranges::copy(logs.value_or(std::vector<logs::LogInput>{{path, {}}}), std::back_inserter(inputs));
     }
     return inputs;
 }
@@ -253,7 +255,8 @@ void add_failover_diagnose(Command failover)
         failover.add_command("diagnose", "Find out from the nodes' logs what happened, why, and what to do");
     command.add_text(
         "log", options->logs, "FILE",
-        "log of a node, - for standard input; give one per node (default: fetch the logs of the context's nodes)");
+        "log of a node, - for standard input, or a bundle; give one log per node (default: fetch the logs of the "
+        "context's nodes)");
     command.add_text("--since", options->since, "WHEN", "ignore entries before this time or age (2h)");
     command.add_text("--until", options->until, "WHEN", "ignore entries after this time or age");
     command.add_number("--limit", options->limit, {.low = 0, .high = 1'000'000},

@@ -56,6 +56,25 @@ Json cause_json(logs::Cause const& cause)
             {"remedy", cause.remedy}};
 }
 
+Json repeats_json(logs::Diagnosis const& diagnosis, std::vector<logs::Repeat> const& repeats)
+{
+    auto const text = [](std::string const& value) { return value.empty() ? Json(nullptr) : Json(value); };
+    auto list = Json::array();
+    for (auto const& repeat : repeats) {
+        auto nodes = Json::array();
+        for (auto const node : repeat.nodes) {
+            nodes.push_back(diagnosis.nodes.at(node));
+        }
+        auto clients = Json::array();
+        for (auto const& [client, times] : repeat.clients) {
+            clients.push_back({{"user", text(client.first)}, {"host", text(client.second)}, {"times", times}});
+        }
+        list.push_back({{"text", repeat.text}, {"times", repeat.times}, {"first", base::format_time(repeat.first)},
+                        {"last", base::format_time(repeat.last)}, {"nodes", nodes}, {"clients", clients}});
+    }
+    return list;
+}
+
 } // namespace
 
 std::string diagnose_json(logs::Diagnosis const& diagnosis, std::size_t rows)
@@ -76,6 +95,8 @@ std::string diagnose_json(logs::Diagnosis const& diagnosis, std::size_t rows)
     return output::to_text(output::document({{"incident", diagnosis.incident()},
                                              {"logs", logs},
                                              {"causes", causes},
+                                             {"refusals", repeats_json(diagnosis, diagnosis.refusals)},
+                                             {"other_errors", repeats_json(diagnosis, diagnosis.errors)},
                                              {"like_events_within_s", diagnosis.gap.count()},
                                              {"earlier_rows", diagnosis.timeline.size() - shown.size()},
                                              {"timeline", timeline}}));
@@ -87,6 +108,11 @@ std::string diagnose_ndjson(logs::Diagnosis const& diagnosis, std::size_t rows)
     for (auto const& episode : latest_rows(diagnosis, rows)) {
         Json line{{"type", "event"}};
         line.update(episode_json(diagnosis, episode));
+        text += output::to_text(line, false);
+    }
+    for (auto const& error : repeats_json(diagnosis, diagnosis.errors)) {
+        Json line{{"type", "error"}};
+        line.update(error);
         text += output::to_text(line, false);
     }
     for (auto const& cause : diagnosis.causes) {

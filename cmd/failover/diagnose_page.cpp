@@ -80,6 +80,19 @@ std::string cause_text(logs::Cause const& cause, DiagnosePageOptions const& opti
            "\n";
 }
 
+std::string errors_text(logs::Diagnosis const& diagnosis, DiagnosePageOptions const& options)
+{
+    constexpr std::size_t k_most_errors = 10;
+    auto const& errors = diagnosis.errors;
+    auto const shown = options.rows == 0 ? errors.size() : std::min(errors.size(), k_most_errors);
+    output::Table table({{"TIMES", output::Align::right}, {"LAST (UTC)"}, {.heading = "OTHER ERRORS", .wraps = true}});
+    for (auto const& error : std::span(errors).first(shown)) {
+        table.add({base::format_count(error.times), base::format_time(error.last).substr(0, std::size("2026-01-31T12:00:00") - 1), error.text});
+    }
+    return errors.empty() ? "" : table.render(options.layout) +
+           (shown < errors.size() ? fmt::format("… and {} more (--limit 0 shows all)\n", errors.size() - shown) : "") + "\n";
+}
+
 std::string summary(logs::Diagnosis const& diagnosis)
 {
     std::uint64_t bytes = 0;
@@ -95,6 +108,9 @@ std::string summary(logs::Diagnosis const& diagnosis)
     }
     for (auto const& episode : diagnosis.timeline) {
         events += episode.times;
+    }
+    for (auto const& error : diagnosis.errors) {
+        events += error.times;
     }
     auto const read = diagnosis.logs.size() - diagnosis.not_read();
     auto text = fmt::format("{}: {} in {} {} of {}", diagnosis.incident() ? "incident" : "no incident",
@@ -138,7 +154,7 @@ std::string event_text(Episode const& episode, std::size_t named)
 
 std::string diagnose_page(logs::Diagnosis const& diagnosis, DiagnosePageOptions const& options)
 {
-    auto text = timeline_text(diagnosis, options);
+    auto text = timeline_text(diagnosis, options) + errors_text(diagnosis, options);
     for (auto const& cause : diagnosis.causes) {
         text += cause_text(cause, options);
     }

@@ -4,6 +4,7 @@
 #include "cmd/cli/runner.hpp"
 #include "cmd/cli/zones.hpp"
 #include "cmd/monitor/commands.hpp"
+#include "cmd/monitor/reports.hpp"
 #include "cmd/page/audit.hpp"
 #include "session/connection.hpp"
 
@@ -71,7 +72,7 @@ zones::Report zone_report(Context& context, audit::Facts const& facts, AuditOpti
     return report;
 }
 
-ExitCode run(Context& context, AuditOptions const& options)
+Audit audit_of(Context& context, AuditOptions const& options)
 {
     auto const start = context.clock.now();
     Audit audit;
@@ -99,7 +100,12 @@ ExitCode run(Context& context, AuditOptions const& options)
     audit.findings = audit::findings_of(facts, audit.rules);
     audit.zones = std::move(facts.zones);
     audit.took = context.clock.now() - start;
-    auto& console = context.console;
+    return audit;
+}
+
+ExitCode run(Context& context, AuditOptions const& options)
+{
+    auto const audit = audit_of(context, options);    auto& console = context.console;
     switch (context.format()) {
     case output::Format::table:
         console.answer(audit_page(audit, console.layout()));
@@ -115,6 +121,11 @@ ExitCode run(Context& context, AuditOptions const& options)
 }
 
 } // namespace
+
+Audit collect_audit(Context& context)
+{
+    return audit_of(context, {});
+}
 
 void add_monitor_audit(Command monitor)
 {

@@ -93,7 +93,8 @@ std::vector<health::Finding> ask(Context& context, CheckOptions const& options, 
                                         .clients = clients_asked(report),
                                         .end_to_end = health::codes_of(report.checks).contains("END-TO-END"),
                                         .names = before.names,
-                                        .flow = health::needs_flow(report.checks) ? std::optional(flow) : std::nullopt});
+                                        .flow = health::needs_flow(report.checks) ? std::optional(flow) : std::nullopt,
+                                        .names_causes = true});
     snapshot.unsynced_since = health::unsynced_since(before);
     if (auto const why = why_not_reached(snapshot)) {
         return {unreached(*why, snapshot, options.unreachable_as, report.checks)};

@@ -12,6 +12,8 @@ void add_monitor_serve(Command monitor);
 void add_monitor_watch(Command monitor);
 void add_monitor_views(Command monitor);
 void add_monitor_audit(Command monitor);
+void add_monitor_usage(Command monitor);
+void add_monitor_bundle(Command monitor);
 void add_monitor_record(Command monitor);
 void add_monitor_diff(Command monitor);
 

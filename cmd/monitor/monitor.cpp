@@ -13,6 +13,8 @@ void add_monitor(Command root)
     add_monitor_serve(monitor);
     add_monitor_views(monitor);
     add_monitor_audit(monitor);
+    add_monitor_usage(monitor);
+    add_monitor_bundle(monitor);
     add_monitor_record(monitor);
     add_monitor_diff(monitor);
 }

@@ -1,6 +1,7 @@
 #include "cmd/cli/options.hpp"
 #include "cmd/cli/rules.hpp"
 #include "cmd/monitor/commands.hpp"
+#include "cmd/monitor/reports.hpp"
 #include "cmd/page/status.hpp"
 
 #include "health/prometheus.hpp"
@@ -45,7 +46,7 @@ std::string text_of(Context& context, StatusOptions const& options, Status const
     return status_page(status, {.layout = context.console.layout(), .explain = options.explain});
 }
 
-base::ExitCode status(Context& context, StatusOptions const& options)
+Status status_of(Context& context, StatusOptions const& options)
 {
     refuse_end_to_end_in_dry_run(context, options.rules.end_to_end);
     if (options.no_queues && options.observe > base::milliseconds::zero()) {
@@ -61,7 +62,8 @@ base::ExitCode status(Context& context, StatusOptions const& options)
                                                       .replica_lag = options.rules.defaults.replica_lag_max.has_value(),
                                                       .clients = options.rules.defaults.clients,
                                                       .end_to_end = options.rules.end_to_end,
-                                                      .flow = options.no_queues ? std::nullopt : std::optional(flow)});
+                                                      .flow = options.no_queues ? std::nullopt : std::optional(flow),
+                                                      .names_causes = true});
     fail_unless_reached(status.snapshot);
 
     status.context = settings.context;
@@ -69,7 +71,13 @@ base::ExitCode status(Context& context, StatusOptions const& options)
     status.findings = health::findings_of(status.snapshot, rules);
     status.score = health::score_of(status.snapshot, status.findings);
 
-    context.console.answer(text_of(context, options, status, rules));
+    return status;
+}
+
+base::ExitCode status(Context& context, StatusOptions const& options)
+{
+    auto const status = status_of(context, options);
+    context.console.answer(text_of(context, options, status, rules_of(context.settings(), options.rules)));
     if (status.score.state == health::Severity::critical || status.score.value < status.score_min) {
         return base::ExitCode::no;
     }
@@ -78,6 +86,11 @@ base::ExitCode status(Context& context, StatusOptions const& options)
 }
 
 } // namespace
+
+Status collect_status(Context& context)
+{
+    return status_of(context, {});
+}
 
 void add_monitor_status(Command monitor)
 {

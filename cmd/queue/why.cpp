@@ -26,9 +26,9 @@ base::ExitCode explain_queue(Context& context, WhyOptions const& options)
     auto explanation = queues::explanation_of(path);
     explanation.next = base::as_typed(explanation.next, health::reach_of(context));
     answer(context, why_page(path, explanation, context.console.layout()), why_json(path, explanation));
-    return explanation.verdict == flowing   ? base::ExitCode::ok
-           : explanation.verdict == stopped ? base::ExitCode::no
-                                            : base::ExitCode::partial;
+    return explanation.verdict == flowing || explanation.verdict == idle ? base::ExitCode::ok
+           : explanation.verdict == stopped                              ? base::ExitCode::no
+                                                                         : base::ExitCode::partial;
 }
 
 } // namespace
@@ -40,9 +40,10 @@ void add_queue_why(Command queue)
     sub.add_text("queue", options->name, "QUEUE", "name of the queue").required();
     add_observe(sub, options->observe);
     add_flow_thresholds(sub, options->thresholds);
-    sub.set_examples({{"rmqha queue why orders", "exits 0 if messages flow, 1 if they stop, 3 if that is not known"},
-                      {"rmqha queue why orders --observe 30s --stuck-after 30s",
-                       "for jobs of a few seconds: is a consumer stuck?"}});
+    sub.set_examples(
+        {{"rmqha queue why orders", "exits 0 if messages flow or none come, 1 if they stop, 3 if that is not known"},
+         {"rmqha queue why orders --observe 30s --stuck-after 30s",
+          "for jobs of a few seconds: is a consumer stuck?"}});
     sub.set_action(Effect::reads, explain_queue, options);
 }
 

@@ -207,6 +207,7 @@ std::string verdict_text(Explanation const& explanation, output::Layout layout)
     auto const stage = explanation.stage ? to_string(*explanation.stage) : "";
     auto const [title, style] =
         explanation.verdict == Explanation::Verdict::flowing ? std::pair(std::string("OK"), output::Style::good)
+        : explanation.verdict == Explanation::Verdict::idle  ? std::pair(std::string("Idle"), output::Style::good)
         : explanation.verdict == Explanation::Verdict::stopped
             ? std::pair(fmt::format("{} at the {}", explanation.partly ? "Partly stops" : "Stops", stage),
                         output::Style::bad)
@@ -264,7 +265,7 @@ nlohmann::ordered_json why_json(QueuePath const& path, Explanation const& explan
     auto const known = [](auto const& value) { return value ? Json(*value) : Json(nullptr); };
     auto const measured = [&](auto value) { return has_rates(path) ? Json(value) : Json(nullptr); };
     auto const in_ms = [](auto const& time) { return time ? Json(base::in_ms(*time)) : Json(nullptr); };
-    static constexpr std::array k_verdicts{"flowing", "stopped", "unknown"};
+    static constexpr std::array k_verdicts{"flowing", "stopped", "unknown", "idle"};
     auto json = output::document({{"vhost", queue.key.first},
                                   {"name", queue.key.second},
                                   {"type", queue.type},

@@ -34,7 +34,7 @@ Findings single_node(Facts const& facts)
              {"cluster"},
              1,
              "single node: any failure is a full outage",
-             "add two nodes; on each, run rabbitmqctl join_cluster"}};
+             "add two nodes: rmqha cluster join NODE --to NODE"}};
 }
 
 Findings nodes_even(Facts const& facts)
@@ -53,7 +53,7 @@ Findings nodes_even(Facts const& facts)
              1,
              fmt::format("{} nodes survive {}, the same as {}, and an even split leaves no majority", members,
                          may_fail == 0 ? "no failure" : base::counted(may_fail, "failure"), members - 1),
-             "add a node (rabbitmqctl join_cluster) or remove one (rabbitmqctl forget_cluster_node)"}};
+             "add a node (rmqha cluster join NODE --to NODE) or remove one (rmqha cluster forget NODE)"}};
 }
 
 Findings partition_ignored(Facts const& facts)
@@ -83,7 +83,7 @@ Findings partition_ignored(Facts const& facts)
     std::string remedy = "set cluster_partition_handling = pause_minority in each node's rabbitmq.conf, then restart "
                          "the nodes one by one";
     if (members != nullptr && *members == 2) { // one is no majority
-        remedy = "add a third node first (rabbitmqctl join_cluster), as each of two nodes would pause when the other "
+        remedy = "add a third node first (rmqha cluster join NODE --to NODE), as each of two nodes would pause when the other "
                  "fails; then " +
                  remedy;
     }

@@ -50,6 +50,12 @@ std::string queue_label(management::PolicyQueue const& queue);
 /// "--vhost v name", as commands of rmqha take it.
 std::string queue_words(std::string const& vhost, std::string const& name);
 
+/// Only one policy applies to a queue, so a second one would replace the first, or have no effect.
+inline std::string policy_remedy(std::string const& keys)
+{
+    return "add " + keys + " to the keys of its one policy: rmqha policy set NAME PATTERN KEY=VALUE...; to find that: rmqha policy explain QUEUE";
+}
+
 /// Whether it is one of `rmqha monitor serve` or watch, which log in all the time.
 bool is_of_monitoring(management::ClientConnection const& connection);
 

@@ -66,7 +66,7 @@ Findings poison_dropped(Facts const& facts)
                        {.code = "AUDIT-POISON-DROPPED",
                         .evidence = "a delivery limit, but no dead letter exchange: a message that its consumers "
                                     "keep failing on is dropped",
-                        .remedy = "rmqha policy set NAME PATTERN dead-letter-exchange=EXCHANGE"},
+                        .remedy = policy_remedy("dead-letter-exchange=EXCHANGE")},
                        [&](InForce const& queue) { // a lower limit is a finding of AUDIT-DELIVERY-LIMIT
                            return queue.number("delivery-limit", by_default) >= k_deliveries_min &&
                                   !queue.text("dead-letter-exchange");

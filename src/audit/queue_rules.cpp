@@ -102,7 +102,8 @@ Findings quorum_members(Facts const& facts)
             !(management::is_site_queue(queue.name) && facts.snapshot.running.size() < k_members_min)) {
             seen.add(health::queue_label(queue));
             if (remedy.empty()) {
-                remedy = "rmqha queue repair --target 3 " + queue_words(queue.vhost, queue.name);
+                remedy = std::string(facts.snapshot.running.size() < k_members_min ? "once three nodes are running: " : "") +
+                         "rmqha queue repair --target 3 " + queue_words(queue.vhost, queue.name);
             }
         }
     }
@@ -130,7 +131,7 @@ Findings not_durable(Facts const& facts)
     }
     return {seen.finding(k_code, Severity::warning,
                          "mirrored, but not durable: queue and messages are lost when its nodes restart",
-                         "delete it and declare it as durable; this cannot be changed for an existing queue")};
+                         "replace it with a durable queue, as this cannot be changed; to keep its messages: rmqha queue delete QUEUE --save FILE")};
 }
 
 Findings migration_unfinished(Facts const& facts)
@@ -192,7 +193,7 @@ Findings delivery_limit(Facts const& facts)
             least = std::min(least, *limit);
         }
     });
-    constexpr auto* k_remedy = "rmqha policy set NAME PATTERN delivery-limit=20 dead-letter-exchange=EXCHANGE";
+    auto const remedy = policy_remedy("delivery-limit=20 dead-letter-exchange=EXCHANGE");
     Findings findings;
     if (!negative.empty()) {
         findings.push_back(negative.finding(
@@ -205,20 +206,20 @@ Findings delivery_limit(Facts const& facts)
                                               fmt::format("delivery limit of {} without a dead letter exchange: a "
                                                           "message is dropped when that many consumers in a row fail",
                                                           least_lost),
-                                              k_remedy));
+                                              remedy));
     }
     if (!short_kept.empty()) {
         findings.push_back(short_kept.finding(
             k_code, Severity::warning,
             fmt::format("delivery limit of {}: a good message is dead-lettered when that many consumers in a row fail",
                         least_kept),
-            k_remedy));
+            remedy));
     }
     if (!missing.empty()) {
         findings.push_back(missing.finding(k_code, Severity::warning,
                                            "no delivery limit: a message that no consumer can handle is redelivered "
                                            "forever, and the queue's log keeps growing",
-                                           k_remedy));
+                                           remedy));
     }
     return findings;
 }
@@ -266,12 +267,12 @@ Findings length_limit(Facts const& facts)
         findings.push_back(
             seen.finding(k_code, Severity::warning,
                          "no length limit: without consumers it grows until an alarm blocks all publishers",
-                         "rmqha policy set NAME PATTERN max-length=1000000 overflow=reject-publish --apply-to queues"));
+                         policy_remedy("max-length=1000000 overflow=reject-publish")));
     }
     if (!streams.empty()) {
         findings.push_back(streams.finding(k_code, Severity::warning,
                                            "a stream without max-age or max-length-bytes grows until the disk is full",
-                                           "rmqha policy set NAME PATTERN max-length-bytes=50000000000"));
+                                           policy_remedy("max-length-bytes=50GB")));
     }
     return findings;
 }

@@ -5,6 +5,7 @@
 #include "management/fields.hpp"
 #include "management/problem.hpp"
 #include "management/request.hpp"
+#include "topology/applications.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -64,12 +65,14 @@ QueueKey queue_key_in(json const& item)
 Consumer consumer_of(json const& item)
 {
     auto const consumer = management::consumer_in(item);
+    auto const* const application = topology::application_of({.consumer_tag = text(item, "consumer_tag")});
     return {.queue = {consumer.vhost, consumer.queue},
             .channel = consumer.channel,
             .connection = consumer.connection,
             .prefetch = consumer.prefetch.known(),
             .acknowledges = consumer.acknowledges,
-            .active = !consumer.is_waiting};
+            .active = !consumer.is_waiting,
+            .may_hold_scheduled = application != nullptr && application->holds_scheduled_work};
 }
 
 std::vector<Consumer> consumers_in(json const& item)
@@ -126,6 +129,7 @@ Answer<Queue> read_queue_details(http::Result const& result, Queue listed)
         constexpr std::uint64_t k_year_2100 = 4'102'444'800; // some publishers stamp in milliseconds
         auto const ready = number(body, "messages_ready");
         auto const unacknowledged = number(body, "messages_unacknowledged");
+        listed.is_counted = (ready && unacknowledged) || listed.ready + listed.unacknowledged > 0;
         if (ready && unacknowledged) {
             listed.ready = *ready;
             listed.unacknowledged = *unacknowledged;
@@ -230,6 +234,14 @@ Answer<std::vector<DiskUse>> read_disk_use(http::Result const& result)
                        .bytes = number(item, "message_bytes"),
                        .segments = number(item, "segments")};
     });
+}
+
+Answer<std::uint64_t> read_failed_logins(http::Result const& result)
+{
+    std::uint64_t failed = 0;
+    auto const problem = management::for_each_item(
+        result, [&](json const& protocol) { failed += count_in(protocol, "auth_attempts_failed"); });
+    return problem ? Answer<std::uint64_t>(*problem) : failed;
 }
 
 std::string log_status_path(QueueKey const& queue)

@@ -1,5 +1,7 @@
 #include "flow/behaviors.hpp"
 
+#include "topology/applications.hpp"
+
 #include <algorithm>
 
 namespace rmqha::flow {
@@ -44,6 +46,11 @@ Queue Behaviors::queue_of(management::Queue const& listed)
 bool is_delay_queue(topology::QueueBehavior const& behavior)
 {
     return behavior.message_ttl && behavior.dead_letter_exchange;
+}
+
+bool is_session_queue(std::string const& name)
+{
+    return topology::mqtt().has_queue(name);
 }
 
 } // namespace rmqha::flow

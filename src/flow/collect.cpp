@@ -1,5 +1,6 @@
 #include "flow/collect.hpp"
 
+#include "base/encoding.hpp"
 #include "base/units.hpp"
 #include "flow/answers.hpp"
 #include "flow/phrases.hpp"
@@ -39,6 +40,7 @@ public:
     {
         m_facts.time = cluster.time;
         m_facts.dropped = cluster.dropped;
+        m_facts.counts_replies_as_dropped = !release::has(cluster.version, release::Feature::counted_direct_replies);
         for (auto const* const queue : cluster.queues) {
             if (queue->consumers == 0U && queue->messages_ready > 0U && queue->type != "stream") {
                 m_facts.unconsumed[{queue->vhost, queue->name}] = *queue->messages_ready;
@@ -51,6 +53,7 @@ public:
         auto queues = queues_to_examine({m_cluster, before, m_thresholds, m_request, new_drops(before, m_facts) > 0},
                                         m_behaviors);
         ask_for_links();
+        ask_for_logins();
         if (m_totals == nullptr || !m_totals->has_rates) {
             go_without_statistics(queues);
         } else {
@@ -71,6 +74,7 @@ public:
         send();
         report.problems = diagnose({m_facts, report.history, m_thresholds});
         add_undecided(report.history);
+        add_unseen({m_facts, report.history, m_thresholds});
         report.facts = std::move(m_facts);
         report.gaps = std::move(m_gaps);
         return report;
@@ -118,6 +122,18 @@ private:
         return problem_of(answer) != nullptr && problem_of(answer)->kind == ProblemKind::not_supported;
     }
 
+    void ask_for_logins()
+    {
+        for (auto const& node : m_request.remembers && !m_request.focus ? m_cluster.running : std::set<std::string>{}) {
+            request(k_logins_path + base::percent_encoded(node), [this, node](auto const& result) {
+                auto const answer = read_failed_logins(result);
+                if (auto const* const failed = value(answer, {k_logins_failing}, "failed logins")) {
+                    m_facts.failed_logins[node] = *failed;
+                }
+            });
+        }
+    }
+
     void ask_for_links()
     {
         request(k_shovel_parameters_path, [this](auto const& result) {
@@ -131,6 +147,12 @@ private:
                 return; // most clusters have neither shovels nor their plugin
             }
             if (auto const* const running = value(answer, {k_link_down}, "shovels", "rabbitmq_shovel_management")) {
+                if (!m_facts.has_shovel_definitions) {
+                    m_gaps.push_back({Gap::Kind::unsupported,
+                                      {k_link_down},
+                                      "shovels that have no status, or are hidden from this user",
+                                      "give it the tag policymaker, and permissions in their vhosts"});
+                }
                 auto shovels = *running;
                 add_defined_shovels(shovels, m_defined_shovels);
                 m_facts.links.insert(m_facts.links.end(), shovels.begin(), shovels.end());
@@ -155,7 +177,8 @@ private:
         auto const* const problem = problem_of(m_cluster.totals);
         m_gaps.push_back(
             {Gap::Kind::unsupported, statistics_codes(),
-             "message rates not known: " + (problem != nullptr ? problem->reason : "management.rates_mode is none")});
+             "message rates not known: " + (problem != nullptr ? problem->reason : "management.rates_mode is none"),
+             "stuck consumers and lost messages show only with management statistics and rates_mode = basic"});
         m_facts.has_statistics = false;
         for (auto const& queue : queues) {
             m_facts.unexamined.insert(queue.key);
@@ -393,6 +416,61 @@ private:
                     m_facts.connections[name] = *value_of(answer);
                 }
             });
+        }
+    }
+
+    /// What the broker's figures cannot show.
+    void add_unseen(Evidence const& evidence)
+    {
+        std::vector<std::string> uncounted;
+        std::vector<std::string> scheduling;
+        for (auto const& [key, queue] : m_facts.queues) {
+            auto const* const progress = evidence.history.find(queue_progress_key(key));
+            if (progress == nullptr || progress->stalled_for() < evidence.limits_of(key).stuck_after) {
+                continue;
+            }
+            auto const has_counters = [&](Consumer const& one) {
+                return evidence.history.find(channel_progress_key(one.channel)) != nullptr;
+            };
+            if (may_hold_scheduled(queue)) {
+                scheduling.push_back(key.second);
+            } else if (!queue.consumers.empty() && std::ranges::none_of(queue.consumers, has_counters)) {
+                uncounted.push_back(key.second);
+            }
+        }
+        std::vector<std::string> undated;
+        for (auto const* const listed : m_cluster.queues) {
+            auto const examined = m_facts.queues.find({listed->vhost, listed->name});
+            if (listed->messages > 0U && listed->type != "stream" && (!m_request.focus || m_request.focus(*listed)) &&
+                m_thresholds.of(listed->vhost, listed->name).message_age_max &&
+                (listed->type != "classic" || (examined != m_facts.queues.end() && !examined->second.head_timestamp))) {
+                undated.push_back(listed->name);
+            }
+        }
+        auto const add = [&](char const* code, std::vector<std::string> const& queues, char const* reason,
+                             char const* remedy) {
+            if (!queues.empty()) {
+                auto const more = queues.size() > 1 ? fmt::format(" and {} more", queues.size() - 1) : "";
+                m_gaps.push_back({Gap::Kind::unsupported,
+                                  {code},
+                                  fmt::format(R"(queue "{}"{}: {})", queues.front(), more, reason),
+                                  remedy});
+            }
+        };
+        add(k_consumer_stuck, uncounted,
+            "its consumers hold messages, and the broker does not count the acknowledgements of MQTT and AMQP 1.0",
+            "check in the application that they work");
+        add(k_consumer_stuck, scheduling, "Celery holds tasks, probably until their ETA, and no other task waits",
+            "celery inspect scheduled lists them");
+        add(k_message_old, undated, "the age of its messages is not known",
+            "the broker reports it only for classic queues whose publishers set the timestamp");
+        if (std::ranges::any_of(m_facts.channels,
+                                [&](auto const& one) { return may_send_replies(one.second, evidence); })) {
+            m_gaps.push_back(
+                {Gap::Kind::unsupported,
+                 {k_messages_unroutable},
+                 "what consumers send to the default exchange: this release counts direct replies as dropped",
+                 "RabbitMQ 4.2 tells them apart"});
         }
     }
 

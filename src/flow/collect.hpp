@@ -22,6 +22,7 @@ struct Cluster {
     std::map<std::string, std::uint64_t> dropped{}; ///< see Facts
     bool has_alarm = false;
     std::set<std::string> short_of_disk{}; ///< nodes
+    std::set<std::string> running{};
 };
 
 struct Request {

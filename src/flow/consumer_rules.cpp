@@ -76,6 +76,26 @@ public:
         return problem;
     }
 
+    /// From RabbitMQ 4.3 on, a single active consumer that has timed out stays subscribed.
+    std::optional<Problem> inactive() const
+    {
+        if (m_queue.ready == 0 || m_queue.consumers.empty() || m_queue.traffic.delivered.rate > 0 ||
+            std::ranges::any_of(m_queue.consumers, &Consumer::active)) {
+            return std::nullopt;
+        }
+        Problem problem{.code = k_consumer_stuck,
+                        .critical = true,
+                        .queue = m_queue.key,
+                        .symptoms = {"QUEUE-BACKLOG", k_queue_full, k_message_old}};
+        add_once(problem.connections, m_queue.consumers.front().connection);
+        problem.evidence = fmt::format("{} waiting, and none of its consumers is active, as after a consumer timeout",
+                                       base::counted(m_queue.ready, "message"));
+        problem.remedy =
+            "restart the consumers" +
+            (problem.connections.empty() ? "" : ", or make one subscribe again: " + close_command(problem.connections));
+        return problem;
+    }
+
     /// A channel that consumes from several queues does not say whose messages it holds. With `shared`, it is blamed
     /// here although this queue moves.
     std::optional<Problem> stuck(std::function<bool(Consumer const&)> const& shared) const
@@ -88,7 +108,8 @@ public:
         for (auto const& consumer : m_queue.consumers) {
             auto const* const channel = channel_of(consumer, m_evidence.facts);
             auto const* const own = m_evidence.history.find(channel_progress_key(consumer.channel));
-            if (channel == nullptr || own == nullptr || !consumer.active || !consumer.acknowledges) {
+            if (channel == nullptr || own == nullptr || !consumer.active || !consumer.acknowledges ||
+                (consumer.may_hold_scheduled && m_queue.ready == 0)) {
                 continue;
             }
             bool const only_here = channel->consumers <= 1;
@@ -243,7 +264,8 @@ void add_consumer_problems(Evidence const& evidence, std::vector<Problem>& out)
     };
     for (auto const& [key, queue] : evidence.facts.queues) {
         ConsumerRules const rules(queue, evidence);
-        if (!add(rules.poison()) && !add(rules.stuck([](Consumer const&) { return false; }))) {
+        if (!add(rules.poison()) && !add(rules.inactive()) &&
+            !add(rules.stuck([](Consumer const&) { return false; }))) {
             undecided.push_back(&queue);
         }
     }
@@ -255,6 +277,12 @@ void add_consumer_problems(Evidence const& evidence, std::vector<Problem>& out)
     for (auto const& consumer : evidence.facts.stream_consumers) {
         add(stream_lag(consumer, evidence));
     }
+}
+
+bool may_hold_scheduled(Queue const& queue)
+{
+    return queue.ready == 0 && !queue.consumers.empty() &&
+           std::ranges::all_of(queue.consumers, &Consumer::may_hold_scheduled);
 }
 
 std::vector<std::string> idle_holders(Queue const& queue, Facts const& facts)

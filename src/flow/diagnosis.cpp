@@ -10,6 +10,7 @@ std::vector<Problem> diagnose(Evidence const& evidence)
     add_limit_problems(evidence, problems);
     add_routing_problems(evidence, problems);
     add_disk_problems(evidence, problems);
+    add_login_problems(evidence, problems);
     return problems;
 }
 

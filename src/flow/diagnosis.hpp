@@ -49,6 +49,15 @@ void add_routing_problems(Evidence const& evidence, std::vector<Problem>& out);
 /// The queues and streams that take most of a disk that is running out.
 void add_disk_problems(Evidence const& evidence, std::vector<Problem>& out);
 
+/// A rising count of failed logins.
+void add_login_problems(Evidence const& evidence, std::vector<Problem>& out);
+
+/// Whether what the channel seems to drop may be the replies of an RPC server.
+bool may_send_replies(Channel const& channel, Evidence const& evidence);
+
+/// Whether what its consumers hold may only be waiting for its time, as Celery's ETA tasks do.
+bool may_hold_scheduled(Queue const& queue);
+
 /// The limit that the queue has reached, such as "max-length 50"; empty if it has reached none.
 std::string reached_limit(Queue const& queue);
 

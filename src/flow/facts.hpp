@@ -38,7 +38,8 @@ struct Consumer {
     std::string connection{};
     std::uint64_t prefetch = 0; ///< 0: no limit
     bool acknowledges = true;
-    bool active = true; ///< false: waits behind a single active consumer
+    bool active = true;              ///< false: waits behind a single active consumer
+    bool may_hold_scheduled = false; ///< see topology::Application::holds_scheduled_work
 };
 
 struct Channel {
@@ -66,6 +67,7 @@ struct Queue {
     base::Told<Time> head_timestamp{}; ///< set by the publisher; classic queues only
     Traffic traffic{};
     std::vector<Consumer> consumers{};
+    bool is_counted = true; ///< false before its first statistics
 };
 
 struct Exchange {
@@ -130,6 +132,8 @@ struct Facts {
     std::vector<Connection> blocked{}; ///< by an alarm
     /// By node: messages that quorum queues without a dead-letter exchange dropped at their delivery limit.
     std::map<std::string, std::uint64_t> dropped{};
+    std::map<std::string, std::uint64_t> failed_logins{}; ///< by node, since its start
+    bool counts_replies_as_dropped = false;               ///< those of direct reply-to
 };
 
 } // namespace rmqha::flow

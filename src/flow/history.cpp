@@ -62,6 +62,20 @@ std::vector<QueueKey> suspects_of_drops(Facts const& facts)
     return by_likelihood.empty() ? std::vector<QueueKey>{} : by_likelihood.rbegin()->second;
 }
 
+/// A rise ends when the count has stood still for a minute, or the node has restarted.
+Progress advanced_logins(Progress const* before, std::uint64_t failed, Time now)
+{
+    if (before == nullptr || failed < before->held ||
+        (failed == before->held && (now - before->first >= k_drops_shown || failed == before->delivered))) {
+        return {.first = now, .since = now, .seen = now, .delivered = failed, .held = failed};
+    }
+    auto progress = *before;
+    progress.first = failed > before->held ? now : before->first;
+    progress.seen = now;
+    progress.held = failed;
+    return progress;
+}
+
 void advance_drops(Drops& drops, std::uint64_t count, Facts const& facts)
 {
     if (count > 0) {
@@ -94,6 +108,11 @@ std::string queue_progress_key(QueueKey const& queue)
 std::string loop_progress_key(QueueKey const& queue)
 {
     return key_of("loop", queue);
+}
+
+std::string logins_progress_key(std::string const& node)
+{
+    return "logins " + node;
 }
 
 std::string channel_progress_key(std::string const& channel)
@@ -147,6 +166,10 @@ History advanced(History const& before, Facts const& facts)
             follow(stream_progress_key(consumer), {.delivered = consumer.consumed, .held = consumer.lag},
                    has_caught_up);
         }
+    }
+    for (auto const& [node, failed] : facts.failed_logins) {
+        history.progress[logins_progress_key(node)] =
+            advanced_logins(before.find(logins_progress_key(node)), failed, facts.time);
     }
     if (!facts.unexamined.empty()) { // their counters are compared when it is their turn again
         std::set<std::string> examined;

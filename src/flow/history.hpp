@@ -58,6 +58,8 @@ struct History {
 std::string queue_progress_key(std::pair<std::string, std::string> const& queue);
 /// The same queue, where redeliveries do not count as progress.
 std::string loop_progress_key(std::pair<std::string, std::string> const& queue);
+/// Its `delivered` is the count at `since`, and its `held` the count at `first`, when that last rose.
+std::string logins_progress_key(std::string const& node);
 std::string channel_progress_key(std::string const& channel);
 std::string stream_progress_key(StreamConsumer const& consumer);
 

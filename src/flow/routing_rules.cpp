@@ -53,7 +53,7 @@ bool drops_everything(Traffic const& traffic)
 std::optional<Problem> unroutable(Channel const& channel, Evidence const& evidence)
 {
     auto const& dropped = channel.traffic.unroutable;
-    if (dropped.rate == 0 || dropped.recent < k_least_unroutable) {
+    if (dropped.rate == 0 || dropped.recent < k_least_unroutable || may_send_replies(channel, evidence)) {
         return std::nullopt;
     }
     auto const leaking = leaking_exchanges(channel.vhost, evidence);
@@ -92,6 +92,21 @@ std::optional<Problem> unroutable(Channel const& channel, Evidence const& eviden
 }
 
 } // namespace
+
+bool may_send_replies(Channel const& channel, Evidence const& evidence)
+{
+    if (!evidence.facts.counts_replies_as_dropped || channel.traffic.unroutable.rate == 0) {
+        return false;
+    }
+    auto const leaking = leaking_exchanges(channel.vhost, evidence);
+    auto const serves = [&](auto const& other) {
+        return other.second.connection == channel.connection &&
+               (other.second.traffic.delivered + other.second.traffic.auto_acknowledged).recent > 0;
+    };
+    auto const is_default = [](std::string const& name) { return name == "the default exchange"; };
+    return std::ranges::all_of(leaking.dead_ends, is_default) && std::ranges::all_of(leaking.others, is_default) &&
+           std::ranges::any_of(evidence.facts.channels, serves);
+}
 
 void add_routing_problems(Evidence const& evidence, std::vector<Problem>& out)
 {

@@ -49,7 +49,9 @@ std::optional<Candidate> candidate_of(management::Queue const& listed, Selection
     bool const followed = consumed && listed.messages > 0U &&
                           (basis.request.remembers || (totals != nullptr && totals->redelivered > 0.0));
     bool const aged = limits.message_age_max && queue.type == "classic" && listed.messages > 0U;
-    if (!suspected && !followed && !aged && !may_be_full(queue)) {
+    bool const is_unserved =
+        consumed && queue.ready > 0 && queue.unacknowledged == 0 && queue.behavior.single_active_consumer;
+    if (!suspected && !followed && !aged && !is_unserved && !may_be_full(queue)) {
         return std::nullopt;
     }
     candidate.urgency = suspected         ? Urgency::suspected

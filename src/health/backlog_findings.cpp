@@ -1,8 +1,10 @@
 #include "base/units.hpp"
+#include "flow/behaviors.hpp"
 #include "flow/phrases.hpp"
 #include "flow/thresholds.hpp"
 #include "health/findings.hpp"
 #include "management/site_objects.hpp"
+#include "usage/families.hpp"
 
 #include <fmt/format.h>
 
@@ -92,6 +94,27 @@ std::optional<Finding> backlog(Queue const& queue, flow::Limits const& limits)
 
 } // namespace
 
+void add_leak_findings(std::vector<Queue> const& queues, flow::Thresholds const& thresholds, std::vector<Finding>& out)
+{
+    constexpr std::uint64_t k_leak = 1000;
+    usage::Families families;
+    for (auto const& queue : queues) {
+        if (queues.size() >= k_leak && queue.consumers == 0U && queue.type != "stream" &&
+            !flow::is_session_queue(queue.name) && thresholds.of(queue.vhost, queue.name).needs_consumers != false) {
+            families.add({queue.vhost, queue.name}, 0);
+        }
+    }
+    for (auto const& family : families.of_at_least(k_leak)) {
+        out.push_back({.code = "QUEUE-LEAK",
+                       .severity = Severity::warning,
+                       .object = Object::described_as(family.title()),
+                       .evidence = fmt::format("{} queues without consumers, each of which takes memory and files",
+                                               base::format_count(family.count)),
+                       .remedy = family.remedy(),
+                       .cause = "QUEUE-LEAK"});
+    }
+}
+
 void add_backlog_findings(Queue const& queue, flow::Thresholds const& thresholds, std::vector<Finding>& out)
 {
     if (queue.type == "stream" || !queue.messages) {
@@ -110,12 +133,14 @@ void add_backlog_findings(Queue const& queue, flow::Thresholds const& thresholds
     }
     auto const waiting = queue.messages_ready ? *queue.messages_ready : *queue.messages;
     bool const is_ours = queue.name == "rmqha.failover"; // keeps what controllers have done, while none runs, too
-    if (waiting > 0 && queue.consumers && *queue.consumers == 0 && needs_consumers && !is_ours) {
+    if (waiting > 0 && queue.consumers && *queue.consumers == 0 && needs_consumers && !is_ours &&
+        (limits.needs_consumers || !flow::is_session_queue(queue.name))) {
         out.push_back({.code = "QUEUE-NO-CONSUMER",
                        .severity = Severity::warning,
                        .object = queue_object(queue),
                        .evidence = fmt::format("{} messages waiting, no consumers", base::format_count(waiting)),
-                       .remedy = "start its consumers, or delete the queue if it is no longer needed",
+                       .remedy = "start its consumers; if it is no longer needed, save its messages and delete it: " +
+                                 flow::queue_command("delete", {queue.vhost, queue.name}, "--save FILE"),
                        .cause = "QUEUE-NO-CONSUMER"});
     }
 }

@@ -60,8 +60,8 @@ private:
             add(k_client_connections, static_cast<double>(client.connections), m_limits.connections,
                 fmt::format("{} connections (client_connections_max {})", base::format_count(client.connections),
                             base::format_count(m_limits.connections)),
-                "check whether the client closes connections that it no longer needs: rabbitmqctl list_connections "
-                "user peer_host connected_at",
+                "check whether the client closes connections that it no longer needs: rmqha client list --of-user " +
+                    shell_word(client.user),
                 Object::described_as(client_label(client)));
         }
         if (client.channels > m_limits.channels) {

@@ -2,6 +2,7 @@
 
 #include "flow/answers.hpp"
 #include "health/asker.hpp"
+#include "usage/collect.hpp"
 
 #include <algorithm>
 #include <map>
@@ -10,8 +11,7 @@ namespace rmqha::health {
 namespace {
 
 constexpr std::uint64_t k_most_listed = 20'000; ///< connections or channels; more take the broker too long to list
-constexpr std::uint64_t k_just_now_ms = 10'000;
-constexpr double k_least_repeats = 10; ///< per second: a few come with every lost connection
+constexpr double k_least_repeats = 10;          ///< per second: a few come with every lost connection
 
 } // namespace
 
@@ -39,17 +39,12 @@ std::vector<Client> clients_of(std::vector<management::ConnectionUse> const& con
         found.host = use.host;
         return found;
     };
-    base::Told<std::uint64_t> latest; // by the brokers' own clocks
-    for (auto const& connection : connections) {
-        latest = std::max(latest, connection.opened);
-    }
     std::map<Client*, std::set<std::string>> given_names;
     std::map<std::string, std::string> by_connection;
     for (auto const& connection : connections) {
         auto& one = client(connection);
         ++one.connections;
         one.channels = std::max(one.channels, connection.channels);
-        one.opened += connection.opened && *connection.opened + k_just_now_ms >= *latest ? 1U : 0U;
         if (!connection.given_name.empty()) {
             given_names[&one].insert(connection.given_name);
             by_connection[connection.name] = connection.given_name;
@@ -90,6 +85,12 @@ std::vector<Client> ask_for_clients(ClusterAnswers const& cluster, ClientLimits 
         return list != nullptr ? *list : std::remove_cvref_t<decltype(*list)>{};
     };
     auto clients = clients_of(listed(connections), listed(channels));
+    if (totals->opened > static_cast<double>(limits.opened)) {
+        if (auto const churn = usage::find_churn([&](auto const& paths) { return asker.ask(paths); })) {
+            clients.push_back(
+                {.user = churn->user, .host = churn->host, .given_name = {}, .opened = churn->connections});
+        }
+    }
     auto const worst = std::ranges::max_element(clients, {}, &Client::redelivered);
     if (repeats_itself(*totals, limits) && worst != clients.end() && !worst->most_redelivered.name.empty()) {
         auto& channel = worst->most_redelivered;

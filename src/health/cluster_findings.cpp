@@ -80,7 +80,7 @@ void add_different_clusters(Snapshot const& snapshot, std::vector<Finding>& out)
              ? fmt::format("leave {} out if it belongs elsewhere, or let it join again, which deletes its own "
                            "data: rmqha failover recover {}",
                            *separate.begin(), shell_word(*separate.begin()))
-             : "leave out the nodes of other clusters, or join them to this one with rabbitmqctl join_cluster",
+             : "leave out the nodes of other clusters, or join them to this one: rmqha cluster join NODE --to NODE",
          "different clusters"});
 }
 

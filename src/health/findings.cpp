@@ -3,6 +3,7 @@
 #include "base/broker_tool.hpp"
 #include "base/units.hpp"
 #include "health/flow_findings.hpp"
+#include "usage/causes.hpp"
 
 #include <fmt/format.h>
 
@@ -194,10 +195,9 @@ private:
                     (fresh ? fmt::format(": {} used, limit {}", base::format_size(*m_node.memory_used),
                                          base::format_size(*m_node.memory_limit))
                            : std::string()),
-                fmt::format("find what uses the memory: rabbitmq-diagnostics -n {} memory_breakdown; then consume "
-                            "messages or add memory",
-                            m_node.label()),
+                "rmqha monitor usage",
                 "memory " + m_node.label());
+            name_cause(usage::memory_causes);
         }
         if (m_node.disk_alarm == true) {
             bool const fresh = m_node.disk_free && m_node.disk_limit && *m_node.disk_free <= *m_node.disk_limit;
@@ -213,9 +213,20 @@ private:
     /// Brokers do not tell the disk's size: the limit may be more than it holds, and then nothing else helps.
     std::string more_disk() const
     {
-        return fmt::format("free disk space in the node's data directory on {}; if df shows a disk smaller than the "
-                           "limit, lower the limit: rabbitmqctl -n {} set_disk_free_limit 2GB",
-                           host_of(m_node), m_node.label());
+        constexpr std::uint64_t k_usual_limit = 2'000'000'000;
+        auto const remedy = fmt::format("free disk space in the node's data directory on {}; for the largest queues: rmqha monitor usage", host_of(m_node));
+        return !(m_node.disk_limit > k_usual_limit) ? remedy
+                   : fmt::format("{}; if df shows a disk smaller than the limit, lower the limit: rabbitmqctl -n {} set_disk_free_limit 2GB",
+                                 remedy, m_node.label());
+    }
+
+    /// In the last finding, as `monitor usage` does.
+    void name_cause(std::vector<usage::Cause> (*causes_of)(usage::Facts const&, std::string const&))
+    {
+        if (auto const causes = m_snapshot.usage ? causes_of(*m_snapshot.usage, m_node.name) : std::vector<usage::Cause>{}; !causes.empty()) {
+            m_out.back().evidence += "; the largest share: " + causes.front().text;
+            m_out.back().remedy = causes.front().remedy;
+        }
     }
 
     void pressure()
@@ -226,7 +237,8 @@ private:
                 measured({.code = "MEMORY-HIGH", .cause = "memory ", .value = used, .broken = *broken},
                          fmt::format("memory at {:.0f} % of the high watermark (memory_usage_max {} %)", used,
                                      broken->limit),
-                         fmt::format("rabbitmq-diagnostics -n {} memory_breakdown", m_node.label()));
+                         "rmqha monitor usage");
+                name_cause(usage::memory_causes);
             }
         }
         // The API knows what is free and the limit below which the alarm goes off, not the disk's size. So "usage" is
@@ -248,6 +260,7 @@ private:
                          fmt::format("{} of {} file descriptors in use ({:.0f} %, limit {} %)", *m_node.fds_used,
                                      *m_node.fds_total, used, broken->limit),
                          "raise the limit of open files (LimitNOFILE with systemd), or close connections");
+                name_cause(usage::descriptor_causes);
             }
         }
         if (m_node.sockets_used && m_node.sockets_total > 0U) {

@@ -89,6 +89,9 @@ std::string if_lost_for_good(Snapshot const& snapshot);
 /// Messages that pile up in a queue, or that nobody consumes. Appends.
 void add_backlog_findings(Queue const& queue, flow::Thresholds const& thresholds, std::vector<Finding>& out);
 
+/// A thousand or more queues with like names and no consumers. Appends.
+void add_leak_findings(std::vector<Queue> const& queues, flow::Thresholds const& thresholds, std::vector<Finding>& out);
+
 /// The limit of the disk alarm as a percentage of the node's free space; nothing when it reported none.
 std::optional<double> disk_usage_of(Node const& node);
 

@@ -35,7 +35,8 @@ flow::Cluster flow_cluster_of(Snapshot const& snapshot, FlowAnswers const& answe
     flow::Cluster cluster{.time = snapshot.taken,
                           .policies = *value_of(answers.policies),
                           .addresses = addresses_of(snapshot),
-                          .totals = answers.totals};
+                          .totals = answers.totals,
+                          .running = snapshot.running};
     for (auto const& queue : *snapshot.queues) {
         cluster.queues.push_back(&queue);
     }
@@ -127,6 +128,11 @@ std::shared_ptr<flow::Report const> FlowObserver::examine(Snapshot const& snapsh
                                {flow::k_messages_dropped},
                                request.remembers ? "no node reported the messages dropped at a delivery limit"
                                                  : "a single run cannot show drops at a delivery limit"});
+    }
+    if (!request.remembers && !request.focus) {
+        report.gaps.push_back({flow::Gap::Kind::undecided,
+                               {flow::k_logins_failing},
+                               "a single run cannot show whether logins keep failing: add --observe or --state-file"});
     }
     history = report.history;
     return std::make_shared<flow::Report>(std::move(report));

@@ -312,6 +312,7 @@ std::vector<Finding> queue_findings_of(Snapshot const& snapshot, Rules const& ru
             add_backlog_findings(queue, thresholds, findings);
             add_stream_findings(queue, snapshot, findings);
         }
+        add_leak_findings(*snapshot.queues, thresholds, findings);
         add_leader_findings(snapshot, rules, findings);
     }
     make_typed(findings, snapshot.reach);

@@ -29,6 +29,8 @@ int points_of(std::string_view code)
         {"MIRROR-UNSYNCED", 5},
         {"QUEUE-BACKLOG", 3},
         {"QUEUE-NO-CONSUMER", 2},
+        {"QUEUE-LEAK", 3},
+        {flow::k_logins_failing, 2},
         {k_dead_letters, 5},
         {"VERSIONS-MIXED", 3},
         {"LEADERS-SKEWED", 2},

@@ -20,6 +20,9 @@
 namespace rmqha::flow {
 struct Report;
 }
+namespace rmqha::usage {
+struct Facts;
+}
 
 /// What is known of a cluster at one moment. Values only: findings and score are functions of a Snapshot.
 namespace rmqha::health {
@@ -153,7 +156,7 @@ struct Client {
     std::string given_name; ///< of its connections; empty if they have none, or several
     std::uint64_t connections = 0;
     std::uint64_t channels = 0; ///< on the connection that has the most
-    std::uint64_t opened = 0;   ///< connections of the last seconds that are still there
+    std::uint64_t opened = 0;   ///< new connections that were seen, if it opens most of them
     double redelivered = 0;     ///< messages per second
     double unroutable = 0;
     management::ChannelUse most_redelivered{}; ///< the channel with the highest rate
@@ -215,6 +218,7 @@ struct Snapshot {
     UnsyncedSince unsynced_since{}; ///< as earlier snapshots saw it: from who remembers them
     std::vector<Gap> gaps;
     std::shared_ptr<flow::Report const> flow{}; ///< null when it was not asked for
+    std::shared_ptr<usage::Facts const> usage{}; ///< of the nodes that are short of memory or descriptors; may be null
     base::Reach reach{}; ///< for the remedies of all findings about it
     /// Why the nodes could not be asked. They then look like nodes that nobody reached, but must not be shown as down.
     std::optional<base::Error> tunnel_failure{};

@@ -4,11 +4,14 @@
 #include "base/stop.hpp"
 #include "base/units.hpp"
 #include "config/configuration.hpp"
+#include "health/asker.hpp"
+#include "health/findings.hpp"
 #include "health/members.hpp"
 #include "health/unreached.hpp"
 #include "output/console.hpp"
 #include "session/connection.hpp"
 #include "session/network.hpp"
+#include "usage/collect.hpp"
 
 #include <fmt/format.h>
 
@@ -32,6 +35,21 @@ void take_first(session::Session& session, Snapshots& snapshots, base::milliseco
         session.clock.sleep_until(until, session.stop);
         session.console.clear_progress();
     }
+}
+
+std::set<std::string> short_of_resources(Snapshot const& snapshot, config::Levels const& memory_max)
+{
+    auto const reaches = [](auto const& used, auto const& limit, std::int64_t percent) {
+        return used && limit > 0U && *used * 100 >= *limit * static_cast<std::uint64_t>(percent);
+    };
+    std::set<std::string> nodes;
+    for (auto const& node : snapshot.nodes) {
+        if (node.memory_alarm == true || reaches(node.memory_used, node.memory_limit, memory_max.warning) ||
+            reaches(node.fds_used, node.fds_total, Rules().descriptors_max)) {
+            nodes.insert(node.name);
+        }
+    }
+    return nodes;
 }
 
 } // namespace
@@ -79,6 +97,9 @@ Snapshots::Snapshots(session::Session& session, SnapshotOptions const& options)
     if (options.flow) {
         m_flow.emplace(*options.flow);
     }
+    if (options.flow || options.names_causes) {
+        m_memory_max = (options.flow ? options.flow->thresholds : session.settings().thresholds).memory_usage_max;
+    }
 }
 
 Snapshot Snapshots::take(base::TimePoint deadline)
@@ -88,12 +109,18 @@ Snapshot Snapshots::take(base::TimePoint deadline)
     auto const taken = m_session.clock.wall();
     auto answers = collect(m_collecting, *m_transport, m_stop);
     recall_names(answers, m_names);
-    auto const for_flow = m_flow ? std::optional(FlowAnswers(answers)) : std::nullopt;
+    auto const for_flow = m_memory_max ? std::optional(FlowAnswers(answers)) : std::nullopt;
     m_collecting.deadline += answers.added;
     auto snapshot = assemble(std::move(answers));
     snapshot.taken = taken;
     if (m_flow) {
         snapshot.flow = m_flow->examine(snapshot, *for_flow, m_collecting, *m_transport, m_stop);
+    }
+    if (auto const nodes = m_memory_max ? short_of_resources(snapshot, *m_memory_max) : std::set<std::string>{};
+        !nodes.empty() && !for_flow->has_hanging_node) {
+        Asker asker(for_flow->nodes, m_collecting, *m_transport, m_stop);
+        snapshot.usage =
+            std::make_shared<usage::Facts>(usage::collect([&](auto const& paths) { return asker.ask(paths); }, nodes));
     }
     snapshot.took = m_session.clock.now() - start;
     remember_names(m_names, snapshot);

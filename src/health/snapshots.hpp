@@ -27,6 +27,7 @@ struct SnapshotOptions {
     std::function<bool(management::Queue const&)> stream_members{}; ///< see CollectOptions
     std::map<std::string, std::string> names{};                     ///< of nodes by "host:port", as known from before
     std::optional<FlowOptions> flow{};                              ///< check whether messages flow; needs `queues`
+    bool names_causes = false; ///< of a shortage of memory or descriptors; `flow` implies it
 };
 
 /// Kept back from a command's deadline for judging and showing what came.
@@ -55,6 +56,7 @@ private:
     std::unique_ptr<http::Transport> m_transport;
     std::map<std::string, std::string> m_names; ///< by address
     std::optional<FlowObserver> m_flow;
+    std::optional<config::Levels> m_memory_max; ///< from which on its causes are asked for
 };
 
 /// One picture, a little before the command's deadline. Throws as Snapshots does.

@@ -184,6 +184,36 @@ Causes host_unknown(Case const& the_case)
         });
 }
 
+Causes cookie_exposed(Case const& the_case)
+{
+    return by_node(the_case, {Kind::cookie_exposed}, "COOKIE-PERMISSIONS",
+                   [&](Cause& cause, std::string const& node, auto const& episodes) {
+                       cause.summary = fmt::format("{} cannot start: only its own user may access its cookie file", node);
+                       cause.remedy = fmt::format("chmod 400 {}, then start it. In Kubernetes, also set fsGroupChangePolicy: "
+                                                  "OnRootMismatch, or the next start changes the mode again",
+                                                  listed(subjects(episodes)));
+                       add_outcome(the_case, cause, node);
+                   });
+}
+
+Causes boot_unfinished(Case const& the_case)
+{
+    auto const reasons = the_case.of({Kind::files_short, Kind::files_out, Kind::disk_full, Kind::downgraded});
+    auto causes = by_node(the_case, {Kind::boot_unfinished}, "BOOT-UNFINISHED",
+        [&](Cause& cause, std::string const& node, auto const& episodes) {
+            cause.certainty = Certainty::probable;
+            cause.summary = fmt::format("{} began to start RabbitMQ, and its log does not say that it has finished", node);
+            cause.remedy = "many or long queues can take minutes to recover. If its log and CPU stay quiet: rmqha failover recover " + node;
+            if (std::ranges::any_of(reasons, [&](Episode const* reason) {
+                    return reason->node == episodes.back()->node && reason->last >= episodes.back()->first;
+                })) {
+                cause.code.clear();
+            }
+        });
+    std::erase_if(causes, [](Cause const& cause) { return cause.code.empty(); });
+    return causes;
+}
+
 Causes cookie_mismatch(Case const& the_case)
 {
     std::map<std::string, std::vector<Episode const*>> refused;
@@ -302,15 +332,10 @@ Causes cluster_disagrees(Case const& the_case)
                        cause.summary = fmt::format(
                            "{} belongs to a cluster that no longer knows it: it was removed, or {} was reset", node,
                            listed(peers));
-                       // From 4.0 on join_cluster resets, and a reset before it may do harm.
-                       bool const resets =
-                           !release::is_known_to_have(the_case.version_of(node), release::Feature::reset_on_join);
                        cause.remedy = fmt::format(
                            "if {1} was reset, keep {0}, which may have the only data left, and let {1} join it. If {0} "
-                           "was removed, run on {0}: rabbitmqctl stop_app; {2}rabbitmqctl join_cluster {1}; "
-                           "rabbitmqctl start_app (its own data is lost). If {0} does not start, move its data "
-                           "directory away first",
-                           node, peer, resets ? "rabbitmqctl reset; " : "");
+                           "was removed, let it join again, which loses its own data: rmqha failover recover {0}",
+                           node, peer);
                        for (auto const* const other : the_case.of({Kind::node_removed, Kind::node_reset})) {
                            if (cause.evidence.size() < k_most_evidence + 2 && other->first <= cause.first) {
                                cause.evidence.push_back(evidence_of(the_case, *other));
@@ -360,7 +385,7 @@ Causes boot_failed(Case const& the_case)
     auto const explained = [&](Episode const& failed) {
         auto const reasons = the_case.of({Kind::database_corrupt, Kind::disk_full, Kind::port_taken, Kind::name_taken,
                                           Kind::name_unknown, Kind::cluster_disagrees, Kind::peers_timeout,
-                                          Kind::files_out, Kind::flag_missing});
+                                          Kind::files_out, Kind::flag_missing, Kind::cookie_exposed});
         return std::any_of(reasons.begin(), reasons.end(), [&](Episode const* reason) {
             return reason->node == failed.node && reason->first <= failed.last + k_same_boot &&
                    reason->last >= failed.first - k_same_boot;

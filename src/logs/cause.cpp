@@ -18,11 +18,12 @@ namespace {
 
 using Rule = Causes (*)(Case const&);
 
-constexpr std::array<Rule, 36> k_rules{database_corrupt,
+constexpr std::array<Rule, 39> k_rules{database_corrupt,
                                        disk_full,
                                        port_taken,
                                        name_taken,
                                        host_unknown,
+                                       cookie_exposed,
                                        cookie_mismatch,
                                        feature_flag_missing,
                                        release_downgraded,
@@ -30,6 +31,7 @@ constexpr std::array<Rule, 36> k_rules{database_corrupt,
                                        cluster_disagrees,
                                        peers_missing,
                                        boot_failed,
+                                       boot_unfinished,
                                        node_hung,
                                        network_partition,
                                        started_apart,
@@ -52,6 +54,7 @@ constexpr std::array<Rule, 36> k_rules{database_corrupt,
                                        clients_vanish,
                                        handshakes_unfinished,
                                        logins_refused,
+                                       clients_refused,
                                        negotiation_refused,
                                        tool_cookie};
 

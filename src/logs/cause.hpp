@@ -1,8 +1,10 @@
 #pragma once
 
 #include "logs/reader.hpp"
+#include "logs/repeats.hpp"
 #include "logs/timeline.hpp"
 
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -33,6 +35,7 @@ struct Facts {
     std::vector<Episode> const& timeline; ///< by their beginning
     std::vector<std::string> const& nodes;
     std::vector<LogReport> const& logs;
+    std::span<Repeat const> repeats{};
 
     std::string const& node_of(Episode const& episode) const { return nodes.at(episode.node); }
 };

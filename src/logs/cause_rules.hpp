@@ -63,6 +63,7 @@ Causes disk_full(Case const& the_case);
 Causes port_taken(Case const& the_case);
 Causes name_taken(Case const& the_case);
 Causes host_unknown(Case const& the_case);
+Causes cookie_exposed(Case const& the_case);
 Causes cookie_mismatch(Case const& the_case);
 Causes feature_flag_missing(Case const& the_case);
 Causes release_downgraded(Case const& the_case);
@@ -71,6 +72,7 @@ Causes cluster_disagrees(Case const& the_case);
 Causes peers_missing(Case const& the_case);
 Causes boot_failed(Case const& the_case);
 
+Causes boot_unfinished(Case const& the_case);
 Causes node_hung(Case const& the_case);
 Causes network_partition(Case const& the_case);
 Causes started_apart(Case const& the_case);
@@ -97,6 +99,7 @@ Causes heartbeats_missed(Case const& the_case);
 Causes clients_vanish(Case const& the_case);
 Causes handshakes_unfinished(Case const& the_case);
 Causes logins_refused(Case const& the_case);
+Causes clients_refused(Case const& the_case);
 Causes negotiation_refused(Case const& the_case);
 Causes tool_cookie(Case const& the_case);
 

@@ -48,8 +48,7 @@ std::vector<Episode const*> sieved(std::vector<Episode const*> episodes,
 Causes many(Case const& the_case, Kind kind, char const* code, std::string const& summary, std::string remedy)
 {
     auto const episodes = sieved(the_case.of({kind}), [&](Episode const& episode) {
-        // Nodes that start or fail cut connections, but make no password wrong.
-        return episode.times >= k_many && (kind == Kind::login_refused || !the_case.unrest_throughout(episode));
+        return episode.times >= k_many && !the_case.unrest_throughout(episode); // nodes that fail cut connections
     });
     if (episodes.empty()) {
         return {};
@@ -125,12 +124,6 @@ Causes handshakes_unfinished(Case const& the_case)
                 "another protocol, or an overloaded node",
                 "find out which clients use these addresses; have health checks use AMQP, or point them at rmqha "
                 "monitor serve");
-}
-
-Causes logins_refused(Case const& the_case)
-{
-    return many(the_case, Kind::login_refused, "LOGINS-REFUSED", "a login was refused: wrong password or deleted user",
-                "check which client still uses an old password, and whether users were imported or a node was reset");
 }
 
 Causes negotiation_refused(Case const& the_case)

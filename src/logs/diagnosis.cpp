@@ -13,7 +13,7 @@ namespace rmqha::logs {
 
 bool Diagnosis::incident() const
 {
-    return !causes.empty() || std::any_of(timeline.begin(), timeline.end(), [](Episode const& episode) {
+    return !causes.empty() || !errors.empty() || std::any_of(timeline.begin(), timeline.end(), [](Episode const& episode) {
         return traits_of(episode.kind).severity >= Severity::warning;
     });
 }
@@ -50,13 +50,15 @@ Diagnosis diagnose(std::vector<LogInput> const& inputs, DiagnoseOptions const& o
     Lives lives;
     Downgrades downgrades;
     Timeline timeline;
+    Repeats repeats;
     auto const put = [&](Event const& event) {
         if ((!options.since || event.until >= *options.since) && (!options.until || event.time <= *options.until)) {
             timeline.add(event);
+            repeats.add(event);
         }
     };
     while (auto const event = merge.next()) {
-        if (auto const death = lives.see(*event)) {
+        if (auto const death = event->kind == Kind::other_error ? std::nullopt : lives.see(*event)) {
             put(*death);
         }
         put(*event);
@@ -102,7 +104,10 @@ Diagnosis diagnose(std::vector<LogInput> const& inputs, DiagnoseOptions const& o
     }
     diagnosis.begun_late = options.since ? begun_after(diagnosis.logs, *options.since).size() : 0;
     diagnosis.gap = timeline.gap();
-    diagnosis.causes = causes_of({diagnosis.timeline, diagnosis.nodes, diagnosis.logs});
+    for (auto& repeat : repeats.all()) {
+        (repeat.kind == Kind::other_error ? diagnosis.errors : diagnosis.refusals).push_back(std::move(repeat));
+    }
+    diagnosis.causes = causes_of({diagnosis.timeline, diagnosis.nodes, diagnosis.logs, diagnosis.refusals});
     return diagnosis;
 }
 

@@ -26,9 +26,11 @@ struct Diagnosis {
     std::vector<Episode> timeline;  ///< by their beginning
     std::chrono::seconds gap{0};    ///< like events with no more between them are one row
     std::vector<Cause> causes;      ///< the likeliest root first
+    std::vector<Repeat> refusals{}; ///< of clients, the most frequent first
+    std::vector<Repeat> errors{};   ///< that no rule knows, likewise
     std::size_t begun_late = 0;     ///< nodes whose logs do not reach back to `since`, see begun_after()
 
-    /// Something went wrong: a cause was found, or a row is worse than informative.
+    /// Something went wrong: a cause or an error was found, or a row is worse than informative.
     bool incident() const;
     /// Logs that could not be read, or not to their end.
     std::size_t not_read() const;

@@ -52,6 +52,8 @@ constexpr std::array k_rows{
     Row{Kind::died, {"died", critical, nothing}, "died: its log ends without a shutdown"},
     Row{Kind::killed, {"killed", critical, nothing}, "process killed: {1}"},
     Row{Kind::boot_failed, {"boot-failed", critical, nothing}, "failed to boot: {1}"},
+    Row{Kind::boot_unfinished, {"boot-unfinished", critical, nothing}, "has not finished its boot"},
+    Row{Kind::cookie_exposed, {"cookie-exposed", critical, object}, "cannot start: others may access its cookie file {0}"},
     Row{Kind::flag_missing,
         {"feature-flag-missing", critical, object},
         "cannot start: feature flag {0} was not enabled before the upgrade"},
@@ -79,6 +81,7 @@ constexpr std::array k_rows{
     Row{Kind::files_alarm, {"files-alarm", critical, nothing}, "file descriptor alarm: connections are not accepted"},
     Row{Kind::files_cleared, {"files-cleared", info, nothing}, "file descriptor alarm cleared"},
     Row{Kind::files_out, {"files-out", critical, nothing}, "no file descriptors left"},
+    Row{Kind::files_short, {"files-short", critical, nothing}, "too few file descriptors: {1}"},
     Row{Kind::queue_elected, {"queue-elected", info, object}, "elected leader of {0}"},
     Row{Kind::coordinator_elected, {"coordinator-elected", info, nothing}, "elected leader of the stream coordinator"},
     Row{Kind::store_elected, {"store-elected", info, nothing}, "elected leader of the metadata store"},
@@ -98,6 +101,8 @@ constexpr std::array k_rows{
         "client connected but did not log in in time: {0}"},
     Row{Kind::login_refused, {"login-refused", info, object}, "login refused: {0}"},
     Row{Kind::negotiation_refused, {"negotiation-refused", warning, object}, "client {0} refused: {1}"},
+    Row{Kind::client_refused, {"client-refused", info, nothing}, "client refused: {1}"},
+    Row{Kind::other_error, {"other-error", warning, nothing}, "{1}"},
 };
 static_assert(k_rows.size() == static_cast<std::size_t>(Kind::count_));
 static_assert([] {

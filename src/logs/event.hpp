@@ -45,6 +45,8 @@ enum class Kind {
     died,   ///< it starts without having stopped: killed, crashed, lost power
     killed, ///< its service manager or kernel says that its process was
     boot_failed,
+    boot_unfinished,   ///< it has started RabbitMQ, and does not serve a minute later
+    cookie_exposed,    ///< others may read its Erlang cookie, so Erlang does not start
     flag_missing,      ///< a feature flag that this release requires was not enabled before the upgrade
     database_new,      ///< it begins without any data
     renamed,           ///< it calls itself otherwise than before
@@ -67,6 +69,7 @@ enum class Kind {
     files_alarm,
     files_cleared,
     files_out, ///< no file descriptor was left
+    files_short, ///< it has more queues to recover than file descriptors
     // queues
     queue_elected,       ///< a quorum queue has a new leader
     coordinator_elected, ///< the coordinator of streams has
@@ -82,6 +85,8 @@ enum class Kind {
     handshake_timeout,
     login_refused,
     negotiation_refused, ///< its frame_max, channel_max or heartbeat is outside the node's limits
+    client_refused,      ///< any other channel, connection or TLS error; the detail is the reason
+    other_error,         ///< no pattern knows it; no row of a timeline, see Repeats
     count_ ///< how many there are
 };
 
@@ -111,6 +116,8 @@ struct Event {
     std::string subject;        ///< the node, queue, client ... it is about; may be empty
     std::string detail;         ///< "net_tick_timeout", "3.10.8"; may be empty
     std::optional<Time> before; ///< of the message before this one in the log
+    std::string user{};         ///< this and the next: of a refused client, as far as they are known
+    std::string host{};
 };
 
 /// What happened in words, of one or several: "lost rabbit@b: net_tick_timeout". `subject` may list several.

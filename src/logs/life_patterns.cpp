@@ -175,6 +175,13 @@ bool take_dropped(Message const& message, Event& event)
     return persistent.find_first_of("123456789") != std::string_view::npos;
 }
 
+/// "Cookie file /var/lib/rabbitmq/.erlang.cookie must be accessible by owner only"
+bool take_cookie_file(Message const& message, Event& event)
+{
+    event.subject = between(message.line, "Cookie file ", " must be");
+    return true;
+}
+
 constexpr std::array k_life_patterns{
     Pattern{" node           : ", "@", Kind::identity, take_own_name},
     Pattern{"node           : ", "@", Kind::identity, take_own_name}, // where lines are joined
@@ -213,6 +220,7 @@ constexpr std::array k_life_patterns{
     Pattern{"Queue ", " after unclean shutdown", Kind::messages_dropped, take_dropped},
     Pattern{"", "thinks it's clustered with node", Kind::cluster_disagrees, take_disagreement},
     Pattern{"", "timeout_waiting_for_leader", Kind::peers_timeout, take_store_timeout},
+    Pattern{"", "must be accessible by owner only", Kind::cookie_exposed, take_cookie_file},
     Pattern{"", "eaddrinuse", Kind::port_taken, take_port},
     Pattern{"", "not_a_dets_file", Kind::database_corrupt, take_corrupt},
     Pattern{"", "unknown_wal_file_format", Kind::database_corrupt, take_corrupt},

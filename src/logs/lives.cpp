@@ -1,12 +1,16 @@
 #include "logs/lives.hpp"
 
 #include <algorithm>
+#include <array>
 #include <utility>
 
 namespace rmqha::logs {
 namespace {
 
 constexpr auto k_long_boot = std::chrono::minutes(1);
+/// What shows that it serves, or has a cause of its own.
+constexpr std::array k_ends_of_start{Kind::ready, Kind::boot, Kind::stop_asked, Kind::stopped, Kind::boot_failed, Kind::killed,
+    Kind::database_corrupt, Kind::peers_awaited, Kind::peers_timeout};
 
 Event waited(std::size_t node, Time from, Time until)
 {
@@ -21,6 +25,11 @@ std::optional<Event> Lives::see(Event const& event)
     auto const was = life.state;
     bool const goes_back = event.time < life.latest; // several logs may have been put together
     life.latest = event.time;
+    if (event.kind == Kind::start) {
+        life.starting = event.time;
+    } else if (std::ranges::count(k_ends_of_start, event.kind) > 0) {
+        life.starting.reset();
+    }
     switch (event.kind) {
     case Kind::stop_asked:
         life.state = State::stopped;
@@ -101,6 +110,8 @@ std::vector<Event> Lives::end(Time last, std::optional<Time> now) const
         auto const until = life.raft_started ? std::max(last, now.value_or(last)) : last;
         if (life.state == State::boots && !life.early && logs_starts && until >= life.booted + k_long_boot) {
             events.push_back(waited(node, life.booted, until));
+        } else if (auto const end = std::max(last, now.value_or(last)); life.starting && end >= *life.starting + k_long_boot) {
+            events.push_back({*life.starting, end, Kind::boot_unfinished, node, {}, {}, std::nullopt});
         }
     }
     return events;

@@ -17,7 +17,8 @@ public:
     /// Of the events of all nodes, in order. What it makes of this one: died, from the node's last message until it
     /// began to log again; peers_awaited, from its boot until now; or renamed.
     std::optional<Event> see(Event const& event);
-    /// At the end, when `last` is the time of the last message of all logs: peers_awaited for nodes that still boot.
+    /// At the end, when `last` is the time of the last message of all logs: peers_awaited or boot_unfinished for nodes that
+    /// still boot.
     /// A node that waits for Khepri logs nothing, so when its log ends there, the time up to `now` counts too.
     std::vector<Event> end(Time last, std::optional<Time> now = std::nullopt) const;
     /// At the end: the node has opened a log that is not among those that were read; these have its output alone.
@@ -30,6 +31,7 @@ private:
         Time booted;
         bool early = false;           ///< it boots, and has not been seen to open its log
         bool raft_started = false;    ///< in this boot
+        std::optional<Time> starting; ///< since when it starts RabbitMQ, unless it has said what became of that
         bool logged = false;          ///< it said more since: its log was rotated after that
         bool unended = false;         ///< it had not stopped before that
         std::optional<Time> farewell; ///< its last message before that

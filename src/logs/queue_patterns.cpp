@@ -31,8 +31,15 @@ bool take_timeout(Message const& message, Event& event)
     return true;
 }
 
+/// A new queue elects its first leader in term 1.
+bool take_election(Message const& message, Event& event)
+{
+    auto const term = between(message.line, "leader in term: ", " ");
+    return term != "1" && take_queue(message, event);
+}
+
 constexpr std::array k_queue_patterns{
-    Pattern{"queue '", "candidate -> leader in term", Kind::queue_elected, take_queue},
+    Pattern{"queue '", "candidate -> leader in term", Kind::queue_elected, take_election},
     Pattern{"rabbit_stream_coordinator: ", "candidate -> leader in term", Kind::coordinator_elected},
     Pattern{"RabbitMQ metadata store: ", "candidate -> leader in term", Kind::store_elected},
     Pattern{"Consumer ", " has timed out waiting for ", Kind::consumer_timeout, take_timeout},

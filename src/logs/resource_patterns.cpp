@@ -54,7 +54,15 @@ bool take_disk(Message const& message, Event& event)
     return event.detail.size() > std::string_view(", limit ").size();
 }
 
+/// "Recovering 1600 queues, available file handles: 927. Please increase max open file handles limit to at least 1600!"
+bool take_shortage_of_files(Message const& message, Event& event)
+{
+    event.detail = fmt::format("{} for {} queues", between(message.line, "handles: ", "."), between(message.line, "Recovering ", " "));
+    return true;
+}
+
 constexpr std::array k_resource_patterns{
+    Pattern{"Recovering ", "Please increase max open file handles", Kind::files_short, take_shortage_of_files},
     Pattern{"memory resource limit alarm", "", Kind::memory_alarm, take_alarm},
     Pattern{"disk resource limit alarm", "", Kind::disk_alarm, take_alarm},
     Pattern{"vm_memory_high_watermark set", "", Kind::memory_used, take_memory},

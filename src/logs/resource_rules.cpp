@@ -83,24 +83,22 @@ Causes memory_alarm(Case const& the_case)
 {
     return alarm_causes(the_case, alarms_of(the_case, Kind::memory_alarm, Kind::memory_cleared), Kind::memory_used,
                         "MEMORY-ALARM", "memory alarm",
-                        "find what uses the memory: rabbitmq-diagnostics memory_breakdown; rmqha queue list --sort "
-                        "messages. Then let consumers catch up, limit queues (max-length), or add memory");
+                        "find what takes the memory, and how to free it: rmqha monitor usage");
 }
 
 Causes disk_alarm(Case const& the_case)
 {
     return alarm_causes(the_case, alarms_of(the_case, Kind::disk_alarm, Kind::disk_cleared), Kind::disk_free,
                         "DISK-ALARM", "disk alarm",
-                        "free disk space: old logs, crash dumps, queues without consumers (rmqha queue list --sort "
-                        "messages); or use a larger disk");
+                        "free disk space: old logs, crash dumps, or the largest queues: rmqha monitor usage; or use a larger disk");
 }
 
 Causes descriptors_out(Case const& the_case)
 {
-    return simple(the_case, {Kind::files_alarm, Kind::files_out}, "FILE-DESCRIPTORS",
-                  "a node ran out of file descriptors: connections and files fail",
+    return simple(the_case, {Kind::files_alarm, Kind::files_out, Kind::files_short}, "FILE-DESCRIPTORS",
+                  "a node ran out of file descriptors: connections and files fail, and a boot can hang",
                   "raise the limit (LimitNOFILE=65536 or more for the service; rabbitmqctl status shows the current "
-                  "one), and find who holds the connections: rabbitmqctl list_connections peer_host");
+                  "one) and restart the node; to see what takes them: rmqha monitor usage");
 }
 
 Causes messages_lost(Case const& the_case)

@@ -1,10 +1,13 @@
 #include "logs/scanner.hpp"
 
 #include "logs/members.hpp"
+#include "logs/words.hpp"
 #include "logs/wrapping.hpp"
 
 #include <algorithm>
 #include <array>
+#include <cctype>
+#include <utility>
 
 namespace rmqha::logs {
 namespace {
@@ -12,6 +15,7 @@ namespace {
 constexpr std::size_t k_longest_head = 4096;
 constexpr std::size_t k_longest_text = std::size_t{16} * 1024;
 constexpr std::size_t k_most_hits = 64;
+constexpr std::size_t k_error_text = 200;
 
 // What members are called, with log.file.formatter.json.field_map, too, where people rename them.
 constexpr std::array<std::string_view, 4> k_times{"time", "ts", "timestamp", "@timestamp"};
@@ -45,6 +49,11 @@ std::vector<Event> events_of(Entry const& entry)
         if (!told) {
             events.push_back(std::move(event));
         }
+    }
+    if (entry.hits.empty()) {
+        events.push_back({entry.time, entry.time, Kind::other_error, 0, {}, first_words(text), entry.before});
+    } else if (events.size() > 1 && events.front().kind == Kind::client_refused) { // the general form of a line that a pattern knows better
+        events.erase(events.begin());
     }
     return events;
 }
@@ -127,6 +136,7 @@ void Scanner::add_message(std::string_view stamp, std::optional<Level> level, st
     };
     ++m_prefixed;
     begin_message({.text = stamp, .stamp = stamp, .level = level.value_or(Level::error)}, take_first());
+    m_is_error = m_is_error && level;
     m_prefix += '\n'; // so that no line is taken for a further one of it
     while (!text.empty()) {
         take_further(take_first());
@@ -152,7 +162,8 @@ void Scanner::begin_message(Prefix const& prefix, std::string_view message)
     if (m_first.empty()) {
         m_first = prefix.stamp;
     }
-    m_of_errors = prefix.level >= Level::error;
+    m_is_error = m_of_errors = prefix.level >= Level::error;
+    m_error.clear();
     m_head = message.substr(0, k_longest_head);
     // Many messages begin with the end of a line: the banner, and what keeps a node from booting.
     if (message.starts_with(", ")) {
@@ -199,6 +210,8 @@ void Scanner::look_at(std::string_view message)
     }
     if (pattern != nullptr || !m_entry.hits.empty()) {
         keep(message, pattern);
+    } else if (m_is_error && m_error.size() < k_error_text) {
+        m_error.append(message.substr(0, k_error_text)).push_back('\n');
     }
 }
 
@@ -223,8 +236,12 @@ void Scanner::keep(std::string_view message, Pattern const* pattern)
 
 void Scanner::end_message()
 {
+    bool const is_error = std::exchange(m_is_error, false);
     if (m_entry.hits.empty()) {
-        return;
+        if (!is_error || std::ranges::none_of(m_error, [](unsigned char letter) { return std::isalnum(letter) != 0; })) {
+            return;
+        }
+        m_entry.text = m_error;
     }
     // A stamp that is no time after all (2026-02-31) is that of no message.
     if (auto const time = parse_stamp(std::string_view(m_prefix).substr(0, m_stamp), m_zone)) {

@@ -23,7 +23,7 @@ struct Entry {
     std::optional<Time> before; ///< of the message before this one in the log
     /// The first line, then those from the first hit on, without prefixes, each ending in "\n"; cut after 16 KiB.
     std::string text;
-    std::vector<Hit> hits; ///< at most 64
+    std::vector<Hit> hits; ///< at most 64; none in an error that no pattern knows, whose first lines are the text
 };
 
 /// What the message says: an event for each hit that turns out to be one, without the node's number. What is said twice
@@ -80,6 +80,8 @@ private:
     std::string m_before;    ///< stamp of the message before
     std::string m_first;     ///< stamp of the first message
     bool m_of_errors = false;
+    bool m_is_error = false; ///< unlike m_of_errors, not if the level is unknown
+    std::string m_error;     ///< the first lines of such a message
     std::string m_head; ///< the message's first line, its beginning
     Entry m_entry;      ///< of the message, once it has a hit
     std::uint64_t m_lines = 0;

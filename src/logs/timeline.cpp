@@ -41,7 +41,8 @@ std::vector<std::string> Episode::subjects() const
 
 void Timeline::add(Event const& event)
 {
-    if (event.kind == Kind::identity || event.kind == Kind::boot || event.kind == Kind::raft_start) {
+    if (event.kind == Kind::identity || event.kind == Kind::boot || event.kind == Kind::raft_start ||
+        event.kind == Kind::other_error) {
         return;
     }
     Episode episode{event.time, event.until, 1, event.kind, event.node, {}, event.detail, event.before, {}, false};

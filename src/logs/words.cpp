@@ -74,16 +74,15 @@ std::string client_address(std::string_view head)
     return std::string(address.substr(0, address.rfind(':')));
 }
 
-std::string first_words(std::string_view text)
+std::string first_words(std::string_view text, std::size_t longest)
 {
-    constexpr std::size_t k_longest = 160;
     std::string words;
     bool begun = false;
-    while (!text.empty() && words.size() < k_longest) {
+    while (!text.empty() && words.size() < longest) {
         auto const line = text.substr(0, text.find('\n'));
         text.remove_prefix(std::min(line.size() + 1, text.size()));
         begun = begun || std::any_of(line.begin(), line.end(), [](unsigned char c) { return std::isalnum(c) != 0; });
-        for (auto const letter : begun ? line.substr(0, 4 * k_longest) : "") {
+        for (auto const letter : begun ? line.substr(0, 4 * longest) : "") {
             bool const blank = letter == ' ' || letter == '\t' || letter == '\r';
             if (!blank || (!words.empty() && words.back() != ' ')) {
                 words += blank ? ' ' : letter;
@@ -93,8 +92,8 @@ std::string first_words(std::string_view text)
             words += ' ';
         }
     }
-    if (words.size() > k_longest + 1) {
-        words.resize(k_longest - 3);
+    if (words.size() > longest + 1) {
+        words.resize(longest - 3);
         return words + "...";
     }
     if (!words.empty()) {

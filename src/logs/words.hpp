@@ -24,9 +24,9 @@ std::string queue_label(std::string_view text);
 /// without its port. Empty when there is none.
 std::string client_address(std::string_view head);
 
-/// The text from its first line on that has a letter or digit: lines and blanks squeezed to a blank each, cut after 160
-/// bytes. For terms that Erlang prints over many lines.
-std::string first_words(std::string_view text);
+/// The text from its first line on that has a letter or digit: lines and blanks squeezed to a blank each, cut after so
+/// many bytes. For terms that Erlang prints over many lines.
+std::string first_words(std::string_view text, std::size_t longest = 160);
 
 /// The first path in quotes, "/var/lib/rabbitmq/mnesia/rabbit@a/schema.DAT"; empty when there is none.
 std::string_view quoted_path(std::string_view text);

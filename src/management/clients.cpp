@@ -111,7 +111,6 @@ Answer<std::vector<ConnectionUse>> read_connection_use(http::Result const& resul
                              .host = text(item, "peer_host"),
                              .given_name = text(item, "user_provided_name"),
                              .channels = channels ? *channels : 0,
-                             .opened = number(item, "connected_at"),
                              .name = text(item, "name")};
     });
 }

@@ -51,8 +51,7 @@ struct ConnectionUse {
     std::string host;       ///< the client's address
     std::string given_name; ///< as the client calls it
     std::uint64_t channels = 0;
-    base::Told<std::uint64_t> opened; ///< milliseconds since 1970
-    std::string name{};               ///< the broker's
+    std::string name{}; ///< the broker's
 };
 
 struct ChannelUse {

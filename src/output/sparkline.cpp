@@ -34,4 +34,15 @@ std::string sparkline(std::vector<std::optional<double>> const& figures, int wid
     return line;
 }
 
+std::string bar(double share, int width)
+{
+    static constexpr std::array<char const*, 8> k_eighths{"", "▏", "▎", "▍", "▌", "▋", "▊", "▉"};
+    auto eighths = static_cast<std::size_t>(std::lround(std::clamp(share, 0.0, 1.0) * width * 8));
+    std::string text;
+    for (; eighths >= k_eighths.size(); eighths -= k_eighths.size()) {
+        text += "█";
+    }
+    return text + k_eighths.at(eighths);
+}
+
 } // namespace rmqha::output

@@ -77,7 +77,9 @@ Explanation why_waiting(QueuePath const& path)
     auto const& queue = path.queue;
     auto const& traffic = queue.traffic;
     if (!queue.has_consumers) {
-        return {.reason = flow::is_delay_queue(queue.behavior)
+        return {.reason = flow::is_session_queue(queue.key.second)
+                              ? "its MQTT client is offline, and the session keeps the messages for it"
+                          : flow::is_delay_queue(queue.behavior)
                               ? "it is a delay queue: messages wait until they expire, and are then dead-lettered"
                               : "it has no consumers, and the context says that it needs none"};
     }
@@ -92,6 +94,9 @@ Explanation why_waiting(QueuePath const& path)
                     fmt::format("the consumers do not keep up: published {}, consumed {}",
                                 flow::rate_text(traffic.published.rate), flow::rate_text(traffic.consumed().rate)),
                 .next = "add consumers, or raise their prefetch"};
+    }
+    if (flow::may_hold_scheduled(queue)) {
+        return {.reason = "no task waits; Celery holds the others while they run, or until their ETA"};
     }
     auto const holders = flow::idle_holders(queue, path.facts);
     auto const time = flow::span_text(path.limits.stuck_after);
@@ -153,12 +158,12 @@ Explanation why_empty(QueuePath const& path)
         auto const* const exchange = path.exchange(binding.source);
         return exchange != nullptr && exchange->received.rate > 0;
     });
-    if (busy != path.bindings.end()) {
-        return {.verdict = Verdict::stopped,
+    if (busy != path.bindings.end()) { // others may be meant to get them
+        return {.verdict = path.exchange(busy->source)->routed.rate > 0 ? Verdict::idle : Verdict::stopped,
                 .stage = Stage::bindings,
                 .reason = fmt::format(R"(exchange "{}" gets {}, but none matches a binding of this queue)",
                                       busy->source, flow::rate_text(path.exchange(busy->source)->received.rate)),
-                .next = "compare the publishers' routing keys with the bindings above"};
+                .next = "if some should, compare the publishers' routing keys with the bindings above"};
     }
     if (lost != path.findings.end() && path.bindings.empty()) {
         return {.verdict = Verdict::unknown,
@@ -167,13 +172,14 @@ Explanation why_empty(QueuePath const& path)
                     fmt::format("nothing arrives, and a binding to this queue may be missing: {}", lost->evidence),
                 .next = lost->remedy};
     }
-    return {.verdict = Verdict::stopped,
+    return {.verdict = Verdict::idle,
             .stage = Stage::publishers,
             .reason = path.bindings.empty() ? "nothing is published to it; it has no bindings, so only the default "
                                               "exchange with its name as the routing key reaches it"
                                             : "nothing is published to it, or to the exchanges that it is bound to",
-            .next = path.bindings.empty() ? "start its publishers, or restore its binding: " + list
-                                          : "check that its publishers are running: rmqha client list"};
+            .next = path.bindings.empty()
+                        ? "if you expect messages, start its publishers, or restore its binding: " + list
+                        : "if you expect messages, check that its publishers are running: rmqha client list"};
 }
 
 Explanation verdict_of(QueuePath const& path)
@@ -194,6 +200,11 @@ Explanation verdict_of(QueuePath const& path)
     if (path.facts.unexamined.contains(queue.key) || !path.facts.queues.contains(queue.key)) {
         return {.verdict = Verdict::unknown,
                 .reason = path.gaps.empty() ? "the broker reported no statistics of it" : path.gaps.front().evidence};
+    }
+    if (!queue.is_counted) {
+        return {.verdict = Verdict::unknown,
+                .reason = "the broker has no statistics of it yet",
+                .next = "ask again in ten seconds"};
     }
     if (auto const rejected = why_rejected(queue)) {
         return *rejected;

@@ -41,7 +41,7 @@ enum class Stage { publishers, bindings, queue, limits, consumers, links };
 std::string_view to_string(Stage stage);
 
 struct Explanation {
-    enum class Verdict { flowing, stopped, unknown };
+    enum class Verdict { flowing, stopped, unknown, idle };
 
     Verdict verdict = Verdict::flowing;
     std::optional<Stage> stage{}; ///< where they stop, or may

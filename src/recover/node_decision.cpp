@@ -39,6 +39,9 @@ std::string remedy_of(Node const& node)
         return "Find the node with that name (epmd -names), stop it, and try again.";
     case Kind::name_unknown:
         return "Make its host name resolve on that host (/etc/hosts, DNS), and try again.";
+    case Kind::cookie_exposed:
+        return fmt::format("Run chmod 400 {} there, and try again.", node.life.trouble->subject);
+    case Kind::files_short:
     case Kind::files_out:
         return is_on_host(node) ? "Raise its limit of open files (LimitNOFILE in its systemd unit), and try again."
                                 : "Raise its container's limit of open files, and try again.";
@@ -278,6 +281,9 @@ Decision step_for_process(Facts const& facts, Node const& node, Tried const& tri
             return Stuck{
                 node.name, "different Erlang cookie from the rest of its cluster",
                 fmt::format("Copy the others' cookie to {}, restart the node, and try again.", node.places.cookie)};
+        }
+        if (!tried.started.contains(node.name) && node.life.trouble && node.life.trouble->kind == Kind::files_short) {
+            return Stuck{node.name, "its boot has not ended: " + trouble_text(*node.life.trouble), remedy_of(node)};
         }
         return wait_for_silent(node, tried).value_or(Wait{node.name, node.name + " is starting"});
     }

@@ -47,6 +47,7 @@ enum class Feature {
     // Messages
     message_containers, ///< messages of other protocols are stored in their own form
     native_amqp10,
+    counted_direct_replies,     ///< replies of direct reply-to count as routed, not as dropped
     small_default_message_size, ///< max_message_size is 16 MiB, not 128 MiB
     large_minimum_frame,        ///< AMQP 0-9-1 clients need a frame_max of 8192, not 4096
     // Management

@@ -12,7 +12,7 @@ namespace rmqha::topology {
 namespace {
 
 /// Sources: Celery 5.2 and 5.5, app/task.py (signature_from_request), app/amqp.py (send_task_message) and
-/// worker/consumer/tasks.py; "Using RabbitMQ" in its manual.
+/// worker/consumer/tasks.py, worker/strategy.py; "Using RabbitMQ" in its manual.
 constexpr Application k_celery{
     .name = "Celery",
     .queues = "celery",
@@ -20,6 +20,7 @@ constexpr Application k_celery{
     .consumer_tags = "None[0-9]*",
     .republished = "argsrepr",
     .sets_global_prefetch = true,
+    .holds_scheduled_work = true,
     .for_quorum = "With Celery 5.5 or later, set task_default_queue_type = \"quorum\". With earlier versions, set "
                   "worker_prefetch_multiplier = 0, and give each of task_queues the queue argument x-queue-type "
                   "quorum.",

@@ -30,6 +30,8 @@ struct Application {
     /// A header of those messages that its consumers publish again, to the exchange and key that they came with.
     std::string_view republished{};
     bool sets_global_prefetch = false;
+    /// Its consumers hold scheduled work unacknowledged, and raise their prefetch for it, so that nothing else waits.
+    bool holds_scheduled_work = false;
     std::string_view for_quorum{}; ///< what it needs for quorum queues, in full sentences
     /// If it publishes through the default exchange although it binds its queues: the setting that changes that. A
     /// format with the exchange and the routing key.

@@ -90,6 +90,8 @@ CASES = [
 
     reads("monitor status"),
     reads("monitor views"),
+    reads("monitor usage"),
+    plans("monitor bundle bundle.tar.gz"),
     reads("monitor audit"),
     reads("monitor audit --context zoned"),
     reads("monitor watch --interval 1s", endless=True, terminal=True),

@@ -1,0 +1,40 @@
+#pragma once
+
+#include "logs/event.hpp"
+
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+namespace rmqha::logs {
+
+/// The refusals of clients for one reason, or the errors of one text.
+struct Repeat {
+    using Client = std::pair<std::string, std::string>; ///< user and host; either may be empty
+
+    Kind kind = Kind::other_error;
+    std::string text; ///< the first of them; of several objects, with "…" for their names
+    std::uint64_t times = 0;
+    Time first{};
+    Time last{};
+    std::set<std::size_t> nodes{};
+    std::map<Client, std::uint64_t> clients{}; ///< the first twenty
+};
+
+/// Groups events whose details differ only in numbers outside quotes. However many different ones come, it keeps a few
+/// hundred groups: beyond that it ignores quoted names too, and in the end the text. Not thread-safe.
+class Repeats {
+public:
+    /// Ignores all kinds but client_refused, login_refused and other_error.
+    void add(Event const& event);
+    /// The most frequent first.
+    std::vector<Repeat> all() const;
+
+private:
+    Repeat& group_of(Event const& event);
+
+    std::map<Kind, std::map<std::string, Repeat>> m_groups;
+};
+
+} // namespace rmqha::logs

@@ -1,0 +1,269 @@
+#include "usage/causes.hpp"
+
+#include "base/broker_tool.hpp"
+#include "base/shell.hpp"
+#include "base/units.hpp"
+#include "flow/phrases.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace rmqha::usage {
+namespace {
+
+constexpr std::uint64_t k_mebibyte = std::uint64_t{1} << 20U;
+constexpr std::uint64_t k_least_family = 20;
+
+std::string_view group_of(std::string_view category)
+{
+    static constexpr auto k_groups = std::to_array<std::pair<std::string_view, std::string_view>>(
+        {{"connection_channels", "channels"},
+         {"connection_", "connections"},
+         {"queue_", "queues"},
+         {"quorum_queue_", "queues"},
+         {"stream_queue_", "queues"},
+         {"msg_index", "queues"},
+         {"quorum_ets", "quorum queue logs"},
+         {"binary", "binaries, mostly messages"},
+         {"metrics", "statistics"},
+         {"mgmt_db", "statistics"},
+         {"mnesia", "metadata"},
+         {"metadata_store", "metadata"},
+         {"plugins", "plugins"},
+         {"allocated_unused", "reserved, but unused"},
+         {"reserved_unallocated", "reserved, but unused"}});
+    auto const* const found =
+        std::ranges::find_if(k_groups, [&](auto const& one) { return category.starts_with(one.first); });
+    return found == k_groups.end() ? "code and runtime" : found->second;
+}
+
+std::string title_of(Queue const& queue)
+{
+    return fmt::format(R"(queue "{}" in vhost "{}")", queue.key.second, queue.key.first);
+}
+
+/// What is on one node.
+class Tenants {
+public:
+    Tenants(Facts const& facts, std::string node) : m_node(std::move(node))
+    {
+        for (auto const& queue : facts.queues) {
+            if (queue.nodes.contains(m_node)) {
+                queues.push_back(&queue);
+            }
+        }
+        for (auto const& client : facts.clients) {
+            if (client.node == m_node) {
+                connections += client.connections;
+                m_channels += client.channels;
+                m_busiest = m_busiest == nullptr || weight(client) > weight(*m_busiest) ? &client : m_busiest;
+            }
+        }
+    }
+
+    Cause of_connections(std::uint64_t amount) const
+    {
+        Cause cause{"connections", amount, "connections and channels",
+                    "close those that are not needed: rmqha client list"};
+        if (m_busiest != nullptr) {
+            cause.text =
+                fmt::format(R"({} with {}; user "{}" on {} has {} and {})", base::counted(connections, "connection"),
+                            base::counted(m_channels, "channel"), m_busiest->user, m_busiest->host,
+                            base::format_count(m_busiest->connections), base::format_count(m_busiest->channels));
+            cause.remedy = "have that client close what it no longer needs; to close its connections now: rmqha client "
+                           "close --of-user " +
+                           base::shell_word(m_busiest->user);
+        }
+        return cause;
+    }
+
+    Cause of_queues(std::uint64_t amount) const
+    {
+        Families families;
+        for (auto const* const queue : queues) {
+            if (queue->consumers == 0U) {
+                families.add(queue->key, queue->memory);
+            }
+        }
+        Cause cause{"queues", amount, base::counted(queues.size(), "queue"),
+                    "delete those that are not needed, or add nodes: rmqha queue list"};
+        if (auto const large = families.of_at_least(k_least_family); !large.empty()) {
+            cause.text += fmt::format("; {} {} have no consumers", base::format_count(large.front().count),
+                                      large.front().title());
+            cause.remedy = large.front().remedy();
+        }
+        return cause;
+    }
+
+    std::string flush_command() const
+    {
+        return base::tool_line({"rabbitmqctl", "-n", m_node, "eval", "ra_log_wal:force_roll_over(ra_log_wal)."});
+    }
+
+    std::vector<Queue const*> queues;
+    std::uint64_t connections = 0;
+
+private:
+    static std::uint64_t weight(Client const& client) { return client.connections + client.channels; }
+
+    std::string m_node;
+    std::uint64_t m_channels = 0;
+    Client const* m_busiest = nullptr;
+};
+
+/// What the ready, or the unacknowledged, messages of all queues take.
+struct Messages {
+    std::uint64_t Queue::*count;
+    std::uint64_t processes = 0;
+    std::uint64_t bodies = 0; ///< that may be in memory
+    std::uint64_t most = 0;
+    Queue const* largest = nullptr;
+
+    void add(Queue const& queue)
+    {
+        auto const part = [&](std::uint64_t whole) {
+            return static_cast<std::uint64_t>(static_cast<double>(whole) * static_cast<double>(queue.*count) /
+                                              static_cast<double>(queue.ready + queue.unacknowledged));
+        };
+        // A classic queue keeps most of a backlog on disk alone, but what it has delivered may wait in the channel.
+        auto const own = part(queue.type == "classic" && count == &Queue::ready ? queue.ram_bytes : queue.bytes);
+        processes += part(queue.memory);
+        bodies += own;
+        if (queue.*count > 0 && own + part(queue.memory) >= most) {
+            most = own + part(queue.memory);
+            largest = &queue;
+        }
+    }
+};
+
+std::vector<Cause> largest_first(std::vector<Cause> causes, std::uint64_t least)
+{
+    std::erase_if(causes, [&](Cause const& cause) { return cause.amount < least; });
+    std::ranges::stable_sort(causes, std::greater(), &Cause::amount);
+    return causes;
+}
+
+} // namespace
+
+std::vector<Share> memory_categories(Node const& node)
+{
+    std::map<std::string_view, std::uint64_t> groups;
+    for (auto const& [category, bytes] : node.memory) {
+        groups[group_of(category)] += bytes;
+    }
+    std::vector<Share> shares;
+    shares.reserve(groups.size());
+    for (auto const& [name, bytes] : groups) {
+        shares.push_back({std::string(name), bytes});
+    }
+    std::ranges::stable_sort(shares, std::greater(), &Share::bytes);
+    return shares;
+}
+
+std::vector<Cause> memory_causes(Facts const& facts, std::string const& node)
+{
+    constexpr std::uint64_t k_socket_buffer = std::uint64_t{128} << 10U;
+    constexpr std::uint64_t k_idle_binaries = 24 * k_mebibyte; // of a node that does nothing
+    auto const found = std::ranges::find(facts.nodes, node, &Node::name);
+    bool const knows_queues =
+        std::ranges::none_of(facts.gaps, [](auto const& gap) { return gap.starts_with("queues"); });
+    if (found == facts.nodes.end() || found->memory.empty()) {
+        return {};
+    }
+    std::map<std::string, std::uint64_t> memory;
+    for (auto const& share : memory_categories(*found)) {
+        memory[share.name] = share.bytes;
+    }
+    Tenants const tenants(facts, node);
+    Messages ready{&Queue::ready};
+    Messages held{&Queue::unacknowledged};
+    for (auto const* const queue : tenants.queues) {
+        if (queue->type != "stream" && queue->ready + queue->unacknowledged > 0) {
+            ready.add(*queue);
+            held.add(*queue);
+        }
+    }
+    auto const taker = [](std::uint64_t pool) {
+        return [pool](std::uint64_t wanted) mutable {
+            auto const taken = std::min(wanted, pool);
+            pool -= taken;
+            return taken;
+        };
+    };
+    auto binaries = taker(memory["binaries, mostly messages"] + memory["quorum queue logs"]);
+    auto processes = taker(memory["queues"]);
+    auto const then_flush = [&](Queue const& queue) {
+        return queue.type == "quorum" ? "; then free its log: " + tenants.flush_command() : "";
+    };
+    std::vector<Cause> causes;
+    if (auto const* const queue = held.largest) {
+        causes.push_back(
+            {"unacknowledged", binaries(held.bodies) + processes(held.processes),
+             fmt::format("unacknowledged messages, such as {} of {}", base::format_count(queue->unacknowledged),
+                         title_of(*queue)),
+             fmt::format("have its consumers acknowledge, with a lower prefetch; to take the messages back now: "
+                         "rmqha client close --vhost {} --queue {}{}",
+                         base::shell_word(queue->key.first), base::shell_word(queue->key.second), then_flush(*queue))});
+    }
+    if (auto const* const queue = ready.largest) {
+        causes.push_back(
+            {"backlog", binaries(ready.bodies) + processes(ready.processes),
+             fmt::format("a backlog, such as {} in {}", base::counted(queue->ready, "message"), title_of(*queue)),
+             "consume its messages, or save them and purge it: " +
+                 flow::queue_command("purge", queue->key, "--save FILE") + then_flush(*queue)});
+    }
+    causes.push_back(tenants.of_connections(memory["connections"] + memory["channels"] +
+                                            binaries(tenants.connections * k_socket_buffer)));
+    causes.push_back(tenants.of_queues(processes(UINT64_MAX)));
+    binaries(k_idle_binaries);
+    auto const rest = binaries(UINT64_MAX);
+    if (std::ranges::count(tenants.queues, "quorum", &Queue::type) > 0) {
+        causes.push_back({"write-ahead-log", rest,
+                          "the write-ahead log of quorum queues, which keeps consumed messages until it is full",
+                          "set raft.wal_max_size_bytes in rabbitmq.conf to a quarter of the memory limit or less; to "
+                          "flush it now: " +
+                              tenants.flush_command()});
+    } else if (knows_queues) {
+        causes.push_back({"binaries", rest, "binaries that no queue accounts for",
+                          base::tool_line({"rabbitmqctl", "-n", node, "force_gc"})});
+    }
+    return largest_first(std::move(causes), 4 * k_mebibyte);
+}
+
+std::vector<Cause> descriptor_causes(Facts const& facts, std::string const& node)
+{
+    constexpr std::uint64_t k_of_runtime = 50;
+    auto const found = std::ranges::find(facts.nodes, node, &Node::name);
+    if (found == facts.nodes.end() || !found->fds_used) {
+        return {};
+    }
+    Tenants const tenants(facts, node);
+    auto const files = *found->fds_used - std::min(*found->fds_used, tenants.connections + k_of_runtime);
+    auto causes = largest_first(
+        {tenants.of_connections(tenants.connections), tenants.of_queues(tenants.queues.empty() ? 0 : files)},
+        k_least_family);
+    for (auto& cause : causes) {
+        cause.remedy = "raise the limit of open files (LimitNOFILE with systemd), or " + cause.remedy;
+    }
+    return causes;
+}
+
+std::uint64_t disk_bytes(Queue const& queue)
+{
+    constexpr std::uint64_t k_default_segment = 500'000'000;
+    return queue.type == "stream" ? (std::max<std::uint64_t>(queue.segments, 1) - 1) * k_default_segment : queue.bytes;
+}
+
+std::vector<Family> unused_families(Facts const& facts)
+{
+    Families families;
+    for (auto const& queue : facts.queues) {
+        if (queue.consumers == 0U) {
+            families.add(queue.key, queue.memory);
+        }
+    }
+    return families.of_at_least(k_least_family);
+}
+
+} // namespace rmqha::usage

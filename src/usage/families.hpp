@@ -1,0 +1,30 @@
+#pragma once
+
+#include "usage/facts.hpp"
+
+namespace rmqha::usage {
+
+/// Queues whose names differ only from a number or random word on, as those that clients declare and leave behind.
+struct Family {
+    std::string vhost;
+    std::string prefix; ///< empty: the whole name is random
+    std::uint64_t count = 0;
+    std::uint64_t memory = 0; ///< bytes
+
+    /// `queues "reply-*" in vhost "/"`.
+    std::string title() const;
+    std::string remedy() const;
+};
+
+/// Pure.
+class Families {
+public:
+    void add(QueueKey const& queue, std::uint64_t memory);
+    /// The largest first.
+    std::vector<Family> of_at_least(std::uint64_t count) const;
+
+private:
+    std::map<QueueKey, Family> m_families;
+};
+
+} // namespace rmqha::usage
