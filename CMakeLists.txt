@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.25)
-project(rmqha VERSION 0.2.0 DESCRIPTION "RabbitMQ clusters: connect, publish, monitor, fail over" LANGUAGES CXX)
+project(rmqha VERSION 0.3.0 DESCRIPTION "RabbitMQ clusters: connect, publish, monitor, fail over" LANGUAGES CXX)
 
 option(RMQHA_TESTS "Build the tests" ON)
 option(RMQHA_BENCH "Build the benchmarks, with the tests" OFF)
@@ -167,7 +167,8 @@ foreach(unit rmqha-monitor.service rmqha-failover.service rmqha-site.service)
     configure_file(share/${unit} ${CMAKE_CURRENT_BINARY_DIR}/${unit} @ONLY)
     install(FILES ${CMAKE_CURRENT_BINARY_DIR}/${unit} DESTINATION lib/systemd/system)
 endforeach()
-install(FILES share/haproxy.cfg share/prometheus-rules.yml share/grafana-dashboard.json DESTINATION ${CMAKE_INSTALL_DATADIR}/rmqha)
+install(FILES share/haproxy.cfg share/prometheus-rules.yml share/grafana-dashboard.json share/answers.schema.json
+    DESTINATION ${CMAKE_INSTALL_DATADIR}/rmqha)
 install(FILES completions/rmqha.bash DESTINATION ${CMAKE_INSTALL_DATADIR}/bash-completion/completions RENAME rmqha)
 set(ZSH_FOLDER site-functions) # of what a package brings, Debian's zsh looks elsewhere
 if(CMAKE_INSTALL_PREFIX STREQUAL "/usr")

@@ -510,6 +510,77 @@ transient queues by default; rmqha goes by RabbitMQ's own builds.
 *--accept* _KEY_
 	@help. The finding names the key. What is known to fail cannot be accepted.
 
+The codes of its findings:
+
+*UPGRADE-VERSION*
+	A node's version is not known, or this rmqha does not know the release.
+
+*UPGRADE-BACK*
+	A node already runs a newer release than the target.
+
+*UPGRADE-UNFINISHED*
+	The nodes run different releases.
+
+*UPGRADE-PATCH*
+	The step requires a later patch release first.
+
+*UPGRADE-ERLANG*
+	The new release needs another Erlang.
+
+*UPGRADE-FLAGS*
+	Required feature flags are disabled.
+
+*UPGRADE-KHEPRI*
+	The cluster runs on the Khepri of 3.13, which no later release can read.
+
+*UPGRADE-SETTING*
+	The new release does not start with a setting.
+
+*UPGRADE-FILE*
+	A file that the nodes read at boot could not be checked.
+
+*UPGRADE-PLUGIN*
+	A plugin was removed, or does not come with RabbitMQ.
+
+*UPGRADE-MIRRORS*
+	Classic queues are mirrored, which ends with 4.0.
+
+*UPGRADE-POLICY-KEY*
+	A policy has a key that the new release does not know.
+
+*UPGRADE-QUEUE-ARGUMENT*
+	A queue has an argument that the new release refuses.
+
+*UPGRADE-TRANSIENT-QUEUE*
+	A queue is transient but not exclusive.
+
+*UPGRADE-DEPRECATED*
+	Another deprecated feature is in use.
+
+*UPGRADE-DEFINITIONS*
+	The definitions that a node imports at boot have one of these problems.
+
+*UPGRADE-VHOSTS*
+	This user cannot see all vhosts.
+
+*UPGRADE-FRAME-MAX*
+	A client's frame_max is too small.
+
+*UPGRADE-GLOBAL-PREFETCH*
+	A client's prefetch limit for a channel will apply to each consumer.
+
+*UPGRADE-AMQP-1.0*
+	AMQP 1.0 clients may use addresses that the new release refuses.
+
+*UPGRADE-DELIVERY-LIMIT*
+	A quorum queue gets the default delivery limit.
+
+*UPGRADE-MESSAGE-SIZE*
+	The default for the largest message falls to 16 MiB.
+
+*UPGRADE-EXTRA-BCC*
+	A standby gets its copies through extra_bcc, which is no public interface.
+
 ## drain
 
 Puts a node into maintenance mode: its clients and leaders move to the other nodes. The node closes its ports for

@@ -10,6 +10,8 @@ rmqha-consume - consume messages from a queue or stream
 
 *rmqha consume* [_options_] _QUEUE_ *--* _COMMAND_ [_argument_...]
 
+*rmqha consume* [_options_] *--exchange* _NAME_
+
 # DESCRIPTION
 
 Writes messages to standard output as they arrive, or runs _COMMAND_ for each. A message is acknowledged once
@@ -44,6 +46,12 @@ Without *--count* and *--idle-timeout*, it runs until interrupted.
 	if the limit is below 10, or if an earlier run found messages close to the limit: see *copy* in *rmqha-queue*(1).
 	A message that the queue drops is kept in a file, and the exit code is 3: see *SAFETY COPIES* there.
 	The order of a quorum queue may change if you read only some of its messages, or more than 65,535.
+
+*--exchange* _NAME_
+	@help. See *EXCHANGES*.
+
+*--binding-key* _KEY_
+	@help.
 
 *--accept* _KEY_
 	@help. The keys are _delivery-limit_ and _unsaved-messages_; only with *--peek*.
@@ -159,6 +167,24 @@ published during the outage are skipped. Give *--offset next* to get these too.
 *--peek* and *--auto-ack* do not work with streams. *--on-failure reject* skips the message; *requeue* is refused,
 because messages cannot return to a stream. RabbitMQ serves a stream only on nodes that have a replica of it; if rmqha
 is connected to any other node, it switches nodes.
+
+# EXCHANGES
+
+*--exchange* binds a temporary queue, _rmqha.tap.\*_, which goes with the command. The other queues get their messages
+as before. The user needs the management API, and permission to declare that queue, to read the exchange, and to write
+to the queue and to _amq.default_.
+
+The queue holds 10,000 messages or 256 MiB, and then drops the oldest, so publishers never wait for it. If that
+happens, or the connection is lost, rmqha says so, and exits with 3.
+
+Without *--binding-key*, it shows every message. For a direct exchange, and for one with an alternate exchange, it
+shows those that match a binding which existed at its start.
+
+A message that only the temporary queue matches counts as routed. It is not returned to a publisher that has set
+_mandatory_, and rmqha warns of this. Nor does it go to an alternate exchange, so in that case rmqha asks first.
+
+The default exchange cannot be watched. Nor can types such as _x-consistent-hash_, which would give the temporary queue
+a share of the messages instead of copies.
 
 # WHEN IS A QUEUE EMPTY?
 

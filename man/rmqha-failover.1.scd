@@ -388,8 +388,7 @@ not passed.
 	lost, and counted. Downtimes and other times that depend on confirms are not known.
 
 *--no-mandatory*
-	@help. RabbitMQ 3 confirms and drops messages to a durable classic
-	queue while its node is down.
+	@help. While a durable classic queue's node is down, RabbitMQ 3 drops messages for it, but still confirms them.
 
 *--confirm-timeout* _DURATION_
 	@help.

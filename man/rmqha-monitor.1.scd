@@ -54,6 +54,9 @@ become critical at the second level.
 *NODE-RESTARTED* (nodes)
 	The node was restarted since the last run; reported once; needs *--state-file*.
 
+*STATE-FILE*
+	Unknown: the file of *--state-file* cannot be read or written.
+
 *METADATA-NO-MAJORITY* (nodes)
 	Critical: the metadata store is Khepri, and no majority of the nodes is connected. Queues cannot be declared, and
 	users, permissions and policies cannot be changed.
@@ -96,7 +99,7 @@ become critical at the second level.
 	A stream has a single replica left, although it was declared with more.
 
 *STREAM-COORDINATOR-MISSING* (replicas)
-	There are streams, and a running node has no member of their coordinator, as after the loss of its data. A node
+	A running node is missing from the stream coordinator, for example because it lost its data. A node
 	that has just joined gets its member within a minute. Asking costs a node time for each of its Erlang processes, so
 	one with more than 20,000 is asked only if a node's quorum check names the coordinator, or gives no answer.
 

@@ -229,8 +229,9 @@ the queue comes back with its node. The management API cannot address queues nam
 rabbitmqctl(8) for those.
 
 *--if-empty*
-	@help. For classic queues only: RabbitMQ does not check this
-	for other types.
+	@help. Queues that do not meet a condition are listed, and the others are deleted (exit code 3). RabbitMQ checks
+	the conditions of a classic queue as it deletes it. A quorum queue is counted just before, so a message that
+	arrives in between is lost, like those that arrive later. Streams are never deleted on a condition.
 
 *--if-unused*
 	@help. For classic queues only.

@@ -2,10 +2,14 @@ rmqha-setup(1)
 
 # NAME
 
-rmqha-setup - plan and apply a cluster's definitions from files
+rmqha-setup - list and change a cluster's definitions, singly or from files
 
 # SYNOPSIS
 
+*rmqha setup list* [_options_] _KIND_ [_NAME_] [_KEY=VALUE_...]++
+*rmqha setup set* [_options_] _KIND_ _NAME_ [_KEY=VALUE_...]++
+*rmqha setup delete* [_options_] _KIND_ _NAME_ [_KEY=VALUE_...]++
+*rmqha setup restart* [_options_] *shovel*|*upstream* _NAME_++
 *rmqha setup plan* [_options_] _FILE_...++
 *rmqha setup apply* [_options_] _FILE_...++
 *rmqha setup export* [_options_] [_FILE_]++
@@ -17,8 +21,8 @@ rmqha-setup - plan and apply a cluster's definitions from files
 # DESCRIPTION
 
 Definitions are a cluster's run-time configuration: vhosts with their limits, users and permissions, exchanges,
-queues, bindings, policies, and parameters such as shovels and federation upstreams. These commands compare a file
-with the cluster and change only what differs, so a second run changes nothing.
+queues, bindings, policies, and parameters such as shovels and federation upstreams. These commands compare a file,
+or one object on the command line, with the cluster and change only what differs, so a second run changes nothing.
 
 The user needs the tag _administrator_. The cluster's own name, ID and tags are always left out.
 
@@ -27,6 +31,50 @@ subscribers, objects declared by federation links, and the bindings of all these
 pruned.
 
 # COMMANDS
+
+## list
+
+Lists the objects of one kind, in all vhosts or in that of *--vhost*. Passwords are hidden, and so are columns that
+have only usual values. It includes the queues and bindings of clients and plugins, but not the _amq.\*_ exchanges.
+Shovels, upstreams and links have a state if their management plugin is enabled. With _NAME_, it exits with 1 if
+nothing matches.
+
+_KIND_
+	_user_, _permission_, _topic-permission_, _vhost_, _limit_, _exchange_, _queue_, _binding_, _shovel_, _upstream_,
+	_parameter_ or _global-parameter_, also in the plural. *list* also takes _link_, for federation links.
+
+_NAME_
+	The object's name. For a permission it is the user, for limits the vhost, for a binding the source exchange, and
+	for a link the upstream.
+
+## set
+
+Creates an object in the vhost of *--vhost*, or changes the fields that you give. It works as *apply* does with a file
+that has only this object, so *--dry-run* shows the plan.
+
+_KEY=VALUE_
+	A key of that kind in *FILES*. Separate tags by commas; _tags=_ removes them all. An item of a table is written
+	_arguments.NAME=VALUE_, _limits.NAME=VALUE_ or _value.NAME=VALUE_, and an empty value removes it. The prefix can
+	be left out for _x-_ arguments, _alternate-exchange_, limits, and the settings of shovels and upstreams. An item
+	that reads as JSON is JSON, and anything else is text. Times and sizes of queues may have a unit, such as _1h_.
+
+Passwords are refused on the command line, where other users could read them. Give a user's as _password\_file_,
+_password\_variable_ or _password\_command_, or type it when asked. For a URI with a password, write _KEY=@FILE_.
+
+Whoever creates a vhost gets all permissions in it, as in the management UI.
+
+A binding has no fields besides those that identify it, so *set* adds one, and leaves the others as they are.
+
+## delete
+
+Deletes one object, after showing who is affected and asking. If several have that name, as bindings of one exchange
+do, add _KEY=VALUE_ until one is left. _limits_ removes all limits of a vhost. The user who is logged in is never
+deleted, nor are that user's permissions. It exits with 1 if there is no such object.
+
+## restart
+
+Restarts a shovel, or all federation links to an upstream, and waits up to 15 seconds until they are running; else it
+exits with 1. It asks first if their _ack-mode_ would lose the messages in flight.
 
 ## plan
 

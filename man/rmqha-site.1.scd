@@ -116,6 +116,9 @@ The applications' queues are declared on one node of the standby; *queue rebalan
 *--queues* _PATTERN_
 	@help. Other queues are still declared at the standby, and moved by a planned switch.
 
+*--pattern* _PATTERN_
+	@help.
+
 *--extra-bcc* _PATTERN_
 	@help. An empty pattern switches it off. See EXTRA_BCC.
 

@@ -33,6 +33,9 @@ This manual is the reference. Step-by-step guides are in _/usr/share/doc/rmqha_:
 _getting-started.md_
 	Start a local cluster, publish, kill a node, and consume.
 
+_everyday-jobs.md_
+	Users, bindings, queues and messages; what replaces rabbitmqctl and rabbitmqadmin.
+
 _reaching-your-cluster.md_
 	Through a bastion or a proxy, with OAuth 2 tokens, in Kubernetes and Docker.
 
@@ -42,8 +45,17 @@ _monitoring.md_
 _incidents.md_
 	A node is down: what now?
 
+_messages-do-not-flow.md_
+	Stuck consumers, full queues, broken shovels.
+
+_dead-letters.md_
+	See them, send them back, save them.
+
 _cluster-lifecycle.md_
 	Form, secure, maintain and dissolve a cluster.
+
+_surviving-the-loss-of-a-site.md_
+	A warm standby, the switch to it, and the way back.
 
 _zones.md_
 	One cluster over three zones.
@@ -292,6 +304,29 @@ it can be repeated.
 *-y*, *--yes*
 	@help.
 
+# OUTPUT
+
+With *--format json*, a command prints one JSON object, with _schema\_version_ 1. Later releases add keys, but neither
+rename nor remove them, so a script should ignore the keys that it does not know. A number that is not known is null,
+never 0; a name may be empty instead. Keys carry their unit: _\_ms_, _\_bytes_, _\_per\_second_ (in *bench*, _\_per\_s_).
+
+With *--format ndjson*, most commands that list things print each item on a line, without _schema\_version_. The
+others print their one object on a single line.
+
+Commands that report as they go print a line for each item in both formats: *consume*, *queue sync*, *repair* and
+*migrate*, *failover run*, *site run* and *monitor record*. *cluster secure* prints one object for its changes, and one
+for its check. *policy export*, *setup export* and *setup schema* print files in formats of their own.
+
+_/usr/share/rmqha/answers.schema.json_ is the JSON Schema of these objects. It has a definition for each command, such
+as _#/$defs/queue list_, and describes every key.
+
+An error is text on standard error, in every format. Decide by the exit status and by the codes of findings, which are
+listed in the page of each command; the wording of messages may change.
+
+*--resume* is optional for procedures such as *cluster rolling-restart* and *queue migrate*: the same command continues
+an interrupted run, and *--resume* only keeps it from starting a new one. *queue dump* and *queue load* continue only
+with *--resume*.
+
 # PREVIEWS
 
 There are several ways to see what would happen without changing anything:
@@ -327,13 +362,13 @@ override a refusal. These options do:
 :[ *Commands*
 :< *What it allows*
 |  *--accept* _KEY_
-:  queue delete, move, copy, retry, inspect, dump, load, migrate; consume --peek; policy set, set-ha, delete, plan, apply; setup plan, apply, restore
+:  queue delete, purge, move, copy, retry, inspect, dump, load, migrate; consume --peek; policy set, set-ha, delete, plan, apply; setup set, delete, plan, apply, restore; site plan, setup, status, run, switch, rejoin; cluster upgrade-check, rolling-upgrade
 :  Go ahead despite one objection. The refusal shows its key.
 |  *--allow-unknown*
 :  policy set, plan, apply; setup plan, apply, diff
 :  Use policy keys that rmqha does not know.
 |  *--replace*
-:  setup plan, apply
+:  setup set, plan, apply
 :  Delete and redeclare queues and exchanges that cannot be changed. Their messages are lost.
 |  *--discard-data*
 :  cluster form, join
@@ -347,12 +382,160 @@ override a refusal. These options do:
 |  *--force*
 :  cluster init
 :  Overwrite files that were changed. Secrets are kept.
+|  *--force*
+:  site switch
+:  With *--disaster*, give the active site up even if it answers.
+|  *--force*
+:  client close
+:  Close a connection although its exclusive or auto-delete queues have messages.
 |  *--force-boot*
 :  failover recover
 :  Start a cluster without the node that stopped last. Later changes are lost.
 |  *--lost* _NODE_
 :  failover recover
-:  Force-boot even though this member cannot be checked.
+:  Give these nodes up for good, even a majority. What only they have is lost, and they must be reset to return.
+
+## Keys of --accept
+
+A key may also be the name of a policy key or an argument, such as _max-length_ or _x-delivery-limit_, whose effect
+would change or drop messages; the type of an exchange or queue that rmqha does not know; or _policy-tie_, for
+policies that tie. The upgrade commands take the names of plugins, files and releases. For any other word, rmqha
+prints a warning; the *site* commands refuse it. Several keys can be separated by commas.
+
+_alternate-exchange_
+	Unroutable messages would go elsewhere, or nowhere.
+
+_amqp-1.0_
+	Messages from AMQP 1.0 would lose the fields that AMQP 0-9-1 lacks.
+
+_application_
+	The application that uses the queue needs other settings first.
+
+_auto-delete_
+	A queue or exchange would be deleted with its last consumer or binding.
+
+_binding_
+	A binding cannot be made in the target.
+
+_binding-arguments_
+	The types of a binding's arguments are not known, so it may match other messages.
+
+_companion_
+	Queues that work together would be separated.
+
+_consumers_
+	The queue's consumers could not be checked.
+
+_damaged_
+	*queue load*: load the intact part of a damaged dump.
+
+_dead-letters_
+	Dead letters would go elsewhere, or nowhere.
+
+_declare_
+	Clients that declare the queue as before would be refused.
+
+_default-exchange_
+	Messages sent to the queue by its name would be lost during a migration, or get no copy at a standby.
+
+_delay-queue_
+	*queue retry*: send a message back to the delay queue in which it expired.
+
+_durable_
+	The target does not survive a restart.
+
+_exchange_
+	Moved messages would show another exchange, or the exchange differs in the target.
+
+_exchange-type_
+	*site*: the type of the queue's exchange cannot be federated.
+
+_excluded_
+	*site*: the queue is left out by *--queues*.
+
+_exclusive-consumer_
+	A consumer wants the queue for itself, which quorum queues do not enforce.
+
+_federation_
+	A queue or exchange would begin or cease to be federated.
+
+_global-prefetch_
+	A consumer uses a prefetch limit for its whole channel, which quorum queues refuse.
+
+_interrupted_
+	An earlier migration has not finished.
+
+_links_
+	Shovels or federation links would not follow to the new place.
+
+_lost-data_
+	*site setup*: an empty active site is meant, although the standby has messages.
+
+_max-priority_
+	Messages would have other priorities.
+
+_message-size_
+	The target refuses messages as large as those in the queue.
+
+_name_
+	*site*: the queue's name is too long for its copies.
+
+_plugin-queue_
+	The queue belongs to a plugin, such as the session of an MQTT client.
+
+_policy_
+	The queue's policy would not apply as before.
+
+_prefetch_
+	A consumer without a prefetch limit gets that of quorum queues.
+
+_priority_
+	Messages with a higher priority would be delivered first.
+
+_replace_
+	A queue or exchange is missing for a moment while it is replaced.
+
+_route_
+	Messages would no longer reach a queue.
+
+_routing-key_
+	Messages would get another routing key, and with it another dead-letter route.
+
+_same-queue_
+	Source and target are the same queue.
+
+_shovel_
+	A shovel uses the queue.
+
+_single-active-consumer_
+	The queue would gain or lose its single active consumer.
+
+_spare-queue_
+	Messages could be lost while they wait in the spare queue of a migration.
+
+_standby-in-use_
+	*site setup*: the standby seems to have clients or messages of its own.
+
+_stream_
+	The target is a stream, or a stream gets no copies at a standby.
+
+_temporary_
+	Temporary queues do not follow to the new place.
+
+_transient_
+	Transient queues keep their messages behind, or get no copies at a standby.
+
+_unfenced-clients_
+	*site switch*: some clients cannot be locked out of the old site.
+
+_unknown-target_
+	The target's limits could not be read.
+
+_unreadable-messages_
+	Some messages cannot be read, and are left out of the dump.
+
+_unsaved-messages_
+	Read the queue although no safety copy can be written.
 
 # STRATEGIES
 
@@ -806,7 +989,8 @@ The exit code is 1, as for *cluster drain*, *cluster forget*, *queue migrate*, a
 These are the exceptions:
 
 *3*
-	*queue move* or *copy* stopped at a message that would be lost. *setup plan* found a change that needs *--accept*.
+	*queue move* or *copy* stopped at a message that would be lost. *setup plan* or *site plan* found a
+	change that needs *--accept*.
 	*cluster drain* or *rolling-upgrade* could not complete its checks.
 
 *64*
@@ -816,7 +1000,8 @@ These are the exceptions:
 	*queue rebalance*: a mirror is not synchronised, or leaders are already moving. *failover drill*: the cluster is
 	already degraded. Also: another rmqha command is making changes to the same nodes.
 
-*monitor check* follows the convention of Nagios instead of all the above: see *rmqha-monitor*(1).
+*monitor check* and *site status* follow the convention of Nagios instead of all the above: 0 is OK, 1 WARNING,
+2 CRITICAL and 3 UNKNOWN.
 
 # SEE ALSO
 

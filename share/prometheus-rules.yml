@@ -268,11 +268,11 @@ groups:
           summary: "Dead letters fill {{ $value }} queues of {{ $labels.cluster }}"
           description: Their target does not accept them, and a full queue rejects publishers. Run "rmqha monitor status"; it names the queues.
       - alert: RabbitmqQueueWithoutConsumer
-        expr: last_over_time(rmqha_findings{code="QUEUE-NO-CONSUMER",severity=~"WARNING|CRITICAL"}[5m:]) > 0
+        expr: last_over_time(rmqha_findings{code=~"QUEUE-NO-CONSUMER|QUEUE-LEAK",severity=~"WARNING|CRITICAL"}[5m:]) > 0
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: "Messages of {{ $labels.cluster }} wait in {{ $value }} queues without consumers"
+          summary: "Queues of {{ $labels.cluster }} have no consumers, and hold messages or pile up"
           description: Run "rmqha monitor status"; it names the queues.
 
   - name: rmqha-flow
@@ -311,6 +311,13 @@ groups:
         annotations:
           summary: "{{ $labels.object }} takes the disk space that a node of {{ $labels.cluster }} is short of"
           description: Run "rmqha monitor check flow" for the remedy.
+      - alert: RabbitmqLoginsFailing
+        expr: last_over_time(rmqha_flow_problem{code="LOGINS-FAILING"}[3m])
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Logins to {{ $labels.cluster }} keep failing"
+          description: Run "rmqha failover diagnose"; it names the users and hosts.
 
   # From "rmqha site status --textfile", run at least every five minutes.
   - name: rmqha-sites

@@ -31,6 +31,7 @@ def pytest_addoption(parser):
     add("--scenario", help='twin: this one for every seed ("nothing" must find nothing); containers: as -k for them')
     add("--keep", action="store_true", help="twin: leave the clusters running, with the vhosts of the seeds")
     add("--standby-nodes", type=int, default=1, help="of the standby in oracles/sites/test_work.py; one of several is killed")
+    add("--minutes", type=float, default=1, help="causes: how long the healthy applications run")
     add("--earlier", type=os.path.abspath, help="the program of an earlier release")
     add("--line", action="store_true", help="sites: 50 ms round trips and 1 %% loss between them")
     add("--nodes", type=int, default=1, help="sites: the size of the active one")

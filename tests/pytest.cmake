@@ -27,7 +27,7 @@ foreach(suite flow moving sites)
 endforeach()
 
 # a part of these on the newest version only,
-foreach(suite applications hosts)
+foreach(suite applications causes everyday hosts)
     add_pytest(${suite}.main ${suite}-main system/${suite} -m main --brokers=${newest})
     add_pytest(${suite} ${suite} system/${suite} -m "not current" -k "not (main and ${newest})")
 endforeach()

@@ -1,7 +1,10 @@
 #include "cmd/cli/differences.hpp"
 
+#include "base/spelling.hpp"
 #include "output/table.hpp"
 #include "output/text.hpp"
+#include "policy/key.hpp"
+#include "topology/accept_keys.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -66,6 +69,22 @@ std::string indented_lines(std::string const& text, int width)
 }
 
 } // namespace
+
+std::string unknown_key_warning(std::string const& word)
+{
+    std::vector<std::string> known(topology::k_accept_keys.begin(), topology::k_accept_keys.end());
+    for (auto const& key : policy::keys()) {
+        known.emplace_back(key.name);
+    }
+    bool const is_argument = word.starts_with("x-");
+    auto const bare = word.substr(is_argument ? 2 : 0);
+    auto const nearest = base::nearest_word(bare, known);
+    if (std::ranges::count(known, bare) > 0 || word == "policy-tie" || (is_argument && !nearest)) {
+        return "";
+    }
+    return fmt::format("--accept \"{}\": not one of the keys in rmqha(1){}", word,
+                       nearest ? fmt::format("; did you mean \"{}\"?", *nearest) : "");
+}
 
 Option add_accept(Command command, Accepted& accepted)
 {

@@ -23,6 +23,9 @@ struct Accepted {
 };
 Option add_accept(Command command, Accepted& accepted);
 
+/// A warning for a word that is no key of --accept; else empty. Pure.
+std::string unknown_key_warning(std::string const& word);
+
 /// A paragraph for each difference, the gravest first; what several objects share is said once. Those among
 /// `obstacles` name their --accept key. Empty when there are none. Pure.
 std::string differences_page(std::vector<topology::Difference> const& differences,

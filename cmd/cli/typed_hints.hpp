@@ -7,10 +7,14 @@
 
 namespace rmqha::cmd {
 
-/// The text with the --context of this command in the commands that it names.
+/// The text with the --context, --node and --vhost of this command in the commands that it names.
 inline std::string with_context_option(Context& context, std::string const& text)
 {
-    return base::as_typed(text, {.context = context.configuration().given_context()});
+    auto& configuration = context.configuration();
+    auto const vhost = configuration.flags().find("vhost");
+    return base::as_typed(text, {.context = configuration.given_context(),
+                                 .nodes = text.find("rmqha ") == std::string::npos ? "" : configuration.typed_nodes(),
+                                 .vhost = vhost == configuration.flags().end() ? "" : vhost->second.back()});
 }
 
 } // namespace rmqha::cmd

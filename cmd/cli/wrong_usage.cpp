@@ -5,6 +5,7 @@
 #include "base/error.hpp"
 #include "base/shell.hpp"
 #include "base/spelling.hpp"
+#include "setup/selector.hpp"
 
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
@@ -80,6 +81,12 @@ Error unknown_option(CLI::App& root, std::string const& name)
 Error unknown_command(CLI::App& app, std::string const& word)
 {
     auto const names = command_names(app);
+    if (auto const* const kind = app.get_parent() == nullptr ? setup::find_kind(word) : nullptr;
+        kind != nullptr && kind->kind != setup::Kind::queue) {
+        return {ExitCode::usage, fmt::format("unknown command \"{}\"", word),
+                fmt::format("Use one of these:\n  rmqha setup list {0}s\n  rmqha setup set {0} NAME KEY=VALUE...\n"
+                            "  rmqha setup delete {0} NAME", kind->word)};
+    }
     return {ExitCode::usage, fmt::format("unknown command \"{}\"", word),
             fmt::format("Commands: {}.{}", fmt::join(names, ", "), base::did_you_mean(word, names))};
 }

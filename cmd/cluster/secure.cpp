@@ -159,7 +159,11 @@ ExitCode replace_guest(Context& context, SecureOptions const& options, std::vect
     if (keeps_guest) {
         context.console.note("user \"guest\" stays, because --admin or --monitor names it");
     } else if (setup::delete_guest(context, admin, [&](auto const& question) { return context.confirmed(question); })) {
-        context.console.answer_line("user \"guest\": deleted");
+        if (context.wants_table()) {
+            context.console.answer_line("user \"guest\": deleted");
+        } else {
+            context.console.note("user \"guest\": deleted");
+        }
         guest_is_unusable = true;
     }
     if (guest_is_unusable) {

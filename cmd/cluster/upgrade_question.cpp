@@ -15,6 +15,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <sstream>
 
 namespace rmqha::cmd {
 namespace {
@@ -103,7 +104,14 @@ UpgradeReport ask_for_upgrade(Context& context, UpgradeQuestion const& question)
     if (conf) {
         facts.configs = std::vector{maintenance::config_in(question.conf, base::saved_text(*conf))};
     }
-    maintenance::Accepted const accepted(question.accepted.begin(), question.accepted.end());
+    maintenance::Accepted accepted;
+    for (auto const& word : question.accepted) { // a file's name may have a comma
+        accepted.insert(word);
+        std::istringstream parts(word);
+        for (std::string part; std::getline(parts, part, ',');) {
+            accepted.insert(part);
+        }
+    }
     auto upgrade = maintenance::upgrade_of(facts, question.to, accepted);
     if (!conf && has_upgrade_finding(upgrade, "UPGRADE-SETTING")) {
         ask_hosts(context, upgrade, facts, deadline);

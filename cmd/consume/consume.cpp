@@ -12,6 +12,9 @@
 #include "base/stop.hpp"
 #include "base/units.hpp"
 #include "session/amqp.hpp"
+#include "session/management.hpp"
+#include "topology/collect.hpp"
+#include "transfer/exchange_tap.hpp"
 #include "transfer/late_safety_copy.hpp"
 #include "transfer/safety_copy.hpp"
 
@@ -37,6 +40,8 @@ struct ConsumeOptions {
     bool peek = false;
     std::optional<std::int64_t> priority;
     std::string offset;
+    std::optional<std::string> exchange;
+    std::vector<std::string> binding_keys;
     messaging::CommandOptions command;
     Accepted accepted;
 };
@@ -214,8 +219,42 @@ base::ExitCode write_out(Context& context, ConsumeOptions const& options)
     }
 }
 
+base::ExitCode watch_exchange(Context& context, ConsumeOptions const& options)
+{
+    auto sink = make_delivery_sink(context, {.format = options.format, .separator = separator(options)});
+    sink.unread = {};
+    session::Management api(context, std::chrono::minutes(1));
+    auto const plan = transfer::plan_tap(topology::Model(topology::get_topology(api, context.settings().vhost)),
+                                         *options.exchange, options.binding_keys);
+    if (!plan.warning.empty()) {
+        context.console.warn(plan.warning);
+    }
+    if (!plan.risk.empty()) {
+        context.console.warn(plan.risk);
+        try {
+            if (!context.confirmed("watch the exchange all the same")) {
+                return base::ExitCode::no;
+            }
+        } catch (base::Error const& error) { // its hint is --dry-run, which consume lacks
+            throw base::Error(error.code(), error.what(), "Add --yes to go ahead.");
+        }
+    }
+    transfer::ExchangeTap tap(plan, context.console);
+    auto consumed = consuming(context, options);
+    consumed.temporary = &tap;
+    messaging::SinkHandler handler(std::move(sink));
+    auto const code = receive(context, consumed, handler, {});
+    return code == base::ExitCode::ok && tap.has_gaps() ? base::ExitCode::partial : code;
+}
+
 base::ExitCode consume(Context& context, ConsumeOptions const& options)
 {
+    if (options.exchange) {
+        return watch_exchange(context, options);
+    }
+    if (options.consume.queue.empty()) {
+        throw base::Error(base::ExitCode::usage, "consume: missing argument QUEUE", "See \"rmqha consume --help\".");
+    }
     if (options.peek) {
         return peek(context, options);
     }
@@ -253,7 +292,7 @@ void add_command_options(Command sub, ConsumeOptions& options, Option command)
         .needs(command);
 }
 
-void add_receiving_options(Command sub, ConsumeOptions& options, Option command)
+void add_receiving_options(Command sub, ConsumeOptions& options, Option command, Option exchange)
 {
     sub.add_number("-c,--count", options.consume.count, {.low = 1},
                    "stop after N messages; exit 1 if --idle-timeout comes first");
@@ -263,16 +302,16 @@ void add_receiving_options(Command sub, ConsumeOptions& options, Option command)
         "--prefetch", options.prefetch, {.low = 1, .high = 65535},
         "unacknowledged messages the broker may send ahead (default 200; with COMMAND the same as --parallel)");
     auto const peek = sub.add_flag("--peek", options.peek, "show the messages and leave them all in the queue")
-                          .excludes(prefetch)
+                          .excludes(prefetch).excludes(exchange)
                           .excludes(command);
     add_accept(sub, options.accepted).needs(peek);
     sub.add_text("--offset", options.offset, "OFFSET",
                  "where to start in a stream: first, last, next (default), an offset, an age such as 1h, or a time; "
                  "after a failover, reading resumes where it stopped")
-        .excludes(peek);
+        .excludes(peek).excludes(exchange);
     sub.add_flag("--auto-ack", options.consume.auto_ack,
                  "do not acknowledge; messages in flight are lost when a connection breaks")
-        .excludes(peek)
+        .excludes(peek).excludes(exchange)
         .excludes(command);
     sub.add_flag("--exclusive", options.consume.exclusive, "be the queue's only consumer, or fail");
     sub.add_number("--consumer-priority", options.priority, {.low = -1'000'000, .high = 1'000'000},
@@ -286,15 +325,20 @@ void add_consume(Command root)
     auto const options = std::make_shared<ConsumeOptions>();
     auto const sub = root.add_command(
         "consume", "Consume messages from a queue; each is acknowledged once it is written, or COMMAND has succeeded");
-    sub.add_text("queue", options->consume.queue, "QUEUE", "queue or stream to read").required();
+    auto const queue = sub.add_text("queue", options->consume.queue, "QUEUE", "queue or stream to read");
     auto const command = sub.add_text("command", options->command.argv, k_command_line,
                                       "run COMMAND for each message, with the body on its standard input");
-    add_receiving_options(sub, *options, command);
+    auto const exchange = sub.add_text("--exchange", options->exchange, "NAME",
+                                       "in place of QUEUE: show copies of the messages that pass this exchange").excludes(queue);
+    sub.add_text("--binding-key", options->binding_keys, "KEY",
+                 "with --exchange: only messages that match this key; repeat for more").needs(exchange);
+    add_receiving_options(sub, *options, command, exchange);
     add_output_options(sub, *options, command);
     add_command_options(sub, *options, command);
     sub.set_examples({{"rmqha consume jobs", "print messages as they arrive"},
                       {"rmqha consume jobs -c 1 --idle-timeout 5s", "read one message, or exit with 1"},
                       {"rmqha consume jobs --peek --format ndjson", "show the messages and leave them in the queue"},
+                      {"rmqha consume --exchange shop --format '{routing_key} {body}'", "watch an exchange; takes nothing from its queues"},
                       {"rmqha consume events --offset 1h --format ndjson", "read a stream from an hour ago"},
                       {"rmqha consume jobs --idle-timeout 2s > drained.txt", "drain a queue into a file"},
                       {"rmqha consume jobs --parallel 4 --on-failure requeue -- ./work",

@@ -125,8 +125,14 @@ ExitCode list_contexts(Context& context)
 }
 
 /// The values as they may be shown.
-std::vector<std::string> shown(std::vector<std::string> values)
+std::vector<std::string> shown(std::string const& option, std::vector<std::string> values)
 {
+    if (option == "password_command" || option == "token_command") { // its arguments may hold the secret
+        for (auto& command : values) {
+            auto const program = command.substr(0, command.find_first_of(" \t="));
+            command = program == command ? program : program + " ***";
+        }
+    }
     std::ranges::transform(values, values.begin(), config::without_passwords);
     return values;
 }
@@ -157,14 +163,14 @@ ExitCode show(Context& context, std::string const& name)
         settings[key] = values.size() == 1 ? ordered_json(values.front()) : ordered_json(values);
     };
     for (auto const& [option, values] : entry.source.values) {
-        add(option, shown(values));
+        add(option, shown(option, values));
     }
     for (auto const& queues : entry.source.queues) {
         add(fmt::format("queues.{}", &queues - entry.source.queues.data() + 1), config::settings_of(queues));
     }
     for (auto const& [command, source] : entry.commands) {
         for (auto const& [option, values] : source.values) {
-            add(fmt::format("{}.{}", command, option), shown(values));
+            add(fmt::format("{}.{}", command, option), shown(option, values));
         }
     }
     auto json = output::document({{"name", entry.name},

@@ -190,8 +190,8 @@ ordered_json node_json(UsageReport const& report, usage::Node const& node)
             {"memory_limit_bytes", figure(node.memory_limit)},
             {"disk_free_bytes", figure(node.disk_free)},
             {"disk_limit_bytes", figure(node.disk_limit)},
-            {"descriptors_used", figure(node.fds_used)},
-            {"descriptors_limit", figure(node.fds_total)},
+            {"file_descriptors_used", figure(node.fds_used)},
+            {"file_descriptors_total", figure(node.fds_total)},
             {"memory", categories},
             {"memory_causes", causes_json(usage::memory_causes(report.facts, node.name), report.reach)},
             {"descriptor_causes", causes_json(usage::descriptor_causes(report.facts, node.name), report.reach)}};
@@ -231,8 +231,8 @@ ordered_json usage_json(UsageReport const& report)
                     {"unacknowledged", queue.unacknowledged},
                     {"memory_bytes", memory_of(queue)},
                     {"disk_bytes", usage::disk_bytes(queue)},
-                    {"published_per_s", queue.published},
-                    {"delivered_per_s", queue.delivered}};
+                    {"published_per_second", queue.published},
+                    {"delivered_per_second", queue.delivered}};
         });
     };
     auto const clients = [&](auto const& measure) {
@@ -242,8 +242,8 @@ ordered_json usage_json(UsageReport const& report)
                     {"node", client.node},
                     {"connections", client.connections},
                     {"channels", client.channels},
-                    {"received_bytes_per_s", client.received},
-                    {"sent_bytes_per_s", client.sent}};
+                    {"received_bytes_per_second", client.received},
+                    {"sent_bytes_per_second", client.sent}};
         });
     };
     return output::document(
@@ -260,7 +260,7 @@ ordered_json usage_json(UsageReport const& report)
                                   })},
          {"clients_by_connections", clients(count_of)},
          {"clients_by_traffic", clients(traffic_of)},
-         {"new_connections_per_s", facts.opened ? ordered_json(*facts.opened) : ordered_json()},
+         {"new_connections_per_second", facts.opened ? ordered_json(*facts.opened) : ordered_json()},
          {"opens_most",
           facts.churn ? ordered_json{{"user", facts.churn->user}, {"host", facts.churn->host}} : ordered_json()},
          {"not_known", facts.gaps}});

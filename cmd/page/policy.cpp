@@ -9,7 +9,10 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <array>
+#include <map>
 #include <set>
+#include <utility>
 
 namespace rmqha::cmd {
 
@@ -122,16 +125,28 @@ std::string queues_table(std::vector<policy::QueueChange> const& changes, output
                          {"TYPE"},
                          {.heading = "POLICY", .wraps = true},
                          {.heading = "CHANGES", .wraps = true}});
+    constexpr std::size_t k_most_equal = 5;
+    using Row = std::array<std::string, 4>; // all but the queue's name
+    std::vector<Row> rows;
+    std::map<Row, std::size_t> counts;
     for (auto const& [queue, before, after] : changes) {
         auto const was = winners(before);
         auto const is = winners(after);
-        table.add({queue.vhost,
-                   queue.name,
-                   queue.type,
-                   {was == is ? was : fmt::format("{} -> {}", was, is)},
-                   {changes_text(before, after)}});
+        ++counts[rows.emplace_back(Row{queue.vhost, queue.type, was == is ? was : fmt::format("{} -> {}", was, is),
+                                       changes_text(before, after)})];
     }
-    return table.render(layout);
+    bool has_sums = false;
+    for (std::size_t i = 0; i < rows.size(); ++i) {
+        auto const& row = rows[i];
+        auto& count = counts[row];
+        if (count > k_most_equal && !layout.verbose) {
+            table.add({row[0], base::counted(std::exchange(count, 0), "queue"), row[1], row[2], row[3]});
+            has_sums = true;
+        } else if (count > 0) {
+            table.add({row[0], changes[i].queue.name, row[1], row[2], row[3]});
+        }
+    }
+    return table.render(layout) + (has_sums ? "--verbose lists each queue\n" : "");
 }
 
 std::string gap_line(policy::Gap const& gap)

@@ -16,6 +16,7 @@ void answer_json(Context& context, nlohmann::ordered_json const& more, setup::Se
                  std::vector<topology::Difference> const& objections = {})
 {
     auto json = output::document();
+    json["dry_run"] = context.dry_run();
     json.update(more);
     json.update(setup_json(compared, objections));
     answer_json(context, json);

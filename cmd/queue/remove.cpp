@@ -53,6 +53,7 @@ struct Consequences {
     std::vector<topology::Difference> differences{};
     std::vector<topology::Difference> obstacles{}; ///< those that are unknown, and not accepted
     bool known = true;                             ///< false: the broker did not say in time
+    std::vector<RemovalOutcome> spared{};            ///< by --if-empty or --if-unused
 };
 
 Consequences consequences_of(Context& context, std::vector<Doomed> const& chosen, RemoveOptions const& options)
@@ -139,10 +140,11 @@ std::string with_risk(std::string const& question, Consequences const& consequen
     return risk.empty() ? question : fmt::format("{}, and {}", question, risk);
 }
 
-base::ExitCode tell(Context& context, std::vector<RemovalOutcome> const& outcomes, Consequences const& consequences,
+base::ExitCode tell(Context& context, std::vector<RemovalOutcome> outcomes, Consequences const& consequences,
                     RemoveOptions const& options)
 {
     auto& console = context.console;
+    std::ranges::copy(consequences.spared, std::back_inserter(outcomes));
     auto const done = fmt::format("{}{}", context.dry_run() ? "would be " : "", options.done());
     nlohmann::ordered_json list = nlohmann::ordered_json::array();
     for (auto const& one : outcomes) {
@@ -196,6 +198,8 @@ base::ExitCode preview(Context& context, std::vector<Doomed> const& chosen, Cons
         outcomes.push_back(options.save ? RemovalOutcome{one, dump::saving_obstacle(one, options), base::ExitCode::no}
                                         : RemovalOutcome{one, queues::removal_obstacle(one.queue, options)});
     }
+    auto const planned = outcomes;
+    std::ranges::copy(consequences.spared, std::back_inserter(outcomes));
     if (context.wants_table()) {
         console.answer(
             fmt::format("would {}{}:\n{}{}", saving_text(options), options.verb(), plan_text(chosen, console.layout()),
@@ -206,7 +210,7 @@ base::ExitCode preview(Context& context, std::vector<Doomed> const& chosen, Cons
             }
         }
     } else {
-        tell(context, outcomes, consequences, options);
+        tell(context, planned, consequences, options);
     }
     return consequences.obstacles.empty() ? queues::exit_code_of(outcomes) : base::ExitCode::no;
 }
@@ -254,7 +258,7 @@ base::ExitCode remove(Context& context, RemoveOptions const& options)
     if (options.save) {
         dump::check_destination(*options.save);
     }
-    auto const view = queues::read_removable(context);
+    auto const view = queues::read_removable(context, options.choice);
     auto listed = chosen_queues(context, view, options.choice);
     auto& console = context.console;
     if (auto const skipped = queues::skip_site_queues(listed, options.choice); skipped > 0) {
@@ -266,9 +270,19 @@ base::ExitCode remove(Context& context, RemoveOptions const& options)
     }
     queues::check_removable(listed, options);
     auto chosen = queues::count_doomed(context, listed, options, context.dry_run() || !context.assumes_yes());
+    std::vector<RemovalOutcome> spared;
+    std::erase_if(chosen, [&](Doomed const& one) {
+        auto const why = queues::unmet_condition(one, options, options.save.has_value());
+        spared.insert(spared.end(), why.empty() ? 0 : 1, {one, why});
+        return !why.empty();
+    });
+    if (chosen.empty()) {
+        return tell(context, spared, {}, options);
+    }
     auto const unsaved = options.save ? dump::check_removal(context, chosen, options.saving(context))
                                       : std::vector<topology::Difference>{};
     auto consequences = consequences_of(context, chosen, options);
+    consequences.spared = std::move(spared);
     std::ranges::copy(unsaved, std::back_inserter(consequences.differences));
     std::ranges::copy(topology::unaccepted(unsaved, topology::Impact::unknown, options.accepted.keys()),
                       std::back_inserter(consequences.obstacles));

@@ -78,6 +78,9 @@ ExitCode apply_run(Context& context, session::Management& api, SetupRun run, Acc
     auto const objections = objections_of(run, accepted);
     note_differences(context, compared.consequences.differences, objections);
     topology::refuse(objections);
+    if (auto const deletions = deletions_text(compared); !deletions.empty() && context.assumes_yes()) {
+        context.console.note("about to " + deletions);
+    }
     if (auto const question = question_of(compared); !question.empty() && !context.confirmed(question)) {
         context.console.note("nothing changed");
         return ExitCode::no;

@@ -6,7 +6,9 @@ namespace rmqha::cmd {
 void add_setup(Command root)
 {
     auto const setup =
-        root.add_command("setup", "Plan and apply a cluster's definitions from files: users, vhosts, queues, policies");
+        root.add_command("setup", "List and change users, vhosts, exchanges, shovels and more, singly or from files");
+    add_setup_list(setup);
+    add_setup_change(setup);
     add_setup_plan(setup);
     add_setup_export(setup);
     add_setup_diff(setup);

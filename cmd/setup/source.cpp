@@ -73,6 +73,20 @@ std::string password_from(Context& context, std::string const& way, std::string 
     return read_password(context, settings, context.clock.now() + k_password_time);
 }
 
+/// Definitions may hold passwords as they are.
+void warn_if_readable(Context& context, std::string const& path, setup::Setup const& state)
+{
+    bool const secret = std::ranges::any_of(state.objects, [](setup::Wanted const& wanted) {
+        return wanted.object.fields.contains("plain_text_password");
+    });
+    if (secret && base::readable_by_others(path)) {
+        context.console.warn(
+            fmt::format("{} contains a password and other users can read it; set its mode to 0600", path));
+    }
+}
+
+} // namespace
+
 void find_passwords(Context& context, setup::Setup& state)
 {
     for (auto& wanted : state.objects) {
@@ -92,20 +106,6 @@ void find_passwords(Context& context, setup::Setup& state)
     }
 }
 
-/// Definitions may hold passwords as they are.
-void warn_if_readable(Context& context, std::string const& path, setup::Setup const& state)
-{
-    bool const secret = std::ranges::any_of(state.objects, [](setup::Wanted const& wanted) {
-        return wanted.object.fields.contains("plain_text_password");
-    });
-    if (secret && base::readable_by_others(path)) {
-        context.console.warn(
-            fmt::format("{} contains a password and other users can read it; set its mode to 0600", path));
-    }
-}
-
-} // namespace
-
 void add_variable_options(Command command, SetupSource& source)
 {
     command.add_text("--set", source.set, "NAME=VALUE", "value for ${NAME} in the files; repeat for more");
@@ -114,13 +114,18 @@ void add_variable_options(Command command, SetupSource& source)
                      "accept policy keys that rmqha does not know, such as those of plugins");
 }
 
+bool is_vhost_given(Context& context)
+{
+    return context.settings().vhost != "/" ||
+           std::ranges::count(context.configuration().cluster_flags(), "--vhost") > 0;
+}
+
 setup::Setup read_setup(Context& context, SetupSource const& source)
 {
-    auto const given = context.configuration().cluster_flags();
     auto const& vhost = context.settings().vhost;
     setup::ReadOptions options{.path = {},
                                .default_vhost = vhost,
-                               .vhost_given = vhost != "/" || std::ranges::find(given, "--vhost") != given.end(),
+                               .vhost_given = is_vhost_given(context),
                                .allow_unknown = source.allow_unknown,
                                .variables = variables_of(source),
                                .checkpoint = [&context] { context.stop.throw_if_requested(); }};

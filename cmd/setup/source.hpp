@@ -21,6 +21,12 @@ struct SetupSource {
 /// --set, --set-file and --allow-unknown.
 void add_variable_options(Command command, SetupSource& source);
 
+/// Replaces each password_file, password_command and password_variable by the password that it gives.
+void find_passwords(Context& context, setup::Setup& state);
+
+/// Whether the user has chosen a vhost, be it the default one.
+bool is_vhost_given(Context& context);
+
 /// All files as one. Users with a password from a file, a command or a variable have it as plain_text_password. The
 /// values of --set-file are secret.
 setup::Setup read_setup(Context& context, SetupSource const& source);

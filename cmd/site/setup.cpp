@@ -143,6 +143,7 @@ void add_setup_options(Command command, SiteSetupOptions& options)
                      "cover the vhosts that match this regular expression (default: as before, or all)");
     command.add_text("--queues", options.setup.queues, "PATTERN",
                      "copy the messages of the queues that match (default: as before, or all)");
+    command.add_text("--pattern", options.setup.queues, "PATTERN", "the same as --queues");
     command.add_text("--extra-bcc", options.setup.extra_bcc, "PATTERN",
                      "copy all messages of the queues that match, also from the default exchange, with an internal "
                      "option of RabbitMQ; needs a node's host at each site (default: as before, or none)");

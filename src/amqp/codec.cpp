@@ -120,6 +120,13 @@ void* Decoder::decode(amqp_method_number_t id, std::span<char const> arguments)
 
 Properties Decoder::property_list(std::span<char const> list)
 {
+    Properties properties;
+    property_list(list, properties);
+    return properties;
+}
+
+void Decoder::property_list(std::span<char const> list, Properties& properties)
+{
     recycle_amqp_pool(&m_pool);
     require_shallow_headers(list);
     void* decoded = nullptr;
@@ -128,10 +135,11 @@ Properties Decoder::property_list(std::span<char const> list)
         not_amqp("message properties cannot be decoded");
     }
     auto const& wire = *static_cast<amqp_basic_properties_t const*>(decoded);
-    Properties properties;
     auto const take = [&](amqp_flags_t flag, amqp_bytes_t from, std::optional<std::string>& into) {
         if ((wire._flags & flag) != 0) {
             into = text(from);
+        } else {
+            into.reset();
         }
     };
     take(AMQP_BASIC_CONTENT_TYPE_FLAG, wire.content_type, properties.content_type);
@@ -144,19 +152,13 @@ Properties Decoder::property_list(std::span<char const> list)
     take(AMQP_BASIC_USER_ID_FLAG, wire.user_id, properties.user_id);
     take(AMQP_BASIC_APP_ID_FLAG, wire.app_id, properties.app_id);
     take(AMQP_BASIC_CLUSTER_ID_FLAG, wire.cluster_id, properties.cluster_id);
-    if ((wire._flags & AMQP_BASIC_HEADERS_FLAG) != 0) {
-        properties.headers = table_of(wire.headers);
-    }
-    if ((wire._flags & AMQP_BASIC_DELIVERY_MODE_FLAG) != 0) {
-        properties.delivery_mode = wire.delivery_mode;
-    }
-    if ((wire._flags & AMQP_BASIC_PRIORITY_FLAG) != 0) {
-        properties.priority = wire.priority;
-    }
-    if ((wire._flags & AMQP_BASIC_TIMESTAMP_FLAG) != 0) {
-        properties.timestamp = wire.timestamp;
-    }
-    return properties;
+    auto const number = [&](amqp_flags_t flag, auto value) {
+        return (wire._flags & flag) != 0 ? std::optional(value) : std::nullopt;
+    };
+    properties.headers = (wire._flags & AMQP_BASIC_HEADERS_FLAG) != 0 ? table_of(wire.headers) : Table();
+    properties.delivery_mode = number(AMQP_BASIC_DELIVERY_MODE_FLAG, wire.delivery_mode);
+    properties.priority = number(AMQP_BASIC_PRIORITY_FLAG, wire.priority);
+    properties.timestamp = number(AMQP_BASIC_TIMESTAMP_FLAG, wire.timestamp);
 }
 
 void append_method(Buffer& out, std::uint16_t channel, amqp_method_number_t id, void* decoded, std::uint32_t frame_max)

@@ -84,6 +84,7 @@ public:
     Properties properties(std::span<char const> payload) { return property_list(payload.subspan(k_before_properties)); }
     /// The same of its property flags and values alone.
     Properties property_list(std::span<char const> list);
+    void property_list(std::span<char const> list, Properties& properties); ///< replaces all of them
 
 private:
     void* decode(amqp_method_number_t id, std::span<char const> arguments);

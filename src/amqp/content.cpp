@@ -17,10 +17,12 @@ void ContentAssembler::begin(Kind kind)
     m_missing = 0;
 }
 
-void ContentAssembler::begin(Delivery delivery)
+Delivery& ContentAssembler::begin_delivery()
 {
     begin(Kind::delivery);
-    m_delivery = std::move(delivery);
+    m_delivery.body.clear();
+    m_delivery.encoded_properties.clear();
+    return m_delivery;
 }
 
 void ContentAssembler::begin(Returned returned)
@@ -44,9 +46,10 @@ void ContentAssembler::take(Frame const& frame, Decoder& decoder, Listener* list
             m_returned.properties = decoder.properties(frame.payload);
         } else if (listener != nullptr && listener->wants_encoded_properties()) {
             auto const list = frame.payload.subspan(k_before_properties);
+            m_delivery.properties = {};
             m_delivery.encoded_properties.assign(list.data(), list.size());
         } else {
-            m_delivery.properties = decoder.properties(frame.payload);
+            decoder.property_list(frame.payload.subspan(k_before_properties), m_delivery.properties);
         }
         body().reserve(static_cast<std::size_t>(std::min(m_missing, k_trusted)));
     } else {

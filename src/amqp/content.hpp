@@ -13,7 +13,8 @@ namespace rmqha::amqp {
 class ContentAssembler {
 public:
     bool busy() const noexcept { return m_kind != Kind::none; }
-    void begin(Delivery delivery);
+    /// The caller sets all fields that come with the method. One object is reused, as constructing it is dear.
+    Delivery& begin_delivery();
     void begin(Returned returned);
     /// Takes the next header or body frame; gives the whole message to `listener` (which may be null) with its last.
     /// Throws Failure(not_amqp) for frames out of order.

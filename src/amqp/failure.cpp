@@ -163,7 +163,7 @@ Failure failure_of_close(bool on_channel, std::uint16_t reply_code, std::string 
                                : "The vhost may be running on another node; check the log of this one."};
     }
     if (reply_code == 530) {
-        return {FailureKind::denied, text, reply_code, "Check --vhost and the user's permissions in it."};
+        return {FailureKind::denied, text, reply_code, "Check --vhost and the user's permissions in it: rmqha setup list permissions"};
     }
     return {FailureKind::closed, fmt::format("closed by the server: {} ({})", text, reply_code), reply_code,
             hint_on_kind(text)};

@@ -34,6 +34,23 @@ std::string name_of(amqp_method_number_t id)
 
 constexpr std::size_t k_method_id = 4; // bytes
 
+template <typename Method>
+void begin_delivery(ContentAssembler& content, Method const& method, amqp_bytes_t consumer_tag)
+{
+    auto const assign = [](std::string& into, amqp_bytes_t from) {
+        into.clear();
+        if (from.len > 0) {
+            into.append(static_cast<char const*>(from.bytes), from.len);
+        }
+    };
+    auto& delivery = content.begin_delivery();
+    assign(delivery.consumer_tag, consumer_tag);
+    assign(delivery.exchange, method.exchange);
+    assign(delivery.routing_key, method.routing_key);
+    delivery.delivery_tag = method.delivery_tag;
+    delivery.redelivered = method.redelivered != 0;
+}
+
 } // namespace
 
 void Session::require_channel() const
@@ -139,21 +156,12 @@ void Session::on_channel_method(amqp_method_number_t id, std::span<char const> a
     }
     case AMQP_BASIC_DELIVER_METHOD: {
         auto const& deliver = m_decoder.method<amqp_basic_deliver_t>(id, arguments);
-        m_content.begin(Delivery{.consumer_tag = text(deliver.consumer_tag),
-                                 .delivery_tag = deliver.delivery_tag,
-                                 .redelivered = deliver.redelivered != 0,
-                                 .exchange = text(deliver.exchange),
-                                 .routing_key = text(deliver.routing_key),
-                                 .properties = {},
-                                 .body = {}});
+        begin_delivery(m_content, deliver, deliver.consumer_tag);
         return;
     }
     case AMQP_BASIC_GET_OK_METHOD: {
         auto const& got = m_decoder.method<amqp_basic_get_ok_t>(id, arguments);
-        m_content.begin(Delivery{.delivery_tag = got.delivery_tag,
-                                 .redelivered = got.redelivered != 0,
-                                 .exchange = text(got.exchange),
-                                 .routing_key = text(got.routing_key)});
+        begin_delivery(m_content, got, amqp_empty_bytes);
         return;
     }
     case AMQP_BASIC_GET_EMPTY_METHOD:

@@ -1,5 +1,5 @@
 #include "audit/judging.hpp"
-#include "base/broker_tool.hpp"
+#include "base/shell.hpp"
 #include "management/password.hpp"
 
 #include "base/units.hpp"
@@ -12,6 +12,11 @@
 
 namespace rmqha::audit {
 namespace {
+
+std::string set_user_command(std::string const& user, char const* assignment)
+{
+    return fmt::format("rmqha setup set user {}{} {}", user.starts_with('-') ? "-- " : "", base::shell_word(user), assignment);
+}
 
 std::string user_label(std::string const& name)
 {
@@ -58,7 +63,7 @@ Findings guest_user(Facts const& facts)
              {user_label("guest")},
              1,
              "the default user \"guest\" still exists, and its password is public",
-             "create another administrator first, then: rabbitmqctl delete_user guest"}};
+             "create another administrator first, then: rmqha setup delete user guest"}};
 }
 
 Findings default_password(Facts const& facts)
@@ -90,7 +95,7 @@ Findings default_password(Facts const& facts)
     if (!seen.empty()) {
         findings.push_back(seen.finding(k_code, Severity::critical,
                                         "weak password: the user name, empty, or a well-known default",
-                                        base::tool_line({"rabbitmqctl", "change_password"}, {first})));
+                                        set_user_command(first, "password_file=FILE")));
     }
     if (!unknown.empty()) {
         findings.push_back(unknown.finding(k_code, Severity::unknown, "rmqha cannot read this password hash", {}));
@@ -137,7 +142,7 @@ Findings administrator_tag(Facts const& facts)
         fmt::format("{} with the administrator tag: whoever takes over that application controls the cluster",
                     base::counted(connections, "client connection")),
         "give the application a user without tags; or, if this user administers nothing, remove its tags: " +
-            base::tool_line({"rabbitmqctl", "set_user_tags"}, {first}))};
+            set_user_command(first, "tags="))};
 }
 
 Findings amqp_plain(Facts const& facts)

@@ -27,9 +27,9 @@ std::size_t past_quote(std::string_view text, std::size_t at)
 /// about it.
 std::size_t own_command(std::string_view text)
 {
-    static constexpr std::array<std::string_view, 7> k_commands{"rmqha monitor ", "rmqha failover ", "rmqha queue ",
+    static constexpr std::array<std::string_view, 9> k_commands{"rmqha monitor ", "rmqha failover ", "rmqha queue ",
                                                                 "rmqha policy ",  "rmqha cluster ",  "rmqha client ",
-                                                                "rmqha connect"};
+                                                                "rmqha setup ",   "rmqha consume",   "rmqha connect"};
     static constexpr std::array<std::string_view, 4> k_without_context{"rmqha cluster ctl", "rmqha cluster up",
                                                                        "rmqha cluster down", "rmqha cluster init"};
     for (auto const command : k_commands) {
@@ -39,6 +39,19 @@ std::size_t own_command(std::string_view text)
         }
     }
     return 0;
+}
+
+/// The options that a command lacks; `line` begins with the command.
+std::string missing_options(std::string_view line, Reach const& reach)
+{
+    auto const has = [line](std::string_view option) { return line.find(option) != std::string_view::npos; };
+    if (has(" --context ") || has(" --node ")) {
+        return "";
+    }
+    bool const needs_vhost = !reach.vhost.empty() && !has(" --vhost ") && !line.starts_with("rmqha cluster") &&
+                             !line.starts_with("rmqha failover") && !line.starts_with("rmqha monitor");
+    return (reach.context.empty() ? "" : " --context " + shell_word(reach.context)) +
+           (reach.nodes.empty() ? "" : " " + reach.nodes) + (needs_vhost ? " --vhost " + shell_word(reach.vhost) : "");
 }
 
 bool is_tool(std::string_view text)
@@ -57,13 +70,11 @@ std::string as_typed(std::string const& remedy, Reach const& reach)
     for (std::size_t at = 0; at < text.size();) {
         auto const rest = text.substr(at);
         std::size_t next = past_quote(text, at);
-        auto const own = begins_word(text, at) && !reach.context.empty() ? own_command(rest) : 0;
+        auto const own = begins_word(text, at) ? own_command(rest) : 0;
         if (own > 0) {
             next = at + own;
             typed += std::string(rest.substr(0, own));
-            auto const line = rest.substr(0, rest.find_first_of("\n,;"));
-            bool const named = line.find(" --context ") != std::string_view::npos;
-            typed += named ? "" : " --context " + shell_word(reach.context);
+            typed += missing_options(rest.substr(0, rest.find_first_of("\n,;`")), reach);
         } else if (!reach.local.empty() && rest.starts_with(k_as_broker_user) &&
                    is_tool(rest.substr(k_as_broker_user.size()))) {
             next = at + k_as_broker_user.size(); // a local cluster has no such user, and no wrapper

@@ -8,11 +8,13 @@ namespace rmqha::base {
 struct Reach {
     std::string context{}; ///< what --context named; empty: it was not given, and remedies do without it
     std::string local{};   ///< name of a cluster made by `rmqha cluster up`; empty: it is another one
+    std::string nodes{};   ///< the --node options that were given, with those of their login, as typed; or empty
+    std::string vhost{};   ///< what --vhost named, for remedies about this vhost only; or empty
 };
 
-/// The remedy with its commands as they work when typed: rmqha's own with the --context that this command was given,
-/// and RabbitMQ's tools through `rmqha cluster ctl` on a local cluster. Quoted words stay. What has been through this
-/// once stays as it is. Pure.
+/// The remedy with its commands as they work when typed: rmqha's own with the context, nodes and vhost that this
+/// command was given, and RabbitMQ's tools through `rmqha cluster ctl` on a local cluster. Quoted words stay. What has
+/// been through this once stays as it is. Pure.
 std::string as_typed(std::string const& remedy, Reach const& reach);
 
 } // namespace rmqha::base

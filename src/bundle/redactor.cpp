@@ -141,6 +141,14 @@ std::string Redactor::text(std::string const& text, Text kind) const
             parts.push_back(value_after(lower, at));
         }
     }
+    // What the broker has obfuscated can be read by whoever has its cookie.
+    for (auto at = lower.find("{encrypted,"); at != std::string::npos; at = lower.find("{encrypted,", at + 1)) {
+        constexpr std::size_t k_longest_gap = 300; // the value may be on the next line
+        auto const quote = std::string_view(lower).substr(at, k_longest_gap).find('"');
+        if (quote != std::string_view::npos) {
+            parts.emplace_back(at + quote + 1, std::min(lower.find_first_of("\"\n", at + quote + 1), lower.size()));
+        }
+    }
     for (auto at = text.find("://"); at != std::string::npos; at = text.find("://", at + 1)) {
         constexpr std::size_t k_longest_uri = 1024;
         auto const rest = std::string_view(text).substr(at + 3, k_longest_uri);

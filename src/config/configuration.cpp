@@ -2,6 +2,7 @@
 
 #include "base/error.hpp"
 #include "base/file.hpp"
+#include "base/shell.hpp"
 #include "base/spelling.hpp"
 #include "config/merged.hpp"
 
@@ -367,6 +368,31 @@ std::vector<std::string> Configuration::cluster_flags()
     auto const given = given_flags(all);
     words.insert(words.end(), given.begin(), given.end());
     return words;
+}
+
+std::string Configuration::typed_nodes() noexcept
+{
+    try {
+        auto words = nodes_given() ? cluster_flags() : std::vector<std::string>{};
+        for (auto const* const option : {"--context", "--vhost"}) {
+            if (auto const found = std::ranges::find(words, option); words.end() - found >= 2) {
+                words.erase(found, found + 2);
+            }
+        }
+        auto const typed = m_inputs.flags.find("node");
+        std::size_t node = 0;
+        for (std::size_t i = 0; i + 1 < words.size(); ++i) {
+            if (words[i] == "--password-command" || words[i] == "--token-command") { // it may hold the secret
+                words[i + 1] = "COMMAND";
+            } else if (words[i] == "--node" && typed != m_inputs.flags.end() &&
+                       typed->second.size() == settings().nodes.size()) { // without the ports that were left out
+                words[i + 1] = typed->second.at(node++);
+            }
+        }
+        return base::shell_line(words);
+    } catch (Error const&) { // the error that a hint is wanted for may be this one
+        return {};
+    }
 }
 
 std::optional<base::milliseconds> Configuration::deadline()

@@ -90,6 +90,8 @@ public:
     /// What a command must be given to work on the same cluster and vhost as the same user, whatever is the current
     /// context then. Never a password. Throws as settings() does.
     std::vector<std::string> cluster_flags();
+    /// Where nodes were given as flags: those flags without context and vhost, as a shell takes them. Else empty.
+    std::string typed_nodes() noexcept;
     /// The file that `context use` and `context set` write.
     std::filesystem::path const& own_file() const { return m_inputs.places.files.front(); }
 

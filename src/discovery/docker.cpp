@@ -28,11 +28,26 @@ public:
     bool is_running() const { return at(*m_json, "/State/Running") == true; }
     bool is_bitnami() const { return variable("BITNAMI_APP_NAME") == "rabbitmq"; }
 
-    /// Images that are built on the official one inherit its variable.
+    /// Images that are built on the official one inherit its variables and its entry point. An application may have
+    /// RABBITMQ_VERSION too, and a job the image.
     bool is_broker() const
     {
-        return is_broker_image(text_at(*m_json, "/Config/Image")) || !variable("RABBITMQ_VERSION").empty() ||
-               is_bitnami();
+        std::string command;
+        for (auto const* const part : {"/Config/Entrypoint", "/Config/Cmd"}) {
+            for (auto const& word : at(*m_json, part)) {
+                command += text_at(word, "") + " ";
+            }
+        }
+        auto const has = [&](char const* word) { return command.find(word) != std::string::npos; };
+        if (has("rabbitmq-server") || has("rabbitmq/run.sh")) {
+            return true;
+        }
+        bool const has_server =
+            is_broker_image(text_at(*m_json, "/Config/Image")) || is_bitnami() ||
+            (!variable("RABBITMQ_VERSION").empty() && (command.empty() || !variable("RABBITMQ_HOME").empty()));
+        bool const has_finished = text_at(*m_json, "/State/Status") == "exited" && !command.empty() &&
+                                  published(5672).second == 0 && at(*m_json, "/State/ExitCode") == 0;
+        return has_server && !has_finished && !has("rabbitmqadmin") && !has("rabbitmqctl");
     }
 
     std::string variable(std::string const& name) const
@@ -153,6 +168,9 @@ config::Values container_login(Container const& container, std::string const& co
     std::string const password = container.is_bitnami() ? "RABBITMQ_PASSWORD" : "RABBITMQ_DEFAULT_PASS";
     auto const user = container.variable(container.is_bitnami() ? "RABBITMQ_USERNAME" : "RABBITMQ_DEFAULT_USER");
     if (container.variable(password).empty()) {
+        if (user.empty() && container.is_bitnami()) {
+            return {{"user", {"user"}}};
+        }
         return user.empty() ? config::Values{} : config::Values{{"user", {user}}};
     }
     // Unlike `docker exec`, this works while the container is stopped.

@@ -7,6 +7,7 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <filesystem>
 #include <map>
 
 namespace rmqha::discovery {
@@ -113,6 +114,21 @@ public:
         return {};
     }
 
+    /// The name and key of the secret that is mounted as this file; empty if that is not known.
+    std::pair<std::string, std::string> secret_at(std::filesystem::path const& file) const
+    {
+        for (auto const& mount : at(*m_container, "/volumeMounts")) {
+            for (auto const& volume : at(*m_set, "/spec/template/spec/volumes")) {
+                if (!file.empty() && text_at(mount, "/mountPath") == file.parent_path().string() &&
+                    text_at(volume, "/name") == text_at(mount, "/name")) {
+                    return {text_at(volume, "/secret/secretName") + text_at(volume, "/projected/sources/0/secret/name"),
+                            file.filename().string()};
+                }
+            }
+        }
+        return {};
+    }
+
     /// Those that its pods mount, the Operator's for the default user first.
     Words mounted_secrets() const
     {
@@ -167,7 +183,10 @@ config::Values login_of(StatefulSet const& set, Words const& kubectl, Tool const
     auto const login = [&](std::string const& user, std::string const& secret, std::string const& key) {
         auto const format = fmt::format(R"(go-template={{{{index .data "{}" | base64decode}}}})", key);
         return config::Values{
-            {"user", {user.empty() ? "guest" : user}},
+            {"user",
+             {!user.empty()      ? user
+              : set.is_bitnami() ? "user"
+                                 : "guest"}},
             {"password_command", {base::shell_line(followed_by(kubectl, {"get", "secret", secret, "-o", format}))}}};
     };
     std::string const user_variable = set.is_bitnami() ? "RABBITMQ_USERNAME" : "RABBITMQ_DEFAULT_USER";
@@ -177,6 +196,10 @@ config::Values login_of(StatefulSet const& set, Words const& kubectl, Tool const
     }
     if (auto const [secret, key] = set.secret_of(set.is_bitnami() ? "RABBITMQ_PASSWORD" : "RABBITMQ_DEFAULT_PASS");
         !secret.empty()) {
+        return login(user, secret, key);
+    }
+    if (auto const [secret, key] = set.secret_at(set.variable("RABBITMQ_PASSWORD_FILE", ""));
+        !secret.empty() && data_of(secret).contains(key)) {
         return login(user, secret, key);
     }
     for (auto const& secret : set.mounted_secrets()) {

@@ -500,13 +500,14 @@ private:
             return;
         }
         auto const holders = fmt::format("the consumers of {} hold messages", base::counted(count, "queue"));
-        m_gaps.push_back({Gap::Kind::undecided,
-                          {k_consumer_stuck, k_link_stalled},
-                          observed > Time::duration::zero()
-                              ? fmt::format("{}; {} without an acknowledgement is less than stuck_after", holders,
-                                            span_text(observed))
-                              : holders + "; a single run cannot show whether they are stuck",
-                          m_request.remembers ? "" : "add --observe DURATION, or run monitor check with --state-file"});
+        m_gaps.push_back(
+            {Gap::Kind::undecided,
+             {k_consumer_stuck, k_link_stalled},
+             observed > Time::duration::zero()
+                 ? fmt::format("{}; no acknowledgement for {}: too early to call them stuck (see stuck_after)", holders,
+                               span_text(observed))
+                 : holders + "; a single run cannot show whether they are stuck",
+             m_request.remembers ? "" : "add --observe DURATION, or run monitor check with --state-file"});
     }
 
     Cluster const& m_cluster;

@@ -102,6 +102,8 @@ struct Link {
     std::optional<QueueKey> source{};            ///< the queue of this cluster that a shovel empties
     std::optional<QueueKey> target{};            ///< the queue of this cluster that it feeds
     std::optional<topology::Object> federated{}; ///< federation only
+    std::string id{};                            ///< federation only: with `node`, it names the link in the API
+    std::string node{};
 };
 
 /// What a queue or stream keeps on disk, as far as the API shows it.

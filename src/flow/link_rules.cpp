@@ -1,4 +1,4 @@
-#include "base/broker_tool.hpp"
+#include "base/shell.hpp"
 #include "base/units.hpp"
 #include "flow/diagnosis.hpp"
 #include "flow/links.hpp"
@@ -49,7 +49,9 @@ Problem upstream_problem(std::vector<Link const*> const& links)
 {
     auto const& first = *links.front();
     auto const more = links.size() > 1 ? fmt::format("; so are {}", base::counted(links.size() - 1, "more link")) : "";
-    auto const list = base::tool_line({"rabbitmqctl", "list_parameters", "-p", first.vhost});
+    auto const list =
+        fmt::format("rmqha setup list {} --vhost {}", first.kind == Link::Kind::shovel ? "shovels" : "upstreams",
+                    base::shell_word(first.vhost));
     bool const missing = first.state == Link::State::missing;
     return {.code = k_link_down,
             .critical = true,

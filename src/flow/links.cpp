@@ -1,7 +1,7 @@
 #include "flow/links.hpp"
 
-#include "base/broker_tool.hpp"
 #include "base/error.hpp"
+#include "base/shell.hpp"
 #include "config/uri.hpp"
 #include "management/fields.hpp"
 
@@ -58,6 +58,9 @@ std::string short_error(std::string const& reason)
         if (!blank || !line.ends_with(' ')) {
             line += blank ? ' ' : c;
         }
+    }
+    if (line.size() > 1 && line.front() == '"' && line.back() == '"') {
+        line = line.substr(1, line.size() - 2);
     }
     return line.size() > k_longest_error ? line.substr(0, k_longest_error) + "..." : line;
 }
@@ -134,7 +137,9 @@ management::Answer<std::vector<Link>> read_federation_links(http::Result const& 
                     .status = status,
                     .error = short_error(management::text(item, "error")),
                     .target = is_queue ? std::optional(QueueKey(vhost, name)) : std::nullopt,
-                    .federated = topology::Object{is_queue ? topology::Kind::queue : topology::Kind::exchange, name}};
+                    .federated = topology::Object{is_queue ? topology::Kind::queue : topology::Kind::exchange, name},
+                    .id = management::text(item, "id"),
+                    .node = management::text(item, "node")};
     });
 }
 
@@ -152,11 +157,19 @@ std::string link_label(Link const& link)
 
 std::string restart_command(Link const& link)
 {
-    if (link.kind == Link::Kind::federation) {
-        return "rabbitmqctl federation_status, then rabbitmqctl restart_federation_link ID";
+    if (link.vhost.empty()) {
+        return "restart its node, as it is a static shovel";
     }
-    return link.vhost.empty() ? "restart its node, as it is a static shovel"
-                              : base::tool_line({"rabbitmqctl", "restart_shovel", "-p", link.vhost}, {link.name});
+    return fmt::format("rmqha setup restart --vhost {} {} {}{}", base::shell_word(link.vhost),
+                       link.kind == Link::Kind::shovel ? "shovel" : "upstream", link.name.starts_with('-') ? "-- " : "",
+                       base::shell_word(link.name));
+}
+
+std::string state_word(Link const& link)
+{
+    return link.state == Link::State::missing   ? "not running"
+           : link.state == Link::State::blocked ? "blocked"
+                                                : link.status;
 }
 
 std::optional<Link> link_of(Connection const& connection)

@@ -32,6 +32,8 @@ std::string owner_label(Link const& link);
 /// The same, with what is federated. It identifies the link.
 std::string link_label(Link const& link);
 
+/// "running", "blocked", "not running", or the broker's word for another state.
+std::string state_word(Link const& link);
 /// The command that restarts it.
 std::string restart_command(Link const& link);
 

@@ -1,4 +1,4 @@
-#include "base/broker_tool.hpp"
+#include "base/shell.hpp"
 #include "base/units.hpp"
 #include "flow/diagnosis.hpp"
 #include "flow/links.hpp"
@@ -86,8 +86,9 @@ std::optional<Problem> unroutable(Channel const& channel, Evidence const& eviden
                         link && link->kind == Link::Kind::shovel ? fmt::format(R"(shovel "{}")", link->name)
                                                                  : connection_text(connection),
                         rate_text(dropped.rate), where),
-        .remedy = "restore the missing binding or queue, or correct the routing key: " +
-                  base::tool_line({"rabbitmqctl", "list_bindings", "-p", channel.vhost}),
+        .remedy = "restore the missing binding or queue, or correct the routing key: "
+                  "rmqha setup list bindings --vhost " +
+                  base::shell_word(channel.vhost),
         .connections = {channel.connection}};
 }
 

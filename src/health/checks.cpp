@@ -139,7 +139,7 @@ std::vector<Check> const& checks()
          {"CONSUMER-STUCK", "QUEUE-FULL", "QUEUE-POISON", "MESSAGE-OLD", "MESSAGES-UNROUTABLE", "MESSAGES-DROPPED",
           "STREAM-LAG", "QUEUE-FILLS-DISK"}},
         {"links", {"LINK-DOWN", "LINK-STALLED"}},
-        {"logins", {flow::k_logins_failing}},
+        {"logins", {"LOGINS-FAILING"}},
         {"leaders", {"LEADERS-SKEWED"}},
         {"clients",
          {"CLIENT-CONNECTIONS", "CLIENT-CHANNELS", "CLIENT-CHURN", "CLIENT-REDELIVERIES", "CLIENT-UNROUTABLE"}},

@@ -49,7 +49,7 @@ public:
             add(k_client_unroutable, *totals.unroutable, *m_limits.unroutable,
                 fmt::format("{:.0f} messages per second reach no queue (unroutable_max {}){}", *totals.unroutable,
                             *m_limits.unroutable, most(&Client::unroutable, &Client::most_unroutable)),
-                "check the publisher's exchange and routing key against the bindings: rabbitmqctl list_bindings");
+                "check the publisher's exchange and routing key against the bindings: rmqha setup list bindings");
         }
     }
 

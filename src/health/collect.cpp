@@ -39,6 +39,18 @@ void ask_all_metrics(NodeAnswers& answers, Questions& questions)
     });
 }
 
+void ask_figures(NodeAnswers& answers, bool with_depths, Questions& questions)
+{
+    auto const* const figures = with_depths ? path::k_figures_and_depths : path::k_figures;
+    questions.ask(answers.node, figures, [&answers, with_depths](http::Result const& result) {
+        answers.metrics_took = took(result);
+        answers.metrics = management::read_metrics(result);
+        if (with_depths) {
+            answers.depths = management::read_queue_depths(result);
+        }
+    });
+}
+
 void ask_node(NodeAnswers& answers, NodeChecks& checks, CollectOptions const& options, Questions& questions)
 {
     auto const& node = answers.node;
@@ -59,14 +71,7 @@ void ask_node(NodeAnswers& answers, NodeChecks& checks, CollectOptions const& op
     questions.ask(node, path::k_stopped_vhosts, answers.stopped_vhosts, management::read_stopped_vhosts);
     questions.ask(node, path::k_port_listener + std::to_string(node.port), answers.listening,
                   management::read_listening);
-    auto const* const figures = options.queues ? path::k_figures_and_depths : path::k_figures;
-    questions.ask(node, figures, [&answers, &options](http::Result const& result) {
-        answers.metrics_took = took(result);
-        answers.metrics = management::read_metrics(result);
-        if (options.queues) {
-            answers.depths = management::read_queue_depths(result);
-        }
-    });
+    ask_figures(answers, options.queues && !options.only_queue, questions);
     if (options.traffic) {
         ask_all_metrics(answers, questions);
     }
@@ -108,6 +113,35 @@ bool lacks_depths(std::vector<NodeAnswers> const& nodes, bool hangs)
     return !hangs && running_members(nodes).size() > told.size();
 }
 
+/// Only the list shows that a queue is down, so this succeeds only for one that is running, among running nodes.
+bool ask_for_only_queue(Answers& answers, CollectOptions const& options, http::Transport& transport,
+                        base::Stop const& stop)
+{
+    auto const is_well = [](NodeAnswers const& one) {
+        auto const* const nodes = value_of(one.nodes);
+        auto const* const stopped = value_of(one.stopped_vhosts);
+        return nodes != nullptr && (stopped == nullptr || stopped->empty()) &&
+               std::ranges::all_of(*nodes, [](auto const& node) { return node.running; });
+    };
+    if (!std::ranges::all_of(answers.nodes, is_well) || !management::has_address(options.only_queue->second)) {
+        return false;
+    }
+    auto const path = management::queue_path(options.only_queue->first, options.only_queue->second);
+    auto const results = Asker(answers, options, transport, stop).ask({path + "?disable_stats=true", path});
+    auto const listed = management::read_queue(results.at(0));
+    auto const counted = management::read_queue(results.at(1));
+    auto const* const queue = value_of(counted);
+    if (value_of(listed) == nullptr || queue == nullptr || queue->state != "running" || !queue->messages) {
+        return false;
+    }
+    std::vector queues{*value_of(listed)};
+    queues.front().policy = queue->policy;
+    answers.cluster.queues = std::move(queues);
+    answers.cluster.statistics = std::vector{*queue};
+    answers.cluster.queues_asked = config::label(answers.nodes.front().node);
+    return true;
+}
+
 void ask_cluster(Answers& answers, CollectOptions const& options, http::Transport& transport, base::Stop const& stop)
 {
     auto const& nodes = answers.nodes;
@@ -123,7 +157,7 @@ void ask_cluster(Answers& answers, CollectOptions const& options, http::Transpor
     if (options.operator_policies) {
         cluster.operator_policies = nobody;
     }
-    if (options.queues) {
+    if (options.queues && !cluster.queues) {
         cluster.queues = nobody;
         // Metrics are the cheap way to depths, and the only one that works while a peer hangs.
         if (lacks_depths(nodes, hangs)) {
@@ -242,9 +276,16 @@ Answers collect(CollectOptions options, http::Transport& transport, base::Stop c
         ask_node(node, checks[i], options, questions);
     }
     answers.received += questions.perform(transport, until, stop);
-    Questions more(options.access);
     for (std::size_t i = 0; i < answers.nodes.size(); ++i) {
         answers.nodes[i].login = logins[i].get();
+    }
+    bool const needs_depths = options.only_queue && !ask_for_only_queue(answers, options, transport, stop);
+    Questions more(options.access);
+    for (std::size_t i = 0; i < answers.nodes.size(); ++i) {
+        if (auto& node = answers.nodes[i]; needs_depths && value_of(node.metrics) != nullptr) {
+            more.ask(node.node, path::k_figures_and_depths,
+                     [&node](http::Result const& result) { node.depths = management::read_queue_depths(result); });
+        }
         answers.nodes[i].streams_need_it = is_coordinator_critical(checks[i]);
         if (!options.traffic && needs_all_metrics(answers.nodes[i])) {
             ask_all_metrics(answers.nodes[i], more);

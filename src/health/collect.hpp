@@ -4,6 +4,7 @@
 #include "health/clients.hpp"
 #include "health/login.hpp"
 #include "http/transport.hpp"
+#include "management/queue_checks.hpp"
 #include "management/request.hpp"
 
 #include <functional>
@@ -26,6 +27,8 @@ struct CollectOptions {
     /// Of which streams to ask for the members where the list lacks them (RabbitMQ up to 3.10): that takes a request
     /// for each. Empty: of none.
     std::function<bool(management::Queue const&)> stream_members{};
+    /// The only queue that matters. While it and all nodes are running, no other is asked for.
+    std::optional<management::QueueKey> only_queue{};
     base::Reach reach{}; ///< see Snapshot
 };
 

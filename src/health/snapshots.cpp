@@ -59,7 +59,8 @@ base::Reach reach_of(session::Session& session)
     auto& configuration = session.configuration();
     auto const* const entry = configuration.context();
     return {.context = configuration.given_context(),
-            .local = entry != nullptr && entry->local ? entry->name : std::string()};
+            .local = entry != nullptr && entry->local ? entry->name : std::string(),
+            .nodes = configuration.typed_nodes()};
 }
 
 CollectOptions collect_options(session::Session& session, SnapshotOptions const& options)
@@ -83,6 +84,7 @@ CollectOptions collect_options(session::Session& session, SnapshotOptions const&
     collecting.operator_policies = options.operator_policies || options.flow;
     collecting.clients = options.flow ? options.clients.value_or(ClientLimits{}) : options.clients;
     collecting.stream_members = options.stream_members;
+    collecting.only_queue = options.only_queue;
     collecting.reach = reach_of(session);
     return collecting;
 }

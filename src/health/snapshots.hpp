@@ -27,6 +27,7 @@ struct SnapshotOptions {
     std::function<bool(management::Queue const&)> stream_members{}; ///< see CollectOptions
     std::map<std::string, std::string> names{};                     ///< of nodes by "host:port", as known from before
     std::optional<FlowOptions> flow{};                              ///< check whether messages flow; needs `queues`
+    std::optional<management::QueueKey> only_queue{}; ///< see CollectOptions
     bool names_causes = false; ///< of a shortage of memory or descriptors; `flow` implies it
 };
 

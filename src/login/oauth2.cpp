@@ -50,6 +50,12 @@ std::string member_text(nlohmann::json const& object, char const* key)
 [[noreturn]] void fail_with(int status, nlohmann::json const& answer, std::string const& origin,
                             std::string const& secret)
 {
+    constexpr int k_too_many_requests = 429;
+    if (status == k_too_many_requests) {
+        throw Error(
+            ExitCode::unavailable, origin + ": too many requests (HTTP status 429)",
+            "Try again later. Each run of rmqha asks for a token; --token-file or --token-command can reuse one.");
+    }
     auto const code = member_text(answer, "error");
     if (status / 100 != 4 || code.empty()) {
         throw Error(status >= 500 ? ExitCode::unavailable : ExitCode::protocol,

@@ -108,6 +108,10 @@ Diagnosis diagnose(std::vector<LogInput> const& inputs, DiagnoseOptions const& o
         (repeat.kind == Kind::other_error ? diagnosis.errors : diagnosis.refusals).push_back(std::move(repeat));
     }
     diagnosis.causes = causes_of({diagnosis.timeline, diagnosis.nodes, diagnosis.logs, diagnosis.refusals});
+    if (!options.current && std::ranges::any_of(diagnosis.causes, [](Cause const& one) { return one.code != "BOOT-UNFINISHED"; })) {
+        // The file may have been copied during the boot that followed the incident.
+        std::erase_if(diagnosis.causes, [](Cause const& one) { return one.code == "BOOT-UNFINISHED"; });
+    }
     return diagnosis;
 }
 

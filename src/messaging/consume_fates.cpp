@@ -144,6 +144,7 @@ void ConsumeRun::recover(amqp::Failure const& failure, Handler& handler)
     m_newest = 0;
     m_passed = 0;
     m_alone = false;
+    m_declared = false;
     m_in_hand = 0;
     m_fetching = 0;
     m_verdicts.clear();
@@ -169,7 +170,7 @@ void ConsumeRun::recover(amqp::Failure const& failure, Handler& handler)
     if (!connected) {
         m_haunted_until = was_subscribed ? m_clock.now() + k_missed : m_haunted_until;
         m_haunting_told = false;
-        if (was_subscribed) {
+        if (was_subscribed && m_options.temporary == nullptr) {
             expect_return(failure, held);
         }
         m_at.channel.reset();

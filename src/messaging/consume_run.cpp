@@ -2,6 +2,7 @@
 
 #include "amqp/property_list.hpp"
 #include "base/stop.hpp"
+#include "messaging/temporary_queue.hpp"
 #include "release/features.hpp"
 
 #include <poll.h>
@@ -75,6 +76,9 @@ void ConsumeRun::run(Handler& handler)
 
 void ConsumeRun::on_delivery(amqp::Delivery&& delivery)
 {
+    if (m_options.temporary != nullptr && m_options.temporary->intercepts(delivery)) {
+        return;
+    }
     if (m_options.guard != nullptr) {
         m_options.guard->delivered(delivery);
     }
@@ -211,6 +215,10 @@ void ConsumeRun::connect()
 void ConsumeRun::subscribe()
 {
     auto const deadline = answer_by();
+    if (m_options.temporary != nullptr && !m_declared) {
+        m_options.queue = m_options.temporary->declare(*m_at.channel, deadline);
+        m_declared = true;
+    }
     if (m_options.poll) {
         if (m_options.exclusive) {
             check_alone(0, deadline);

@@ -6,12 +6,12 @@
 #include "amqp/failure.hpp"
 #include "base/stop.hpp"
 #include "messaging/consumer.hpp"
+#include "messaging/delivery_queue.hpp"
 #include "messaging/handler.hpp"
 #include "messaging/return_guard.hpp"
 #include "messaging/stream_position.hpp"
 
 #include <algorithm>
-#include <deque>
 #include <vector>
 
 namespace rmqha::messaging {
@@ -98,7 +98,7 @@ private:
     void settle(Handler& handler, base::TimePoint end, bool heed_stop);
 
     client::Connector& m_connector;
-    ConsumeOptions const m_options;
+    ConsumeOptions m_options;
     std::function<void(std::string const&)> const m_note;
     base::Stop& m_stop;
     base::Clock& m_clock;
@@ -108,6 +108,7 @@ private:
     bool m_connected_once = false;
     bool m_told = false; ///< verdicts were sent over it
     bool m_subscribed = false;
+    bool m_declared = false; ///< the temporary queue, on this channel
     bool m_cancelled = false;          ///< by the broker, and nothing was done about it yet
     bool m_channel_gone = false;       ///< closed by the broker, the connection lives
     base::TimePoint m_reopen_at{};     ///< then
@@ -124,7 +125,7 @@ private:
     std::uint64_t m_kept = 0;   ///< messages of this subscription that were only looked at
     std::uint64_t m_kept_on_channel = 0; ///< the same of all its subscriptions
     StreamPosition m_position;
-    std::deque<amqp::Delivery> m_arrived; ///< not yet given to the handler
+    DeliveryQueue m_arrived; ///< not yet given to the handler
     std::size_t m_arrived_bytes = 0;      ///< of their bodies
     std::uint64_t m_in_hand = 0;          ///< messages the handler has, without a verdict
     std::uint64_t m_done = 0;             ///< messages that count

@@ -15,6 +15,7 @@ namespace rmqha::messaging {
 
 class ConsumeRun;
 class ReturnGuard;
+class TemporaryQueue;
 
 struct ConsumeOptions {
     std::string queue;
@@ -50,6 +51,7 @@ struct ConsumeOptions {
     bool rereads_kept = false;
     base::Duration linger{};      ///< see amqp::Wait
     ReturnGuard* guard = nullptr; ///< may be null
+    TemporaryQueue* temporary = nullptr; ///< in place of `queue`; may be null
 
     /// With a count always: else the broker sends, and forgets, as much as it can.
     bool acknowledges() const { return !auto_ack || count; }

@@ -106,6 +106,7 @@ Answer<std::vector<Subscriber>> read_subscribers(http::Result const& consumers, 
             one.client = client.name;
             one.application = one.application != nullptr ? one.application : topology::application_of(client);
         }
+        std::ranges::stable_sort(*list, {}, &Subscriber::queue);
     }
     return answer;
 }

@@ -50,7 +50,7 @@ struct Facts {
     /// Ready and unacknowledged, by queue. A classic queue without an entry does not answer: its node is down.
     std::map<std::string, std::uint64_t> messages{};
     std::map<std::string, std::uint64_t> bytes{}; ///< of their bodies, where the statistics have them and they matter
-    management::Answer<std::vector<Subscriber>> subscribers{};
+    management::Answer<std::vector<Subscriber>> subscribers{}; ///< sorted by queue
     management::Answer<Links> links{};
     std::set<std::string> target_links{};
     /// What the target makes of a declare without x-queue-type; empty: it leaves it so, as RabbitMQ 3 does by default.

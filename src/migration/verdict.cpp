@@ -24,9 +24,10 @@ public:
           m_version(target_version(facts))
     {
         if (auto const* const all = management::value_of(facts.subscribers)) {
-            for (auto const& one : *all) {
-                if (one.queue == queue.after.name && one.vhost == facts.source.vhost) {
-                    m_subscribers.push_back(&one);
+            auto one = std::ranges::lower_bound(*all, queue.after.name, {}, &Subscriber::queue);
+            for (; one != all->end() && one->queue == queue.after.name; ++one) {
+                if (one->vhost == facts.source.vhost) {
+                    m_subscribers.push_back(&*one);
                 }
             }
         }

@@ -77,7 +77,7 @@ public:
     bool shows_progress() const noexcept { return m_progress_possible; }
 
     bool color() const noexcept { return m_color; } ///< whether the answer may carry colour
-    Layout layout() const { return {.width = width(), .color = m_color}; }
+    Layout layout() const { return {.width = width(), .color = m_color, .verbose = m_options.verbose}; }
     /// Columns of stdout's terminal. When it is not one: $COLUMNS, else so many (100,000) that nothing is ever cut for
     /// a reader that is a program.
     int width() const;

@@ -6,6 +6,7 @@ namespace rmqha::output {
 struct Layout {
     int width = 80; ///< columns
     bool color = false;
+    bool verbose = false; ///< equal rows are not summed up
 };
 
 } // namespace rmqha::output

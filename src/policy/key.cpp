@@ -99,15 +99,13 @@ char const* unit_of(Key const& key)
                                                                                : "";
 }
 
-/// "Write message-ttl=60000." for what was written with a unit.
-std::string without_unit(Key const& key, std::string const& text)
+/// The number for what was written with a unit; else null.
+json without_unit(Key const& key, std::string const& text)
 {
     auto const time = base::parse_duration(text);
     auto const size = base::parse_size(text);
     std::string_view const unit = unit_of(key);
-    return unit == " of milliseconds" && time ? fmt::format("Write {}={}.", key.name, time->count())
-           : unit == " of bytes" && size      ? fmt::format("Write {}={}.", key.name, *size)
-                                              : "";
+    return unit == " of milliseconds" && time ? json(time->count()) : unit == " of bytes" && size ? json(*size) : json();
 }
 
 std::string wanted(Key const& key)
@@ -158,8 +156,8 @@ bool fits(Key const& key, json const& value)
 
 std::string near(Key const& key, json const& value)
 {
-    if (auto hint = value.is_string() ? without_unit(key, value.get<std::string>()) : std::string(); !hint.empty()) {
-        return " " + hint;
+    if (auto const number = value.is_string() ? without_unit(key, value.get<std::string>()) : json(); !number.is_null()) {
+        return fmt::format(" Write {}={}.", key.name, base::json_text(number));
     }
     return key.kind == ValueKind::word && value.is_string()
                ? base::did_you_mean(value.get<std::string>(), words_of(key))
@@ -250,6 +248,9 @@ std::string value_of(std::string const& key, std::string const& text)
     auto const value = base::parsed_json<json>(text);
     if (known == nullptr) {
         return value.is_discarded() ? as_text(text) : base::json_text(value);
+    }
+    if (auto const number = without_unit(*known, text); value.is_discarded() && fits(*known, number)) {
+        return base::json_text(number);
     }
     if (known->kind == ValueKind::params && value.is_discarded()) {
         auto nodes = json::array();

@@ -31,6 +31,14 @@ Test meant_by(session::Session& session, Choice const& choice)
     };
 }
 
+std::optional<management::QueueKey> only_queue(session::Session& session, Choice const& choice)
+{
+    if (choice.names.size() != 1) {
+        return std::nullopt;
+    }
+    return management::QueueKey(session.settings().vhost, choice.names.front());
+}
+
 std::vector<Listed> chosen_queues(session::Session& session, View const& view, Choice const& choice)
 {
     check_visible(session, view);

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "management/queue_checks.hpp"
 #include "queues/view.hpp"
 
 namespace rmqha::queues {
@@ -14,6 +15,9 @@ struct Choice {
 void check_queue_choice(Choice const& choice);
 /// Whether a queue is of the vhost in force and meant.
 Test meant_by(session::Session& session, Choice const& choice);
+/// The queue, if exactly one is named.
+std::optional<management::QueueKey> only_queue(session::Session& session, Choice const& choice);
+
 /// Those of the vhost in force that are meant, by name. Throws Error(no) naming one that does not exist, and as
 /// check_visible does.
 std::vector<Listed> chosen_queues(session::Session& session, View const& view, Choice const& choice);

@@ -34,9 +34,10 @@ std::string why_not_found_now(session::Management& api, management::Queue const&
 
 } // namespace
 
-View read_removable(session::Session& session)
+View read_removable(session::Session& session, Choice const& choice)
 {
-    auto snapshot = health::take_snapshot(session, {.default_deadline = k_remove_time, .extends = true});
+    auto snapshot = health::take_snapshot(
+        session, {.default_deadline = k_remove_time, .extends = true, .only_queue = only_queue(session, choice)});
     fail_unless_reached(snapshot);
     bool const nodes_known =
         std::ranges::any_of(snapshot.nodes, [](health::Node const& node) { return node.view.has_value(); });
@@ -89,6 +90,26 @@ std::string removal_obstacle(management::Queue const& queue, Removal const& remo
                              removal.verb());
 }
 
+std::string unmet_condition(Doomed const& doomed, Removal const& removal, bool saves)
+{
+    auto const& queue = doomed.queue;
+    if (!removal.if_empty && !removal.if_unused) {
+        return "";
+    }
+    if (queue.type != "classic" && (queue.type != "quorum" || saves)) {
+        return fmt::format("--if-{} cannot be checked for a {}", removal.if_empty ? "empty" : "unused",
+                           queue.type == "stream" ? "stream" : queue.type + " queue" + (saves ? " with --save" : ""));
+    }
+    if (removal.if_empty && doomed.messages.exact && !doomed.messages.is_zero()) {
+        return queue.messages_unacknowledged > 0U
+                   ? removal_obstacle(queue, removal)
+                   : fmt::format("it is not empty ({})", base::counted(doomed.messages.lower_bound(), "message"));
+    }
+    return removal.if_unused && doomed.messages.exact && queue.consumers > 0U
+               ? fmt::format("it is in use ({})", base::counted(*queue.consumers, "consumer"))
+               : "";
+}
+
 RemovalOutcome remove_queue(session::Management& api, Doomed const& doomed, Removal const& removal)
 {
     auto const& queue = doomed.queue;
@@ -98,7 +119,7 @@ RemovalOutcome remove_queue(session::Management& api, Doomed const& doomed, Remo
     auto path = path_of(queue);
     if (removal.purge) {
         path += "/contents";
-    } else if (removal.if_empty || removal.if_unused) {
+    } else if (queue.type == "classic" && (removal.if_empty || removal.if_unused)) { // others refuse conditions
         path +=
             fmt::format("?{}{}{}", removal.if_empty ? "if-empty=true" : "",
                         removal.if_empty && removal.if_unused ? "&" : "", removal.if_unused ? "if-unused=true" : "");
@@ -142,7 +163,8 @@ RemovalOutcome remove_agreed(session::Management& api, topology::Counter& counte
                              Consent const& consent)
 {
     auto const agreed = consent.any_number ? base::Told<std::uint64_t>() : doomed.messages.number;
-    if (!agreed && !removal.if_empty) {
+    bool const checks_here = doomed.queue.type != "classic" && (removal.if_empty || removal.if_unused);
+    if (!agreed && !removal.if_empty && !checks_here) {
         return remove_queue(api, doomed, removal);
     }
     auto const count = counter.count(doomed.queue.vhost, doomed.queue.name,
@@ -162,6 +184,14 @@ RemovalOutcome remove_agreed(session::Management& api, topology::Counter& counte
                                        removal.if_empty ? "leave out --if-empty" : "use --yes for any number"),
                 .code = base::ExitCode::unavailable};
     }
+    if (checks_here) {
+        doomed.queue.consumers = count.consumers;
+        auto const why = removal.if_unused && !count.consumers ? "its consumers could not be counted"
+                                                               : unmet_condition(doomed, removal, false);
+        if (!why.empty()) {
+            return {.doomed = doomed, .problem = why};
+        }
+    }
     // The broker checks once more.
     removal.if_empty = removal.if_empty || (doomed.messages.is_zero() && doomed.queue.type == "classic");
     return remove_queue(api, doomed, removal);
@@ -174,13 +204,6 @@ void check_removable(std::vector<Listed> const& chosen, Removal const& removal)
             throw base::Error(base::ExitCode::usage,
                               fmt::format("{} is a stream, which cannot be purged", health::queue_label(one.queue)),
                               "Limit it with max-age or max-length-bytes, or delete it and declare it again.");
-        }
-        if ((removal.if_empty || removal.if_unused) && one.queue.type != "classic") {
-            throw base::Error(base::ExitCode::usage,
-                              fmt::format("{}: --if-{} only works for classic queues, and this is a {}",
-                                          health::queue_label(one.queue), removal.if_empty ? "empty" : "unused",
-                                          one.queue.type == "stream" ? "stream" : one.queue.type + " queue"),
-                              "RabbitMQ does not check these conditions for other types. See `rmqha queue status`.");
         }
     }
 }

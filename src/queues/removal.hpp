@@ -1,6 +1,7 @@
 #pragma once
 
 #include "base/error.hpp"
+#include "queues/choice.hpp"
 #include "queues/view.hpp"
 #include "topology/counter.hpp"
 
@@ -42,7 +43,7 @@ struct RemovalOutcome {
 };
 
 /// Lists the queues with their counts, also for a user who may not see which nodes are running.
-View read_removable(session::Session& session);
+View read_removable(session::Session& session, Choice const& choice);
 
 /// Throws Error(usage) for what the broker would refuse only after other queues are gone. Pure.
 void check_removable(std::vector<Listed> const& chosen, Removal const& removal);
@@ -53,6 +54,9 @@ std::vector<Doomed> count_doomed(session::Session& session, std::vector<Listed> 
 
 /// Why no request is sent for this queue; empty when one is. Pure.
 std::string removal_obstacle(management::Queue const& queue, Removal const& removal);
+
+/// Why --if-empty or --if-unused spares the queue, by its count; empty if that shows no reason. Pure.
+std::string unmet_condition(Doomed const& doomed, Removal const& removal, bool saves);
 
 /// Deletes or purges a queue, whatever it holds. Throws Error when no node is reached or the login is refused.
 RemovalOutcome remove_queue(session::Management& api, Doomed const& doomed, Removal const& removal);

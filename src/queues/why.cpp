@@ -1,6 +1,6 @@
 #include "queues/why.hpp"
 
-#include "base/broker_tool.hpp"
+#include "base/shell.hpp"
 #include "base/units.hpp"
 #include "flow/behaviors.hpp"
 #include "flow/phrases.hpp"
@@ -152,7 +152,8 @@ std::optional<Explanation> why_unread(QueuePath const& path)
 /// The queue is empty, and nothing passes through it.
 Explanation why_empty(QueuePath const& path)
 {
-    auto const list = base::tool_line({"rabbitmqctl", "list_bindings", "-p", path.queue.key.first});
+    auto const list = fmt::format("rmqha setup set binding EXCHANGE --vhost {} destination={} routing_key=KEY",
+                                  base::shell_word(path.queue.key.first), base::shell_word(path.queue.key.second));
     auto const lost = std::ranges::find(path.findings, flow::k_messages_unroutable, &health::Finding::code);
     auto const busy = std::ranges::find_if(path.bindings, [&](topology::Binding const& binding) {
         auto const* const exchange = path.exchange(binding.source);
@@ -294,7 +295,8 @@ QueuePath get_queue_path(session::Session& session, std::string const& name, con
                                                     .flow = health::FlowOptions{.thresholds = thresholds,
                                                                                 .observe = observe,
                                                                                 .focus = meant_by(session, choice),
-                                                                                .with_publishers = true}});
+                                                                                .with_publishers = true},
+                                                    .only_queue = only_queue(session, choice)});
     health::Rules const rules{.thresholds = thresholds};
     auto const findings = health::findings_of(snapshot, rules);
     auto const report = snapshot.flow;

@@ -76,7 +76,7 @@ std::optional<Stuck> waits_for_member(Facts const& facts, Node const& peer, Node
     for (auto const& member : peer.members) {
         if (member != node.name && !contains(peer.running, member) && !was_reset(member)) {
             return Stuck{node.name, fmt::format("{}, and {} is down", why, member),
-                         fmt::format("Bring {0} back first: messages that {1} lacks would be lost.\nIf it is lost for "
+                         fmt::format("Start {0} first. Otherwise, messages not yet replicated to {1} are lost.\nIf it is lost for "
                                      "good, stop {2}, and go on without both: rmqha failover recover --lost {0} {2}",
                                      member, peer.name, node.name)};
         }

@@ -152,7 +152,7 @@ private:
     {
         auto const& id = object.id;
         auto const lacking = [&id](std::string const& what) {
-            return Obstacle{title_of(id), "no such " + what, "Add it to the file, or correct the name."};
+            return Obstacle{title_of(id), "no such " + what, "Create it too, or correct the name."};
         };
         if (id.kind != Kind::vhost && !id.vhost.empty() && !exists({.kind = Kind::vhost, .vhost = id.vhost})) {
             return lacking(fmt::format("vhost \"{}\"", id.vhost));

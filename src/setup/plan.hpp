@@ -53,12 +53,13 @@ struct Plan {
 };
 
 struct PlanOptions {
-    bool prune = false;         ///< delete what the files leave out, in the vhosts and lists that they have
-    bool prune_cluster = false; ///< and vhosts, users and global parameters
-    bool replace = false;       ///< delete and make again what cannot be changed
-    std::string version{};      ///< of the broker
-    std::string user{};         ///< who is logged in, and is never deleted
-    bool within_counts = false; ///< the user agreed to the counts of messages: delete no more than these
+    bool prune = false;                ///< delete what the files leave out, in the vhosts and lists that they have
+    bool prune_cluster = false;        ///< and vhosts, users and global parameters
+    bool replace = false;              ///< delete and make again what cannot be changed
+    std::string version{};             ///< of the broker
+    std::string user{};                ///< who is logged in, and is never deleted
+    bool within_counts = false;        ///< the user agreed to the counts of messages: delete no more than these
+    std::optional<Identity> removed{}; ///< delete this object, whatever the files say
 };
 
 /// The actual state is what a cluster's own definitions want of it. Takes linear time, but for the sorting.

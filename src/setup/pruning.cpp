@@ -58,18 +58,25 @@ void prune(Desired const& desired, Desired const& actual, PlanOptions const& opt
         bool const covered =
             is_of_cluster(id.kind) ? desired.kinds.contains(id.kind) : desired.covers(id.kind, id.vhost);
         bool const self = (id.kind == Kind::user || id.kind == Kind::permission) && id.names.front() == options.user;
-        if (in_files || !covered || is_of_broker(id) || self) {
+        bool const named = id == options.removed;
+        if (named && (self || is_of_broker(id))) {
+            plan.obstacles.push_back({title_of(id), self ? "this user is logged in" : "the broker needs it",
+                                      self ? "Run this command as another administrator." : "Leave it as it is."});
+        }
+        if (((in_files || !covered) && !named) || is_of_broker(id) || self) {
             continue;
         }
         auto const owners = owners_of(id);
         if (std::ranges::any_of(owners, [&](Identity const& owner) { return removed.contains(owner); })) {
             continue;
         }
-        if (is_of_cluster(id.kind) ? !options.prune_cluster : !options.prune && !options.prune_cluster) {
+        if (!named && !options.prune_cluster && (is_of_cluster(id.kind) || !options.prune)) {
             plan.not_in_files.push_back(id);
         } else if (field_of(object, "protected_from_deletion") == "true") {
-            plan.obstacles.push_back({title_of(id), "is protected from deletion",
-                                      "Add it to the file, or first apply protected_from_deletion = false to it."});
+            plan.obstacles.push_back(
+                {title_of(id), "is protected from deletion",
+                 named ? "First set protected_from_deletion=false."
+                       : "Add it to the file, or first apply protected_from_deletion = false to it."});
         } else {
             removed.insert(id);
             plan.changes.push_back({.action = Action::remove, .before = object});

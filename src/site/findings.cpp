@@ -56,7 +56,7 @@ private:
 
     std::string line_remedy() const
     {
-        return size_advice() + "check the line between the sites, and the standby for alarms";
+        return size_advice() + "check the network between the sites, and whether the standby has an alarm";
     }
 
     bool has_both() const { return m_status.active.failure.empty() && m_status.standby.failure.empty(); }
@@ -117,7 +117,7 @@ private:
         }
         for (auto const& orphan : m_status.orphans) {
             add({"SITE-ORPHAN", Severity::warning, health::Object::described_as(orphan.title),
-                 "this buffer is for a cluster name that the other site does not have", command("setup")});
+                 "unused buffer: its cluster name does not match the other site's", command("setup")});
         }
         if (!m_status.strays.empty()) {
             add({"SITE-STRAY", Severity::warning, object_of(m_status.standby),

@@ -131,7 +131,7 @@ void require_links(ProbeRoute const& route, std::vector<QueueCoverage> const& qu
         } else {
             auto const& link = links[*open.begin()];
             throw base::Error(base::ExitCode::partial,
-                              fmt::format("no probe for {} gets from {} to {}: the link is {}{}{}",
+                              fmt::format("{}: a test message from {} did not reach {}: the link is {}{}{}",
                                           queue_title(open.begin()->first, open.begin()->second),
                                           route.upstream.title(), route.downstream.title(),
                                           link.status.empty()      ? "missing"

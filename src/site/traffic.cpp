@@ -116,7 +116,7 @@ public:
             queue.note = fmt::format("{} of {} in the last {} got no copy", base::format_count(queue.bypassed),
                                      base::counted(entered, "message"), base::format_duration(k_traffic_time));
             queue.remedy =
-                queue.uses_extra_bcc ? "run site setup, which sets extra_bcc again" : k_default_exchange_remedy;
+                queue.uses_extra_bcc ? "nothing, if extra_bcc was set after they came; else run site setup again" : k_default_exchange_remedy;
         } else if (entered > 0 ||
                    (counter.total > 0 && counter.total <= (queue.uses_extra_bcc ? buffer_of(queue).total : routed))) {
             queue.proof = Proof::all_copied;
@@ -163,9 +163,10 @@ private:
                        ? missed
                        : 0;
         }
-        auto const earlier =
+        auto const earlier = // what an exchange has routed may be what the buffer got
             rest_of(growth(entered, 0, linked),
-                    m_routed[queue.name].recent + rest_of(growth(buffered, 0, linked), growth(probes, 0, linked)));
+                    std::max<std::uint64_t>(m_routed[queue.name].recent,
+                                            rest_of(growth(buffered, 0, linked), growth(probes, 0, linked))));
         return std::min(earlier + missed, growth(counter_in(m_traffic.exchanges, "").samples));
     }
 

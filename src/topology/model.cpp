@@ -78,6 +78,27 @@ bool headers_match(Arguments const& wanted, Arguments const& headers)
     return !any;
 }
 
+using Header = std::pair<std::string_view, std::string_view>;
+
+/// A message that the binding matches has one of these headers; {"", ""} stands for any. `uses`: by all bindings.
+std::vector<Header> telling_headers(Binding const& binding, std::map<Header, std::size_t> const& uses)
+{
+    auto const mode = binding.arguments.find("x-match");
+    bool const any = mode != binding.arguments.end() && string_in(mode->second).starts_with("any");
+    std::vector<Header> headers;
+    for (auto const& [name, value] : binding.arguments) {
+        if (!name.starts_with("x-") && value != R"("undefined")" && value != "null") {
+            headers.emplace_back(name, value);
+        } else if (any && name != "x-match") {
+            return {Header()};
+        }
+    }
+    if (headers.empty()) {
+        return {Header()};
+    }
+    return any ? headers : std::vector{std::ranges::min(headers, {}, [&](Header const& one) { return uses.at(one); })};
+}
+
 } // namespace
 
 bool topic_matches(std::string_view pattern, std::string_view routing_key)
@@ -117,6 +138,20 @@ Model::Model(Topology topology)
     }
     for (auto& [source, outgoing] : m_outgoing) {
         std::ranges::sort(outgoing.wildcards, {}, literal_prefix);
+        if (auto const* const one = exchange(std::string(source)); one == nullptr || one->type != "headers") {
+            continue;
+        }
+        std::map<Header, std::size_t> uses;
+        for (auto const* const binding : outgoing.all) {
+            for (auto const& [name, value] : binding->arguments) {
+                ++uses[{name, value}];
+            }
+        }
+        for (auto const* const binding : outgoing.all) {
+            for (auto const& header : telling_headers(*binding, uses)) {
+                outgoing.by_header.emplace(header, binding);
+            }
+        }
     }
 }
 
@@ -160,8 +195,15 @@ std::pair<std::vector<Binding const*>, bool> Model::matches(Exchange const& exch
             add_wildcard_matches(outgoing.wildcards, *message.routing_key, matching);
         }
     } else if (exchange.type == "headers" && message.headers) {
-        std::ranges::copy_if(outgoing.all, std::back_inserter(matching),
-                             [&](Binding const* one) { return headers_match(one->arguments, *message.headers); });
+        std::vector<Header> headers(message.headers->begin(), message.headers->end());
+        headers.emplace_back();
+        for (auto const& header : headers) {
+            for (auto [one, end] = outgoing.by_header.equal_range(header); one != end; ++one) {
+                if (headers_match(one->second->arguments, *message.headers)) {
+                    matching.push_back(one->second);
+                }
+            }
+        }
     } else {
         return {outgoing.all, exchange.type == "fanout" || (exchange.type == "topic" && outgoing.by_key.contains("#"))};
     }

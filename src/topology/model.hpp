@@ -60,6 +60,8 @@ private:
         std::vector<Binding const*> all;
         std::multimap<std::string_view, Binding const*> by_key;
         std::vector<Binding const*> wildcards; ///< those whose key has "*" or "#"
+        /// By name and value of a header without which they cannot match; {"", ""} for those that have none.
+        std::multimap<std::pair<std::string_view, std::string_view>, Binding const*> by_header;
     };
 
     /// The second value: whether at least one of them is sure to match.

@@ -139,8 +139,7 @@ void Selection::read_operand(Condition& condition, std::string_view typed)
         try {
             condition.pattern.emplace(condition.text);
         } catch (base::Error const& error) {
-            refuse_condition(typed, error.what(),
-                             "Put a backslash before characters such as ( [ * that mean themselves.");
+            refuse_condition(typed, error.what(), "To match ( [ or * literally, escape it with a backslash.");
         }
         return;
     }

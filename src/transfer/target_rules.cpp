@@ -242,8 +242,9 @@ std::optional<Hazard> key_hazard(topology::Model const* model, std::string const
                                                   dead_letter_queues(*model, behavior, routing_key))) {
         return std::nullopt;
     }
-    return Hazard{"routing-key",
-                  fmt::format("its routing key \"{}\" cannot be kept, and the target dead-letters by it", routing_key)};
+    return Hazard{
+        "routing-key",
+        fmt::format("the routing key \"{}\" would change, and the target uses it to route dead letters", routing_key)};
 }
 
 } // namespace rmqha::transfer

@@ -62,8 +62,11 @@ std::string Handshake::receive(std::size_t count, Awaited awaited)
         }
         auto const got = ::recv(m_socket.get(), &bytes[filled], count - filled, 0);
         if (got == 0 || (got < 0 && errno != EAGAIN && errno != EINTR)) {
-            if (awaited == Awaited::node && m_via.kind == Via::Kind::ssh) { // that is all the answer that ssh gives
-                throw base::TunnelError(Cause::node_refused, "connection refused, or no route from the ssh server");
+            // That is all the answer that ssh gives, also as somebody's SOCKS proxy.
+            if (awaited == Awaited::node && (m_via.kind == Via::Kind::ssh || m_via.kind == Via::Kind::socks5)) {
+                throw base::TunnelError(Cause::node_refused, m_via.kind == Via::Kind::ssh
+                                                                 ? "connection refused, or no route from the ssh server"
+                                                                 : "connection refused, or no route from the proxy");
             }
             fail("it closed the connection");
         }

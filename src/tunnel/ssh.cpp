@@ -37,7 +37,8 @@ Forwarder::Program ssh_program(Via const& via)
         auto words = ssh_login(via);
         words.insert(words.begin() + 1,
                      {"-N", "-D", socket, "-S", "none", "-o", "BatchMode=yes", "-o", "ClearAllForwardings=no", "-o",
-                      "ServerAliveInterval=5", "-o", "ServerAliveCountMax=3", "-o", "LogLevel=INFO"});
+                      "ExitOnForwardFailure=no", "-o", "ServerAliveInterval=5", "-o", "ServerAliveCountMax=3", "-o",
+                      "LogLevel=INFO"});
         return words;
     };
     auto const address = [](std::string const& socket, std::string const& /*output*/) {

@@ -138,6 +138,9 @@ private:
         std::map<std::array<std::string, 3>, Client> clients;
         list("connections", count, k_connection_loads, [&](json const& item) {
             Client const who{text(item, "user"), text(item, "peer_host"), text(item, "node")};
+            if (who.host.empty()) { // a shovel's or a link's, within the node
+                return;
+            }
             auto& client = clients.try_emplace({who.user, who.host, who.node}, who).first->second;
             ++client.connections;
             client.channels += number(item, "channels").known();

@@ -1,17 +1,17 @@
 /* consume_c: takes messages from a queue and acknowledges a hundred together, on rabbitmq-c: what a careful user of that
  * library would write. `rmqha bench run` is measured against it.
  *
- *   consume_c URI QUEUE COUNT
+ *   consume_c URI QUEUE COUNT [write]
  *
- * Up to 1000 messages are sent ahead of their acknowledgement. Ends with 0 when COUNT messages have come. */
+ * With a fourth argument it writes each body as a line, before the acknowledgement. Up to 1000 messages are sent ahead of their acknowledgement. Ends with 0 when COUNT messages have come. */
 #include "client.h"
 
 enum { k_prefetch = 1000, k_ack_each = 100 };
 
 int main(int argc, char** argv)
 {
-    if (argc != 4) {
-        fputs("usage: consume_c URI QUEUE COUNT\n", stderr);
+    if (argc != 4 && argc != 5) {
+        fputs("usage: consume_c URI QUEUE COUNT [write]\n", stderr);
         return 64;
     }
     uint64_t const count = strtoull(argv[3], NULL, 10);
@@ -24,7 +24,12 @@ int main(int argc, char** argv)
         amqp_maybe_release_buffers(connection);
         amqp_envelope_t envelope;
         require(amqp_consume_message(connection, &envelope, NULL, 0), "waiting for a message");
+        if (argc == 5) {
+            fwrite(envelope.message.body.bytes, 1, envelope.message.body.len, stdout);
+            putchar('\n');
+        }
         if (i % k_ack_each == 0 || i == count) {
+            fflush(stdout);
             int const status = amqp_basic_ack(connection, k_channel, envelope.delivery_tag, 1);
             if (status != AMQP_STATUS_OK) {
                 die("acknowledging", amqp_error_string2(status));

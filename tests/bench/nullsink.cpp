@@ -4,7 +4,8 @@
 //
 // It listens on 127.0.0.1:PORT, answers the handshake and what a publisher asks for, and, in confirm mode, sends one
 // basic.ack (multiple) for each read() that ended at least one message. Each connection has a thread; when it closes,
-// one line tells what came over it. Any login is right, any queue and exchange is there. It trusts its clients: it is
+// one line tells what came over it. Any login is right, any queue and exchange is there. A consumer of the queue
+// "N" gets N messages of 100 bytes at once, whatever its prefetch. It trusts its clients: it is
 // no broker, and no test of one.
 #include <arpa/inet.h>
 #include <netinet/in.h>
@@ -51,6 +52,13 @@ constexpr auto k_queue_declare = method_id(50, 10);
 constexpr auto k_queue_declare_ok = method_id(50, 11);
 constexpr auto k_queue_delete = method_id(50, 40);
 constexpr auto k_queue_delete_ok = method_id(50, 41);
+constexpr auto k_qos = method_id(60, 10);
+constexpr auto k_qos_ok = method_id(60, 11);
+constexpr auto k_consume = method_id(60, 20);
+constexpr auto k_consume_ok = method_id(60, 21);
+constexpr auto k_cancel = method_id(60, 30);
+constexpr auto k_cancel_ok = method_id(60, 31);
+constexpr auto k_deliver = method_id(60, 60);
 constexpr auto k_publish = method_id(60, 40);
 constexpr auto k_ack = method_id(60, 80);
 constexpr auto k_confirm_select = method_id(85, 10);
@@ -178,7 +186,7 @@ private:
     void take(FrameType type, std::uint16_t channel, char const* payload, std::size_t size)
     {
         if (type == FrameType::method) {
-            answer(channel, number_at<std::uint32_t>(payload));
+            answer(channel, number_at<std::uint32_t>(payload), payload + sizeof(std::uint32_t));
         } else if (type == FrameType::header) {
             m_missing = number_at<std::uint64_t>(payload + 4);
             count(channel);
@@ -197,9 +205,20 @@ private:
         }
     }
 
-    void answer(std::uint16_t channel, std::uint32_t asked)
+    void answer(std::uint16_t channel, std::uint32_t asked, char const* arguments)
     {
         switch (asked) {
+        case k_qos:
+            send(channel, k_qos_ok, {});
+            break;
+        case k_consume:
+            send(channel, k_consume_ok, Bytes().add_short("tag").text());
+            deliver(channel, std::stoull(std::string(arguments + 3, static_cast<unsigned char>(arguments[2]))));
+            break;
+        case k_cancel:
+            send(channel, k_cancel_ok, Bytes().add_short("tag").text());
+            break;
+        case k_ack:
         case k_publish:
         case k_tune_ok:
         case k_channel_close_ok:
@@ -253,13 +272,40 @@ private:
         m_last = Clock::now();
     }
 
-    void send(std::uint16_t channel, std::uint32_t method, std::string const& arguments)
+    static std::string frame_of(FrameType type, std::uint16_t channel, std::string const& payload)
     {
         Bytes frame;
-        frame.add(static_cast<std::uint8_t>(FrameType::method)).add(channel);
-        frame.add(static_cast<std::uint32_t>(sizeof method + arguments.size())).add(method).append(arguments);
-        frame.append({&k_frame_end, 1});
-        std::string_view left = frame.text();
+        frame.add(static_cast<std::uint8_t>(type)).add(channel).add_long(payload);
+        return frame.append({&k_frame_end, 1}).text();
+    }
+
+    /// The acknowledgements wait in the socket meanwhile.
+    void deliver(std::uint16_t channel, std::uint64_t count)
+    {
+        constexpr std::uint64_t k_size = 100;
+        constexpr std::size_t k_batch = 1U << 18U;
+        auto const head = Bytes().add(std::uint32_t{60U << 16U}).add(k_size).add(std::uint16_t{0}).text();
+        auto const content =
+            frame_of(FrameType::header, channel, head) + frame_of(FrameType::body, channel, std::string(k_size, 'x'));
+        std::string batch;
+        for (std::uint64_t tag = 1; tag <= count && !m_over; ++tag) {
+            Bytes delivery;
+            delivery.add(k_deliver).add_short("tag").add(tag).add(std::uint8_t{0}).add_short("").add_short("q");
+            batch.append(frame_of(FrameType::method, channel, delivery.text())).append(content);
+            if (batch.size() >= k_batch || tag == count) {
+                write(batch);
+                batch.clear();
+            }
+        }
+    }
+
+    void send(std::uint16_t channel, std::uint32_t method, std::string const& arguments)
+    {
+        write(frame_of(FrameType::method, channel, Bytes().add(method).append(arguments).text()));
+    }
+
+    void write(std::string_view left)
+    {
         while (!left.empty()) {
             auto const sent = ::send(m_socket, left.data(), left.size(), MSG_NOSIGNAL);
             if (sent < 0) {

@@ -6,6 +6,7 @@ import subprocess
 import tempfile
 from pathlib import Path
 
+from lab import contract
 from lab.wait import wait_until
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -87,8 +88,11 @@ class Program:
 
     def __call__(self, line, *words, **options):
         print("$ rmqha", line, *words, flush=True)
-        result = run(self.argv(line, *words), **self.options | options)
+        argv = self.argv(line, *words)
+        result = run(argv, **self.options | options)
         print(result[:5000], end="", flush=True)
+        if (self.options | options).get("stderr") != subprocess.STDOUT:  # else notes are mixed with the answer
+            contract.validate(argv, result.out)
         return result
 
     def json(self, line, *words, **options):

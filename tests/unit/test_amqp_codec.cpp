@@ -341,8 +341,9 @@ int frames_in(std::string_view bytes)
             auto const arguments = frame->payload.subspan(4);
             if (id == AMQP_BASIC_DELIVER_METHOD) {
                 auto const& method = decoder.method<amqp_basic_deliver_t>(id, arguments);
-                content.begin(amqp::Delivery{.consumer_tag = amqp::text(method.consumer_tag),
-                                             .routing_key = amqp::text(method.routing_key)});
+                auto& delivery = content.begin_delivery();
+                delivery.consumer_tag = amqp::text(method.consumer_tag);
+                delivery.routing_key = amqp::text(method.routing_key);
             } else if (id == AMQP_CONNECTION_START_METHOD) {
                 amqp::table_of(decoder.method<amqp_connection_start_t>(id, arguments).server_properties);
             } else {

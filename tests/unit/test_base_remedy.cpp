@@ -39,3 +39,12 @@ TEST_CASE("a remedy that is ready to be typed stays as it is")
     }
     CHECK(as_typed("rmqha cluster upgrade-check", reach) == "rmqha cluster upgrade-check --context dev");
 }
+
+TEST_CASE("commands of rmqha in a hint get the nodes and the vhost that were given, once")
+{
+    base::Reach const given{.nodes = "--node a --user ops", .vhost = "shop"};
+    auto const typed = as_typed("See `rmqha setup list users`, or choose one with --vhost NAME.", given);
+    CHECK(typed == "See `rmqha setup list --node a --user ops --vhost shop users`, or choose one with --vhost NAME.");
+    CHECK(as_typed(typed, given) == typed);
+    CHECK(as_typed("rmqha queue why --vhost / jobs", given) == "rmqha queue why --node a --user ops --vhost / jobs");
+}

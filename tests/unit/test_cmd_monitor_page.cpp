@@ -65,8 +65,7 @@ orders         quorum  r1@h1      2/3    12,345  no spare replica, backlog
 
 CRITICAL  ALARM-MEMORY r1@h1: memory alarm: all publishers in the cluster are
           blocked
-          → next: find what uses the memory: rabbitmq-diagnostics -n r1@h1
-            memory_breakdown; then consume messages or add memory
+          → next: rmqha monitor usage
 
 CRITICAL  NODE-DOWN r3@h3: h3:5672 refused; peers report it is not running
           → next: rmqha failover recover r3@h3

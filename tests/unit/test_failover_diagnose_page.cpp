@@ -18,8 +18,8 @@ logs::Diagnosis sample()
 {
     Logs logs;
     logs.add("a@h", 1, "Server startup complete; 4 plugins started.")
-        .add("a@h", 2, "queue 'q' in vhost '/': candidate -> leader in term: 1 machine version: 5", "notice")
-        .add("a@h", 3.5, "queue 'p' in vhost '/': candidate -> leader in term: 1 machine version: 5", "notice")
+        .add("a@h", 2, "queue 'q' in vhost '/': candidate -> leader in term: 2 machine version: 5", "notice")
+        .add("a@h", 3.5, "queue 'p' in vhost '/': candidate -> leader in term: 2 machine version: 5", "notice")
         .add("a@h", 100, "node b@h down: connection_closed");
     auto diagnosis = logs.diagnose();
     diagnosis.logs.at(0).path = "a@h.log";

@@ -45,16 +45,16 @@ TEST_CASE("clients that do nothing out of the ordinary are no finding, and nobod
 
 TEST_CASE("connections are grouped by user and address, and the most channels of one of them count")
 {
-    auto const clients = clients_of({{"shop", "10.0.0.5", "", 1, 1000},
-                                     {"shop", "10.0.0.5", "worker", 300, 50'000},
-                                     {"shop", "10.0.0.6", "", 2, 45'000},
-                                     {"audit", "10.0.0.5", "", 3, {}}},
+    auto const clients = clients_of({{"shop", "10.0.0.5", "", 1},
+                                     {"shop", "10.0.0.5", "worker", 300},
+                                     {"shop", "10.0.0.6", "", 2},
+                                     {"audit", "10.0.0.5", "", 3}},
                                     {{"shop", "10.0.0.6", 4, 0}, {"shop", "10.0.0.6", 5, 2}});
     REQUIRE(clients.size() == 3);
     CHECK(clients.front().host == "10.0.0.5");
     CHECK(clients.front().connections == 2);
     CHECK(clients.front().channels == 300);
-    CHECK(clients.front().opened == 1); // the other one is old
+    CHECK(clients.front().opened == 0); // nobody was seen to open one
     CHECK(clients.front().given_name == "worker");
     auto const other = std::ranges::find(clients, "10.0.0.6", &Client::host);
     CHECK(other->redelivered == 9);

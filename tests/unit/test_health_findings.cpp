@@ -577,6 +577,8 @@ TEST_CASE("ALARM-DISK: the remedy allows for a limit above the disk's size")
 {
     auto snapshot = healthy_snapshot();
     snapshot.nodes.front().disk_alarm = true;
+    CHECK_THAT(the("ALARM-DISK", snapshot).remedy, !Catch::Contains("set_disk_free_limit"));
+    snapshot.nodes.front().disk_limit = std::uint64_t{100} << 30U;
     CHECK_THAT(the("ALARM-DISK", snapshot).remedy, Catch::Contains("rabbitmqctl -n r1@h1 set_disk_free_limit"));
 }
 

@@ -51,7 +51,7 @@ TEST_CASE("nothing out of the ordinary has no cause")
     auto const diagnosis = logs.diagnose();
     CHECK(codes_of(diagnosis).empty());
     CHECK_FALSE(diagnosis.incident());
-    CHECK(diagnosis.timeline.size() == 4);
+    CHECK(diagnosis.timeline.size() == 3); // a new queue's first election is none
 }
 
 TEST_CASE("what a node says of itself is a cause")
@@ -139,7 +139,7 @@ TEST_CASE("a removed node that comes back is told with its removal")
         .add("a@h", 60, "Node 'a@h' thinks it's clustered with node 'b@h', but 'b@h' disagrees", "error");
     auto const cause = cause_of(logs);
     CHECK(cause.nodes == Codes{"a@h"});
-    CHECK_THAT(cause.remedy, Catch::StartsWith("if b@h was reset, keep a@h") && Catch::Contains("join_cluster b@h"));
+    CHECK_THAT(cause.remedy, Catch::StartsWith("if b@h was reset, keep a@h") && Catch::Contains("rmqha failover recover a@h"));
     CHECK_THAT(cause.evidence.back(), Catch::Contains("a@h removed from the cluster"));
 }
 
@@ -285,7 +285,7 @@ TEST_CASE("elections count when nothing else explains them")
 {
     Logs logs;
     for (int i = 0; i < 10; ++i) {
-        logs.add("a@h", 1000 + i, "queue 'q' in vhost '/': candidate -> leader in term: 1 machine version: 5",
+        logs.add("a@h", 1000 + i, "queue 'q' in vhost '/': candidate -> leader in term: 2 machine version: 5",
                  "notice");
     }
     CHECK(cause_of(logs).code == "ELECTIONS");
@@ -415,4 +415,24 @@ TEST_CASE("a metadata store without a majority is no riddle")
 {
     CHECK(error_code("Could not declare queue 'q' in vhost '/' because the metadata store operation timed out") ==
           "METADATA-NO-MAJORITY");
+}
+
+TEST_CASE("a refusal for a reason that no rule knows is shown with its user, but one probe for a queue is none")
+{
+    auto const refused = [](std::string const& reason) {
+        return Logs().raw("a@h", test::log_line(1, "error", "Channel error on connection <0.1.0> (10.0.0.5:4711 -> 10.0.0.1:5672, vhost: '/', user: 'shop'), channel 1:") +
+                                     test::log_line(1, "error", "operation queue.declare caused a channel exception " + reason));
+    };
+    auto const cause = cause_of(refused("not_allowed: never seen before"));
+    CHECK(cause.code == "CLIENTS-REFUSED");
+    CHECK_THAT(cause.evidence.at(0), Catch::Contains("never seen before") && Catch::Contains("user \"shop\" on 10.0.0.5"));
+    CHECK_FALSE(refused("not_found: no queue 'q' in vhost '/'").diagnose().incident());
+}
+
+TEST_CASE("errors that no rule knows are grouped by their text")
+{
+    auto const diagnosis =
+        Logs().add("a@h", 1, "widget 17 is jammed", "error").add("a@h", 2, "widget 18 is jammed", "error").diagnose();
+    REQUIRE(diagnosis.errors.size() == 1);
+    CHECK(diagnosis.errors.front().times == 2);
 }

@@ -154,7 +154,8 @@ TEST_CASE("a node that does not get on until the logs end waits, if that took lo
     see(1, 11, Kind::start);
     CHECK(lives.end(test::log_time(69)).empty());
     auto const waits = lives.end(test::log_time(100));
-    REQUIRE(waits.size() == 1);
+    REQUIRE(waits.size() == 2);
+    CHECK(waits[1].kind == Kind::boot_unfinished);
     CHECK(waits[0].kind == Kind::peers_awaited);
     CHECK(waits[0].node == 0);
     CHECK(waits[0].until == test::log_time(100));

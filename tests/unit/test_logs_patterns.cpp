@@ -230,7 +230,16 @@ std::vector<Sample> const k_samples{
     {"error",
      "Error on AMQP connection <0.1.0> (10.1.2.3:34066 -> 127.0.0.1:5772, state: starting):\nPLAIN login refused: user "
      "'guest' - invalid credentials",
-     Kind::login_refused, "user \"guest\"", ""},
+     Kind::login_refused, "user \"guest\"", "PLAIN login refused: user 'guest' - invalid credentials"},
+    {"error",
+     "Channel error on connection <0.1.0> (10.0.0.5:4711 -> 10.0.0.1:5672, vhost: '/', user: 'shop'), channel 1:\n"
+     "operation basic.consume caused a channel exception not_found: no queue 'q' in vhost '/'",
+     Kind::client_refused, "", "basic.consume not_found: no queue 'q' in vhost '/'"},
+    {"error", "Cookie file /var/lib/rabbitmq/.erlang.cookie must be accessible by owner only", Kind::cookie_exposed,
+     "/var/lib/rabbitmq/.erlang.cookie", ""},
+    {"warning",
+     "Recovering 1600 queues, available file handles: 927. Please increase max open file handles limit to at least 1600!",
+     Kind::files_short, "", "927 for 1600 queues"},
 };
 
 } // namespace
@@ -266,7 +275,7 @@ TEST_CASE("messages whose lines are joined are recognised, too")
 
 TEST_CASE("there is a sample of every kind that logs tell")
 {
-    std::set<Kind> kinds{Kind::died, Kind::renamed, Kind::downgraded}; // are concluded
+    std::set<Kind> kinds{Kind::died, Kind::renamed, Kind::downgraded, Kind::boot_unfinished, Kind::other_error}; // are concluded
     for (auto const* const text :                    // of systemd and the kernel
          {"rabbitmq-server.service: Main process exited, code=killed, status=9/KILL",
           "rabbitmq-server.service: A process of this unit has been killed by the OOM killer.",
@@ -357,7 +366,7 @@ TEST_CASE("words of errors are found wherever they stand, as a plain search find
             }
         }
     }
-    REQUIRE(words.size() == 13);
+    REQUIRE(words.size() == 14);
     std::mt19937 random(11); // NOLINT(cert-msc51-cpp): the same texts each time
     std::string const letters = "emfilnospcadru_tw'";
     std::size_t hits = 0;
@@ -397,7 +406,7 @@ TEST_CASE("patterns are long enough to be searched for")
             count += pattern.start.empty() ? 1U : 0U;
         }
     }
-    CHECK(count == 13); // all are known to the test above
+    CHECK(count == 14); // all are known to the test above
 }
 
 TEST_CASE("recorded logs tell what was done to their nodes")

@@ -79,7 +79,7 @@ TEST_CASE("an older release on newer data is named as the cause")
     SECTION("an older patch release is no downgrade")
     {
         add_start(logs, 200, "4.2.4");
-        CHECK_FALSE(logs.diagnose().incident());
+        CHECK(codes_of(logs.diagnose()) == Codes{"BOOT-UNFINISHED"});
     }
     SECTION("nor is the return from an upgrade that never served")
     {

@@ -39,8 +39,8 @@ TEST_CASE("an audit tells findings with their remedy, and what could not be aske
     CHECK(cmd::audit_page(audit_of(facts), {.width = 100}) ==
           "WARNING   AUDIT-NODES-EVEN cluster: 4 nodes survive 1 failure, the same as 3, and an even split\n"
           "          leaves no majority\n"
-          "          → next: add a node (rabbitmqctl join_cluster) or remove one (rabbitmqctl\n"
-          "            forget_cluster_node)\n"
+          "          → next: add a node (rmqha cluster join NODE --to NODE) or remove one (rmqha cluster\n"
+          "            forget NODE)\n"
           "UNKNOWN   AUDIT-GUEST-USER, AUDIT-DEFAULT-PASSWORD, AUDIT-ADMIN-TAG cluster: users not known: user\n"
           "          lacks the administrator tag\n"
           "          → next: use an account that has the administrator tag\n"

@@ -37,8 +37,8 @@ TEST_CASE("a value that its key does not take is refused in words")
     auto const hint = [](char const* key, char const* text) {
         return test::error_of([&] { value_of(key, text); }).hint();
     };
-    CHECK(hint("message-ttl", "60s") == "Write message-ttl=60000.");
-    CHECK(hint("max-length-bytes", "10MB") == "Write max-length-bytes=10000000.");
+    CHECK(value_of("message-ttl", "60s") == "60000");
+    CHECK(value_of("max-length-bytes", "10MB") == "10000000");
     CHECK(hint("max-length", "10k").empty());
     CHECK_THROWS_WITH(value_of("max-age", "7"),
                       "max-age: \"7\" is not a number with a unit (Y, M, D, h, m or s), such as 7D");

@@ -92,7 +92,5 @@ TEST_CASE("what a queue's type does not support is refused before anything is re
         return test::error_of([&] { queues::check_removable({holding(0), holding(0, 0, type)}, removal); }).code();
     };
     CHECK(code("stream", {.purge = true}) == ExitCode::usage);
-    CHECK(code("quorum", {.if_empty = true}) == ExitCode::usage);
-    CHECK(code("quorum", {.if_unused = true}) == ExitCode::usage);
     CHECK_NOTHROW(queues::check_removable({holding(0, 0, "quorum")}, {.purge = true}));
 }

@@ -210,7 +210,7 @@ TEST_CASE("a node is not replaced while another is down that may have what only 
     fail_boot(facts, k_b, Kind::database_corrupt);
     kill(facts, k_a);
     facts.node(k_a).unreached = "no route to host";
-    CHECK_THAT(decided<Stuck>(facts, k_node, tried).remedy, Catch::StartsWith("Bring rabbit@a back first"));
+    CHECK_THAT(decided<Stuck>(facts, k_node, tried).remedy, Catch::StartsWith("Start rabbit@a first"));
     std::erase(facts.node(k_c).members, k_b); // forgotten, though quorum queues may still count it in
     decided<Stuck>(facts, k_node, tried);
     facts.node(k_c).members = {k_b, k_c}; // the other was lost for good, and removed
@@ -353,7 +353,7 @@ TEST_CASE("a node that was reset does not join again while another member is dow
     facts.node(k_b).members = facts.node(k_b).running = {k_b};
     kill(facts, k_c);
     facts.node(k_a).running = {k_a};
-    CHECK_THAT(decided<Stuck>(facts, k_node).remedy, Catch::StartsWith("Bring rabbit@c back first"));
+    CHECK_THAT(decided<Stuck>(facts, k_node).remedy, Catch::StartsWith("Start rabbit@c first"));
     std::erase(facts.node(k_a).members, k_b); // forgotten before: the queues count on it no more
     CHECK(decided<Step>(facts, k_node).code == "join");
 }

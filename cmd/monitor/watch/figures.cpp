@@ -106,7 +106,9 @@ std::vector<std::string> watch_headline(WatchData const& data, WatchPageOptions 
     name = output::escaped(name.empty() ? "cluster" : name);
     auto const state =
         output::styled(std::string(to_string(status.score.state)), style_of(status.score.state), options.color);
-    auto const verdict = fmt::format("score {} of 100{}", status.score.value, status.score.partial ? ", partial" : "");
+    bool const has_score = !status.snapshot.tunnel_failure;
+    auto const verdict = has_score ? fmt::format("score {} of 100{}", status.score.value, status.score.partial ? ", partial" : "") : "no score";
+    auto const brief = has_score ? fmt::format("{} {}", state, status.score.value) : state;
     std::vector<std::string> ages{"no data yet"};
     Style style = Style::bad;
     if (data.told_at) {
@@ -122,8 +124,8 @@ std::vector<std::string> watch_headline(WatchData const& data, WatchPageOptions 
     std::string headline;
     for (auto const& age : ages) {
         for (auto const& [named, what] :
-             {std::pair(true, state + "  " + verdict), std::pair(true, fmt::format("{} {}", state, status.score.value)),
-              std::pair(false, fmt::format("{} {}", state, status.score.value))}) {
+             {std::pair(true, state + "  " + verdict), std::pair(true, brief),
+              std::pair(false, brief)}) {
             int const room = columns - output::styled_width(what) - k_gap - output::display_width(age);
             int const name_room = std::min(output::display_width(name), room - 2);
             bool const fits = named ? name_room >= std::min(k_least_name, output::display_width(name)) : room >= 0;

@@ -27,8 +27,8 @@ def refuses(line):
     return Case(line, "refuses")
 
 
-def needs_two_clusters(line):
-    """The suite sites runs it with --dry-run."""
+def tested_elsewhere(line):
+    """It needs two clusters, or a shovel. The suite sites or everyday runs it with --dry-run."""
     return Case(line, "elsewhere")
 
 
@@ -55,7 +55,7 @@ CASES = [
     reads("failover diagnose"),
     reads("failover history"),
 
-    *(needs_two_clusters(f"site {name}") for name in ("plan", "setup", "status", "switch", "rejoin", "remove")),
+    *(tested_elsewhere(f"site {name}") for name in ("plan", "setup", "status", "switch", "rejoin", "remove")),
     refuses("site run --active three --standby four"),
 
     reads("cluster status"),
@@ -137,6 +137,10 @@ CASES = [
     plans("policy set-ha ha '^spare$' --mode all", mirrors=True),
     plans("policy delete limit"),
 
+    reads("setup list users"),
+    plans("setup set exchange events type=topic"),
+    plans("setup delete queue jobs", needs="make_queues"),
+    tested_elsewhere("setup restart"),
     reads("setup schema"),
     reads("setup plan setup.toml --prune"),
     reads("setup diff setup.toml three"),

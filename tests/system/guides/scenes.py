@@ -84,9 +84,11 @@ class Zones(Datacenter):
 
 
 class DeadLetters(Datacenter):
+    PLUGINS = ()
+
     def __init__(self, network, program):
         super().__init__(network, program)
-        self.start_cluster("prod", ["rabbit1"], CURRENT)
+        self.start_cluster("prod", ["rabbit1"], CURRENT, plugins=self.PLUGINS)
         self.declare("rabbit1", "dead", "classic")
         arguments = {"x-dead-letter-exchange": "", "x-dead-letter-routing-key": "dead"}
         for queue, count in (("orders", 30), ("mail", 5)):
@@ -95,6 +97,15 @@ class DeadLetters(Datacenter):
             self.api("rabbit1", "POST", f"queues/%2F/{queue}/get",
                      {"count": count, "ackmode": "reject_requeue_false", "encoding": "auto"})
         self.expect_messages("rabbit1", {"dead": 35, "orders": 0, "mail": 0})
+
+
+class EverydayJobs(DeadLetters):
+    PLUGINS = ["rabbitmq_shovel_management"]
+
+    def __init__(self, network, program):
+        super().__init__(network, program)
+        self.declare("rabbit1", "reply-1", "classic")
+        self.declare("rabbit1", "reply-2", "quorum")
 
 
 class TwoSites(Datacenter):
@@ -272,7 +283,7 @@ class ReachingYourCluster(Datacenter):
 
 
 SCENES = {"getting-started": GettingStarted, "monitoring": Monitoring, "incidents": Incidents, "zones": Zones,
-          "messages-do-not-flow": MessagesDoNotFlow, "dead-letters": DeadLetters,
+          "messages-do-not-flow": MessagesDoNotFlow, "dead-letters": DeadLetters, "everyday-jobs": EverydayJobs,
           "reaching-your-cluster": ReachingYourCluster,
           "cluster-lifecycle": ClusterLifecycle, "upgrading": Upgrading,
           "migrate-to-quorum-queues": MigrateToQuorumQueues,

@@ -3,12 +3,11 @@ import re
 import signal
 import time
 
-import pika
 import pytest
 
 from lab import wire
 from lab.applications import Celery, Proton
-from lab.program import Process
+from lab.program import ANY, Process
 from lab.topology import Flow
 from lab.wait import wait_until
 from lab.witness import ALL_PERMISSIONS, Vhost, quoted
@@ -237,10 +236,7 @@ class TestCoverage:
         scene.east.api("POST", f"bindings/{VHOST}/e/shop/q/mail", {"routing_key": "letters"})
         scene.publish("mail", range(5))
         assert scene.spawn("run --interval 1s").prints("5 messages may have reached no queue")
-        with scene.east.connect_application() as connection, pytest.raises(pika.exceptions.UnroutableError):
-            channel = connection.channel()
-            channel.confirm_delivery()
-            channel.basic_publish("shop", "mail", "", mandatory=True)
+        assert "returned" in scene.east.rmqha(f"--vhost {VHOST} publish -e shop -r mail x", exits=ANY)
         scene.publish("letters", [5])
         wait_until("it is reported", lambda: "SITE-UNROUTED" in scene.findings())
         scene.west.rmqha(f"--vhost {VHOST} queue move rmqha.site.unrouted.mail mail --to-context east --yes")

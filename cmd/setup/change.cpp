@@ -1,0 +1,190 @@
+#include "cmd/setup/applying.hpp"
+#include "cmd/setup/commands.hpp"
+#include "cmd/setup/source.hpp"
+
+#include "base/error.hpp"
+#include "config/credentials.hpp"
+#include "config/settings.hpp"
+#include "flow/link_control.hpp"
+#include "flow/links.hpp"
+#include "output/console.hpp"
+#include "output/json.hpp"
+#include "output/text.hpp"
+#include "session/management.hpp"
+#include "setup/selector.hpp"
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+
+namespace rmqha::cmd {
+namespace {
+
+struct ObjectOptions {
+    std::string kind;
+    std::string name;
+    std::vector<std::string> assignments;
+    setup::PlanOptions planning;
+    Accepted accepted;
+
+    setup::Selector selector(Context& context) const
+    {
+        setup::Selector selector{setup::kind_named(kind), context.settings().vhost, name, assignments};
+        setup::select(selector, {}); // wrong keys are refused before anybody is asked
+        return selector;
+    }
+};
+
+base::ExitCode apply_objects(Context& context, session::Management& api, SetupRun run, setup::Setup const& objects,
+                             Accepted const& accepted)
+{
+    api.allow(context, setup::k_setup_time);
+    auto desired = setup::desired_of(context, objects, run.actual, setup::Listing::partial);
+    if (desired.objects.size() < objects.objects.size()) {
+        return base::ExitCode::no;
+    }
+    run.compared = setup::compare_with_cluster(context, api, std::move(desired), run.actual, run.options);
+    return apply_run(context, api, std::move(run), accepted);
+}
+
+/// Of a new user for whom none is given.
+void ask_for_password(Context& context, setup::Object& user)
+{
+    auto const ask = [&](std::string const& prompt) {
+        return config::ask_password(prompt, base::k_never, context.stop);
+    };
+    auto const password =
+        ask(fmt::format("password for the new user \"{}\": ", output::escaped(user.id.names.front())));
+    if (!password) {
+        throw base::Error(base::ExitCode::usage, title_of(user.id) + ": a new user needs a password",
+                          "Add password_file=FILE, password_variable=NAME or password_command=COMMAND. For a user who "
+                          "logs in with a certificate, add password_hash= without a value.");
+    }
+    if (ask("the same again: ") != password) {
+        throw base::Error(base::ExitCode::usage, "the passwords differ", "Nothing was changed.");
+    }
+    user.fields["plain_text_password"] = setup::canonical(*password);
+}
+
+base::ExitCode set_object(Context& context, ObjectOptions const& options)
+{
+    auto const selector = options.selector(context);
+    setup::assigned(selector, {});
+    session::Management api(context, setup::k_setup_time);
+    auto run = begin_run(context, api, options.planning);
+    if (selector.kind.is_limits) {
+        setup::select_one({.kind = selector.kind, .name = selector.name}, run.actual.setup);
+    }
+    setup::Setup objects{.objects = {setup::assigned(selector, run.actual.setup)}};
+    find_passwords(context, objects);
+    auto& object = objects.objects.front().object;
+    if (object.id.kind == setup::Kind::user && find_object(run.actual.setup.objects, object.id) == nullptr &&
+        !object.fields.contains("plain_text_password") && !object.fields.contains("password_hash") &&
+        !context.dry_run()) {
+        ask_for_password(context, object);
+    }
+    for (auto const& doubt : setup::doubts_about(object, run.actual.setup)) {
+        context.console.warn(doubt);
+    }
+    // As in the management UI, whoever creates a vhost may use it.
+    auto const exists = [&](setup::Identity const& id) { return find_object(run.actual.setup.objects, id) != nullptr; };
+    if (auto const id = object.id; id.kind == setup::Kind::vhost && !exists(id) &&
+                                   exists({.kind = setup::Kind::user, .names = {run.options.user}})) {
+        objects.objects.push_back(setup::assigned(
+            {setup::kind_named("permission"), id.vhost, run.options.user, {"configure=.*", "write=.*", "read=.*"}},
+            {}));
+    }
+    return apply_objects(context, api, std::move(run), objects, options.accepted);
+}
+
+base::ExitCode delete_object(Context& context, ObjectOptions const& options)
+{
+    auto selector = options.selector(context);
+    session::Management api(context, setup::k_setup_time);
+    auto run = begin_run(context, api, {});
+    auto const id = setup::select_one(selector, run.actual.setup).id;
+    setup::Setup objects;
+    if (selector.kind.is_limits) {
+        selector.assignments = {"limits={}"};
+        objects.objects = {setup::assigned(selector, run.actual.setup)};
+    } else {
+        run.options.removed = id;
+    }
+    return apply_objects(context, api, std::move(run), objects, options.accepted);
+}
+
+base::ExitCode restart_object(Context& context, ObjectOptions const& options)
+{
+    session::Management api(context, setup::k_setup_time);
+    flow::Link const owner{.kind = options.kind == "shovel" ? flow::Link::Kind::shovel : flow::Link::Kind::federation,
+                           .vhost = context.settings().vhost,
+                           .name = options.name};
+    auto const mode = flow::get_ack_mode(api, owner);
+    auto links = flow::get_links_to_restart(api, owner);
+    if (!context.dry_run()) {
+        if (mode != "on-confirm" &&
+            !context.confirmed(fmt::format("restart {}, which has ack-mode {} and loses the messages in flight",
+                                           output::escaped(owner_label(owner)), output::escaped(mode)))) {
+            return base::ExitCode::no;
+        }
+        links = flow::restart_links(context, api, links);
+    }
+    std::string page;
+    auto list = nlohmann::ordered_json::array();
+    for (auto const& link : links) {
+        page += output::escaped(fmt::format("{}: {}, now {}{}{}", link_label(link),
+                                            context.dry_run() ? "would be restarted" : "restarted", state_word(link),
+                                            link.error.empty() ? "" : ": ", link.error)) +
+                "\n";
+        list.push_back({{"object", link_label(link)}, {"state", state_word(link)}, {"error", link.error}});
+    }
+    answer(context, page, output::document({{"dry_run", context.dry_run()}, {"links", list}}));
+    auto const runs = [](flow::Link const& link) { return link.state == flow::Link::State::running; };
+    return context.dry_run() || std::ranges::all_of(links, runs) ? base::ExitCode::ok : base::ExitCode::no;
+}
+
+std::shared_ptr<ObjectOptions> add_object_arguments(Command command, std::string const& fields_help)
+{
+    auto options = std::make_shared<ObjectOptions>();
+    command.add_text("kind", options->kind, "KIND", k_kinds_help).required();
+    command.add_text("name", options->name, "NAME", k_object_name_help).required();
+    command.add_text("fields", options->assignments, "KEY=VALUE", fields_help);
+    add_accept(command, options->accepted);
+    return options;
+}
+
+} // namespace
+
+void add_setup_change(Command setup)
+{
+    auto const setting = setup.add_command("set", "Create or change one object; its other fields stay as they are");
+    auto const to_set = add_object_arguments(setting, "a field as in set-up files, an argument such as x-max-length, a "
+                                                      "limit, or a setting of a shovel or upstream");
+    setting.add_flag("--replace", to_set->planning.replace,
+                     "delete a queue or exchange that cannot be changed, and declare it again");
+    setting.set_examples(
+        {{"rmqha setup set user shop password_file=shop.password", "add a user, or change its password"},
+         {"rmqha setup set permission shop configure='.*' write='.*' read='.*'", "in the vhost of --vhost"},
+         {"rmqha setup set exchange events type=topic", "declare an exchange"},
+         {"rmqha setup set binding events destination=mail routing_key='user.*'", "bind a queue to it"},
+         {"rmqha setup set limits shop max-connections=500", "limit the vhost shop"},
+         {"rmqha setup set shovel out src-uri=amqp:// src-queue=out dest-uri=@uri.txt",
+          "@FILE: for a URI with a password"}});
+    setting.set_action(Effect::plans, set_object, to_set);
+
+    auto const deleting = setup.add_command("delete", "Delete one object; says who is affected, and asks first");
+    auto const to_delete = add_object_arguments(deleting, "fields that tell it from others of that name");
+    deleting.set_examples({{"rmqha setup delete user intern", "also closes its connections"},
+                           {"rmqha setup delete binding events destination=mail", "unbind a queue"}});
+    deleting.set_action(Effect::plans, delete_object, to_delete);
+
+    auto const restarting = setup.add_command("restart", "Restart a shovel, or the federation links to an upstream");
+    auto const to_restart = std::make_shared<ObjectOptions>();
+    restarting.add_choice("kind", to_restart->kind, {"shovel", "upstream"}, "what to restart").required();
+    restarting.add_text("name", to_restart->name, "NAME", "name of the shovel or upstream").required();
+    restarting.set_examples({{"rmqha setup restart shovel out", "exits 0 once it is running again"}});
+    restarting.set_action(Effect::plans, restart_object, to_restart);
+}
+
+} // namespace rmqha::cmd

@@ -1,0 +1,196 @@
+#include "cmd/setup/commands.hpp"
+#include "cmd/setup/source.hpp"
+
+#include "base/error.hpp"
+#include "base/json.hpp"
+#include "config/settings.hpp"
+#include "flow/link_control.hpp"
+#include "flow/links.hpp"
+#include "output/console.hpp"
+#include "output/json.hpp"
+#include "output/table.hpp"
+#include "session/management.hpp"
+#include "setup/selector.hpp"
+#include "setup/state.hpp"
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+
+namespace rmqha::cmd {
+namespace {
+
+using Entry = nlohmann::ordered_json;
+
+struct ListingOptions {
+    std::string kind;
+    std::optional<std::string> name;
+    std::vector<std::string> conditions;
+};
+
+/// As `setup set` takes it.
+std::string cell_text(Entry const& value)
+{
+    if (!value.is_structured()) {
+        return value.is_string() ? value.get<std::string>() : value.is_null() ? "" : base::json_text(value);
+    }
+    std::vector<std::string> parts;
+    for (auto const& [key, item] : value.items()) {
+        parts.push_back((value.is_object() ? key + "=" : "") + cell_text(item));
+    }
+    return fmt::format("{}", fmt::join(parts, value.is_object() ? " " : ","));
+}
+
+/// Leaves out the columns in which no object has anything to say.
+std::string entries_table(std::vector<Entry> const& entries, output::Layout layout)
+{
+    static Entry const k_usual{{"durable", true}, {"destination_type", "queue"}};
+    Entry shown;
+    for (auto const& entry : entries) {
+        for (auto const& [key, value] : entry.items()) {
+            bool const is_permission = key == "configure" || key == "write" || key == "read"; // an empty one denies all
+            shown[key] = shown[key] == true || is_permission ||
+                         (!cell_text(value).empty() && value != k_usual.value(key, Entry(false)));
+        }
+    }
+    std::vector<std::string> keys;
+    std::vector<output::Table::Column> columns;
+    for (auto const& [key, is_shown] : shown.items()) {
+        if (is_shown == true) {
+            auto heading = keys.emplace_back(key);
+            std::ranges::transform(heading, heading.begin(), [](unsigned char c) { return std::toupper(c); });
+            columns.push_back({.heading = heading, .wraps = true});
+        }
+    }
+    output::Table table(columns);
+    for (auto const& entry : entries) {
+        std::vector<output::Cell> row;
+        for (auto const& key : keys) {
+            row.emplace_back(cell_text(entry.value(key, Entry())));
+        }
+        table.add(std::move(row));
+    }
+    return table.render(layout);
+}
+
+/// The state of each shovel or upstream: that of its worst link.
+void add_states(Context& context, session::Management& api, flow::Link::Kind kind, std::vector<Entry>& entries)
+{
+    std::optional<std::vector<flow::Link>> links;
+    try {
+        links = flow::get_links(api, kind);
+    } catch (base::Error const& error) {
+        context.console.warn(fmt::format("the states are not known: {}. {}", error.what(), error.hint()));
+    }
+    for (auto& entry : entries) {
+        std::optional<flow::Link> worst;
+        for (auto const& link : links.value_or(std::vector<flow::Link>{})) {
+            if (entry["vhost"] == link.vhost && entry["name"] == link.name && (!worst || link.state > worst->state)) {
+                worst = link;
+            }
+        }
+        auto const* const without = kind == flow::Link::Kind::shovel ? "not running" : "no links";
+        entry = Entry{{"vhost", entry["vhost"]},
+                      {"name", entry["name"]},
+                      {"state", !links  ? "unknown"
+                                : worst ? state_word(*worst)
+                                        : without},
+                      {"error", worst ? worst->error : ""},
+                      {"value", entry["value"]}};
+    }
+}
+
+std::vector<Entry> link_entries(session::Management& api, setup::Selector const& selector)
+{
+    std::vector<Entry> entries;
+    for (auto const& link : flow::get_links(api, flow::Link::Kind::federation)) {
+        if (selector.vhost.value_or(link.vhost) == link.vhost && selector.name.value_or(link.name) == link.name) {
+            entries.push_back({{"vhost", link.vhost},
+                               {"upstream", link.name},
+                               {"type", to_string(link.federated->kind)},
+                               {"name", link.federated->name},
+                               {"state", state_word(link)},
+                               {"error", link.error}});
+        }
+    }
+    return entries;
+}
+
+std::vector<Entry> object_entries(Context& context, session::Management& api, setup::Selector const& selector)
+{
+    auto state = setup::get_setup(api);
+    auto const vhosts = vhosts_of(state.setup);
+    if (selector.vhost && !vhosts.contains(*selector.vhost)) {
+        throw base::Error(base::ExitCode::no, fmt::format("vhost \"{}\": no such vhost", *selector.vhost));
+    }
+    if (selector.kind.kind == setup::Kind::queue || selector.kind.kind == setup::Kind::binding) {
+        setup::add_clients(context, api, state, selector.vhost ? std::set{*selector.vhost} : vhosts);
+    }
+    std::vector<Entry> entries;
+    for (auto const* const objects : {&state.setup.objects, &state.setup.unmanaged}) {
+        for (auto const* const object : setup::select(selector, *objects)) {
+            auto const entry = shown_entry(*object);
+            entries.push_back(selector.kind.is_limits ? Entry{{"name", entry["name"]}, {"limits", entry["limits"]}}
+                                                      : entry);
+        }
+    }
+    if (auto const component = selector.kind.component; !component.empty() && !entries.empty()) {
+        add_states(context, api, component == "shovel" ? flow::Link::Kind::shovel : flow::Link::Kind::federation,
+                   entries);
+    }
+    return entries;
+}
+
+base::ExitCode list_objects(Context& context, ListingOptions const& options)
+{
+    bool const of_links = options.kind == "link" || options.kind == "links";
+    setup::Selector selector{.kind = setup::kind_named(of_links ? "upstream" : options.kind),
+                             .name = options.name,
+                             .assignments = options.conditions};
+    if (auto const name = options.name.value_or("");
+        name.find('=') != std::string::npos &&
+        name.find('=') == name.find_first_not_of("abcdefghijklmnopqrstuvwxyz_.-")) {
+        selector.assignments.push_back(*std::exchange(selector.name, std::nullopt));
+    }
+    if (of_links && !selector.assignments.empty()) {
+        throw base::Error(base::ExitCode::usage, "links can only be chosen by their upstream's name and --vhost");
+    }
+    if (is_vhost_given(context)) {
+        selector.vhost = context.settings().vhost;
+    }
+    session::Management api(context, setup::k_setup_time);
+    auto const entries = of_links ? link_entries(api, selector) : object_entries(context, api, selector);
+    if (context.format() == output::Format::ndjson) {
+        for (auto const& entry : entries) {
+            answer_json(context, entry);
+        }
+    } else if (!context.wants_table()) {
+        answer_json(context, output::document({{"objects", entries}}));
+    } else if (entries.empty()) {
+        context.console.note(fmt::format("no {}s found", of_links ? "link" : selector.kind.word));
+    } else {
+        context.console.answer(entries_table(entries, context.console.layout()));
+    }
+    return entries.empty() && selector.name ? base::ExitCode::no : base::ExitCode::ok;
+}
+
+} // namespace
+
+void add_setup_list(Command setup)
+{
+    auto const options = std::make_shared<ListingOptions>();
+    auto const listing =
+        setup.add_command("list", "List the users, permissions, exchanges, bindings, shovels or others");
+    listing.add_text("kind", options->kind, "KIND", std::string(k_kinds_help) + "; or link, for federation links")
+        .required();
+    listing.add_text("name", options->name, "NAME", k_object_name_help);
+    listing.add_text("fields", options->conditions, "KEY=VALUE", "list only objects with this value");
+    listing.set_examples({{"rmqha setup list users", "with their tags and limits"},
+                          {"rmqha setup list permissions shop", "those of one user, in all vhosts"},
+                          {"rmqha setup list bindings destination=mail", "what a queue is bound to"},
+                          {"rmqha setup list shovels", "with their state; passwords are hidden"}});
+    listing.set_action(Effect::reads, list_objects, options);
+}
+
+} // namespace rmqha::cmd

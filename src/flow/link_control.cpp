@@ -1,0 +1,99 @@
+#include "flow/link_control.hpp"
+
+#include "base/encoding.hpp"
+#include "base/error.hpp"
+#include "base/json.hpp"
+#include "base/poll.hpp"
+#include "flow/links.hpp"
+#include "management/fields.hpp"
+#include "management/problem.hpp"
+#include "session/management.hpp"
+#include "session/session.hpp"
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+
+namespace rmqha::flow {
+namespace {
+
+bool is_absent(http::Result const& result)
+{
+    auto const problem = management::problem_in(result);
+    return problem && problem->kind == management::Problem::Kind::not_supported;
+}
+
+std::string restart_path(Link const& link)
+{
+    return link.kind == Link::Kind::shovel
+               ? management::path_of("/api/shovels/vhost", link.vhost, link.name) + "/restart"
+               : fmt::format("{}/{}/restart", management::path_of("/api/federation-links/vhost", link.vhost, link.id),
+                             base::percent_encoded(link.node));
+}
+
+} // namespace
+
+std::vector<Link> get_links(session::Management& api, Link::Kind kind)
+{
+    bool const of_shovels = kind == Link::Kind::shovel;
+    auto const result = api.get(of_shovels ? k_shovels_path : k_federation_links_path);
+    auto const* const plugin = of_shovels ? "rabbitmq_shovel_management" : "rabbitmq_federation_management";
+    if (is_absent(result)) {
+        throw base::Error(base::ExitCode::config, fmt::format("the plugin {} is not enabled", plugin),
+                          fmt::format("Run on each node: rabbitmq-plugins enable {}", plugin));
+    }
+    return api.value(of_shovels ? read_shovels(result, {}) : read_federation_links(result), "shovels and links");
+}
+
+std::string get_ack_mode(session::Management& api, Link const& owner)
+{
+    bool const is_shovel = owner.kind == Link::Kind::shovel;
+    auto const result = api.get(management::path_of(
+        is_shovel ? k_shovel_parameters_path : "/api/parameters/federation-upstream", owner.vhost, owner.name));
+    if (is_absent(result)) {
+        throw base::Error(base::ExitCode::no, owner_label(owner) + ": not found",
+                          fmt::format("See `rmqha setup list {}`.", is_shovel ? "shovels" : "upstreams"));
+    }
+    if (auto const problem = management::problem_in(result)) {
+        api.fail(*problem, owner_label(owner));
+    }
+    auto const parameter = base::parsed_json<nlohmann::json>(std::get<http::Response>(result).body);
+    auto const mode = management::text(management::object_in(parameter, "value"), "ack-mode");
+    return mode.empty() ? "on-confirm" : mode;
+}
+
+std::vector<Link> get_links_to_restart(session::Management& api, Link const& owner)
+{
+    auto links = get_links(api, owner.kind);
+    std::erase_if(links, [&](Link const& one) { return one.vhost != owner.vhost || one.name != owner.name; });
+    if (links.empty()) {
+        throw base::Error(base::ExitCode::no, owner_label(owner) + ": nothing to restart",
+                          owner.kind == Link::Kind::shovel
+                              ? "No node runs it. `rmqha failover diagnose` may show why."
+                              : "No policy federates an exchange or queue from it. See `rmqha policy list`.");
+    }
+    return links;
+}
+
+std::vector<Link> restart_links(session::Session& session, session::Management& api, std::vector<Link> links)
+{
+    using namespace std::chrono_literals;
+    api.allow(session, 1min);
+    for (auto const& link : links) {
+        api.value(management::read_written(api.write({.method = "DELETE", .path = restart_path(link)})),
+                  link_label(link));
+    }
+    base::poll_until({session.clock, session.stop, session.clock.now() + 15s, 500ms}, [&] {
+        auto const now = get_links(api, links.front().kind);
+        for (auto& link : links) {
+            auto const found = std::ranges::find(now, link_label(link), link_label);
+            link.state = Link::State::missing;
+            link = found == now.end() ? link : *found;
+        }
+        return std::ranges::count(links, Link::State::running, &Link::state) == std::ssize(links);
+    });
+    return links;
+}
+
+} // namespace rmqha::flow

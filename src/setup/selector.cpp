@@ -1,0 +1,331 @@
+#include "setup/selector.hpp"
+
+#include "base/error.hpp"
+#include "base/file.hpp"
+#include "base/json.hpp"
+#include "base/shell.hpp"
+#include "base/spelling.hpp"
+#include "policy/key.hpp"
+#include "setup/entry.hpp"
+#include "setup/secrets.hpp"
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+#include <array>
+
+namespace rmqha::setup {
+namespace {
+
+using base::Error;
+using base::ExitCode;
+using nlohmann::json;
+
+constexpr std::array k_named_kinds{NamedKind{"user", Kind::user},
+                                   NamedKind{"permission", Kind::permission},
+                                   NamedKind{"topic-permission", Kind::topic_permission},
+                                   NamedKind{"vhost", Kind::vhost},
+                                   NamedKind{"limit", Kind::vhost, "", true},
+                                   NamedKind{"exchange", Kind::exchange},
+                                   NamedKind{"queue", Kind::queue},
+                                   NamedKind{"binding", Kind::binding},
+                                   NamedKind{"shovel", Kind::parameter, "shovel"},
+                                   NamedKind{"upstream", Kind::parameter, "federation-upstream"},
+                                   NamedKind{"parameter", Kind::parameter},
+                                   NamedKind{"global-parameter", Kind::global_parameter}};
+
+bool is_table(Member const& member)
+{
+    return member.type == Type::limits || member.type == Type::arguments || member.type == Type::any;
+}
+
+/// The member that NAME stands for.
+std::string name_key(Kind kind)
+{
+    return kind == Kind::vhost || kind == Kind::parameter ? "name" : std::string(form_of(kind).members.front().name);
+}
+
+/// KEY=VALUE, taken apart.
+struct Assignment {
+    Member const* member;
+    std::string item; ///< within a member that is a table
+    std::string text;
+};
+
+/// Whether the key can only mean an item of the kind's table.
+bool is_item_of(Member const& table, std::string const& key)
+{
+    return table.type == Type::any ||
+           (table.type == Type::limits ? key.starts_with("max-")
+                                       : key.starts_with("x-") || key == "alternate-exchange");
+}
+
+Assignment parse_assignment(NamedKind const& kind, std::string const& word)
+{
+    auto const sign = word.find('=');
+    auto const key = word.substr(0, sign);
+    auto const dot = key.find('.');
+    auto name = key.substr(0, dot);
+    std::ranges::replace(name, '-', '_');
+    if (kind.kind == Kind::user && (sign == std::string::npos || name == "password" || name == "plain_text_password")) {
+        throw Error(ExitCode::usage,
+                    sign == std::string::npos ? "the arguments after the name must be KEY=VALUE"
+                                              : "other users of this machine could read a password on the command line",
+                    "For a password, give password_file=FILE, password_variable=NAME or password_command=COMMAND.");
+    }
+    auto const members = form_of(kind.kind).members;
+    auto const member = std::ranges::find(members, name, &Member::name);
+    auto const table = std::ranges::find_if(members, is_table);
+    if (sign != std::string::npos && member != members.end() && (dot == std::string::npos || is_table(*member))) {
+        return {&*member, dot == std::string::npos ? "" : key.substr(dot + 1), word.substr(sign + 1)};
+    }
+    if (sign != std::string::npos && table != members.end() && is_item_of(*table, key)) {
+        return {&*table, key, word.substr(sign + 1)};
+    }
+    std::vector<std::string> keys;
+    for (auto const& one : members) {
+        if (one.name != name_key(kind.kind) && one.name != "plain_text_password" && one.name != "properties_key") {
+            keys.push_back(fmt::format("{}{}", one.name, is_table(one) ? ".NAME" : ""));
+        }
+    }
+    throw Error(ExitCode::usage,
+                sign == std::string::npos ? "the arguments after the name must be KEY=VALUE"
+                                          : fmt::format("{}: unknown key \"{}\"", kind.word, key),
+                fmt::format("Keys: {}.{}", fmt::join(keys, ", "), base::did_you_mean(key, keys)));
+}
+
+json parameter_value(Assignment const& given)
+{
+    auto text = given.text;
+    bool const is_file = text.starts_with('@');
+    if (is_file) {
+        auto const content = base::read_file(text.substr(1), ExitCode::data);
+        if (!content) {
+            base::fail(ExitCode::data, "{}: no such file", text.substr(1));
+        }
+        text = content->substr(0, content->find_last_not_of("\r\n") + 1);
+    }
+    auto value = base::parsed_json<json>(text);
+    value = value.is_discarded() ? json(text) : value;
+    Secrets secrets;
+    mark_secrets(json{{given.item, value}}, secrets);
+    if (!is_file && !secrets.empty()) {
+        auto const key = given.item.empty() ? "value" : given.item;
+        throw Error(ExitCode::usage, key + ": other users of this machine could read a password on the command line",
+                    fmt::format("Write the value into a file, and give {}=@FILE.", key));
+    }
+    return value;
+}
+
+json assigned_value(Assignment const& given)
+{
+    auto const type = given.member->type;
+    if (type == Type::text || type == Type::texts) {
+        return given.text;
+    }
+    if (type == Type::any) {
+        return parameter_value(given);
+    }
+    if (given.item.starts_with("x-") && policy::find_key(given.item.substr(2)) != nullptr) {
+        return base::required_json<json>(policy::value_of(given.item.substr(2), given.text));
+    }
+    auto const value = base::parsed_json<json>(given.text);
+    return value.is_discarded() ? json(given.text) : value;
+}
+
+/// With the assignments made in it.
+json entry_of(Selector const& selector, json entry)
+{
+    entry[name_key(selector.kind.kind)] = selector.name.value_or("");
+    if (!selector.kind.component.empty()) {
+        entry["component"] = selector.kind.component;
+    }
+    for (auto const& word : selector.assignments) {
+        auto const given = parse_assignment(selector.kind, word);
+        auto& member = entry[std::string(given.member->name)];
+        if (given.item.empty()) {
+            member = assigned_value(given);
+            continue;
+        }
+        member = member.is_object() ? member : json::object();
+        if (given.text.empty() && given.item != "x-dead-letter-exchange") { // there it is the default exchange
+            member.erase(given.item);
+        } else {
+            member[given.item] = assigned_value(given);
+        }
+    }
+    return entry;
+}
+
+bool is_selected(Selector const& selector, std::vector<Assignment> const& conditions, Object const& object)
+{
+    auto const& [kind, vhost, names] = object.id;
+    bool const has_vhost = kind != Kind::vhost && !vhost.empty();
+    if (kind != selector.kind.kind || (has_vhost && selector.vhost && vhost != *selector.vhost) ||
+        (!selector.kind.component.empty() && names.front() != selector.kind.component)) {
+        return false;
+    }
+    auto const entry = base::required_json<json>(base::json_text(shown_entry(object)));
+    auto const holds = [&entry](Assignment const& one) {
+        auto const member = entry.value(std::string(one.member->name), json());
+        if (one.member->type == Type::texts) {
+            return std::count(member.begin(), member.end(), json(one.text)) > 0;
+        }
+        return (one.item.empty() || !member.is_object() ? member : member.value(one.item, json())) ==
+               assigned_value(one);
+    };
+    return (!selector.name || entry.at(name_key(kind)) == *selector.name) && std::ranges::all_of(conditions, holds);
+}
+
+} // namespace
+
+NamedKind const* find_kind(std::string word)
+{
+    std::ranges::transform(word, word.begin(),
+                           [](unsigned char c) { return static_cast<char>(c == '_' ? '-' : std::tolower(c)); });
+    word.erase(word.size() - (word.ends_with('s') ? 1 : 0));
+    auto const* const found = std::ranges::find(k_named_kinds, word, &NamedKind::word);
+    return found == k_named_kinds.end() ? nullptr : found;
+}
+
+NamedKind const& kind_named(std::string const& word)
+{
+    if (auto const* const kind = find_kind(word)) {
+        return *kind;
+    }
+    std::vector<std::string> words;
+    std::ranges::transform(k_named_kinds, std::back_inserter(words),
+                           [](NamedKind const& one) { return std::string(one.word); });
+    throw Error(ExitCode::usage, fmt::format("unknown kind \"{}\"", word),
+                word.starts_with("polic")
+                    ? "Policies have their own commands: rmqha policy --help"
+                    : fmt::format("Kinds: {}.{}", fmt::join(words, ", "), base::did_you_mean(word, words)));
+}
+
+nlohmann::ordered_json shown_entry(Object const& object)
+{
+    using nlohmann::ordered_json;
+    auto const& form = form_of(object.id.kind);
+    auto entry = ordered_json::object();
+    if (!form.vhost.empty()) {
+        entry[std::string(form.vhost)] = object.id.vhost;
+    }
+    auto name = object.id.names.begin();
+    for (auto const& member : form.members) {
+        std::string const key(member.name);
+        auto const& field = field_of(object, key);
+        if (member.identifies) {
+            entry[key] = member.type == Type::text ? ordered_json(*name) : base::required_json<ordered_json>(*name);
+            ++name;
+        } else if (!field.empty() && !key.starts_with("password") && key != "hashing_algorithm" &&
+                   key != "properties_key") {
+            entry[key] = base::required_json<ordered_json>(masked_value(field, object.secrets));
+        }
+    }
+    return entry;
+}
+
+std::vector<Object const*> select(Selector const& selector, std::vector<Object> const& objects)
+{
+    std::vector<Assignment> conditions;
+    for (auto const& word : selector.assignments) {
+        conditions.push_back(parse_assignment(selector.kind, word));
+    }
+    std::vector<Object const*> selected;
+    for (auto const& object : objects) {
+        if (is_selected(selector, conditions, object)) {
+            selected.push_back(&object);
+        }
+    }
+    return selected;
+}
+
+Object const& select_one(Selector const& selector, Desired const& actual)
+{
+    auto const found = select(selector, actual.objects);
+    if (found.size() == 1) {
+        return *found.front();
+    }
+    auto const word = selector.kind.is_limits ? "vhost" : selector.kind.word;
+    auto const subject = fmt::format("{} \"{}\"", word, selector.name.value_or(""));
+    auto const list = fmt::format("rmqha setup list {}s", word);
+    if (!found.empty()) {
+        throw Error(ExitCode::usage, fmt::format("{}: {} objects match", subject, found.size()),
+                    fmt::format("Add KEY=VALUE to choose one. To see them: {} {}", list,
+                                base::shell_word(selector.name.value_or(""))));
+    }
+    if (auto const theirs = select(selector, actual.unmanaged); !theirs.empty()) {
+        throw Error(ExitCode::no, title_of(theirs.front()->id) + ": belongs to a client, a plugin or a pair of sites");
+    }
+    throw Error(ExitCode::no,
+                fmt::format("{}: no such {}{}", subject, word,
+                            form_of(selector.kind.kind).vhost == "vhost"
+                                ? fmt::format(" in vhost \"{}\"", selector.vhost.value_or(""))
+                                : ""),
+                fmt::format("See `{}`.", list));
+}
+
+Wanted assigned(Selector const& selector, Desired const& actual)
+{
+    auto const& form = form_of(selector.kind.kind);
+    auto const read = [&](json const& entry) {
+        std::vector<std::string> notes;
+        return read_entry(entry_of(selector, entry), form,
+                          fmt::format("{} \"{}\"", selector.kind.word, selector.name.value_or("")),
+                          {.vhost = selector.vhost.value_or("/"), .patterns = false}, notes);
+    };
+    auto kept = json::object();
+    if (form.members.back().type == Type::any) {
+        kept["value"] = json::object();
+    }
+    auto const* const existing = find_object(actual.objects, read(kept).object.id);
+    for (auto const& member : form.members) { // the plan keeps the others by itself
+        if (existing != nullptr && existing->fields.contains(member.name) &&
+            (is_table(member) || !member.standard.empty())) {
+            kept[std::string(member.name)] = base::required_json<json>(field_of(*existing, member.name));
+        }
+    }
+    auto wanted = read(kept);
+    if (auto const& value = field_of(wanted.object, "value"); !value.empty()) {
+        mark_secrets(base::required_json<json>(value), wanted.object.secrets);
+    }
+    return wanted;
+}
+
+std::vector<std::string> doubts_about(Object const& object, Desired const& actual)
+{
+    std::vector<std::string> doubts;
+    auto const compare = [&](char const* what, std::string const& word, std::vector<std::string> const& known) {
+        if (auto const nearest = base::nearest_word(word, known); nearest && std::ranges::count(known, word) == 0) {
+            doubts.push_back(
+                fmt::format(R"({} "{}" means nothing to RabbitMQ; did you mean "{}"?)", what, word, *nearest));
+        }
+    };
+    auto const entry = shown_entry(object);
+    if (object.id.kind == Kind::user) {
+        for (auto const& tag : entry.value("tags", std::vector<std::string>{})) {
+            compare("tag", tag, {"administrator", "monitoring", "policymaker", "management", "impersonator"});
+        }
+    }
+    if (!entry.contains("arguments") || object.id.kind == Kind::binding) {
+        return doubts;
+    }
+    std::vector<std::string> arguments{"x-max-priority", "x-single-active-consumer"};
+    for (auto const& key : policy::keys()) {
+        arguments.push_back(fmt::format("x-{}", key.name));
+    }
+    for (auto const& [name, value] : entry.at("arguments").items()) {
+        auto const target = value.is_string() ? value.get<std::string>() : "";
+        if (name != "alternate-exchange" && name != "x-dead-letter-exchange") {
+            compare("argument", name, arguments);
+        } else if (!target.empty() && !target.starts_with("amq.") &&
+                   find_object(actual.objects, {Kind::exchange, object.id.vhost, {target}}) == nullptr) {
+            doubts.push_back(
+                fmt::format(R"({}: there is no exchange "{}" yet, so these messages are dropped)", name, target));
+        }
+    }
+    return doubts;
+}
+
+} // namespace rmqha::setup

@@ -1,0 +1,159 @@
+#include "transfer/exchange_tap.hpp"
+
+#include "base/error.hpp"
+#include "base/random.hpp"
+#include "output/console.hpp"
+#include "topology/binding_arguments.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <set>
+
+namespace rmqha::transfer {
+namespace {
+
+/// "direct", "fanout", "topic" or "headers".
+std::string routing_type(topology::Exchange const& exchange)
+{
+    auto const delayed = exchange.arguments.find("x-delayed-type");
+    auto type = exchange.type == "x-delayed-message" && delayed != exchange.arguments.end()
+                    ? topology::string_in(delayed->second)
+                    : exchange.type;
+    if (type != "direct" && type != "fanout" && type != "topic" && type != "headers") {
+        throw base::Error(base::ExitCode::no,
+                          fmt::format(R"(exchange "{}": with the type {}, a further queue may get a share of the )"
+                                      "messages instead of copies",
+                                      exchange.name, type),
+                          "Look into one of its queues instead: rmqha consume QUEUE --peek");
+    }
+    return type;
+}
+
+/// Whether an existing binding takes every message that a new one with this key would.
+bool is_routed_anyway(std::string const& type, topology::Binding const& existing, std::string const& key)
+{
+    if (type == "fanout" || type == "headers") {
+        return type == "fanout" || existing.arguments.empty();
+    }
+    bool const is_literal = key.find_first_of("*#") == std::string::npos;
+    return existing.routing_key == key ||
+           (type == "topic" &&
+            (existing.routing_key == "#" || (is_literal && topology::topic_matches(existing.routing_key, key))));
+}
+
+std::vector<amqp::BindingSpec> copies_of(std::span<topology::Binding const* const> bindings)
+{
+    std::set<std::pair<std::string, topology::Arguments>> seen;
+    std::vector<amqp::BindingSpec> copies;
+    for (auto const* const one : bindings) {
+        if (auto const arguments = topology::exact_arguments(*one);
+            arguments && seen.emplace(one->routing_key, one->arguments).second) {
+            copies.push_back({one->source, "", one->routing_key, *arguments});
+        }
+    }
+    return copies;
+}
+
+/// Its arguments beat any policy, which might refuse messages or send the dropped ones to a real queue.
+amqp::QueueSpec bounded_queue(std::string const& name, std::int64_t length, std::string const& overflow)
+{
+    constexpr std::int64_t k_most_bytes = 256 << 20;
+    return {.name = name,
+            .durable = false,
+            .exclusive = true,
+            .arguments = {{"x-queue-type", {std::string("classic")}},
+                          {"x-max-length", {length}},
+                          {"x-max-length-bytes", {k_most_bytes}},
+                          {"x-overflow", {std::string("drop-head")}},
+                          {"x-dead-letter-exchange", {std::string()}},
+                          {"x-dead-letter-routing-key", {overflow}}}};
+}
+
+} // namespace
+
+TapPlan plan_tap(topology::Model const& model, std::string const& exchange, std::vector<std::string> const& keys)
+{
+    if (exchange.empty() || exchange == "amq.default") {
+        throw base::Error(base::ExitCode::no, "nothing can be bound to the default exchange",
+                          "Look into the queue instead: rmqha consume QUEUE --peek");
+    }
+    auto const* const found = model.exchange(exchange);
+    if (found == nullptr) {
+        throw base::Error(
+            base::ExitCode::no,
+            fmt::format(R"(exchange "{}" in vhost "{}": no such exchange)", exchange, model.topology().vhost),
+            "See `rmqha setup list exchanges`.");
+    }
+    auto const type = routing_type(*found);
+    if (!keys.empty() && (type == "fanout" || type == "headers")) {
+        base::fail(base::ExitCode::usage, R"(--binding-key: exchange "{}" has the type {}, which ignores keys)",
+                   exchange, type);
+    }
+    std::vector<topology::Binding const*> existing;
+    std::ranges::copy_if(model.bindings_from(exchange), std::back_inserter(existing),
+                         [](auto const* one) { return !one->destination.name.starts_with("rmqha.tap."); });
+    auto const alternate = model.behavior(*found).alternate_exchange;
+    TapPlan plan{.exchange = exchange};
+    if (keys.empty() && (type == "direct" || alternate) && !existing.empty()) {
+        plan.bindings = copies_of(existing);
+        plan.warning = "only messages that match one of its present bindings are shown; --binding-key chooses others";
+        return plan;
+    }
+    if (keys.empty() && type == "direct") {
+        throw base::Error(base::ExitCode::usage,
+                          fmt::format(R"(exchange "{}" is a direct exchange without bindings)", exchange),
+                          "Name the routing keys with --binding-key.");
+    }
+    bool takes_unroutable = false;
+    for (auto const& key : keys.empty() ? std::vector<std::string>{"#"} : keys) {
+        plan.bindings.push_back({exchange, "", key});
+        takes_unroutable = takes_unroutable || std::ranges::none_of(existing, [&](auto const* one) {
+                               return is_routed_anyway(type, *one, key);
+                           });
+    }
+    if (takes_unroutable && alternate) {
+        plan.risk = fmt::format(R"(messages that only this command matches will not reach the alternate exchange "{}")",
+                                *alternate);
+    } else if (found->auto_delete && existing.empty()) {
+        plan.risk = "the exchange is auto-delete, and will be deleted when this command ends";
+    } else if (takes_unroutable) {
+        plan.warning =
+            "while this runs, mandatory messages that match no other binding are not returned to their publishers";
+    }
+    return plan;
+}
+
+std::string ExchangeTap::declare(amqp::Channel& channel, base::TimePoint deadline)
+{
+    constexpr std::int64_t k_most_copies = 10'000;
+    constexpr int k_name_length = 12;
+    bool const is_first = m_overflow_tag.empty();
+    auto name = "rmqha.tap." + base::random_word(k_name_length);
+    auto const overflow = name + ".dropped";
+    channel.declare_queue(bounded_queue(overflow, 1, name + ".nowhere"), deadline);
+    channel.declare_queue(bounded_queue(name, k_most_copies, overflow), deadline);
+    channel.set_prefetch(1, deadline);
+    m_overflow_tag = channel.consume(overflow, {}, deadline);
+    for (auto binding : m_plan.bindings) {
+        binding.destination = name;
+        channel.bind_queue(binding, deadline);
+    }
+    m_interrupted = !is_first;
+    m_console.note(fmt::format(R"(watching exchange "{}"{})", m_plan.exchange,
+                               is_first ? "" : " again; messages of the meantime are not shown"));
+    return name;
+}
+
+bool ExchangeTap::intercepts(amqp::Delivery const& delivery)
+{
+    if (delivery.consumer_tag != m_overflow_tag) {
+        return false;
+    }
+    if (!std::exchange(m_dropped, true)) {
+        m_console.warn("cannot keep up: some messages are not shown; the other queues still get them");
+    }
+    return true;
+}
+
+} // namespace rmqha::transfer

@@ -1,0 +1,47 @@
+#pragma once
+
+#include "messaging/temporary_queue.hpp"
+#include "topology/model.hpp"
+
+#include <string>
+#include <vector>
+
+namespace rmqha::output {
+class Console;
+}
+
+namespace rmqha::transfer {
+
+/// How to get copies of what passes an exchange.
+struct TapPlan {
+    std::string exchange;
+    std::vector<amqp::BindingSpec> bindings{}; ///< without a destination
+    std::string warning{};                     ///< what clients may notice
+    std::string risk{};                        ///< what may be lost; the user has to agree
+};
+
+/// Without `keys`, all messages. But a direct exchange, and one with an alternate exchange, get copies of the bindings
+/// that they have. Throws Error(no) for an exchange that does not exist, or that might route a message to the tap
+/// instead of a queue. Pure.
+TapPlan plan_tap(topology::Model const& model, std::string const& exchange, std::vector<std::string> const& keys);
+
+/// An exclusive queue that drops its oldest copies when it is full, and so never holds up a publisher.
+class ExchangeTap final : public messaging::TemporaryQueue {
+public:
+    ExchangeTap(TapPlan plan, output::Console& console) : m_plan(std::move(plan)), m_console(console) {}
+
+    std::string declare(amqp::Channel& channel, base::TimePoint deadline) override;
+    bool intercepts(amqp::Delivery const& delivery) override;
+
+    /// Whether copies were dropped, or a connection was lost.
+    bool has_gaps() const { return m_dropped || m_interrupted; }
+
+private:
+    TapPlan m_plan;
+    output::Console& m_console;
+    std::string m_overflow_tag; ///< of the subscription to the queue that dropped copies are dead-lettered to
+    bool m_dropped = false;
+    bool m_interrupted = false;
+};
+
+} // namespace rmqha::transfer

@@ -1,0 +1,127 @@
+"""What `monitor usage`, `monitor bundle` and `failover diagnose` name as the cause, and that healthy work is no alarm."""
+import contextlib
+import os
+import signal
+import tarfile
+import time
+
+import pika
+import pytest
+
+from lab.applications import PLUGINS, Celery, Mqtt, OsloMessaging, Proton
+from lab.cluster import Cluster
+from lab.program import ANY, run
+from lab.wait import wait_until
+
+
+@pytest.fixture(scope="module")
+def cluster(program, version):
+    with Cluster.up(program, "causes", version, plugins=[*PLUGINS, "rabbitmq_shovel"],
+                    conf="ssl_options.password = planted-in-settings") as made:
+        yield made
+
+
+@pytest.mark.main
+def test_a_bundle_has_no_secrets_and_shows_who_is_refused(cluster, vhost, program, tmp_path):
+    cluster.add_user("shop", "planted-password", vhost.name, {"configure": "^$", "write": "^$", "read": "^$"})
+    cluster.api("PUT", f"parameters/shovel/{vhost.path}/out", {"value": {
+        "src-uri": "amqp://a:planted-in-uri@127.0.0.1:1", "src-queue": "a", "dest-uri": "amqp://", "dest-queue": "b"}})
+    with cluster.connect(vhost.name, ("shop", "planted-password")) as connection:
+        for _ in range(12):
+            with pytest.raises(pika.exceptions.ChannelClosedByBroker):
+                connection.channel().queue_declare("orders", durable=True)
+    wait_until("the log has it", lambda: "CLIENTS-REFUSED" in cluster.rmqha("failover diagnose", exits=ANY))
+    cluster.rmqha("monitor bundle", tmp_path / "bundle.tar.gz", exits=(0, 3),
+                  env=cluster.rmqha.options.get("env", os.environ) | {"SOME_TOKEN": "planted-in-environment"})
+    with tarfile.open(tmp_path / "bundle.tar.gz") as archive:
+        text = b"".join(archive.extractfile(one).read() for one in archive if one.isfile()).decode()
+    assert "ssl_options.password" in text and "src-uri" in text
+    for secret in ("planted-", cluster.password, cluster.api("GET", "users/shop")["password_hash"]):
+        assert secret not in text
+    refusal, = [one for one in program.json("failover diagnose", tmp_path / "bundle.tar.gz", exits=ANY)["causes"]
+                if one["code"] == "CLIENTS-REFUSED"]
+    assert all(word in " ".join(refusal["evidence"]) for word in ("orders", "shop", "12 times"))
+
+
+class Memory:
+    """Each method takes some 100 MiB of a node in its way."""
+
+    def __init__(self, cluster):
+        self.cluster, self.connections = cluster, []
+
+    def publish(self, queue, kind, count, size):
+        self.cluster.rmqha(f"queue declare {queue} --type {kind}")
+        self.cluster.rmqha(f"publish -r {queue} --lines", stdin=("x" * size + "\n") * count)
+
+    def backlog(self):
+        self.publish("jobs", "quorum", 1000, 100_000)
+
+    def unacknowledged(self):
+        self.publish("jobs", "classic", 1000, 150_000)
+        self.connections.append(self.cluster.connect())
+        self.connections[0].channel().basic_consume("jobs", lambda *_: None)  # and never reads
+
+    def connections_and_channels(self):
+        self.cluster.add_user("leaky", "secret", "/")
+        for _ in range(20):
+            self.connections.append(self.cluster.connect(login=("leaky", "secret")))
+            for _ in range(300):
+                self.connections[-1].channel()
+
+    def queues(self):
+        channel = self.cluster.connect().channel()
+        for number in range(2500):
+            channel.queue_declare(f"reply-{number}", durable=True)
+        channel.connection.close()
+
+    def write_ahead_log(self):
+        self.backlog()
+        self.cluster.rmqha("consume jobs --count 1000 --format {routing_key}")
+
+
+@pytest.mark.parametrize("way", ["backlog", "unacknowledged", "connections_and_channels", "queues", "write_ahead_log"])
+def test_the_first_cause_of_a_memory_alarm_is_right_and_its_remedy_ends_it(program, newest, way, tmp_path):
+    with Cluster.up(program, "memory", newest, conf="vm_memory_calculation_strategy = allocated") as cluster:
+        def node():
+            return cluster.api("GET", "nodes")[0]
+
+        def used():
+            return int(cluster.ctl("rabbitmqctl", "eval", "vm_memory_monitor:get_process_memory().").out)
+
+        # An alarm flushes the write-ahead log, unless it follows another within ten seconds. This makes it such a one.
+        cluster.ctl("rabbitmqctl", "eval", "rabbit_quorum_memory_manager:unregister().")
+        before = used()
+        memory = Memory(cluster)
+        getattr(memory, way)()
+        cluster.ctl("rabbitmqctl", "set_vm_memory_high_watermark", "absolute", before + (used() - before) * 4 // 5)
+        wait_until("the alarm is raised", lambda: node()["mem_alarm"])
+        kind = way.removesuffix("_and_channels").replace("_", "-")
+        cause = wait_until(f"the cause is {kind}", lambda: [
+            one for one in cluster.rmqha.json("monitor usage")["nodes"][0]["memory_causes"][:1] if one["kind"] == kind])[0]
+        assert cause["remedy"].split(": ")[0] in cluster.rmqha("monitor status", exits=1).flat
+        for part in cause["remedy"].split("; then "):
+            line = part[part.index("rmqha ") + len("rmqha "):].replace("FILE", str(tmp_path / "saved"))
+            run(f"{program.argv('')[0]} --yes {line}", **program.options)
+        wait_until("the alarm has ended", lambda: not node()["mem_alarm"])
+
+
+def test_healthy_applications_raise_no_alarm_and_a_frozen_worker_does(vhost, tmp_path, pytestconfig):
+    def alarms(*more):
+        answer = vhost.rmqha.json("monitor check flow backlog --state-file", tmp_path / "state", *more, exits=ANY)
+        return [one["code"] for one in answer["findings"] if one["severity"] in ("WARNING", "CRITICAL")]
+
+    with contextlib.ExitStack() as stack:
+        applications = [stack.enter_context(kind(vhost, tmp_path)) for kind in (Celery, OsloMessaging, Mqtt, Proton)]
+        for application in applications:
+            application.start()
+        end = time.monotonic() + 60 * pytestconfig.option.minutes
+        while time.monotonic() < end:
+            for application in applications:
+                application.give(2)
+                assert application.unfinished() == set()
+            assert alarms("--observe", "15s") == []
+            for queue in vhost.queue_types():
+                assert vhost.rmqha.json("queue why", queue, exits=ANY).get("verdict") != "stopped"
+        os.killpg(applications[0].processes["worker"].pid, signal.SIGSTOP)
+        applications[0].give(30, ["plain"])
+        wait_until("the frozen worker is found", lambda: "CONSUMER-STUCK" in alarms("--stuck-after", "20s", "--observe", "5s"))

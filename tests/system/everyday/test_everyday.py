@@ -1,0 +1,141 @@
+"""Single objects, watching an exchange, and deleting on a condition. pika and the management API are the witnesses."""
+import shlex
+import signal
+import subprocess
+
+import pytest
+
+from lab.applications import Celery
+from lab.cluster import Cluster
+from lab.wait import wait_until
+
+pytestmark = pytest.mark.main
+PLUGINS = ["rabbitmq_shovel_management", "rabbitmq_federation_management", "rabbitmq_consistent_hash_exchange"]
+
+
+@pytest.fixture(scope="module")
+def cluster(program, version):
+    with Cluster.up(program, "everyday", version, plugins=PLUGINS) as made:
+        yield made
+
+
+def watch(vhost, line, **options):
+    tap = vhost.rmqha.start(f"consume --exchange {line}", **options)
+    assert tap.prints("watching exchange"), tap.err
+    return tap
+
+
+class TestObjects:
+    def test_a_user_from_creation_to_deletion(self, cluster, vhost, tmp_path):
+        (tmp_path / "password").write_text("first secret\n")
+        assert "secret" not in vhost.rmqha("setup set user ann password=secret", exits=64)
+        vhost.rmqha("setup set user ann", exits=64, start_new_session=True)
+        vhost.rmqha(f"setup set user ann password_file={tmp_path}/password tags=monitoring max-connections=5")
+        vhost.rmqha("setup set permission ann read=.* write=^out")
+        vhost.rmqha("setup set permission ann configure=^tmp")
+        vhost.rmqha("setup set user ann max-channels=9")
+        assert vhost.rmqha.json("setup list users ann")["objects"] == [
+            {"name": "ann", "tags": ["monitoring"], "limits": {"max-channels": 9, "max-connections": 5}}]
+        granted = cluster.api("GET", f"permissions/{vhost.path}/ann")
+        assert [granted[key] for key in ("configure", "write", "read")] == ["^tmp", "^out", ".*"]
+        connection = cluster.connect(vhost.name, ("ann", "first secret"))
+        wait_until("it is counted", lambda: "1 connection" in vhost.rmqha("setup delete user ann --dry-run"))
+        vhost.rmqha("setup delete user ann", exits=64)
+        connection.close()
+        vhost.rmqha("setup delete user ann --yes")
+        assert cluster.api("GET", "users/ann") is None
+        vhost.rmqha("setup delete user ann --yes", exits=1)
+        assert "logged in" in vhost.rmqha(f"setup delete user {cluster.user} --yes", exits=3)
+
+    def test_one_binding_of_several_is_deleted(self, cluster, vhost):
+        vhost.rmqha("setup set exchange shop type=topic")
+        vhost.rmqha("setup set queue mail x-message-ttl=1h")
+        for key in "ab":
+            vhost.rmqha(f"setup set binding shop destination=mail routing_key={key}")
+        vhost.rmqha("setup delete binding shop destination=mail --yes", exits=64)
+        assert "are dropped" in vhost.rmqha("setup delete binding shop routing_key=a --yes").flat
+        assert [one["routing_key"] for one in cluster.api("GET", f"exchanges/{vhost.path}/shop/bindings/source")] == ["b"]
+        assert cluster.api("GET", f"queues/{vhost.path}/mail")["arguments"]["x-message-ttl"] == 3_600_000
+        assert "nothing to change" in vhost.rmqha("setup set exchange shop")
+
+    def test_limits(self, cluster, vhost):
+        for limit in ("max-queues=7", "max-connections=8"):
+            vhost.rmqha("setup set limits", vhost.name, limit)
+        assert cluster.api("GET", f"vhost-limits/{vhost.path}")[0]["value"] == {"max-queues": 7, "max-connections": 8}
+        vhost.rmqha("setup delete limits", vhost.name)
+        assert [one for one in cluster.api("GET", f"vhost-limits/{vhost.path}") if one["value"]] == []
+
+    def test_a_shovel_and_a_link_keep_their_password_and_restart(self, cluster, vhost, tmp_path):
+        uri = f"amqp://{cluster.user}:{cluster.password}@127.0.0.1:{cluster.port}/{vhost.path}"
+        (tmp_path / "uri").write_text(uri + "\n")
+        assert cluster.password not in vhost.rmqha(f"setup set shovel s src-uri={uri}", exits=64)
+        vhost.rmqha(f"setup set shovel s src-uri=@{tmp_path}/uri dest-uri=@{tmp_path}/uri src-queue=a dest-queue=b")
+        assert cluster.password not in vhost.rmqha("setup set shovel s dest-queue=c")
+        vhost.rmqha(f"setup set upstream u uri=@{tmp_path}/uri exchange=amq.topic")
+        vhost.rmqha("policy set f ^amq.fanout federation-upstream=u --apply-to exchanges")
+        for kind, name in (("shovel", "s"), ("upstream", "u")):
+            wait_until("it runs", lambda kind=kind: vhost.rmqha.json(f"setup list {kind}s")["objects"][0]["state"] == "running")
+            assert cluster.password not in vhost.rmqha(f"setup list {kind}s")
+            assert "would be restarted" in vhost.rmqha(f"setup restart {kind} {name} --dry-run")
+            assert "restarted, now running" in vhost.rmqha(f"setup restart {kind} {name}")
+        assert [one["name"] for one in vhost.rmqha.json("setup list links")["objects"]] == ["amq.fanout"]
+        vhost.client.publish("", "a", b"x", {})
+        wait_until("the shovel has moved it", lambda: vhost.client.ready("c") == 1)
+        vhost.rmqha("setup set shovel s ack-mode=no-ack")
+        vhost.rmqha("setup restart shovel s", exits=64)
+        vhost.rmqha("setup delete shovel s --yes")
+        assert cluster.api("GET", f"parameters/shovel/{vhost.path}") == []
+
+
+class TestWatching:
+    def test_celery_finishes_the_tasks_that_are_watched(self, vhost, tmp_path):
+        with Celery(vhost, tmp_path, topic=True) as celery:
+            celery.start()
+            tap = watch(vhost, "tasks --binding-key mail.* --format {headers.task} --count 3")
+            celery.give(3)
+            assert tap.finish().out.split() == ["routed"] * 3
+            assert celery.unfinished() == set()
+        wait_until("its queues are gone", lambda: not [name for name in vhost.queue_types() if "rmqha.tap" in name])
+
+    def test_the_alternate_exchange_keeps_its_messages(self, vhost):
+        for line in ("exchange rest type=fanout", "exchange shop type=topic alternate-exchange=rest", "queue mail",
+                     "queue unrouted", "binding rest destination=unrouted", "binding shop destination=mail routing_key=m.*"):
+            vhost.rmqha("setup set " + line)
+        tap = watch(vhost, "shop --count 1")
+        for key in ("other", "m.1"):
+            vhost.client.publish("shop", key, key.encode(), {})
+        assert tap.finish().out == "m.1\n"
+        assert (vhost.client.ready("mail"), vhost.client.ready("unrouted")) == (1, 1)
+        assert "alternate exchange" in vhost.rmqha("consume --exchange shop --binding-key other", exits=64).flat
+
+    def test_an_exchange_that_shares_messages_out_is_refused(self, vhost):
+        vhost.rmqha("setup set exchange hashed type=x-consistent-hash")
+        assert "share" in vhost.rmqha("consume --exchange hashed", exits=1)
+
+    def test_a_slow_reader_neither_holds_up_publishers_nor_fills_a_dead_letter_queue(self, vhost):
+        vhost.rmqha("setup set queue dead")
+        vhost.rmqha("policy set all ^rmqha overflow=reject-publish dead-letter-exchange= dead-letter-routing-key=dead")
+        tap = watch(vhost, "amq.fanout", stdout=subprocess.PIPE)
+        tap.send_signal(signal.SIGSTOP)
+        vhost.rmqha("publish -e amq.fanout -r any --lines", stdin="x\n" * 11_000)
+        tap.send_signal(signal.SIGCONT)
+        assert tap.prints("cannot keep up")
+        assert vhost.client.ready("dead") == 0
+
+
+def test_a_conditional_deletion_takes_what_it_can(vhost):
+    for kind in ("classic", "quorum"):
+        for name in ("empty", "full", "used"):
+            vhost.client.declare(f"{name}.{kind}", {"x-queue-type": kind})
+        vhost.client.publish("", f"full.{kind}", b"x", {})
+        vhost.client.subscribe(f"used.{kind}", 1)
+    said = vhost.rmqha("queue delete --pattern . --if-empty --if-unused --yes", exits=3)
+    assert (said.count("not empty"), said.count("in use")) == (2, 2)
+    assert sorted(vhost.queue_types()) == ["full.classic", "full.quorum", "used.classic", "used.quorum"]
+
+
+def test_a_hint_reaches_the_same_nodes_and_vhost(cluster, vhost, program):
+    vhost.client.declare("jobs", {})
+    said = program("queue status job --node", cluster.address(), "--user", cluster.user, "--password-file",
+                   cluster.password_file, "--vhost", vhost.name, exits=1)
+    assert "jobs" in program(shlex.join(shlex.split(said.flat.split("`")[1])[1:]))
