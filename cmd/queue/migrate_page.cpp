@@ -14,6 +14,7 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
 #include <span>
 
 namespace rmqha::cmd {
@@ -132,8 +133,18 @@ std::string migration_page(MigrationReport const& report, output::Layout layout)
 {
     auto const& plan = report.plan;
     output::Table table({{"QUEUE", output::Align::left, true}, {"MESSAGES", output::Align::right}, {"VERDICT"}});
+    constexpr std::size_t k_most_empty = 50; // of one verdict
+    std::map<migration::Verdict, std::size_t> empty;
     for (auto const& one : plan.queues) {
-        table.add({one.name, one.messages ? base::format_count(*one.messages) : "-", verdict_cell(one.verdict)});
+        if (layout.verbose || one.messages != 0U || ++empty[one.verdict] <= k_most_empty) {
+            table.add({one.name, one.messages ? base::format_count(*one.messages) : "-", verdict_cell(one.verdict)});
+        }
+    }
+    for (auto const& [verdict, count] : empty) {
+        if (count > k_most_empty) {
+            table.add({fmt::format("{} more (see --verbose)", base::format_count(count - k_most_empty)), "0",
+                       verdict_cell(verdict)});
+        }
     }
     auto text = plan.queues.empty() ? "" : table.render(layout);
     for (auto const& shared : shared_reasons(plan)) {

@@ -85,11 +85,14 @@ std::string plan_text(std::vector<Doomed> const& chosen, output::Layout layout)
                          {"MESSAGES", output::Align::right},
                          {"CONSUMERS", output::Align::right}});
     auto const count = [](std::optional<std::uint64_t> const& n) { return n ? base::format_count(*n) : "-"; };
+    constexpr std::size_t k_most_idle = 50;
+    std::size_t idle = 0;
     for (auto const& one : chosen) {
-        table.add({queues::short_label(one.queue), one.queue.type, count(one.messages.number),
-                   count(one.queue.consumers)});
+        if (layout.verbose || !one.messages.is_zero() || one.queue.consumers != 0U || ++idle <= k_most_idle) {
+            table.add({queues::short_label(one.queue), one.queue.type, count(one.messages.number), count(one.queue.consumers)});
+        }
     }
-    return table.render(layout);
+    return table.render(layout) + (idle > k_most_idle ? fmt::format("and {} more without messages or consumers; --verbose lists them\n", base::format_count(idle - k_most_idle)) : "");
 }
 
 std::string saving_text(RemoveOptions const& options)
@@ -219,7 +222,9 @@ base::ExitCode remove_all(Context& context, std::vector<Doomed> const& chosen, C
                           RemoveOptions const& options)
 {
     session::Management api(context, k_remove_time);
-    api.allow(context, k_remove_time + 2 * topology::k_tick_time); // the time that counting took does not count
+    constexpr base::milliseconds k_each{200};
+    // The time that counting took does not count.
+    api.allow(context, k_remove_time + 2 * topology::k_tick_time + k_each * std::ssize(chosen));
     topology::Counter counter(context);
     queues::Consent const consent{.time = context.clock.now(), .any_number = context.assumes_yes()};
     std::vector<RemovalOutcome> outcomes;
@@ -299,7 +304,7 @@ base::ExitCode remove(Context& context, RemoveOptions const& options)
     }
     if (chosen.size() > 1) {
         console.note(
-            fmt::format("about to {}:\n{}", options.verb(), plan_text(chosen, {.width = console.width()})));
+            fmt::format("about to {}:\n{}", options.verb(), plan_text(chosen, {.width = console.width(), .verbose = console.layout().verbose})));
     }
     note_differences(context, consequences.differences, consequences.obstacles);
     topology::refuse(consequences.obstacles);

@@ -48,6 +48,13 @@ bool is_delay_queue(topology::QueueBehavior const& behavior)
     return behavior.message_ttl && behavior.dead_letter_exchange;
 }
 
+bool has_uuid_name(std::string const& name)
+{
+    constexpr std::size_t k_uuid_length = 36;
+    return name.size() == k_uuid_length && std::ranges::count(name, '-') == 4 &&
+           name.find_first_not_of("0123456789abcdef-") == std::string::npos;
+}
+
 bool is_session_queue(std::string const& name)
 {
     return topology::mqtt().has_queue(name);

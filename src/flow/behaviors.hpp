@@ -34,4 +34,7 @@ bool is_delay_queue(topology::QueueBehavior const& behavior);
 /// Whether it keeps the messages of an MQTT client while that is offline.
 bool is_session_queue(std::string const& name);
 
+/// Whether it is named by a UUID, as those are in which Celery's results wait until their caller asks for them.
+bool has_uuid_name(std::string const& name);
+
 } // namespace rmqha::flow

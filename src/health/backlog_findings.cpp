@@ -133,8 +133,10 @@ void add_backlog_findings(Queue const& queue, flow::Thresholds const& thresholds
     }
     auto const waiting = queue.messages_ready ? *queue.messages_ready : *queue.messages;
     bool const is_ours = queue.name == "rmqha.failover"; // keeps what controllers have done, while none runs, too
+    bool const waits_for_owner = flow::is_session_queue(queue.name) ||
+                                 (flow::has_uuid_name(queue.name) && queue.arguments.contains("x-expires"));
     if (waiting > 0 && queue.consumers && *queue.consumers == 0 && needs_consumers && !is_ours &&
-        (limits.needs_consumers || !flow::is_session_queue(queue.name))) {
+        (limits.needs_consumers || !waits_for_owner)) {
         out.push_back({.code = "QUEUE-NO-CONSUMER",
                        .severity = Severity::warning,
                        .object = queue_object(queue),

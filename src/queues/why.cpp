@@ -79,6 +79,8 @@ Explanation why_waiting(QueuePath const& path)
     if (!queue.has_consumers) {
         return {.reason = flow::is_session_queue(queue.key.second)
                               ? "its MQTT client is offline, and the session keeps the messages for it"
+                          : flow::has_uuid_name(queue.key.second) && queue.behavior.expires
+                              ? "it holds replies until their caller asks for them, and expires when it is not used"
                           : flow::is_delay_queue(queue.behavior)
                               ? "it is a delay queue: messages wait until they expire, and are then dead-lettered"
                               : "it has no consumers, and the context says that it needs none"};

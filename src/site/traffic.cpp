@@ -115,8 +115,9 @@ public:
             queue.proof = queue.bypassed < entered ? Proof::some_copied : Proof::none_copied;
             queue.note = fmt::format("{} of {} in the last {} got no copy", base::format_count(queue.bypassed),
                                      base::counted(entered, "message"), base::format_duration(k_traffic_time));
-            queue.remedy =
-                queue.uses_extra_bcc ? "nothing, if extra_bcc was set after they came; else run site setup again" : k_default_exchange_remedy;
+            queue.remedy = queue.uses_extra_bcc
+                               ? "nothing, if extra_bcc was set after they came; else run site setup again"
+                               : k_default_exchange_remedy;
         } else if (entered > 0 ||
                    (counter.total > 0 && counter.total <= (queue.uses_extra_bcc ? buffer_of(queue).total : routed))) {
             queue.proof = Proof::all_copied;

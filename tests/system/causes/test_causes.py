@@ -76,12 +76,15 @@ class Memory:
 
     def write_ahead_log(self):
         self.backlog()
-        self.cluster.rmqha("consume jobs --count 1000 --format {routing_key}")
+        self.cluster.rmqha("consume jobs --count 1000 --format {exchange} --no-separator")
 
 
 @pytest.mark.parametrize("way", ["backlog", "unacknowledged", "connections_and_channels", "queues", "write_ahead_log"])
-def test_the_first_cause_of_a_memory_alarm_is_right_and_its_remedy_ends_it(program, newest, way, tmp_path):
-    with Cluster.up(program, "memory", newest, conf="vm_memory_calculation_strategy = allocated") as cluster:
+def test_the_first_cause_of_a_memory_alarm_is_right_and_its_remedy_ends_it(program, version, way, tmp_path):
+    with Cluster.up(program, "memory", version, conf="vm_memory_calculation_strategy = allocated") as cluster:
+        if way == "write_ahead_log" and cluster.version >= (4, 1):
+            pytest.skip("the log of this release does not keep consumed messages in memory")
+
         def node():
             return cluster.api("GET", "nodes")[0]
 
@@ -107,7 +110,7 @@ def test_the_first_cause_of_a_memory_alarm_is_right_and_its_remedy_ends_it(progr
 
 def test_healthy_applications_raise_no_alarm_and_a_frozen_worker_does(vhost, tmp_path, pytestconfig):
     def alarms(*more):
-        answer = vhost.rmqha.json("monitor check flow backlog --state-file", tmp_path / "state", *more, exits=ANY)
+        answer = vhost.rmqha.json("monitor check flow backlog consumers clients --state-file", tmp_path / "state", *more, exits=ANY)
         return [one["code"] for one in answer["findings"] if one["severity"] in ("WARNING", "CRITICAL")]
 
     with contextlib.ExitStack() as stack:
@@ -122,6 +125,7 @@ def test_healthy_applications_raise_no_alarm_and_a_frozen_worker_does(vhost, tmp
             assert alarms("--observe", "15s") == []
             for queue in vhost.queue_types():
                 assert vhost.rmqha.json("queue why", queue, exits=ANY).get("verdict") != "stopped"
+        assert vhost.rmqha.json("failover diagnose", "--since", f"{int(60 * pytestconfig.option.minutes)}s", exits=ANY)["causes"] == []
         os.killpg(applications[0].processes["worker"].pid, signal.SIGSTOP)
         applications[0].give(30, ["plain"])
         wait_until("the frozen worker is found", lambda: "CONSUMER-STUCK" in alarms("--stuck-after", "20s", "--observe", "5s"))
