@@ -1,3 +1,4 @@
+#include "cmd/cli/options.hpp"
 #include "cmd/setup/commands.hpp"
 #include "cmd/setup/source.hpp"
 

@@ -5,6 +5,7 @@
 
 #include "base/file.hpp"
 #include "base/json.hpp"
+#include "base/stop.hpp"
 #include "config/configuration.hpp"
 #include "setup/secrets.hpp"
 

@@ -7,6 +7,7 @@
 #include "site/plan.hpp"
 #include "site/switchover.hpp"
 
+#include <fmt/format.h>
 #include <nlohmann/json.hpp>
 #include <unistd.h>
 

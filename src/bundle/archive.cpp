@@ -74,8 +74,9 @@ logs::Fetch fetch_of(std::string const& path, z_off_t offset, std::uint64_t size
                                                           base::Stop const& stop) mutable {
         constexpr std::uint64_t k_read_block = 1U << 18U;
         stop.throw_if_requested();
-        if (!file && (file = open_archive(path))) {
-            ::gzseek(file.get(), offset, SEEK_SET);
+        if (!file) {
+            file = open_archive(path);
+            ::gzseek(file.get(), offset, SEEK_SET); // zlib fails for a null file, here and below
         }
         std::string block(std::min(left, k_read_block), '\0');
         if (::gzread(file.get(), block.data(), static_cast<unsigned>(block.size())) != static_cast<int>(block.size())) {

@@ -15,7 +15,7 @@ namespace rmqha::site {
 namespace {
 
 struct Need {
-    char const* limit;
+    char const* limit = "";
     std::uint64_t own = 0;   ///< of rmqha, at the site that needs more
     std::uint64_t total = 0; ///< with what the applications use now
 };

@@ -2,6 +2,7 @@
 
 #include "base/json.hpp"
 #include "management/fields.hpp"
+#include "management/problem.hpp"
 #include "site/site.hpp"
 
 #include <nlohmann/json.hpp>

@@ -114,7 +114,7 @@ private:
 
 /// What the ready, or the unacknowledged, messages of all queues take.
 struct Messages {
-    std::uint64_t Queue::*count;
+    std::uint64_t Queue::*count = &Queue::ready;
     std::uint64_t processes = 0;
     std::uint64_t bodies = 0; ///< that may be in memory
     std::uint64_t most = 0;

@@ -6,6 +6,7 @@
 #include "management/clients.hpp"
 #include "management/counter.hpp"
 #include "management/fields.hpp"
+#include "management/problem.hpp"
 #include "management/request.hpp"
 
 #include <fmt/format.h>

@@ -44,6 +44,7 @@ void read_file(std::string_view input)
 
 } // namespace
 
+// NOLINTNEXTLINE(readability-identifier-naming)
 extern "C" int LLVMFuzzerInitialize(int const* argc, char*** argv)
 {
     s_reader = base::environment("RMQHA_FUZZ_READER").value_or("properties");
@@ -71,6 +72,7 @@ extern "C" int LLVMFuzzerInitialize(int const* argc, char*** argv)
     return 0;
 }
 
+// NOLINTNEXTLINE(readability-identifier-naming)
 extern "C" int LLVMFuzzerTestOneInput(std::uint8_t const* data, std::size_t size)
 {
     std::string const input(data, data + size);

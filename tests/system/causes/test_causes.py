@@ -110,7 +110,8 @@ def test_the_first_cause_of_a_memory_alarm_is_right_and_its_remedy_ends_it(progr
 
 def test_healthy_applications_raise_no_alarm_and_a_frozen_worker_does(vhost, tmp_path, pytestconfig):
     def alarms(*more):
-        answer = vhost.rmqha.json("monitor check flow backlog consumers clients --state-file", tmp_path / "state", *more, exits=ANY)
+        answer = vhost.rmqha.json("monitor check flow backlog consumers clients --state-file", tmp_path / "state", *more,
+                                  exits=ANY)
         return [one["code"] for one in answer["findings"] if one["severity"] in ("WARNING", "CRITICAL")]
 
     with contextlib.ExitStack() as stack:
@@ -125,7 +126,8 @@ def test_healthy_applications_raise_no_alarm_and_a_frozen_worker_does(vhost, tmp
             assert alarms("--observe", "15s") == []
             for queue in vhost.queue_types():
                 assert vhost.rmqha.json("queue why", queue, exits=ANY).get("verdict") != "stopped"
-        assert vhost.rmqha.json("failover diagnose", "--since", f"{int(60 * pytestconfig.option.minutes)}s", exits=ANY)["causes"] == []
+        since = f"{int(60 * pytestconfig.option.minutes)}s"
+        assert vhost.rmqha.json("failover diagnose --since", since, exits=ANY)["causes"] == []
         os.killpg(applications[0].processes["worker"].pid, signal.SIGSTOP)
         applications[0].give(30, ["plain"])
         wait_until("the frozen worker is found", lambda: "CONSUMER-STUCK" in alarms("--stuck-after", "20s", "--observe", "5s"))

@@ -228,7 +228,8 @@ class TestCoverage:
         with Proton(Vhost(scene.east, VHOST), tmp_path) as proton:
             scene.declare("jobs")
             proton.give()
-            wait_until("the plan says so", lambda: self.row(scene.json("plan", exits=(1, 3)), "jobs")["coverage"] in ("partly", "no"))
+            wait_until("the plan says so",
+                       lambda: self.row(scene.json("plan", exits=(1, 3)), "jobs")["coverage"] in ("partly", "no"))
 
     def test_a_deleted_binding_stops_routing_and_what_it_swallowed_is_kept(self, scene):
         scene.set_up()
