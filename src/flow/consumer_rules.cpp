@@ -76,10 +76,12 @@ public:
         return problem;
     }
 
-    /// From RabbitMQ 4.3 on, a single active consumer that has timed out stays subscribed.
+    /// From RabbitMQ 4.3 on, a single active consumer that has timed out stays subscribed. The broker may also call one
+    /// "waiting" that gets messages, so none may hold any, or have got any lately.
     std::optional<Problem> inactive() const
     {
-        if (m_queue.ready == 0 || m_queue.consumers.empty() || m_queue.traffic.delivered.rate > 0 ||
+        if (m_queue.ready == 0 || m_queue.consumers.empty() || m_queue.unacknowledged > 0 ||
+            m_queue.traffic.delivered.rate > 0 || m_queue.traffic.delivered.recent > 0 ||
             std::ranges::any_of(m_queue.consumers, &Consumer::active)) {
             return std::nullopt;
         }
