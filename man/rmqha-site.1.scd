@@ -58,7 +58,7 @@ All that rmqha declares has "rmqha.site" in its name. Exports and backups leave 
 
 Bindings show what can be copied, and traffic shows what is. *plan* and *status* compare the broker's counters of the last five minutes.
 *run* compares counters and lengths all the time, and remembers messages without a copy until the queue has finished with them.
-Either takes up to half a minute to notice.
+Either takes up to half a minute to notice. Messages from before a link, or from its first 15 seconds, may go unnoticed.
 
 *yes*
 	All that the broker has counted got a copy, or would get one.

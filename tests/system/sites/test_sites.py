@@ -187,7 +187,8 @@ class TestCoverage:
         scene.publish("orders", range(4), exchange="")
         scene.await_copies(scene.west, celery=10, orders=7)
         status = scene.status()
-        assert (status["at_risk"], [one["code"] for one in status["findings"]]) == (0, ["SITE-NOT-TRIMMED"])
+        codes = [one["code"] for one in status["findings"] if one.get("queue") != "mail"]  # which has no extra_bcc
+        assert (status["at_risk"], codes) == (0, ["SITE-NOT-TRIMMED"])
         assert "UPGRADE-EXTRA-BCC" in scene.east.rmqha("cluster upgrade-check --to 4.3.99", exits=(0, 1, 3))
         scene.east.api("DELETE", f"queues/{VHOST}/orders")
         scene.declare("orders", {"x-queue-type": "quorum"})
@@ -210,6 +211,8 @@ class TestCoverage:
         scene.publish("mail", range(100))
         assert len(scene.numbers(scene.east, "mail")) == 100
         scene.await_copies(scene.west, mail=100)
+        sample = time.time() // 15  # in the one in which a link begins, other traffic of the exchange can hide them
+        wait_until("the broker takes the next sample but one", lambda: time.time() // 15 > sample + 1)
         scene.publish("mail", range(30), exchange="")
         wait_until("status has counted them", lambda: scene.status()["at_risk"] == 30)
         assert "SITE-DEFAULT-EXCHANGE" in scene.findings()
