@@ -5,6 +5,7 @@
 #include "base/units.hpp"
 #include "flow/phrases.hpp"
 #include "output/json.hpp"
+#include "output/or_null.hpp"
 #include "output/sparkline.hpp"
 #include "output/table.hpp"
 #include "output/text.hpp"
@@ -179,19 +180,18 @@ ordered_json causes_json(std::vector<usage::Cause> const& causes, base::Reach co
 
 ordered_json node_json(UsageReport const& report, usage::Node const& node)
 {
-    auto const figure = [](base::Told<std::uint64_t> const& one) { return one ? ordered_json(*one) : ordered_json(); };
     auto categories = ordered_json::array();
     for (auto const& share : usage::memory_categories(node)) {
         categories.push_back({{"name", share.name}, {"bytes", share.bytes}});
     }
     return {{"name", node.name},
             {"running", node.running},
-            {"memory_used_bytes", figure(node.memory_used)},
-            {"memory_limit_bytes", figure(node.memory_limit)},
-            {"disk_free_bytes", figure(node.disk_free)},
-            {"disk_limit_bytes", figure(node.disk_limit)},
-            {"file_descriptors_used", figure(node.fds_used)},
-            {"file_descriptors_total", figure(node.fds_total)},
+            {"memory_used_bytes", output::or_null<ordered_json>(node.memory_used)},
+            {"memory_limit_bytes", output::or_null<ordered_json>(node.memory_limit)},
+            {"disk_free_bytes", output::or_null<ordered_json>(node.disk_free)},
+            {"disk_limit_bytes", output::or_null<ordered_json>(node.disk_limit)},
+            {"file_descriptors_used", output::or_null<ordered_json>(node.fds_used)},
+            {"file_descriptors_total", output::or_null<ordered_json>(node.fds_total)},
             {"memory", categories},
             {"memory_causes", causes_json(usage::memory_causes(report.facts, node.name), report.reach)},
             {"descriptor_causes", causes_json(usage::descriptor_causes(report.facts, node.name), report.reach)}};
@@ -260,7 +260,7 @@ ordered_json usage_json(UsageReport const& report)
                                   })},
          {"clients_by_connections", clients(count_of)},
          {"clients_by_traffic", clients(traffic_of)},
-         {"new_connections_per_second", facts.opened ? ordered_json(*facts.opened) : ordered_json()},
+         {"new_connections_per_second", output::or_null<ordered_json>(facts.opened)},
          {"opens_most",
           facts.churn ? ordered_json{{"user", facts.churn->user}, {"host", facts.churn->host}} : ordered_json()},
          {"not_known", facts.gaps}});

@@ -92,7 +92,12 @@ std::string plan_text(std::vector<Doomed> const& chosen, output::Layout layout)
             table.add({queues::short_label(one.queue), one.queue.type, count(one.messages.number), count(one.queue.consumers)});
         }
     }
-    return table.render(layout) + (idle > k_most_idle ? fmt::format("and {} more without messages or consumers; --verbose lists them\n", base::format_count(idle - k_most_idle)) : "");
+    auto text = table.render(layout);
+    if (idle > k_most_idle) {
+        text += fmt::format("and {} more without messages or consumers; --verbose lists them\n",
+                            base::format_count(idle - k_most_idle));
+    }
+    return text;
 }
 
 std::string saving_text(RemoveOptions const& options)
@@ -278,7 +283,9 @@ base::ExitCode remove(Context& context, RemoveOptions const& options)
     std::vector<RemovalOutcome> spared;
     std::erase_if(chosen, [&](Doomed const& one) {
         auto const why = queues::unmet_condition(one, options, options.save.has_value());
-        spared.insert(spared.end(), why.empty() ? 0 : 1, {one, why});
+        if (!why.empty()) {
+            spared.push_back({one, why});
+        }
         return !why.empty();
     });
     if (chosen.empty()) {

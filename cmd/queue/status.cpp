@@ -235,7 +235,7 @@ queues::View view_with_flow(Context& context, StatusOptions const& options)
          .extends = true,
          .stream_members = meant,
          .flow = health::FlowOptions{.thresholds = rules.thresholds, .observe = options.observe, .focus = meant},
- .only_queue = only_queue(context, options.choice)});
+         .only_queue = only_queue(context, options.choice)});
     auto const report = snapshot.flow;
     auto view = queues::view_of(std::move(snapshot), rules);
     for (auto const& gap : report->gaps) {

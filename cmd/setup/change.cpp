@@ -175,7 +175,7 @@ void add_setup_change(Command setup)
     setting.set_action(Effect::plans, set_object, to_set);
 
     auto const deleting = setup.add_command("delete", "Delete one object; says who is affected, and asks first");
-    auto const to_delete = add_object_arguments(deleting, "fields that tell it from others of that name");
+    auto const to_delete = add_object_arguments(deleting, "fields to match, if several objects have this name");
     deleting.set_examples({{"rmqha setup delete user intern", "also closes its connections"},
                            {"rmqha setup delete binding events destination=mail", "unbind a queue"}});
     deleting.set_action(Effect::plans, delete_object, to_delete);

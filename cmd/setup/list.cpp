@@ -78,15 +78,17 @@ std::string entries_table(std::vector<Entry> const& entries, output::Layout layo
 /// The state of each shovel or upstream: that of its worst link.
 void add_states(Context& context, session::Management& api, flow::Link::Kind kind, std::vector<Entry>& entries)
 {
-    std::optional<std::vector<flow::Link>> links;
+    std::vector<flow::Link> links;
+    bool is_known = true;
     try {
         links = flow::get_links(api, kind);
     } catch (base::Error const& error) {
+        is_known = false;
         context.console.warn(fmt::format("the states are not known: {}. {}", error.what(), error.hint()));
     }
     for (auto& entry : entries) {
         std::optional<flow::Link> worst;
-        for (auto const& link : links.value_or(std::vector<flow::Link>{})) {
+        for (auto const& link : links) {
             if (entry["vhost"] == link.vhost && entry["name"] == link.name && (!worst || link.state > worst->state)) {
                 worst = link;
             }
@@ -94,9 +96,9 @@ void add_states(Context& context, session::Management& api, flow::Link::Kind kin
         auto const* const without = kind == flow::Link::Kind::shovel ? "not running" : "no links";
         entry = Entry{{"vhost", entry["vhost"]},
                       {"name", entry["name"]},
-                      {"state", !links  ? "unknown"
-                                : worst ? state_word(*worst)
-                                        : without},
+                      {"state", !is_known ? "unknown"
+                                : worst   ? state_word(*worst)
+                                          : without},
                       {"error", worst ? worst->error : ""},
                       {"value", entry["value"]}};
     }
