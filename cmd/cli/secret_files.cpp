@@ -17,11 +17,11 @@ void warn_if_readable(output::Console& console, std::string const& option, std::
     }
 }
 
-std::string read_password(Context& context, config::Settings const& where, base::TimePoint until)
+std::string read_password(Context& context, config::SecretPlace const& place, base::TimePoint until)
 {
     config::CredentialSources sources;
     sources.warn = [&context](std::string const& text) { context.console.warn(text); };
-    return config::find_credentials(where, sources, until, context.stop).password;
+    return config::read_secret(place, sources, until, context.stop);
 }
 
 } // namespace rmqha::cmd

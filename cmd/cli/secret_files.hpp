@@ -5,7 +5,7 @@
 #include <string>
 
 namespace rmqha::config {
-struct Settings;
+struct SecretPlace;
 }
 namespace rmqha::output {
 class Console;
@@ -18,7 +18,7 @@ class Context;
 /// Warns when others than the owner may read it.
 void warn_if_readable(output::Console& console, std::string const& option, std::string const& path);
 
-/// The password that the password_file or password_command of `where` gives by then.
-std::string read_password(Context& context, config::Settings const& where, base::TimePoint until);
+/// A password to set, from a file or a command. Never empty, and never a default.
+std::string read_password(Context& context, config::SecretPlace const& place, base::TimePoint until);
 
 } // namespace rmqha::cmd

@@ -11,6 +11,7 @@
 #include "base/file.hpp"
 #include "base/shell.hpp"
 #include "config/configuration.hpp"
+#include "config/credentials.hpp"
 #include "config/edit.hpp"
 #include "config/settings.hpp"
 #include "membership/first_administrator.hpp"
@@ -115,9 +116,7 @@ setup::Account account_named(Context& context, SecureOptions const& options, std
         options.folder.empty() ? base::config_home() / "passwords" : std::filesystem::path(options.folder);
     account.file = folder / (account.name + ".password");
     return setup::account_for(context, there, std::move(account), [&](std::filesystem::path const& file) {
-        config::Settings where;
-        where.password_file = file.string();
-        return read_password(context, where, context.deadline(setup::k_setup_time));
+        return read_password(context, {.file = file.string()}, context.deadline(setup::k_setup_time));
     });
 }
 

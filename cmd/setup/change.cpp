@@ -57,7 +57,7 @@ void ask_for_password(Context& context, setup::Object& user)
     };
     auto const password =
         ask(fmt::format("password for the new user \"{}\": ", output::escaped(user.id.names.front())));
-    if (!password) {
+    if (!password || password->empty()) {
         throw base::Error(base::ExitCode::usage, title_of(user.id) + ": a new user needs a password",
                           "Add password_file=FILE, password_variable=NAME or password_command=COMMAND. For a user who "
                           "logs in with a certificate, add password_hash= without a value.");

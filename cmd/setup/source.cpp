@@ -7,6 +7,7 @@
 #include "base/json.hpp"
 #include "base/stop.hpp"
 #include "config/configuration.hpp"
+#include "config/credentials.hpp"
 #include "setup/secrets.hpp"
 
 #include <fmt/format.h>
@@ -69,9 +70,9 @@ std::string password_from(Context& context, std::string const& way, std::string 
         throw Error(ExitCode::config, fmt::format("{}: environment variable {} is not set", place, value),
                     "Set it to the password.");
     }
-    config::Settings settings;
-    (way == "password_file" ? settings.password_file : settings.password_command) = value;
-    return read_password(context, settings, context.clock.now() + k_password_time);
+    config::SecretPlace source;
+    (way == "password_file" ? source.file : source.command) = value;
+    return read_password(context, source, context.clock.now() + k_password_time);
 }
 
 /// Definitions may hold passwords as they are.

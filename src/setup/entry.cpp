@@ -258,7 +258,8 @@ void read_vhost(policy::Members& members, Form const& form, EntryOptions const& 
     }
 }
 
-void settle_password(Wanted& wanted, EntryOptions const& options)
+/// `is_rabbitmqs`: the entry has a member "password", as only RabbitMQ's definitions do.
+void settle_password(Wanted& wanted, EntryOptions const& options, bool is_rabbitmqs)
 {
     auto& fields = wanted.object.fields;
     std::vector<std::string> given;
@@ -270,6 +271,13 @@ void settle_password(Wanted& wanted, EntryOptions const& options)
     }
     if (given.size() > 1) {
         base::fail(ExitCode::data, "{}: give only one of {}", wanted.place, fmt::join(given, ", "));
+    }
+    // An empty hash is how RabbitMQ writes "no password", and its definitions may say so with an empty password.
+    if (!given.empty() && text_of(wanted.object, given.front()).empty() && given.front() != "password_hash" &&
+        (given.front() != "plain_text_password" || !is_rabbitmqs)) {
+        throw Error(ExitCode::data, fmt::format("{}: {} is empty", wanted.place, given.front()),
+                    "If it comes from a variable, check that the variable is set. For a user without a password, give "
+                    "an empty password_hash.");
     }
     if (options.definitions && fields.contains("password_command")) {
         throw Error(ExitCode::data, wanted.place + ": password_command: not run from definitions exported by RabbitMQ",
@@ -313,10 +321,11 @@ Wanted read_entry(json entry, Form const& form, std::string const& place, EntryO
         entry = {{"name", entry}};
     }
     Wanted wanted{.object = {.id = {.kind = form.kind}}, .place = place};
+    bool const has_password_member = entry.contains("password");
     if (entry.is_object()) {
         normalise(entry, form.kind, options.strict);
     }
-    if (form.kind == Kind::user && options.strict && entry.is_object() && entry.contains("password")) {
+    if (form.kind == Kind::user && options.strict && has_password_member) {
         throw Error(ExitCode::data, place + ": password: not accepted in plain text",
                     "Use password_file, password_command, password_variable or password_hash. To keep it here for "
                     "everybody to read, name it plain_text_password.");
@@ -334,7 +343,7 @@ Wanted read_entry(json entry, Form const& form, std::string const& place, EntryO
         }
     }
     if (form.kind == Kind::user) {
-        settle_password(wanted, options);
+        settle_password(wanted, options, has_password_member);
     }
     return wanted;
 }

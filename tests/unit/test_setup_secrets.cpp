@@ -96,3 +96,15 @@ TEST_CASE("errors in a file quote no password", "[setup]")
         CHECK_THAT(error.what() + error.hint(), !Catch::Contains("HID"));
     }
 }
+
+TEST_CASE("an empty source of a password is refused", "[setup]")
+{
+    std::string const key = GENERATE("password_file", "password_command", "password_variable", "plain_text_password");
+    CHECK_THROWS_WITH(test::desired(fmt::format(R"(users = [{{ name = "a", {} = "${{v}}" }}])", key), {{"v", {""}}}),
+                      Catch::EndsWith(key + " is empty"));
+    CHECK_THROWS_WITH(setup::parse_setup(fmt::format(R"({{"users": [{{"name": "a", "{}": ""}}]}})", key), {.path = "s"}),
+                      Catch::EndsWith(key + " is empty"));
+    CHECK(setup::parse_setup(R"({"users": [{"name": "a", "password": ""}, {"name": "b", "password_hash": ""}]})",
+                             {.path = "s"})
+              .objects.size() == 2);
+}

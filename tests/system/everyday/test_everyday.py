@@ -47,6 +47,12 @@ class TestObjects:
         vhost.rmqha("setup delete user ann --yes", exits=1)
         assert "logged in" in vhost.rmqha(f"setup delete user {cluster.user} --yes", exits=3)
 
+    def test_an_unset_variable_changes_no_password(self, cluster, vhost):
+        cluster.add_user("bob", "as it was", vhost.name)
+        for key in ("password_file", "password_command", "password_variable"):
+            assert f"{key} is empty" in vhost.rmqha(f"setup set user bob {key}=", exits=65)
+        cluster.connect(vhost.name, ("bob", "as it was")).close()
+
     def test_one_binding_of_several_is_deleted(self, cluster, vhost):
         vhost.rmqha("setup set exchange shop type=topic")
         vhost.rmqha("setup set queue mail x-message-ttl=1h")
