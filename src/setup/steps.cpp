@@ -54,7 +54,7 @@ Write deletion_of(Object const& object)
         case Kind::permission:
             return path_of("/api/permissions", id.vhost, name(0));
         case Kind::topic_permission:
-            return path_of("/api/topic-permissions", id.vhost, name(0));
+            return within(path_of("/api/topic-permissions", id.vhost, name(0)), name(1));
         case Kind::parameter:
             return path_of(within("/api/parameters", name(0)), id.vhost, name(1));
         case Kind::global_parameter:
@@ -256,16 +256,6 @@ private:
              .objects = {change.before},
              .agreed_messages = m_options.within_counts ? change.messages.number : base::Told<std::uint64_t>(),
              .needs_amqp = change.action == Action::replace && m_amqp_vhosts.contains(id.vhost)});
-        if (id.kind != Kind::topic_permission) {
-            return;
-        }
-        std::vector<Object> others; // the broker deletes those for all exchanges
-        for (auto const& object : m_desired.objects) {
-            if (object.id.kind == id.kind && object.id.vhost == id.vhost && object.id.names[0] == id.names[0]) {
-                others.push_back(object);
-            }
-        }
-        add_imports(others, steps);
     }
 
     Identity own_permission(std::string const& vhost) const

@@ -365,3 +365,12 @@ TEST_CASE("what takes a plugin that is not enabled is no change, but an obstacle
     CHECK(taken.obstacles.empty());
     CHECK(changes.size() == 1);
 }
+
+TEST_CASE("a topic permission is deleted without those for other exchanges", "[setup]")
+{
+    auto const there = desired(std::string(k_shop) + R"(
+topic_permissions = [{ user = "u", exchange = "a/b" }, { user = "u", exchange = "e" }])");
+    setup::PlanOptions const options{.removed = setup::Identity{Kind::topic_permission, "/", {"u", "a/b"}}};
+    auto const steps = setup::steps_of(setup::plan_of({}, there, options), {}, there, options);
+    CHECK(requests_of(steps.third) == std::vector<std::string>{"DELETE /api/topic-permissions/%2F/u/a%2Fb"});
+}
