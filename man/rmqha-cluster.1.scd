@@ -131,7 +131,7 @@ _FILE_
 	and settings that the file declares, next to what each host has, and whether each service starts at boot.
 	This needs access to the hosts, but no RabbitMQ user.
 	Settings are read from the configuration file that *form* wrote on the host, which a node uses only from its
-	next start: a node that has not restarted since counts as a difference. Values whose key contains "pass" or "secret" are hidden, and so are passwords in URIs. JSON has
+	next start: a node that has not restarted since counts as a difference. Secrets are hidden: see *SECRETS* in *rmqha*(1). JSON has
 	_state_ (matches, differs, unknown) and _comparison_; _found_ is null where it is not known.
 
 *--name* _NAME_

@@ -805,7 +805,7 @@ neither is known, it assumes _rabbit@_ followed by the host name.
 
 A password comes from the URI, *--password-file*, *--password-command* or the variable *RMQHA\_PASSWORD*, or
 you are asked for it on the terminal. There is no option for the password itself, because every user of a
-machine can read command lines. Passwords never appear in the output.
+machine can read command lines. Passwords never appear in the output: see *SECRETS*.
 
 If you give a client certificate but no user or password, rmqha logs in with the certificate (SASL EXTERNAL). The
 management API does not accept such a login, so *monitor* and *policy* also need a user and a password. If the metrics
@@ -822,6 +822,19 @@ have an extra minute to answer the prompt or the password command.
 When a broker refuses the password, rmqha reads the file or runs the command again, and logs in with the new password if
 there is one. So you can rotate it while commands run: write the file first, then change it in the broker. A command runs
 at most every 3 seconds, and for up to 20. Standard input, pipes, variables and URIs are read only once.
+
+# SECRETS
+
+Lists, plans, diffs, errors and bundles show three asterisks in place of a secret, and *setup export* writes a variable.
+Only *setup backup* keeps them. These count as secrets:
+
+- the password in a URL, and every value in its query, except for RabbitMQ's own harmless ones, such as _heartbeat_,
+  _verify_ and _cacertfile_
+- a setting, or a member of a parameter, that is named like a password, secret, token, cookie, credential or key.
+  Routing keys are not, and neither are names of files, such as _keyfile_ and _token\_path_
+- the arguments of a password command or token command
+
+The names of objects, the arguments of bindings and the contents of messages are shown as they are.
 
 # TOKENS
 

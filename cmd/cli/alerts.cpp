@@ -3,7 +3,7 @@
 #include "cmd/cli/options.hpp"
 #include "cmd/cli/secret_files.hpp"
 
-#include "config/uri.hpp"
+#include "base/secrets.hpp"
 
 #include <fmt/format.h>
 
@@ -31,7 +31,7 @@ void add_alert_options(Command command, alerts::Receivers& options)
 void withhold_alerts(alerts::Receivers& options, output::Console& console)
 {
     for (auto const& url : std::exchange(options.alertmanagers, {})) {
-        console.note(fmt::format("would send alerts to {}", config::redacted(url)));
+        console.note(fmt::format("would send alerts to {}", base::masked_url(url)));
     }
     if (!std::exchange(options.commands, {}).empty()) {
         console.note("would run the commands of --exec for each new and each resolved finding");
@@ -45,7 +45,7 @@ void check_receivers(alerts::Receivers const& options, output::Console& console)
         bool const http = url.starts_with("http://") || url.starts_with("https://");
         if (!http || url.size() <= url.find("://") + 3) {
             throw base::Error(base::ExitCode::usage,
-                              fmt::format("--alertmanager: \"{}\" is not a URL", config::redacted(url)),
+                              fmt::format("--alertmanager: \"{}\" is not a URL", base::masked_url(url)),
                               "Use a URL such as http://alertmanager:9093.");
         }
     }

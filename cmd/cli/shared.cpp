@@ -5,8 +5,8 @@
 #include "cmd/cli/tree.hpp"
 
 #include "base/file.hpp"
+#include "base/secrets.hpp"
 #include "base/stop.hpp"
-#include "config/uri.hpp"
 #include "login/credentials.hpp"
 
 #include <CLI/CLI.hpp>
@@ -157,8 +157,7 @@ private:
             console.warn("--uri: other users of this machine can see the password; use --password-file or "
                          "RMQHA_PASSWORD instead");
         }
-        auto const via = m_configuration.text("via");
-        bool const via_password = config::without_passwords(via) != via;
+        bool const via_password = base::has_url_password(m_configuration.text("via"));
         if (via_password && m_options.typed.contains("via")) {
             console.warn("--via: other users of this machine can see the password; use RMQHA_VIA or a context instead");
         }

@@ -5,9 +5,9 @@
 #include "cmd/context/import.hpp"
 
 #include "base/file.hpp"
+#include "base/secrets.hpp"
 #include "config/configuration.hpp"
 #include "config/edit.hpp"
-#include "config/uri.hpp"
 #include "output/json.hpp"
 #include "output/table.hpp"
 
@@ -127,13 +127,8 @@ ExitCode list_contexts(Context& context)
 /// The values as they may be shown.
 std::vector<std::string> shown(std::string const& option, std::vector<std::string> values)
 {
-    if (option == "password_command" || option == "token_command") { // its arguments may hold the secret
-        for (auto& command : values) {
-            auto const program = command.substr(0, command.find_first_of(" \t="));
-            command = program == command ? program : program + " ***";
-        }
-    }
-    std::ranges::transform(values, values.begin(), config::without_passwords);
+    bool const prints_secret = option == "password_command" || option == "token_command";
+    std::ranges::transform(values, values.begin(), prints_secret ? base::masked_command : base::without_secrets);
     return values;
 }
 
@@ -193,12 +188,12 @@ ExitCode write(Context& context, std::string const& text, std::string const& don
     auto const path = context.configuration().own_file();
     if (context.dry_run()) {
         context.console.note(fmt::format("would write {}:", path.string()));
-        context.console.answer(config::without_passwords(text));
+        context.console.answer(base::without_secrets(text));
         return ExitCode::ok;
     }
     base::rewrite_file(path, text);
     context.console.note(done);
-    if (config::without_passwords(text) != text && base::readable_by_others(path)) {
+    if (base::has_url_password(text) && base::readable_by_others(path)) {
         context.console.warn(
             fmt::format("{} contains a password and other users can read it; set its mode to 0600", path.string()));
     }

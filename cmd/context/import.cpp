@@ -4,9 +4,9 @@
 #include "cmd/cli/own_text.hpp"
 #include "cmd/context/changes.hpp"
 
+#include "base/secrets.hpp"
 #include "base/units.hpp"
 #include "config/edit.hpp"
-#include "config/uri.hpp"
 #include "discovery/cluster.hpp"
 #include "output/json.hpp"
 #include "session/management.hpp"
@@ -116,7 +116,7 @@ base::ExitCode import_cluster(Context& context, ImportOptions const& options)
                                   {"user", nullptr}});
     if (context.dry_run()) {
         console.note(fmt::format("would write {}:", path));
-        answer(context, config::without_passwords(text), json);
+        answer(context, base::without_secrets(text), json);
         return base::ExitCode::ok;
     }
     base::rewrite_file(path, text);

@@ -25,7 +25,7 @@ namespace {
 using nlohmann::ordered_json;
 using setup::Change;
 
-bool is_secret(std::string const& field)
+bool is_password(std::string const& field)
 {
     return field == "password_hash" || field == "hashing_algorithm";
 }
@@ -42,7 +42,7 @@ std::string fields_text(std::vector<setup::FieldChange> const& fields)
     std::vector<std::string> parts;
     bool password = false;
     for (auto const& field : fields) {
-        if (is_secret(field.name)) {
+        if (is_password(field.name)) {
             password = true;
         } else {
             parts.push_back(field_text(field));
@@ -265,7 +265,7 @@ ordered_json setup_json(setup::SetupComparison const& compared, std::vector<topo
                          {"names", id.names},
                          {"fields", ordered_json::array()}};
         for (auto const& field : change.fields) {
-            bool const secret = is_secret(field.name);
+            bool const secret = is_password(field.name);
             one["fields"].push_back({{"name", field.name},
                                      {"before", secret ? ordered_json() : value(field.before)},
                                      {"after", secret ? ordered_json() : value(field.after)}});

@@ -99,7 +99,7 @@ void find_passwords(Context& context, setup::Setup& state)
                 fields.erase(found);
                 if (std::string_view(way) == "password_command") {
                     state.commands.push_back(fmt::format("{}: runs this command for the password: {}", wanted.place,
-                                                         setup::masked_text(value, wanted.object.secrets)));
+                                                         base::masked_command(setup::masked_text(value, wanted.object.secrets))));
                     context.console.detail(state.commands.back());
                 }
                 fields["plain_text_password"] = setup::canonical(password_from(context, way, value, wanted.place));

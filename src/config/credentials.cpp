@@ -6,6 +6,7 @@
 #include "base/login_variables.hpp"
 #include "base/process.hpp"
 #include "base/saved_text.hpp"
+#include "base/secrets.hpp"
 #include "base/wait.hpp"
 
 #include <fcntl.h>
@@ -121,8 +122,8 @@ std::string from_command(SecretPlace const& place, base::TimePoint deadline, bas
 {
     auto const& [noun, path, command] = place;
     base::Finished finished;
-    bool const for_token = noun == "token"; // such a command often holds the secret of a client
-    auto const name = for_token ? to_string(place) : fmt::format("password command \"{}\"", command);
+    bool const for_token = noun == "token";
+    auto const name = for_token ? to_string(place) : fmt::format("password command \"{}\"", base::masked_command(command));
     try {
         finished = base::run({.argv = {"sh", "-c", command},
                               .environment = base::login_variables(), // it is part of the login

@@ -1,6 +1,7 @@
 #include "config/merged.hpp"
 
 #include "base/error.hpp"
+#include "base/secrets.hpp"
 #include "config/uri.hpp"
 
 #include <fmt/format.h>
@@ -183,7 +184,7 @@ std::vector<std::string> given_flags(std::vector<Source> const& sources)
     for (auto const* const name : {"token_scope", "token_audience", "token_cacert"}) {
         add(name, merged.find(name));
     }
-    if (auto const* const via = merged.find("via"); via != nullptr && without_passwords(via->text()) == via->text()) {
+    if (auto const* const via = merged.find("via"); via != nullptr && !base::has_url_password(via->text())) {
         add("via", via);
     }
     add_switch("tls", merged.tls());

@@ -2,6 +2,7 @@
 
 #include "base/encoding.hpp"
 #include "base/error.hpp"
+#include "base/secrets.hpp"
 #include "base/spelling.hpp"
 #include "base/units.hpp"
 #include "config/node.hpp"
@@ -233,12 +234,12 @@ Values parse_uris(std::vector<std::string> const& texts)
         try {
             parts = Parser(uri).parse();
         } catch (Error const& error) {
-            throw Error(ExitCode::usage, fmt::format("\"{}\": {}", redacted(uri), error.what()), error.hint());
+            throw Error(ExitCode::usage, fmt::format("\"{}\": {}", base::masked_url(uri), error.what()), error.hint());
         }
         nodes.push_back(parts.extract("node").mapped().front());
         if (nodes.size() > 1 && parts != shared) {
             refuse_uri(
-                fmt::format("\"{}\" and \"{}\" differ in more than the node", redacted(uri), redacted(uris.front())),
+                fmt::format("\"{}\" and \"{}\" differ in more than the node", base::masked_url(uri), base::masked_url(uris.front())),
                 "Give the same user, password, vhost and parameters in every URI.");
         }
         shared = std::move(parts);
@@ -257,49 +258,6 @@ bool ends_in_slash(std::vector<std::string> const& texts)
         uri = uri.substr(0, uri.find('?'));
         return uri.ends_with('/') && !uri.ends_with("://");
     });
-}
-
-std::string redacted(std::string_view uri)
-{
-    auto const scheme = uri.find("://");
-    auto const from = scheme == std::string_view::npos ? 0 : scheme + 3;
-    auto const colon = uri.find(':', from);
-    if (colon == std::string_view::npos || (uri.substr(from).starts_with('[') && uri.find('@') == uri.npos)) {
-        return std::string(uri);
-    }
-    auto to = uri.rfind('@');
-    if (to == std::string_view::npos) {
-        // No login, or one whose host was forgotten: only a port is shown.
-        to = std::min(uri.find_first_of("/?", colon), uri.size());
-        auto const port = uri.substr(colon + 1, to - colon - 1);
-        if (std::ranges::all_of(port, [](unsigned char c) { return std::isdigit(c) != 0; })) {
-            return std::string(uri);
-        }
-    }
-    return colon > to ? std::string(uri) : fmt::format("{}:***{}", uri.substr(0, colon), uri.substr(to));
-}
-
-std::string without_passwords(std::string_view text)
-{
-    constexpr std::string_view k_begin = "://";
-    std::string result;
-    for (auto begin = text.find(k_begin); begin != std::string_view::npos; begin = text.find(k_begin)) {
-        begin += k_begin.size();
-        result += text.substr(0, begin);
-        text.remove_prefix(begin);
-        // A password may hold anything but the end of the line, quotes and blanks too.
-        auto const end = std::min({text.find('\n'), text.find(k_begin), text.size()});
-        auto const at = text.substr(0, end).rfind('@');
-        if (at == std::string_view::npos) {
-            auto const word = text.substr(0, std::min(text.find_first_of(" \t\"'"), end));
-            result += redacted(word);
-            text.remove_prefix(word.size());
-        } else if (auto const colon = text.find(':'); colon < at) {
-            result += fmt::format("{}:***", text.substr(0, colon));
-            text.remove_prefix(at);
-        }
-    }
-    return result += text;
 }
 
 } // namespace rmqha::config

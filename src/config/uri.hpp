@@ -19,9 +19,4 @@ Values parse_uris(std::vector<std::string> const& texts);
 /// Whether a URI among these ends in the slash before a vhost: strictly that is the vhost "", which no broker has.
 bool ends_in_slash(std::vector<std::string> const& texts);
 
-/// The URI with its password replaced by "***".
-std::string redacted(std::string_view uri);
-/// Any text with the passwords of the URLs in it blotted out, rather too much than too little.
-std::string without_passwords(std::string_view text);
-
 } // namespace rmqha::config

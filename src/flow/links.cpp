@@ -1,6 +1,7 @@
 #include "flow/links.hpp"
 
 #include "base/error.hpp"
+#include "base/secrets.hpp"
 #include "base/shell.hpp"
 #include "config/uri.hpp"
 #include "management/fields.hpp"
@@ -53,7 +54,7 @@ std::string short_error(std::string const& reason)
 {
     constexpr std::size_t k_longest_error = 160;
     std::string line;
-    for (char const c : config::without_passwords(reason)) {
+    for (char const c : base::without_secrets(reason)) {
         bool const blank = c == ' ' || c == '\n';
         if (!blank || !line.ends_with(' ')) {
             line += blank ? ' ' : c;

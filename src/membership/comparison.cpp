@@ -1,6 +1,6 @@
 #include "membership/comparison.hpp"
 
-#include "config/uri.hpp"
+#include "base/secrets.hpp"
 #include "maintenance/node_config.hpp"
 
 #include <algorithm>
@@ -37,8 +37,8 @@ SettingsByKey by_key(std::string const& conf)
 
 std::string shown(std::string const& key, std::string const& value)
 {
-    bool const secret = key.find("pass") != std::string::npos || key.find("secret") != std::string::npos;
-    return secret && value != k_not_set ? "(hidden)" : config::without_passwords(value);
+    bool const secret = base::secrecy_of(key) != base::Secrecy::none;
+    return secret && value != k_not_set ? "(hidden)" : base::without_secrets(value);
 }
 
 Comparison with_secret_hidden(Comparison setting)

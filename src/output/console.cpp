@@ -3,6 +3,7 @@
 #include "base/error.hpp"
 #include "base/fd.hpp"
 #include "base/file.hpp"
+#include "base/secrets.hpp"
 #include "base/stop.hpp"
 #include "base/units.hpp"
 #include "output/table.hpp"
@@ -208,13 +209,14 @@ void Console::note(std::string_view text)
 void Console::detail(std::string_view text)
 {
     if (m_options.verbose) {
-        talk(fmt::format("rmqha: {}\n", escaped_lines(text)));
+        talk(fmt::format("rmqha: {}\n", escaped_lines(base::without_secrets(text))));
     }
 }
 
 void Console::warn(std::string_view text)
 {
-    talk(fmt::format("rmqha: {} {}\n", styled("warning:", Style::warning, m_talk_color), escaped_lines(text)));
+    talk(fmt::format("rmqha: {} {}\n", styled("warning:", Style::warning, m_talk_color),
+                     escaped_lines(base::without_secrets(text))));
 }
 
 void Console::ask(std::string_view question)
@@ -224,7 +226,8 @@ void Console::ask(std::string_view question)
 
 void Console::error(std::string_view text, std::string_view hint)
 {
-    auto message = fmt::format("rmqha: {} {}\n", styled("error:", Style::bad, m_talk_color), escaped_lines(text));
+    auto message = fmt::format("rmqha: {} {}\n", styled("error:", Style::bad, m_talk_color),
+                               escaped_lines(base::without_secrets(text)));
     if (!hint.empty()) {
         message += fmt::format("hint: {}\n", escaped_lines(hint));
     }

@@ -22,7 +22,7 @@ using Entries = std::map<Identity, Entry>;
 /// How a field is shown in a message; secrets are not.
 std::string shown(std::string const& field, std::string const& value, Secrets const& secrets)
 {
-    bool const secret = field == "plain_text_password" || field == "password_hash";
+    bool const secret = base::secrecy_of(field) != base::Secrecy::none || field == "password_command";
     return secret ? "another value" : masked_value(value, secrets);
 }
 

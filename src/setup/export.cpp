@@ -1,13 +1,13 @@
 #include "setup/export.hpp"
 
 #include "base/json.hpp"
+#include "base/secrets.hpp"
 #include "management/site_objects.hpp"
 #include "policy/export.hpp"
 #include "policy/toml_text.hpp"
 #include "setup/backups.hpp"
 #include "setup/definitions.hpp"
 #include "setup/form.hpp"
-#include "setup/secrets.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -26,20 +26,21 @@ using nlohmann::ordered_json;
 class PasswordVariables {
 public:
     /// In the value of the parameter with this name; other text keeps its "${".
-    void hide(json& value, std::string const& name)
+    void hide(json& value, std::string const& name, bool is_global)
     {
-        if (value.is_string()) {
-            auto const text = without_variables(value.get<std::string>());
-            value = replace_passwords(text, [&](std::string const& password) { return variable_for(password, name); });
-        } else if (value.is_structured()) {
-            for (auto const& [key, item] : value.items()) {
-                if (is_secret_name(key) && item.is_string() && !item.get_ref<std::string const&>().empty()) {
-                    item = variable_for(item.get<std::string>(), name);
-                } else {
-                    hide(item, name);
-                }
+        auto const hide_one = [&](json& leaf, base::Secrecy by_name) {
+            if (leaf.is_number()) {
+                auto variable = variable_for(canonical(leaf), name);
+                leaf = variable.insert(variable.size() - 1, ":number");
+            } else if (auto const text = leaf.get<std::string>(); by_name != base::Secrecy::none && !text.empty()) {
+                leaf = variable_for(text, name);
+            } else {
+                leaf = base::replace_url_secrets(without_variables(text), [&](std::string const& secret, auto) {
+                    return variable_for(secret, name);
+                });
             }
-        }
+        };
+        base::for_each_text(value, hide_one, is_global ? base::secrecy_of(name) : base::Secrecy::none);
     }
 
     std::vector<std::string> names() const
@@ -137,7 +138,7 @@ std::string line_of(Object const& object, PasswordVariables& secrets)
                    found != object.fields.end() && found->second != member.standard) {
             auto value = base::required_json<json>(found->second);
             if (is_parameter(object.id.kind) && key == "value") {
-                secrets.hide(value, object.id.names.back());
+                secrets.hide(value, object.id.names.back(), object.id.kind == Kind::global_parameter);
             } else {
                 value = literal_values(value);
             }
@@ -183,7 +184,7 @@ void escape_entry(ordered_json& entry, std::string_view list, PasswordVariables&
         if (key == (list == "vhosts" ? "name" : "vhost") && entry.value("component", "") != "operator_policy") {
             value = literal(value.get<std::string>());
         } else if (key == "value" && has_secrets) {
-            secrets.hide(value, entry.value("name", ""));
+            secrets.hide(value, entry.value("name", ""), list == "global_parameters");
         } else {
             value = literal_values(value);
         }

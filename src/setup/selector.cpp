@@ -109,8 +109,7 @@ json parameter_value(Assignment const& given)
     auto value = base::parsed_json<json>(text);
     value = value.is_discarded() ? json(text) : value;
     Secrets secrets;
-    mark_secrets(json{{given.item, value}}, secrets);
-    if (!is_file && !secrets.empty()) {
+    if (!is_file && mark_secrets(json{{given.item, value}}, secrets) == base::Secrecy::password) {
         auto const key = given.item.empty() ? "value" : given.item;
         throw Error(ExitCode::usage, key + ": other users of this machine could read a password on the command line",
                     fmt::format("Write the value into a file, and give {}=@FILE.", key));
@@ -287,8 +286,8 @@ Wanted assigned(Selector const& selector, Desired const& actual)
         }
     }
     auto wanted = read(kept);
-    if (auto const& value = field_of(wanted.object, "value"); !value.empty()) {
-        mark_secrets(base::required_json<json>(value), wanted.object.secrets);
+    if (wanted.object.fields.contains("value")) {
+        mark_secrets(entry_of(selector, kept), wanted.object.secrets);
     }
     return wanted;
 }

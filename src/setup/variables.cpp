@@ -3,9 +3,9 @@
 #include "base/encoding.hpp"
 #include "base/error.hpp"
 #include "base/json.hpp"
+#include "base/secrets.hpp"
 #include "base/spelling.hpp"
 #include "management/request.hpp"
-#include "setup/secrets.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -124,7 +124,7 @@ private:
         std::string shown;
         auto const append = [&](std::string const& part, bool secret) {
             result += part;
-            shown += secret ? k_mask : part;
+            shown += secret ? base::k_mask : part;
         };
         std::size_t at = 0;
         for (auto begin = text.find("${"); begin != std::string::npos; begin = text.find("${", at)) {
@@ -142,7 +142,7 @@ private:
             if (name.ends_with(k_number) && alone) {
                 return number_of(name.substr(0, name.size() - k_number.size()));
             }
-            if (!alone && is_secret_name(member) && !m_variables.contains(name)) {
+            if (!alone && base::secrecy_of(member) >= base::Secrecy::certain && !m_variables.contains(name)) {
                 refuse(member, "contains a variable that is not set");
             }
             append(text.substr(at, begin - at), false);
@@ -151,7 +151,7 @@ private:
             auto const encoded = encoded_for(value, result, std::string_view(text).substr(at));
             append(encoded, secret);
             if (secret && !value.empty()) {
-                m_secrets.insert({{value, k_mask}, {encoded, k_mask}});
+                m_secrets.insert({{value, base::k_mask}, {encoded, base::k_mask}});
             }
         }
         append(text.substr(at), false);

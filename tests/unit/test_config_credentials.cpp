@@ -267,8 +267,7 @@ TEST_CASE("a password command that fails is quoted with its first word of error"
 {
     Settings settings;
     settings.password_command = "echo secret; echo no such entry >&2; echo more >&2; exit 3";
-    CHECK(refusal(settings) ==
-          "password command \"" + settings.password_command + "\": exited with status 3: no such entry");
+    CHECK(refusal(settings) == "password command \"echo ***\": exited with status 3: no such entry");
     settings.password_command = "true";
     CHECK(refusal(settings) == "password command \"true\": printed no password");
 }
@@ -283,7 +282,7 @@ TEST_CASE("a password command that hangs is ended by the deadline and by a stop"
         FAIL("found");
     } catch (base::Error const& error) {
         CHECK(error.code() == base::ExitCode::timeout);
-        CHECK_THAT(error.what(), Catch::StartsWith("password command \"exec sleep 1000\": "));
+        CHECK_THAT(error.what(), Catch::StartsWith("password command \"exec ***\": "));
     }
     stop.request();
     CHECK_THROWS_AS(config::find_credentials(settings, {}, soon(), stop), base::Interrupted);

@@ -124,24 +124,3 @@ TEST_CASE("what a wrong URI should be is in the hint", "[config]")
     CHECK_THAT(hint("amqp://h?heartbaet=3"), Catch::Contains("Did you mean \"heartbeat\"?"));
     CHECK_THAT(hint("amqp://u:p/w@h"), Catch::Contains("%2F"));
 }
-
-TEST_CASE("a text is shown without the passwords of its URLs", "[config]")
-{
-    auto const shown = config::without_passwords;
-    CHECK(shown("uri = \"amqp://u:12'3\\\"4 secret@h1\" # old\nvhost = \"a@b\"") ==
-          "uri = \"amqp://u:***@h1\" # old\nvhost = \"a@b\"");
-    CHECK(shown("[\"amqp://u:secret@a\", \"amqp://u:secret@b\"]") == "[\"amqp://u:***@a\", \"amqp://u:***@b\"]");
-    CHECK(shown("https://bot:secret@am:9093/x") == "https://bot:***@am:9093/x");
-    CHECK(shown("http://am:9093 amqp://u:secret") == "http://am:9093 amqp://u:***");
-    CHECK(shown("nothing: here") == "nothing: here");
-}
-
-TEST_CASE("a URI is shown without its password", "[config]")
-{
-    CHECK(config::redacted("amqp://u:secret@h:5672/v") == "amqp://u:***@h:5672/v");
-    CHECK(config::redacted("amqp://u:se@cr/et@h") == "amqp://u:***@h");
-    CHECK(config::redacted("u:secret@h") == "u:***@h");
-    CHECK(config::redacted("amqp://u:secret") == "amqp://u:***");
-    CHECK(config::redacted("amqp://h:5672/v?heartbeat=3") == "amqp://h:5672/v?heartbeat=3");
-    CHECK(config::redacted("amqp://u@[::1]:5672") == "amqp://u@[::1]:5672");
-}

@@ -38,7 +38,7 @@ TEST_CASE("passwords in URIs are not shown", "[setup]")
          {std::pair{"amqp://u:p@w@h/v", "amqp://u:***@h/v"},
           {"amqp://u:ab/c d+=@h:5672", "amqp://u:***@h:5672"},
           {"amqp://u:a?b=c@h", "amqp://u:***@h"},
-          {"amqps://h:9?keyfile=/a@b&password=p&x=1", "amqps://h:9?keyfile=/a@b&password=***&x=1"},
+          {"amqps://h:9?keyfile=/a@b&password=p&x=1", "amqps://h:9?keyfile=/a@b&password=***&x=***"},
           {"amqps://u:p@h/v?password=q", "amqps://u:***@h/v?password=***"},
           {"amqp://u@h:5672", "amqp://u@h:5672"}}) {
         CHECK(shown_change("uri = \"amqp://\"", fmt::format("uri = \"{}\"", uri)) ==
@@ -52,7 +52,7 @@ TEST_CASE("a secret variable is hidden wherever it goes, and so is what it repla
     setup::Variables const variables{{"s", {.value = "guest", .secret = true}}, {"host", {"b"}}};
     CHECK(shown_change(R"(uri = "amqp://guest:old@a")", R"(uri = "amqp://guest:${s}@${host}")", variables) ==
           R"("amqp://guest:***@a" -> "amqp://guest:***@b")");
-    CHECK(shown_change(R"(key = "k-old")", R"(key = "k-${s}")", variables) == R"("***" -> "k-***")");
+    CHECK(shown_change(R"(note = "k-old")", R"(note = "k-${s}")", variables) == R"("***" -> "k-***")");
 
     auto const object =
         test::desired(upstream(R"(uri = "amqp://u:${s}@h")"), {{"s", {"a/b \"c", true}}}).objects.back();
@@ -102,8 +102,9 @@ TEST_CASE("an empty source of a password is refused", "[setup]")
     std::string const key = GENERATE("password_file", "password_command", "password_variable", "plain_text_password");
     CHECK_THROWS_WITH(test::desired(fmt::format(R"(users = [{{ name = "a", {} = "${{v}}" }}])", key), {{"v", {""}}}),
                       Catch::EndsWith(key + " is empty"));
-    CHECK_THROWS_WITH(setup::parse_setup(fmt::format(R"({{"users": [{{"name": "a", "{}": ""}}]}})", key), {.path = "s"}),
-                      Catch::EndsWith(key + " is empty"));
+    CHECK_THROWS_WITH(
+        setup::parse_setup(fmt::format(R"({{"users": [{{"name": "a", "{}": ""}}]}})", key), {.path = "s"}),
+        Catch::EndsWith(key + " is empty"));
     CHECK(setup::parse_setup(R"({"users": [{"name": "a", "password": ""}, {"name": "b", "password_hash": ""}]})",
                              {.path = "s"})
               .objects.size() == 2);
