@@ -757,8 +757,8 @@ text and JSON, the definitions, and the settings and recent logs of each node. S
 a cluster that is down, is listed on the screen and in the README.txt of the bundle. *rmqha failover diagnose* _FILE_ reads
 its logs without the cluster.
 
-Passwords, hashes, tokens, cookies and keys are replaced by three asterisks. No queue and no environment is read. But logs can
-quote messages, and all files name hosts, users and queues, so check the bundle before you share it.
+Secrets, as *rmqha*(1) defines them, are replaced by three asterisks, and so is binary data in logs. No queue and no environment
+is read. But logs can quote messages, and all files name hosts, users and queues, so check the bundle before you share it.
 
 *--log-size* _SIZE_
 	@help.

@@ -12,12 +12,14 @@
 #include <filesystem>
 #include <memory>
 #include <numeric>
+#include <utility>
 
 namespace rmqha::bundle {
 namespace {
 
 constexpr std::size_t k_tar_block = 512;
 constexpr std::size_t k_most_logs = 100;
+constexpr std::uint64_t k_longest_header = 65536;
 
 struct Field {
     std::size_t at;
@@ -37,7 +39,7 @@ std::uint64_t padded(std::uint64_t size)
     return (size + k_tar_block - 1) / k_tar_block * k_tar_block;
 }
 
-std::string header_of(std::string const& folder, File const& file, std::time_t time)
+std::string header_of(std::string const& folder, File const& file, std::string_view type, std::time_t time)
 {
     using namespace std::string_view_literals;
     std::string header(k_tar_block, '\0');
@@ -50,7 +52,7 @@ std::string header_of(std::string const& folder, File const& file, std::time_t t
     put(k_size, fmt::format("{:011o}", file.text.size()));
     put(k_time, fmt::format("{:011o}", time));
     put(k_checksum, "        ");
-    put(k_type, "0");
+    put(k_type, type);
     put(k_magic, "ustar\0"
                  "00"sv);
     put(k_checksum, fmt::format("{:06o}{}",
@@ -58,6 +60,25 @@ std::string header_of(std::string const& folder, File const& file, std::time_t t
                                                 [](unsigned sum, unsigned char byte) { return sum + byte; }),
                                 '\0'));
     return header;
+}
+
+/// A record of a pax header begins with its own length.
+std::string pax_path(std::string const& path)
+{
+    auto const rest = fmt::format(" path={}\n", path);
+    auto const length = rest.size() + std::to_string(rest.size() + std::to_string(rest.size()).size()).size();
+    return std::to_string(length) + rest;
+}
+
+/// Of the next file, in a header of pax (type x) or of GNU tar (type L). Empty if it has none.
+std::string long_name_in(std::string const& header, std::string_view type)
+{
+    constexpr std::string_view k_key = " path=";
+    if (type == "L") {
+        return header.substr(0, header.find('\0'));
+    }
+    auto const at = header.find(k_key);
+    return at == std::string::npos ? "" : header.substr(at + k_key.size(), header.find('\n', at) - at - k_key.size());
 }
 
 using Unpacker = std::shared_ptr<gzFile_s>;
@@ -93,9 +114,15 @@ std::string archive_of(std::string const& folder, std::vector<File> const& files
                        std::chrono::system_clock::time_point time)
 {
     std::string tar;
-    for (auto const& file : files) {
-        tar += header_of(folder, file, std::chrono::system_clock::to_time_t(time)) + file.text;
+    auto const add = [&](File const& file, std::string_view type) {
+        tar += header_of(folder, file, type, std::chrono::system_clock::to_time_t(time)) + file.text;
         tar.resize(padded(tar.size()));
+    };
+    for (auto const& file : files) {
+        if (file.path.size() >= k_name.size) {
+            add({"PaxHeader", pax_path(folder + "/" + file.path)}, "x");
+        }
+        add(file, "0");
     }
     tar.append(2 * k_tar_block, '\0');
     return dumpfile::gzip_member(tar);
@@ -111,13 +138,26 @@ std::optional<std::vector<logs::LogInput>> logs_in(std::string const& path)
         std::string_view const text(&header.at(one.at), one.size);
         return text.substr(0, text.find('\0'));
     };
+    std::string long_name;
     while (file && ::gzread(file.get(), header.data(), k_tar_block) == k_tar_block &&
            field(k_magic).starts_with("ustar")) {
         auto& found = logs ? *logs : logs.emplace();
         std::uint64_t size = 0;
         auto const digits = field(k_size);
         std::from_chars(digits.data(), digits.data() + digits.size(), size, 8);
-        std::string const name(field(k_name));
+        if (auto const type = field(k_type); (type == "x" || type == "L") && size <= k_longest_header) {
+            std::string extended(padded(size), '\0');
+            ::gzread(file.get(), extended.data(), static_cast<unsigned>(extended.size()));
+            long_name = long_name_in(extended, type);
+            continue;
+        }
+        auto name = std::exchange(long_name, "");
+        if (name.empty()) {
+            name = field(k_name);
+            // Version 0.3.0 cut long names.
+            bool const is_cut = name.size() == k_name.size && name.starts_with("logs/") && !name.ends_with(".log");
+            name += is_cut ? ".log" : "";
+        }
         if (auto const node = logs::node_of_file(name);
             !node.empty() && field(k_type) == "0" && found.size() < k_most_logs) {
             found.push_back({.path = fmt::format("{}: {}", path, name),

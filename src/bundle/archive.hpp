@@ -15,7 +15,7 @@ struct File {
     std::string text;
 };
 
-/// As a tar file (POSIX ustar) in gzip. Names are cut to the 100 bytes that the format has for them. Pure.
+/// As a tar file in gzip: POSIX ustar, with pax headers for long names. Pure.
 std::string archive_of(std::string const& folder, std::vector<File> const& files,
                        std::chrono::system_clock::time_point time);
 
