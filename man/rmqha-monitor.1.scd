@@ -755,7 +755,8 @@ Writes one archive (tar and gzip) for a colleague or for support: *status* with 
 text and JSON, the definitions, and the settings and recent logs of each node. Settings and logs come from the hosts: see
 *NODE HOSTS* in *rmqha*(1). Each part has a share of *--deadline*, by default two minutes. What cannot be collected, as from
 a cluster that is down, is listed on the screen and in the README.txt of the bundle. *rmqha failover diagnose* _FILE_ reads
-its logs without the cluster.
+its logs without the cluster. _advanced.config_, included files and definitions that are imported at boot are left out, and
+listed in the same places.
 
 Secrets, as *rmqha*(1) defines them, are replaced by three asterisks, and so is binary data in logs. No queue and no environment
 is read. But logs can quote messages, and all files name hosts, users and queues, so check the bundle before you share it.

@@ -120,6 +120,9 @@ ExitCode write_bundle(Context& context, BundleOptions const& options)
         page += line(fmt::format("missing: {}: {}", part, reason));
         missing.push_back({{"part", part}, {"reason", reason}});
     }
+    for (auto const& file : contents.left_out()) {
+        page += line("left out: " + file);
+    }
     std::vector<std::string> paths;
     std::ranges::transform(files, std::back_inserter(paths), &bundle::File::path);
     answer(context,
@@ -129,7 +132,8 @@ ExitCode write_bundle(Context& context, BundleOptions const& options)
                              {"dry_run", context.dry_run()},
                              {"bytes", archive.size()},
                              {"files", paths},
-                             {"missing", missing}}));
+                             {"missing", missing},
+                             {"left_out", contents.left_out()}}));
     return missing.empty() ? ExitCode::ok : ExitCode::partial;
 }
 

@@ -11,6 +11,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include <algorithm>
 #include <future>
 
 namespace rmqha::bundle {
@@ -37,15 +38,15 @@ struct Host {
     }
 
     /// A node that is down cannot say where its files are.
-    std::vector<maintenance::Setting> settings() const
+    maintenance::NodeConfig settings() const
     {
         constexpr char const* k_usual_file = "/etc/rabbitmq/rabbitmq.conf";
         constexpr std::uint64_t k_largest_file = 1U << 20U;
         auto const now = std::chrono::steady_clock::now();
         auto const answer = maintenance::read_node_configs(runner, {node}, now + (deadline - now) / 2, stop);
         auto const* const configs = management::value_of(answer);
-        return configs != nullptr ? configs->front().settings
-                                  : maintenance::settings_in(k_usual_file, tail(k_usual_file, k_largest_file));
+        return configs != nullptr ? configs->front()
+                                  : maintenance::config_in(k_usual_file, tail(k_usual_file, k_largest_file));
     }
 };
 
@@ -94,14 +95,19 @@ void Contents::add_hosts(runner::Runner& runner, std::vector<std::string> const&
         Host const host{runner, node, deadline, m_session.stop};
         start(
             "settings of " + node, [host] { return host.settings(); },
-            [this, node](auto const& settings) {
+            [this, node](maintenance::NodeConfig const& config) {
                 std::string text;
                 std::string file;
-                for (auto const& setting : settings) {
+                for (auto const& setting : config.settings) {
                     text += std::exchange(file, setting.file) == setting.file ? "" : "# " + setting.file + "\n";
                     text += fmt::format("{} = {}\n", setting.key, m_redactor.setting(setting.key, setting.value));
                 }
                 add(fmt::format("settings/{}.conf", node), text);
+                auto const leave_out = [&](auto const& other) {
+                    m_left_out.push_back(fmt::format("{} of {}", m_redactor.text(other.file), node));
+                };
+                std::ranges::for_each(config.unchecked, leave_out);
+                std::ranges::for_each(config.definitions, leave_out);
             });
         if (log_bytes == 0) {
             continue;
@@ -147,6 +153,9 @@ std::vector<File> Contents::files()
     }
     for (auto const& [part, reason] : m_missing) {
         readme += m_redactor.text(fmt::format("missing: {}: {}\n", part, reason));
+    }
+    for (auto const& file : m_left_out) {
+        readme += fmt::format("left out: {}\n", file);
     }
     files.insert(files.begin(), {"README.txt", readme});
     return files;

@@ -36,12 +36,15 @@ public:
     /// Without secrets, and after a README.txt that lists them and what is missing.
     std::vector<File> files();
     std::vector<Missing> const& missing() const { return m_missing; }
+    /// Files that a node reads at boot, and that cannot be cleared of secrets: "/etc/rabbitmq/advanced.config of NODE".
+    std::vector<std::string> const& left_out() const { return m_left_out; }
 
 private:
     session::Session& m_session;
     Redactor m_redactor;
     std::vector<File> m_files;
     std::vector<Missing> m_missing;
+    std::vector<std::string> m_left_out;
 };
 
 } // namespace rmqha::bundle

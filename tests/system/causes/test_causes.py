@@ -31,8 +31,11 @@ def test_a_bundle_has_no_secrets_and_shows_who_is_refused(cluster, vhost, progra
             with pytest.raises(pika.exceptions.ChannelClosedByBroker):
                 connection.channel().queue_declare("orders", durable=True)
     wait_until("the log has it", lambda: "CLIENTS-REFUSED" in cluster.rmqha("failover diagnose", exits=ANY))
-    cluster.rmqha("monitor bundle", tmp_path / "bundle.tar.gz", exits=(0, 3),
-                  env=cluster.rmqha.options.get("env", os.environ) | {"SOME_TOKEN": "planted-in-environment"})
+    with (cluster.folder / "rabbit1.conf").open("a") as settings:
+        print("\ninclude conf.d/more.conf", file=settings)  # the node has booted, and does not read it again
+    said = cluster.rmqha.json("monitor bundle", tmp_path / "bundle.tar.gz", exits=(0, 3),
+                              env=cluster.rmqha.options.get("env", os.environ) | {"SOME_TOKEN": "planted-in-environment"})
+    assert said["left_out"] == ["conf.d/more.conf of rabbit1@localhost"]
     with tarfile.open(tmp_path / "bundle.tar.gz") as archive:
         text = b"".join(archive.extractfile(one).read() for one in archive if one.isfile()).decode()
     assert "ssl_options.password" in text and "src-uri" in text
