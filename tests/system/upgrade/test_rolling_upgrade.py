@@ -1,9 +1,15 @@
 """`cluster rolling-upgrade` between the releases that most users run, with pika as the witness."""
+import contextlib
+import itertools
 import json
 import shlex
 
+import pika
 import pytest
+from pika.adapters.utils.connection_workflow import AMQPConnectorException
+from pika.exceptions import AMQPError
 
+from lab.background import Background
 from lab.cluster import Cluster
 from lab.installation import Installation
 from lab.wait import wait_until
@@ -47,36 +53,52 @@ def test_no_message_is_lost_from_3_13_to_4_2(program, cleanup):
         assert {body.decode() for _, _, body in take_all(connection.channel(), "jobs")} == set(sent)
 
 
+class NodePublisher(Background):
+    """Publishes to one queue through one node, whenever that is up. Nothing is sent twice."""
+
+    def __init__(self, cluster, port, queue):
+        super().__init__()
+        self.cluster, self.port, self.queue, self.confirmed = cluster, port, queue, []
+        self.bodies = (f"{port} {number}" for number in itertools.count())
+        self.start()
+
+    def work(self):
+        while not self.stopping.wait(0.1):
+            with contextlib.suppress(AMQPError, AMQPConnectorException), self.cluster.connect(port=self.port) as connection:
+                channel = connection.channel()
+                channel.confirm_delivery()
+                while not self.stopping.wait(0.05):
+                    body = next(self.bodies)
+                    channel.basic_publish("", self.queue, body, pika.BasicProperties(delivery_mode=2), mandatory=True)
+                    self.confirmed.append(body)
+
+    def goes_on(self):
+        count = len(self.confirmed)
+        wait_until(f"{self.queue} confirms through port {self.port}", lambda: len(self.confirmed) > count + 1)
+
+
 def test_extra_bcc_lasts_through_an_upgrade_and_the_change_to_khepri(program, cleanup):
-    """`site setup --extra-bcc` relies on this."""
+    """`site setup --extra-bcc` relies on this. A message that a stopping node has not confirmed may reach only one queue."""
     cluster = cleanup.enter_context(Cluster.up(program, "copying", "3.13", nodes=3))
-    queues, sent = {"classic": {}, "quorum": QUORUM}, []
+    queues = {"classic": {}, "quorum": QUORUM}
     with cluster.connect() as connection:
         for name, arguments in queues.items():
             connection.channel().queue_declare(name, durable=True, arguments=arguments)
             connection.channel().queue_declare(name + ".buffer", durable=True, arguments=QUORUM)
             cluster.ctl("rabbitmqctl", "eval", SET_EXTRA_BCC, "--", name, name + ".buffer")
-    publishers = [cluster.rmqha.start(f"publish -r {name} --lines --connection-attempts 0") for name in queues]
-
-    def publish():
-        sent.append(str(len(sent)))
-        for publisher in publishers:
-            print(sent[-1], file=publisher.stdin)
-
-    upgrade = start_upgrade(cluster, Installation("4.2"))
-    wait_until("the upgrade ends", lambda: publish() or upgrade.poll() is not None, 1200)
-    upgrade.finish()
+    publishers = [cleanup.enter_context(NodePublisher(cluster, node["amqp_port"], name))
+                  for name in queues for node in cluster.nodes]
+    start_upgrade(cluster, Installation("4.2")).finish()
     for flag in ("all", "khepri_db"):
-        enabling = cluster.program.start("cluster ctl --name copying 1 -- rabbitmqctl enable_feature_flag", flag)
-        wait_until("the flag is enabled", lambda: publish() or enabling.poll() is not None, 600)
-        enabling.finish()
+        cluster.ctl("rabbitmqctl", "enable_feature_flag", flag)
     assert {"name": "khepri_db", "state": "enabled"} in cluster.api("GET", "feature-flags?columns=name,state")
-    publish()
     for publisher in publishers:
-        publisher.finish((0, 3))  # a classic queue refuses messages while its node is down
+        publisher.goes_on()
+        publisher.stop()
     with cluster.connect() as connection:
-        held = {name: {body.decode() for _, _, body in take_all(connection.channel(), name)}
-                for queue in queues for name in (queue, queue + ".buffer")}
-    print({name: len(bodies) for name, bodies in held.items()}, "of", len(sent))
-    assert held["quorum"] == held["quorum.buffer"] == set(sent)
-    assert sent[-1] in held["classic"] <= held["classic.buffer"]
+        for queue in queues:
+            confirmed = {body for one in publishers if one.queue == queue for body in one.confirmed}
+            held, copied = ({body.decode() for _, _, body in take_all(connection.channel(), name)}
+                            for name in (queue, queue + ".buffer"))
+            print(f"{queue}: {len(confirmed)} confirmed; unconfirmed and without a copy: {held - copied - confirmed}")
+            assert (confirmed - held, confirmed - copied) == (set(), set())
