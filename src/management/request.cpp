@@ -1,6 +1,7 @@
 #include "management/request.hpp"
 
 #include "base/encoding.hpp"
+#include "base/pattern.hpp"
 #include "management/types.hpp"
 
 #include <fmt/core.h>
@@ -27,20 +28,6 @@ http::Request request(bool tls, config::Node const& node, config::Service const&
     made.connect_timeout = access.connect_timeout;
     made.route = {.tunnel = node.tunnel, .target = {host, port}};
     return made;
-}
-
-/// The broker's regular expression for what begins with `prefix`.
-std::string beginning_with(std::string_view prefix)
-{
-    constexpr std::string_view k_special = R"(\^$.|?*+()[]{})";
-    std::string pattern = "^";
-    for (char const letter : prefix) {
-        if (k_special.find(letter) != std::string_view::npos) {
-            pattern += '\\';
-        }
-        pattern += letter;
-    }
-    return pattern;
 }
 
 } // namespace
@@ -84,7 +71,7 @@ std::string names_path(std::string_view kind, std::string_view vhost, std::strin
         return list; // there are few
     }
     return fmt::format("{}?page=1&page_size={}&use_regex=true&name={}&columns=name", list, k_most_names,
-                       base::percent_encoded(beginning_with(prefix)));
+                       base::percent_encoded("^" + base::escaped_pattern(prefix)));
 }
 
 bool has_address(std::string_view name)

@@ -1,5 +1,7 @@
 #include "migration/policies.hpp"
 
+#include "base/pattern.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -224,7 +226,7 @@ private:
         auto const stem = policy.name;
         for (std::size_t at = 0; at < names.size(); at += k_most_names) {
             auto const part = std::span(names).subspan(at, std::min(k_most_names, names.size() - at));
-            policy.pattern = pattern_for({part.begin(), part.end()});
+            policy.pattern = base::pattern_for({part.begin(), part.end()});
             policy.priority = priority_above(m_policies);
             for (int number = 2; is_taken(policy); ++number) {
                 policy.name = fmt::format("{}-{}", stem, number);
@@ -298,19 +300,6 @@ NeededPolicies needed_policies(topology::Model const& source, topology::Topology
                                std::vector<topology::Exchange const*> const& exchanges, PolicyDefinition const& added)
 {
     return PolicyPlanner(source, target, queues, added).plan(exchanges);
-}
-
-std::string pattern_for(std::vector<std::string> const& names)
-{
-    std::string pattern;
-    for (auto const& name : names) {
-        pattern += pattern.empty() ? "^(" : "|";
-        for (char const c : name) {
-            pattern += std::string_view("\\^$.|?*+()[]{}").find(c) == std::string_view::npos ? "" : "\\";
-            pattern += c;
-        }
-    }
-    return pattern + ")$";
 }
 
 PolicyDefinition neutral_definition()

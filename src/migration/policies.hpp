@@ -35,8 +35,6 @@ NeededPolicies needed_policies(topology::Model const& source, topology::Topology
                                std::vector<topology::Exchange const*> const& exchanges,
                                management::PolicyDefinition const& added = {});
 
-/// A pattern that matches these names and no others.
-std::string pattern_for(std::vector<std::string> const& names);
 /// A definition that means nothing to a quorum queue, for a policy that only has to outrank others.
 management::PolicyDefinition neutral_definition();
 /// A priority above that of all these policies.

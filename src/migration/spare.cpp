@@ -2,6 +2,7 @@
 
 #include "base/error.hpp"
 #include "base/json.hpp"
+#include "base/pattern.hpp"
 #include "migration/arguments.hpp"
 #include "migration/policies.hpp"
 
@@ -124,7 +125,7 @@ Spare spare_for(topology::Model const& model, topology::Queue const& queue, Spar
         !model.policies().best(spare, management::PolicyKind::policy).empty()) {
         result.shield = {.vhost = vhost.vhost,
                          .name = shield_name(queue.name),
-                         .pattern = pattern_for({spare.name}),
+                         .pattern = base::pattern_for({spare.name}),
                          .apply_to = "queues",
                          .priority = priority_above(vhost.policies),
                          .definition = neutral_definition()};

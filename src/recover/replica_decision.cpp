@@ -1,6 +1,7 @@
 #include "recover/replica_decision.hpp"
 
 #include "base/broker_tool.hpp"
+#include "base/pattern.hpp"
 #include "base/shell.hpp"
 #include "recover/erlang.hpp"
 
@@ -93,21 +94,6 @@ std::vector<std::string> nodes_in_service(Facts const& facts)
     return names;
 }
 
-/// A regular expression for exactly these names, in ASCII: the broker matches bytes.
-std::string pattern_for(std::vector<std::string> const& names)
-{
-    std::string choices;
-    for (auto const& name : names) {
-        choices += choices.empty() ? "" : "|";
-        for (char const c : name) {
-            auto const byte = static_cast<unsigned char>(c);
-            bool const plain = std::isalnum(byte) != 0 || c == '_' || c == '-' || c == '/';
-            choices += plain ? std::string(1, c) : c == '.' ? std::string("\\.") : fmt::format("\\x{:02x}", byte);
-        }
-    }
-    return fmt::format("^({})$", choices);
-}
-
 Step grow_step(Groups const& lacking, std::string const& node)
 {
     Step step{.code = "grow",
@@ -129,8 +115,10 @@ Step grow_step(Groups const& lacking, std::string const& node)
     using Argv = std::vector<std::string>;
     for (auto const& [vhost, of_vhost] : batches) {
         for (auto const& names : of_vhost) {
-            step.commands.push_back({node, Argv{"rabbitmq-queues", "grow", node, "all", "--vhost-pattern",
-                                                pattern_for({vhost}), "--queue-pattern", pattern_for(names)}});
+            step.commands.push_back(
+                {node, Argv{"rabbitmq-queues", "grow", node, "all", "--vhost-pattern",
+                            base::pattern_for({vhost}, base::Escaping::plain_ascii), "--queue-pattern",
+                            base::pattern_for(names, base::Escaping::plain_ascii)}});
         }
     }
     for (auto const* const group : lacking) {

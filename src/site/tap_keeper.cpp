@@ -1,5 +1,6 @@
 #include "site/tap_keeper.hpp"
 
+#include "base/pattern.hpp"
 #include "base/units.hpp"
 #include "output/console.hpp"
 #include "site/copy_headers.hpp"
@@ -21,15 +22,7 @@ bool may_match(topology::Model const& model, topology::Binding const& binding, s
 
 transfer::Selection selection_of(std::set<std::string> const& keys)
 {
-    std::string pattern;
-    for (auto const& key : keys) {
-        pattern += "|";
-        for (char const letter : key) {
-            pattern +=
-                static_cast<unsigned char>(letter) < 0x80 ? fmt::format("\\x{:02x}", letter) : std::string(1, letter);
-        }
-    }
-    return transfer::Selection({fmt::format("routing-key~^(?:{})$", pattern.substr(1))});
+    return transfer::Selection({"routing-key~" + base::pattern_for({keys.begin(), keys.end()})});
 }
 
 } // namespace

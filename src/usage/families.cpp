@@ -1,5 +1,6 @@
 #include "usage/families.hpp"
 
+#include "base/pattern.hpp"
 #include "base/shell.hpp"
 
 #include <fmt/format.h>
@@ -44,12 +45,8 @@ std::string Family::title() const
 
 std::string Family::remedy() const
 {
-    std::string pattern = "^";
-    for (char const letter : prefix) {
-        pattern += std::string_view(R"(\^$.|?*+()[]{})").find(letter) == std::string_view::npos ? "" : "\\";
-        pattern += letter;
-    }
-    pattern += prefix.starts_with("amq.gen-") ? "" : "[0-9a-fA-F]*[0-9]";
+    auto const pattern =
+        "^" + base::escaped_pattern(prefix) + (prefix.starts_with("amq.gen-") ? "" : "[0-9a-fA-F]*[0-9]");
     return fmt::format(
         "have clients declare them exclusive, or with x-expires; to delete those that are empty and unused: "
         "rmqha queue delete --vhost {} --pattern {} --if-empty --if-unused",
