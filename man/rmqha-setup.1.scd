@@ -137,6 +137,11 @@ Applies the files to the cluster, in this order:
 Policies are set before the new queues. The exception is a vhost where they change the behaviour of existing queues or
 exchanges. There they are set after the replacements, so that the new route for dead letters already exists.
 
+A user never has more rights in between than before or after. While both its permissions and its topic permissions
+change, it gets interim permissions, which allow only what the old and the new ones both allow. They also close an
+exchange that is being replaced, until its topic permissions are back. If the broker refuses a topic permission, the new
+permissions are not set either.
+
 Apply asks before it deletes anything or drops messages. Right before deleting a queue or vhost, it counts the
 messages again, and skips the deletion if there are more than you agreed to. *--yes* agrees to any number. If a
 difference still needs *--accept*, apply changes nothing and exits with 1.

@@ -4,6 +4,7 @@
 #include "policy/requests.hpp"
 #include "setup/ownership.hpp"
 #include "setup/pending.hpp"
+#include "setup/rights.hpp"
 #include "setup/trial.hpp"
 
 #include <fmt/format.h>
@@ -47,9 +48,14 @@ void drop_spared(Plan& plan, Reasons const& spared)
 }
 
 /// What would be missing if the run ended between a deletion and the next declaration.
-std::vector<Object> at_risk(Plan const& plan, std::vector<Object> const& resumed)
+std::vector<Object> at_risk(Plan const& plan, std::vector<Object> const& resumed, Desired const& actual)
 {
     auto objects = resumed;
+    for (auto const& [id, transition] : permission_transitions(plan, actual, "")) {
+        if (transition.interim && !transition.is_new) {
+            objects.push_back(*transition.last);
+        }
+    }
     objects.insert(objects.end(), plan.lost.begin(), plan.lost.end());
     for (auto const& change : plan.changes) {
         if (change.action == Action::replace) {
@@ -66,7 +72,8 @@ void settle_pending(session::Session& session, ClusterState const& state, std::v
     std::ranges::transform(left.changes, std::inserter(open, open.end()), subject);
     std::ranges::transform(left.lost, std::inserter(open, open.end()), &Object::id);
     std::erase_if(saved, [&](Object const& object) {
-        return !open.contains(object.id) || find_anywhere(state.setup, object.id) != nullptr;
+        auto const* const there = find_anywhere(state.setup, object.id);
+        return there != nullptr ? !is_interim(*there) : !open.contains(object.id);
     });
     write_pending(state, saved);
     if (!saved.empty()) {
@@ -128,7 +135,7 @@ std::vector<Refusal> carry_out(session::Session& session, session::Management& a
     }
     SetupComparison next{.plan = plan, .policies = {.changes = compared.policies.changes, .queues = {}, .gaps = {}}};
     drop_spared(next.plan, spared);
-    auto const saved = at_risk(next.plan, compared.resumed);
+    auto const saved = at_risk(next.plan, compared.resumed, state.setup);
     if (!saved.empty()) {
         write_pending(state, saved);
     }

@@ -1,5 +1,6 @@
 #include "setup/consequences.hpp"
 
+#include "release/features.hpp"
 #include "setup/binding_types.hpp"
 #include "setup/ownership.hpp"
 #include "setup/pruning.hpp"
@@ -238,6 +239,37 @@ void add_inexact_bindings(Plan const& plan, Desired const& actual, std::vector<D
     }
 }
 
+/// Khepri keeps topic permissions below their exchange, and deletes them with it.
+void add_lifted_restrictions(Plan const& plan, ClusterState const& actual, std::vector<Difference>& found)
+{
+    if (!release::has(actual.version, release::Feature::supported_khepri)) {
+        return;
+    }
+    std::set<Identity> removed;
+    for (auto const& change : plan.changes) {
+        if (change.action == Action::remove) {
+            removed.insert(subject(change));
+        }
+    }
+    auto gone = auto_deleted(actual.setup, removed);
+    gone.insert(removed.begin(), removed.end());
+    for (auto const& object : plan.lost) {
+        gone.erase(object.id);
+    }
+    for (auto const& object : actual.setup.objects) {
+        if (auto const& id = object.id; id.kind == Kind::topic_permission && gone.contains(needs_of(id).front()) &&
+                                        !removed.contains(id) && !removed.contains(owners_of(id).front())) {
+            found.push_back({.impact = Impact::change,
+                             .object = name_of(needs_of(id).front()),
+                             .key = "exchange",
+                             .text = fmt::format(R"(with Khepri, the topic permissions of user "{}" are deleted with )"
+                                                 "it: if it is declared again, that user can use any routing key",
+                                                 id.names.front()),
+                             .vhost = id.vhost});
+        }
+    }
+}
+
 /// Whether every quorum queue of that version has this difference, unless it is told otherwise.
 bool comes_with_quorum_queues(Difference const& one, Model const& after)
 {
@@ -266,6 +298,7 @@ Consequences consequences_of(Plan const& plan, std::vector<policy::Change> const
         VhostWalk(std::move(before), plans.at(vhost), checkpoint).add_to(all);
     }
     add_inexact_bindings(plan, actual.setup, all.differences);
+    add_lifted_restrictions(plan, actual, all.differences);
     all.objections = topology::unaccepted_unknowns(all.differences, {});
     return all;
 }

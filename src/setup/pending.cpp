@@ -5,6 +5,7 @@
 #include "setup/export.hpp"
 #include "setup/ownership.hpp"
 #include "setup/pruning.hpp"
+#include "setup/rights.hpp"
 #include "setup/state.hpp"
 
 #include <algorithm>
@@ -50,7 +51,7 @@ std::vector<Object> resume(std::vector<Object> const& pending, Desired& desired,
     auto const is_unmanaged = [&](Identity const& id) { return find_object(actual.unmanaged, id) != nullptr; };
     for (auto const& object : pending) {
         auto const& id = object.id;
-        if (find_anywhere(actual, id) != nullptr) {
+        if (auto const* const there = find_anywhere(actual, id); there != nullptr && !is_interim(*there)) {
             continue;
         }
         if (auto* const wanted = find_object(desired.objects, id)) {

@@ -5,6 +5,7 @@
 #include "policy/requests.hpp"
 #include "setup/counts.hpp"
 #include "setup/refusal.hpp"
+#include "setup/rights.hpp"
 #include "setup/secrets.hpp"
 #include "setup/topologies.hpp"
 #include "topology/binding_arguments.hpp"
@@ -42,6 +43,7 @@ std::vector<Refusal> StepRunner::run(Steps const& steps, std::vector<policy::Cha
     m_steps = steps.first.size() + policies.size() + steps.second.size() + steps.third.size() + steps.last.size();
     m_done = 0;
     m_undeclared.clear();
+    m_unrestricted.clear();
     auto const take_all = [this](auto const& part, auto const& is_due) {
         for (auto const& step : part) {
             if (is_due(step)) {
@@ -82,6 +84,10 @@ void StepRunner::take(Step const& step)
         return bind(step.objects.front());
     case StepKind::parameters:
         return start_parameters(step);
+    case StepKind::grant:
+        return m_unrestricted.contains(step.objects.front().id)
+                   ? refuse(step.objects.front(), "not set, because the user's topic permissions could not be set")
+                   : send(step);
     }
 }
 
@@ -127,6 +133,8 @@ void StepRunner::send(Step const& step)
         auto const& object = step.objects.front();
         if (step.kind != StepKind::deletion && (object.id.kind == Kind::queue || object.id.kind == Kind::exchange)) {
             m_undeclared.insert(canonical(object.id.names.front()));
+        } else if (object.id.kind == Kind::topic_permission && step.write.method != "DELETE") {
+            m_unrestricted.insert(permission_of(object.id));
         }
         refuse(object, refusal_in_words(response));
     }

@@ -52,6 +52,7 @@ private:
     std::set<Identity> m_deleted;
     std::map<Identity, std::string> m_spared;
     std::set<std::string> m_undeclared; ///< names of the queues and exchanges that were refused in this run, as JSON
+    std::set<Identity> m_unrestricted;  ///< permissions whose topic permissions were refused in this run
     std::vector<Refusal> m_refusals;
     std::size_t m_steps = 0;
     std::size_t m_done = 0;

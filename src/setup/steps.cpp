@@ -6,6 +6,7 @@
 #include "setup/definitions.hpp"
 #include "setup/ownership.hpp"
 #include "setup/pruning.hpp"
+#include "setup/rights.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -97,7 +98,11 @@ using Batch = std::map<Kind, std::vector<Object>>;
 class Builder {
 public:
     Builder(Plan const& plan, Desired const& desired, Desired const& actual, PlanOptions const& options)
-        : m_plan(plan), m_desired(desired), m_actual(actual), m_options(options)
+        : m_plan(plan),
+          m_desired(desired),
+          m_actual(actual),
+          m_options(options),
+          m_transitions(permission_transitions(plan, actual, options.user))
     {
     }
 
@@ -105,6 +110,11 @@ public:
     {
         for (auto const& change : m_plan.changes) {
             sort_in(change);
+        }
+        for (auto const& [id, transition] : m_transitions) {
+            if (transition.interim) {
+                m_made[Kind::permission].push_back(*transition.interim);
+            }
         }
         for (auto const kind : {Kind::user, Kind::permission, Kind::global_parameter}) {
             add_imports(m_made[kind], m_steps.first);
@@ -121,7 +131,7 @@ public:
         add_declarations(m_made);
         std::ranges::stable_sort(m_removals, goes_first);
         auto const is_early = [this](Change const* change) {
-            return change->action == Action::replace ||
+            return change->action == Action::replace || subject(*change).kind == Kind::topic_permission ||
                    (!m_replaced.empty() && subject(*change).kind == Kind::parameter);
         };
         for (auto const* const change : m_removals) {
@@ -130,6 +140,12 @@ public:
             }
         }
         add_declarations(m_remade);
+        for (auto const& [id, transition] : m_transitions) {
+            if (transition.last) {
+                m_steps.second.push_back(import_step({*transition.last}, m_options.version));
+                m_steps.second.back().kind = transition.is_new ? StepKind::grant : StepKind::request;
+            }
+        }
         add_imports(m_made[Kind::parameter], m_steps.third);
         for (auto const* const change : m_removals) {
             if (!is_early(change)) {
@@ -148,7 +164,7 @@ private:
         if (is_deletion(change)) {
             m_removals.push_back(&change);
         }
-        if (change.action == Action::remove) {
+        if (change.action == Action::remove || m_transitions.contains(subject(change))) {
             return;
         }
         auto object = change.after;
@@ -317,6 +333,7 @@ private:
     Desired const& m_desired;
     Desired const& m_actual;
     PlanOptions const& m_options;
+    std::map<Identity, PermissionTransition> m_transitions;
     Steps m_steps;
     Batch m_made;
     Batch m_remade; ///< once what is replaced has been deleted

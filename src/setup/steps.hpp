@@ -13,6 +13,7 @@ enum class StepKind {
     deletion,   ///< of a queue, an exchange or a vhost
     binding,    ///< over AMQP, since JSON cannot carry its arguments; it has no request
     parameters, ///< starts shovels and federation links
+    grant,      ///< permissions that must not be given without their topic permissions
 };
 
 /// What makes, changes or deletes something.
@@ -32,7 +33,7 @@ std::string bindings_path(Identity const& binding);
 /// All that a plan takes, in order. Policies are changed after the first part, or after the second.
 struct Steps {
     std::vector<Step> first;  ///< vhosts, users, permissions, global parameters, higher limits
-    std::vector<Step> second; ///< new exchanges, queues and bindings; then replacements
+    std::vector<Step> second; ///< new exchanges, queues and bindings; then replacements; see also rights.hpp
     std::vector<Step> third;  ///< parameters; then deletions; then lower limits
     std::vector<Step> last;   ///< gives the user back its own permissions; also when others before were not taken
 };

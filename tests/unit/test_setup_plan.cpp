@@ -372,5 +372,5 @@ TEST_CASE("a topic permission is deleted without those for other exchanges", "[s
 topic_permissions = [{ user = "u", exchange = "a/b" }, { user = "u", exchange = "e" }])");
     setup::PlanOptions const options{.removed = setup::Identity{Kind::topic_permission, "/", {"u", "a/b"}}};
     auto const steps = setup::steps_of(setup::plan_of({}, there, options), {}, there, options);
-    CHECK(requests_of(steps.third) == std::vector<std::string>{"DELETE /api/topic-permissions/%2F/u/a%2Fb"});
+    CHECK(requests_of(steps.second) == std::vector<std::string>{"DELETE /api/topic-permissions/%2F/u/a%2Fb"});
 }
