@@ -282,7 +282,8 @@ _users_
 	_name_, _tags_, _limits_, and one of _password_file_ (relative to this file), _password_command_,
 	_password_variable_, _password_hash_ with _hashing_algorithm_, or _plain_text_password_. Fields that are left out
 	are not changed. An empty _password_hash_ means no password, as for a user who logs in with a certificate; the
-	other four must not be empty. *plan* and *diff* run a _password_command_ too, and say that they do.
+	other four must not be empty. A password is sent to the broker, which checks it by its own rules and hashes it, so
+	use TLS. *plan* and *diff* run a _password_command_ too, and say that they do.
 
 _permissions_
 	_user_, _vhost_, and the patterns _configure_, _write_ and _read_ (default: none).

@@ -42,6 +42,7 @@ struct Object {
     Identity id{};
     Fields fields{};
     Secrets secrets{};
+    std::string new_password{}; ///< of a user: sent in place of its password_hash, which then only shows the change
 };
 
 /// In a list that is sorted by identity; null when it is not there.

@@ -24,20 +24,25 @@ void settle_passwords(std::vector<Object>& wanted, std::vector<Object> const& ac
                       std::function<std::string()> const& salt)
 {
     for (auto& user : wanted) {
-        auto const secret = user.fields.find("plain_text_password");
-        if (user.id.kind != Kind::user || secret == user.fields.end()) {
+        if (user.fields.contains("plain_text_password")) {
+            user.new_password = text_of(user, "plain_text_password");
+            user.fields.erase("plain_text_password");
+        } else if (user.new_password.empty()) {
             continue;
         }
-        auto const password = text_of(user, "plain_text_password");
-        user.fields.erase(secret);
         management::User stored;
         if (auto const* const there = find_object(actual, user.id)) {
             stored.password_hash = text_of(*there, "password_hash");
             stored.hashing = text_of(*there, "hashing_algorithm");
         }
-        bool const same = management::has_password(stored, password) == true;
-        user.fields["password_hash"] = canonical(same ? stored.password_hash : password_hash(salt(), password));
-        user.fields["hashing_algorithm"] = canonical(same ? stored.hashing : "rabbit_password_hashing_sha256");
+        bool const same = management::has_password(stored, user.new_password) == true;
+        user.fields["password_hash"] =
+            canonical(same ? stored.password_hash : password_hash(salt(), user.new_password));
+        user.fields["hashing_algorithm"] =
+            canonical(stored.hashing.empty() ? "rabbit_password_hashing_sha256" : stored.hashing);
+        if (same) {
+            user.new_password.clear();
+        }
     }
 }
 

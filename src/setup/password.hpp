@@ -16,7 +16,7 @@ std::string password_hash(std::string_view salt, std::string_view password);
 std::string random_salt();
 
 /// Gives users with a plain_text_password its hash in place of it: the one that `actual` has, if it is of this
-/// password, so that nothing changes; else a new one. Both are sorted by identity.
+/// password, so that nothing changes; else a new one, and a new_password. Both are sorted by identity.
 void settle_passwords(std::vector<Object>& wanted, std::vector<Object> const& actual,
                       std::function<std::string()> const& salt = random_salt);
 

@@ -3,6 +3,7 @@
 #include "base/encoding.hpp"
 #include "base/json.hpp"
 #include "base/spelling.hpp"
+#include "management/password.hpp"
 #include "release/features.hpp"
 #include "setup/form.hpp"
 #include "setup/ownership.hpp"
@@ -219,6 +220,16 @@ bool is_covered_by(Change const& open, Change const& planned)
     return open.action == planned.action || (!is_deletion(open) && planned.action != Action::remove);
 }
 
+/// A plugin's hash cannot be compared with a password, but one that has changed shows that it was set.
+bool is_password_set(Change const& open, Change const& planned)
+{
+    management::User const stored{.password_hash = text_of(open.before, "password_hash"),
+                                  .hashing = text_of(open.before, "hashing_algorithm")};
+    return open.fields.size() == 1 && !open.after.new_password.empty() && !stored.password_hash.empty() &&
+           !management::has_password(stored, open.after.new_password).has_value() &&
+           stored.password_hash != text_of(planned.before, "password_hash");
+}
+
 } // namespace
 
 Identity const& subject(Change const& change)
@@ -297,6 +308,9 @@ Plan rest_of(Plan const& first, Plan left, Desired const& actual)
     }
     for (auto& change : left.changes) {
         auto const found = planned.find(subject(change));
+        if (found != planned.end() && is_password_set(change, *found->second)) {
+            continue;
+        }
         if (found != planned.end() && is_covered_by(change, *found->second)) {
             change.messages = found->second->messages;
             if (change.action == Action::make && found->second->action == Action::replace) {

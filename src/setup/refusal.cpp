@@ -58,6 +58,10 @@ std::string refusal_in_words(http::Response const& response)
         return "not supported by this broker";
     }
     auto const words = words_in(body.value("reason", json()));
+    if (words.find("credential_validation_failed") != std::string::npos ||
+        words.find("credential valid") != std::string::npos) {
+        return "the password does not meet the broker's rules (credential_validator in rabbitmq.conf)";
+    }
     return words.empty() ? fmt::format("HTTP status {}", response.status) : policy::refusal_in_words(words);
 }
 

@@ -228,7 +228,9 @@ void StepRunner::start_parameters(Step const& step)
 
 void StepRunner::refuse(Object const& object, std::string const& reason)
 {
-    m_refusals.push_back({title_of(object.id), masked_text(reason, object.secrets)});
+    auto secrets = object.secrets;
+    secrets.emplace(object.new_password, base::k_mask);
+    m_refusals.push_back({title_of(object.id), masked_text(reason, secrets)});
 }
 
 /// The user's own permissions, which deletions need more of, as they were: whatever kept the other steps from being

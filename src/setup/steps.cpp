@@ -84,6 +84,13 @@ Write vhost_write(Object const& vhost)
     return {.method = "PUT", .path = within("/api/vhosts", vhost.id.vhost), .body = base::json_text(body)};
 }
 
+/// With the password itself, so that the broker checks it by its rules, and hashes it in its own way.
+Write password_write(Object const& user)
+{
+    ordered_json const body{{"password", user.new_password}, {"tags", definitions_of({user}, "")["users"][0]["tags"]}};
+    return {.method = "PUT", .path = within("/api/users", user.id.names.front()), .body = base::json_text(body)};
+}
+
 /// Deletions the other way round than things are made; but shovels first, which would declare their queues again.
 bool goes_first(Change const* left, Change const* right)
 {
@@ -178,6 +185,8 @@ private:
         }
         if (object.id.kind == Kind::vhost) {
             add_vhost(change);
+        } else if (!object.new_password.empty()) {
+            m_steps.first.push_back({.write = password_write(object), .objects = {object}});
         } else { // changes are sorted by kind, so what it needs has been seen
             bool const waits = is_replaced(object.id) || std::ranges::any_of(needs_of(object.id), is_replaced);
             (waits ? m_remade : m_made)[object.id.kind].push_back(std::move(object));

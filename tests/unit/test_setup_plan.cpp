@@ -228,6 +228,27 @@ TEST_CASE("a password that is there already changes nothing", "[setup]")
     auto other = with("two");
     setup::settle_passwords(other.objects, first.objects, salt);
     CHECK(other.objects.front().fields.at("password_hash") != hash);
+    CHECK(again.objects.front().new_password.empty());
+    CHECK(other.objects.front().new_password == "two");
+}
+
+TEST_CASE("a password that a plugin hashes counts as set once its hash has changed", "[setup]")
+{
+    auto const with_hash = [](char const* hash) {
+        auto state = test::cluster_with(R"(users = ["u"])");
+        state.setup.objects.front().fields = {{"password_hash", hash}, {"hashing_algorithm", R"("argon2")"}};
+        return state;
+    };
+    auto const before = with_hash(R"("b2xkIGhhc2g=")");
+    auto const first =
+        setup::compare_setups(desired(R"(users = [{ name = "u", plain_text_password = "p" }])"), before, {});
+    CHECK(setup::steps_of(first.plan, first.desired, before.setup, {}).first.at(0).write.body ==
+          R"({"password":"p","tags":""})");
+    auto const left = [&](setup::ClusterState const& now) {
+        return setup::rest_of(first.plan, setup::compare_setups(first.desired, now, {}).plan, now.setup).changes.size();
+    };
+    CHECK(left(before) == 1);
+    CHECK(left(with_hash(R"("bmV3IGhhc2g=")")) == 0);
 }
 
 TEST_CASE("steps go from vhosts to bindings, and deletions the other way round", "[setup]")

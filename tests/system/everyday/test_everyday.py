@@ -11,11 +11,14 @@ from lab.wait import wait_until
 
 pytestmark = pytest.mark.main
 PLUGINS = ["rabbitmq_shovel_management", "rabbitmq_federation_management", "rabbitmq_consistent_hash_exchange"]
+PASSWORD_RULES = """password_hashing_module = rabbit_password_hashing_sha512
+credential_validator.validation_backend = rabbit_credential_validator_min_password_length
+credential_validator.min_length = 4"""
 
 
 @pytest.fixture(scope="module")
 def cluster(program, version):
-    with Cluster.up(program, "everyday", version, plugins=PLUGINS) as made:
+    with Cluster.up(program, "everyday", version, plugins=PLUGINS, conf=PASSWORD_RULES) as made:
         yield made
 
 
@@ -52,6 +55,15 @@ class TestObjects:
         for key in ("password_file", "password_command", "password_variable"):
             assert f"{key} is empty" in vhost.rmqha(f"setup set user bob {key}=", exits=65)
         cluster.connect(vhost.name, ("bob", "as it was")).close()
+
+    def test_the_broker_checks_and_hashes_a_new_password(self, cluster, vhost):
+        cluster.add_user("cy", "as it was", vhost.name, tags="monitoring")
+        assert "broker's rules" in vhost.rmqha("setup set user cy password_file=-", stdin="abc\n", exits=3)
+        cluster.connect(vhost.name, ("cy", "as it was")).close()
+        vhost.rmqha("setup set user cy password_file=-", stdin="long enough\n")
+        cluster.connect(vhost.name, ("cy", "long enough")).close()
+        user = cluster.api("GET", "users/cy")
+        assert user["hashing_algorithm"] == "rabbit_password_hashing_sha512" and "monitoring" in user["tags"]
 
     def test_one_binding_of_several_is_deleted(self, cluster, vhost):
         vhost.rmqha("setup set exchange shop type=topic")
