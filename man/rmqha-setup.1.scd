@@ -59,7 +59,9 @@ _KEY=VALUE_
 	that reads as JSON is JSON, and anything else is text. Times and sizes of queues may have a unit, such as _1h_.
 
 Passwords are refused on the command line, where other users could read them. Give a user's as _password\_file_,
-_password\_variable_ or _password\_command_, or type it when asked. For a URI with a password, write _KEY=@FILE_.
+_password\_variable_ or _password\_command_. On a terminal, rmqha asks for it without echo: for a new
+user, for an existing one if you give no field, and with _password\_file=-_. For a URI with a password, or another
+secret, write _KEY=@FILE_.
 
 Whoever creates a vhost gets all permissions in it, as in the management UI.
 

@@ -16,6 +16,7 @@
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
+#include <unistd.h>
 
 #include <algorithm>
 
@@ -49,23 +50,40 @@ base::ExitCode apply_objects(Context& context, session::Management& api, SetupRu
     return apply_run(context, api, std::move(run), accepted);
 }
 
-/// Of a new user for whom none is given.
-void ask_for_password(Context& context, setup::Object& user)
+/// Asks twice: for a new user without a password, for password_file=- on a terminal, and for an existing user when
+/// there is nothing else to change.
+void ask_for_password(Context& context, ObjectOptions const& options, SetupRun const& run, setup::Object& user)
 {
+    auto const& name = user.id.names.front();
+    bool const is_new = find_object(run.actual.setup.objects, user.id) == nullptr;
+    bool const has_source = std::ranges::any_of(user.fields, [](auto const& field) {
+        return field.first.starts_with("password") || field.first == "plain_text_password";
+    });
+    bool const is_typed = text_of(user, "password_file") == "-" && ::isatty(STDIN_FILENO) == 1;
+    bool const is_optional = !is_new && options.assignments.empty() && name != run.options.user && !context.assumes_yes();
+    if (!is_typed && (context.dry_run() || has_source || (!is_new && !is_optional))) {
+        return;
+    }
     auto const ask = [&](std::string const& prompt) {
-        return config::ask_password(prompt, base::k_never, context.stop);
+        return (is_new && !is_typed ? config::ask_password : config::ask_on_input)(prompt, base::k_never, context.stop)
+            .value_or("");
     };
-    auto const password =
-        ask(fmt::format("password for the new user \"{}\": ", output::escaped(user.id.names.front())));
-    if (!password || password->empty()) {
-        throw base::Error(base::ExitCode::usage, title_of(user.id) + ": a new user needs a password",
+    auto const password = ask(fmt::format("new password for user \"{}\"{}: ", output::escaped(name),
+                                          is_optional ? " (empty: keep the old one)" : ""));
+    if (password.empty() && is_optional) {
+        return;
+    }
+    if (password.empty()) {
+        throw base::Error(base::ExitCode::usage,
+                          title_of(user.id) + (is_new ? ": a new user needs a password" : ": the password is empty"),
                           "Add password_file=FILE, password_variable=NAME or password_command=COMMAND. For a user who "
                           "logs in with a certificate, add password_hash= without a value.");
     }
     if (ask("the same again: ") != password) {
         throw base::Error(base::ExitCode::usage, "the passwords differ", "Nothing was changed.");
     }
-    user.fields["plain_text_password"] = setup::canonical(*password);
+    user.fields.erase("password_file");
+    user.fields["plain_text_password"] = setup::canonical(password);
 }
 
 base::ExitCode set_object(Context& context, ObjectOptions const& options)
@@ -78,13 +96,11 @@ base::ExitCode set_object(Context& context, ObjectOptions const& options)
         setup::select_one({.kind = selector.kind, .name = selector.name}, run.actual.setup);
     }
     setup::Setup objects{.objects = {setup::assigned(selector, run.actual.setup)}};
-    find_passwords(context, objects);
     auto& object = objects.objects.front().object;
-    if (object.id.kind == setup::Kind::user && find_object(run.actual.setup.objects, object.id) == nullptr &&
-        !object.fields.contains("plain_text_password") && !object.fields.contains("password_hash") &&
-        !context.dry_run()) {
-        ask_for_password(context, object);
+    if (object.id.kind == setup::Kind::user) {
+        ask_for_password(context, options, run, object);
     }
+    find_passwords(context, objects);
     for (auto const& doubt : setup::doubts_about(object, run.actual.setup)) {
         context.console.warn(doubt);
     }

@@ -86,12 +86,53 @@ std::optional<std::string> first_line_in(std::string const& path, base::TimePoin
     return read_line(fd.get(), path, deadline, stop);
 }
 
+/// No echo while it lives. TCSAFLUSH also forgets what was typed before the prompt.
+class SilentTerminal {
+public:
+    explicit SilentTerminal(int fd) : m_fd(fd)
+    {
+        m_changed = ::tcgetattr(fd, &m_before) == 0;
+        auto silent = m_before;
+        silent.c_lflag &= ~static_cast<tcflag_t>(ECHO);
+        silent.c_lflag |= ECHONL;
+        m_changed = m_changed && ::tcsetattr(fd, TCSAFLUSH, &silent) == 0;
+    }
+    SilentTerminal(SilentTerminal const&) = delete;
+    SilentTerminal& operator=(SilentTerminal const&) = delete;
+    ~SilentTerminal()
+    {
+        if (m_changed) {
+            ::tcsetattr(m_fd, TCSAFLUSH, &m_before);
+        }
+    }
+
+    bool changed() const { return m_changed; }
+
+private:
+    int m_fd;
+    termios m_before{};
+    bool m_changed = false;
+};
+
+/// Reads a line without echo. Nothing if `fd` is no terminal.
+std::optional<std::string> read_hidden(int fd, std::string const& prompt, base::TimePoint deadline,
+                                       base::Stop const& stop)
+{
+    SilentTerminal const silent(fd);
+    if (!silent.changed()) {
+        return std::nullopt; // a password must never be typed in the open
+    }
+    [[maybe_unused]] auto const shown = ::write(fd, prompt.data(), prompt.size()); // it may be open for reading only
+    return read_line(fd, "the terminal", deadline, stop);
+}
+
 std::string from_file(SecretPlace const& place, CredentialSources const& sources, base::TimePoint deadline,
                       base::Stop const& stop)
 {
     auto const& [noun, path, command] = place;
     if (path == "-") {
-        auto password = read_line(STDIN_FILENO, "standard input", deadline, stop);
+        auto password = ::isatty(STDIN_FILENO) == 1 ? ask_on_input(noun + ": ", deadline, stop).value_or("")
+                                                    : read_line(STDIN_FILENO, "standard input", deadline, stop);
         if (password.empty()) {
             throw Error(ExitCode::config, fmt::format("standard input: no {} in the first line", noun),
                         fmt::format("Write the {} and a newline to standard input.", noun));
@@ -153,34 +194,6 @@ std::string from_command(SecretPlace const& place, base::TimePoint deadline, bas
     return password;
 }
 
-/// No echo while it lives. TCSAFLUSH also forgets what was typed before the prompt.
-class SilentTerminal {
-public:
-    explicit SilentTerminal(int fd) : m_fd(fd)
-    {
-        m_changed = ::tcgetattr(fd, &m_before) == 0;
-        auto silent = m_before;
-        silent.c_lflag &= ~static_cast<tcflag_t>(ECHO);
-        silent.c_lflag |= ECHONL;
-        m_changed = m_changed && ::tcsetattr(fd, TCSAFLUSH, &silent) == 0;
-    }
-    SilentTerminal(SilentTerminal const&) = delete;
-    SilentTerminal& operator=(SilentTerminal const&) = delete;
-    ~SilentTerminal()
-    {
-        if (m_changed) {
-            ::tcsetattr(m_fd, TCSAFLUSH, &m_before);
-        }
-    }
-
-    bool changed() const { return m_changed; }
-
-private:
-    int m_fd;
-    termios m_before{};
-    bool m_changed = false;
-};
-
 } // namespace
 
 std::string to_string(SecretPlace const& place)
@@ -234,14 +247,12 @@ base::Credentials find_credentials(Settings const& settings, CredentialSources c
 std::optional<std::string> ask_password(std::string const& prompt, base::TimePoint deadline, base::Stop const& stop)
 {
     base::Fd const terminal(::open("/dev/tty", O_RDWR | O_NOCTTY | O_CLOEXEC));
-    if (!terminal) {
-        return std::nullopt;
-    }
-    SilentTerminal const silent(terminal.get());
-    if (!silent.changed() || ::write(terminal.get(), prompt.data(), prompt.size()) < 0) {
-        return std::nullopt; // a password must never be typed in the open
-    }
-    return read_line(terminal.get(), "the terminal", deadline, stop);
+    return terminal ? read_hidden(terminal.get(), prompt, deadline, stop) : std::nullopt;
+}
+
+std::optional<std::string> ask_on_input(std::string const& prompt, base::TimePoint deadline, base::Stop const& stop)
+{
+    return read_hidden(STDIN_FILENO, prompt, deadline, stop);
 }
 
 } // namespace rmqha::config

@@ -51,5 +51,7 @@ base::Credentials find_credentials(Settings const& settings, CredentialSources c
 /// Asks on the terminal (/dev/tty) without echo; nothing when there is none. The terminal is put right again also when
 /// the deadline passes (Error(timeout)) or a stop comes (Interrupted).
 std::optional<std::string> ask_password(std::string const& prompt, base::TimePoint deadline, base::Stop const& stop);
+/// The same on standard input; nothing when that is no terminal.
+std::optional<std::string> ask_on_input(std::string const& prompt, base::TimePoint deadline, base::Stop const& stop);
 
 } // namespace rmqha::config

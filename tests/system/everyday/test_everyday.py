@@ -1,4 +1,6 @@
 """Single objects, watching an exchange, and deleting on a condition. pika and the management API are the witnesses."""
+import os
+import pty
 import shlex
 import signal
 import subprocess
@@ -64,6 +66,20 @@ class TestObjects:
         cluster.connect(vhost.name, ("cy", "long enough")).close()
         user = cluster.api("GET", "users/cy")
         assert user["hashing_algorithm"] == "rabbit_password_hashing_sha512" and "monitoring" in user["tags"]
+
+    @pytest.mark.parametrize("field", ["", "password_file=-"])
+    def test_a_typed_password_is_not_echoed(self, cluster, vhost, field):
+        cluster.add_user("dee", "as it was", vhost.name)
+        screen, terminal = pty.openpty()
+        typing, shown = vhost.rmqha.start("setup set user dee " + field, stdin=terminal, stderr=terminal), b""
+        os.close(terminal)
+        for prompt in (b"new password", b"the same again"):
+            while prompt not in shown:
+                shown += os.read(screen, 4096)
+            os.write(screen, b"typed in\n")
+        typing.finish()
+        assert b"typed in" not in shown + os.read(screen, 4096)
+        cluster.connect(vhost.name, ("dee", "typed in")).close()
 
     def test_one_binding_of_several_is_deleted(self, cluster, vhost):
         vhost.rmqha("setup set exchange shop type=topic")
