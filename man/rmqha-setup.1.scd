@@ -24,7 +24,8 @@ Definitions are a cluster's run-time configuration: vhosts with their limits, us
 queues, bindings, policies, and parameters such as shovels and federation upstreams. These commands compare a file,
 or one object on the command line, with the cluster and change only what differs, so a second run changes nothing.
 
-The user needs the tag _administrator_. The cluster's own name, ID and tags are always left out.
+The user needs the tag _administrator_. The cluster's own name, ID and tags are left out of files. *list* and *set* know
+the name and the tags as the global parameters _cluster\_name_ and _cluster\_tags_.
 
 So are objects that belong to clients and plugins: exclusive and server-named queues, the queues of MQTT and STOMP
 subscribers, objects declared by federation links, and the bindings of all these. They are not exported, compared or
@@ -53,10 +54,13 @@ Creates an object in the vhost of *--vhost*, or changes the fields that you give
 that has only this object, so *--dry-run* shows the plan.
 
 _KEY=VALUE_
-	A key of that kind in *FILES*. Separate tags by commas; _tags=_ removes them all. An item of a table is written
+	A key of that kind in *FILES*. Separate tags by commas. An item of a table is written
 	_arguments.NAME=VALUE_, _limits.NAME=VALUE_ or _value.NAME=VALUE_, and an empty value removes it. The prefix can
 	be left out for _x-_ arguments, _alternate-exchange_, limits, and the settings of shovels and upstreams. An item
 	that reads as JSON is JSON, and anything else is text. Times and sizes of queues may have a unit, such as _1h_.
+
+	An empty value clears _tags_, _description_ and _password\_hash_, denies everything as _configure_, _write_ or _read_,
+	and is the empty _routing\_key_, or the default exchange as _x-dead-letter-exchange_. For other fields it is refused.
 
 Passwords are refused on the command line, where other users could read them. Give a user's as _password\_file_,
 _password\_variable_ or _password\_command_. On a terminal, rmqha asks for it without echo: for a new
@@ -70,7 +74,7 @@ A binding has no fields besides those that identify it, so *set* adds one, and l
 ## delete
 
 Deletes one object, after showing who is affected and asking. If several have that name, as bindings of one exchange
-do, add _KEY=VALUE_ until one is left. _limits_ removes all limits of a vhost. The user who is logged in is never
+do, add _KEY=VALUE_ until one is left. _limits_ removes the limits that you name, such as _max-queues_, or else all. The user who is logged in is never
 deleted, nor are that user's permissions. It exits with 1 if there is no such object.
 
 ## restart

@@ -42,8 +42,7 @@ auto percent_reader(T& target)
 std::string refuse_empty_name(std::string const& name)
 {
     if (name.empty()) {
-        throw base::Error(base::ExitCode::usage, "QUEUE: the name is empty",
-                          "If it comes from a variable, check that the variable is set.");
+        throw base::Error(base::ExitCode::usage, "QUEUE: the name is empty", base::k_unset_variable_hint);
     }
     return {};
 }

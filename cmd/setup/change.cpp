@@ -32,9 +32,8 @@ struct ObjectOptions {
 
     setup::Selector selector(Context& context) const
     {
-        setup::Selector selector{setup::kind_named(kind), context.settings().vhost, name, assignments};
-        setup::select(selector, {}); // wrong keys are refused before anybody is asked
-        return selector;
+        auto const& named = setup::kind_named(kind);
+        return {named, context.settings().vhost, name, setup::parse_assignments(named, assignments)};
     }
 };
 
@@ -101,34 +100,60 @@ base::ExitCode set_object(Context& context, ObjectOptions const& options)
         ask_for_password(context, options, run, object);
     }
     find_passwords(context, objects);
-    for (auto const& doubt : setup::doubts_about(object, run.actual.setup)) {
+    for (auto const& doubt : setup::doubts_about(selector, object, run.actual.setup)) {
         context.console.warn(doubt);
     }
     // As in the management UI, whoever creates a vhost may use it.
     auto const exists = [&](setup::Identity const& id) { return find_object(run.actual.setup.objects, id) != nullptr; };
     if (auto const id = object.id; id.kind == setup::Kind::vhost && !exists(id) &&
                                    exists({.kind = setup::Kind::user, .names = {run.options.user}})) {
+        auto const& kind = setup::kind_named("permission");
         objects.objects.push_back(setup::assigned(
-            {setup::kind_named("permission"), id.vhost, run.options.user, {"configure=.*", "write=.*", "read=.*"}},
+            {kind, id.vhost, run.options.user, setup::parse_assignments(kind, {"configure=.*", "write=.*", "read=.*"})},
             {}));
     }
     return apply_objects(context, api, std::move(run), objects, options.accepted);
 }
 
-base::ExitCode delete_object(Context& context, ObjectOptions const& options)
+/// Those that are named, or else all.
+base::ExitCode delete_limits(Context& context, ObjectOptions options)
 {
+    for (auto& word : options.assignments) {
+        word += word.find('=') == std::string::npos ? "=" : "";
+    }
     auto selector = options.selector(context);
     session::Management api(context, setup::k_setup_time);
     auto run = begin_run(context, api, {});
-    auto const id = setup::select_one(selector, run.actual.setup).id;
-    setup::Setup objects;
-    if (selector.kind.is_limits) {
-        selector.assignments = {"limits={}"};
-        objects.objects = {setup::assigned(selector, run.actual.setup)};
-    } else {
-        run.options.removed = id;
+    auto with_values = selector;
+    std::erase_if(with_values.assignments, [](auto const& one) { return one.text.empty(); });
+    setup::select_one(with_values, run.actual.setup);
+    std::erase_if(selector.assignments, [](auto const& one) { return one.item.empty(); });
+    for (auto& one : selector.assignments) {
+        one.text.clear();
     }
+    if (selector.assignments.empty()) {
+        selector.assignments = setup::parse_assignments(selector.kind, {"limits={}"});
+    }
+    setup::Setup const objects{.objects = {setup::assigned(selector, run.actual.setup)}};
     return apply_objects(context, api, std::move(run), objects, options.accepted);
+}
+
+base::ExitCode delete_object(Context& context, ObjectOptions const& options)
+{
+    if (setup::kind_named(options.kind).is_limits) {
+        return delete_limits(context, options);
+    }
+    auto const selector = options.selector(context);
+    session::Management api(context, setup::k_setup_time);
+    auto run = begin_run(context, api, {});
+    run.options.removed = setup::select_one(selector, run.actual.setup).id;
+    if (auto const field = std::ranges::find(selector.assignments, false, [](auto const& one) { return one.member->identifies; });
+        field != selector.assignments.end()) {
+        context.console.warn(fmt::format("{} only selects the {}, and all of it is deleted; to change a field, use "
+                                         "`rmqha setup set`",
+                                         field->key(), selector.kind.word));
+    }
+    return apply_objects(context, api, std::move(run), {}, options.accepted);
 }
 
 base::ExitCode restart_object(Context& context, ObjectOptions const& options)

@@ -148,17 +148,17 @@ std::vector<Entry> object_entries(Context& context, session::Management& api, se
 base::ExitCode list_objects(Context& context, ListingOptions const& options)
 {
     bool const of_links = options.kind == "link" || options.kind == "links";
-    setup::Selector selector{.kind = setup::kind_named(of_links ? "upstream" : options.kind),
-                             .name = options.name,
-                             .assignments = options.conditions};
+    setup::Selector selector{.kind = setup::kind_named(of_links ? "upstream" : options.kind), .name = options.name};
+    auto conditions = options.conditions;
     if (auto const name = options.name.value_or("");
         name.find('=') != std::string::npos &&
         name.find('=') == name.find_first_not_of("abcdefghijklmnopqrstuvwxyz_.-")) {
-        selector.assignments.push_back(*std::exchange(selector.name, std::nullopt));
+        conditions.push_back(*std::exchange(selector.name, std::nullopt));
     }
-    if (of_links && !selector.assignments.empty()) {
+    if (of_links && !conditions.empty()) {
         throw base::Error(base::ExitCode::usage, "links can only be chosen by their upstream's name and --vhost");
     }
+    selector.assignments = setup::parse_assignments(selector.kind, conditions);
     if (is_vhost_given(context)) {
         selector.vhost = context.settings().vhost;
     }

@@ -52,4 +52,7 @@ template <typename... Args>
     throw Error(code, fmt::format(format, std::forward<Args>(args)...));
 }
 
+/// The hint for a value that must not be empty.
+inline constexpr char const* k_unset_variable_hint = "If it comes from a variable, check that the variable is set.";
+
 } // namespace rmqha::base

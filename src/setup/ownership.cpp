@@ -44,6 +44,12 @@ void move_objects(std::set<Identity> const& ids, std::vector<Object>& from, std:
 
 } // namespace
 
+bool is_own_parameter(std::string const& name)
+{
+    return name == "cluster_name" || name == "cluster_tags" || name == "internal_cluster_id" ||
+           name == "imported_definition_hash_value";
+}
+
 void set_aside_unmanaged(Desired& state, Listing listing)
 {
     std::set<Identity> theirs; // bindings are sorted after their ends
@@ -52,8 +58,10 @@ void set_aside_unmanaged(Desired& state, Listing listing)
                (listing == Listing::complete && end.kind == Kind::queue && find_object(state.objects, end) == nullptr);
     };
     for (auto const& object : state.objects) {
+        bool const is_own = listing == Listing::complete && object.id.kind == Kind::global_parameter &&
+                            is_own_parameter(object.id.names.front());
         if (object.id.kind == Kind::binding ? std::ranges::any_of(needs_of(object.id), is_theirs)
-                                            : has_internal_purpose(object) || is_of_site_pair(object.id) ||
+                                            : is_own || has_internal_purpose(object) || is_of_site_pair(object.id) ||
                                                   owner_by_name(object.id) != Owner::nobody) {
             theirs.insert(object.id);
         }

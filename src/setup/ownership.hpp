@@ -20,4 +20,7 @@ Object const* find_anywhere(Desired const& state, Identity const& id);
 
 bool is_to_exclusive_queue(Identity const& binding, Desired const& state);
 
+/// Whether a global parameter says which cluster this is. No file sets these; `setup set` sets its name and tags.
+bool is_own_parameter(std::string const& name);
+
 } // namespace rmqha::setup

@@ -5,6 +5,7 @@
 #include "release/features.hpp"
 #include "setup/binding_types.hpp"
 #include "setup/entry.hpp"
+#include "setup/ownership.hpp"
 #include "setup/secrets.hpp"
 #include "setup/setup.hpp"
 
@@ -26,10 +27,6 @@ using nlohmann::json;
 
 constexpr config::FileKind k_file_kind{.made_by = "rmqha setup export",
                                        .example = R"({"vhosts": [{"name": "shop"}], "queues": []})"};
-
-/// Global parameters that say which cluster it is, and are no part of what it is set up with.
-constexpr std::array k_own_parameters{"cluster_name", "cluster_tags", "internal_cluster_id",
-                                      "imported_definition_hash_value"};
 
 /// A member that is text; else `otherwise`.
 std::string text_in(json const& object, char const* name, std::string const& otherwise = "")
@@ -211,8 +208,8 @@ private:
         auto wanted = read_entry(std::move(entry), form, place, m_entries, m_setup.notes);
         wanted.object.secrets = std::move(secrets);
         auto const& id = wanted.object.id;
-        if (form.kind == Kind::global_parameter &&
-            std::ranges::find(k_own_parameters, id.names.front()) != k_own_parameters.end()) {
+        if (form.kind == Kind::global_parameter && is_own_parameter(id.names.front()) &&
+            !(m_options.of_cluster && id.names.front().starts_with("cluster_"))) {
             return;
         }
         if (form.kind == Kind::exchange && id.names.front().starts_with("amq.")) {

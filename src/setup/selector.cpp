@@ -3,10 +3,13 @@
 #include "base/error.hpp"
 #include "base/file.hpp"
 #include "base/json.hpp"
+#include "base/saved_text.hpp"
 #include "base/shell.hpp"
 #include "base/spelling.hpp"
 #include "policy/key.hpp"
 #include "setup/entry.hpp"
+#include "setup/ownership.hpp"
+#include "setup/pruning.hpp"
 #include "setup/secrets.hpp"
 
 #include <fmt/format.h>
@@ -14,6 +17,7 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
 
 namespace rmqha::setup {
 namespace {
@@ -35,6 +39,10 @@ constexpr std::array k_named_kinds{NamedKind{"user", Kind::user},
                                    NamedKind{"parameter", Kind::parameter},
                                    NamedKind{"global-parameter", Kind::global_parameter}};
 
+/// An empty value clears these. For a permission it denies everything.
+constexpr std::array<std::string_view, 6> k_may_be_empty{"tags",  "description", "configure",
+                                                         "write", "read",        "routing_key"};
+
 bool is_table(Member const& member)
 {
     return member.type == Type::limits || member.type == Type::arguments || member.type == Type::any;
@@ -45,13 +53,6 @@ std::string name_key(Kind kind)
 {
     return kind == Kind::vhost || kind == Kind::parameter ? "name" : std::string(form_of(kind).members.front().name);
 }
-
-/// KEY=VALUE, taken apart.
-struct Assignment {
-    Member const* member;
-    std::string item; ///< within a member that is a table
-    std::string text;
-};
 
 /// Whether the key can only mean an item of the kind's table.
 bool is_item_of(Member const& table, std::string const& key)
@@ -97,24 +98,66 @@ Assignment parse_assignment(NamedKind const& kind, std::string const& word)
 
 json parameter_value(Assignment const& given)
 {
-    auto text = given.text;
-    bool const is_file = text.starts_with('@');
-    if (is_file) {
-        auto const content = base::read_file(text.substr(1), ExitCode::data);
-        if (!content) {
-            base::fail(ExitCode::data, "{}: no such file", text.substr(1));
-        }
-        text = content->substr(0, content->find_last_not_of("\r\n") + 1);
+    auto const value = base::parsed_json<json>(given.text);
+    bool const is_digits_of_secret = value.is_number() && base::secrecy_of(given.item) == base::Secrecy::password;
+    return value.is_discarded() || is_digits_of_secret ? json(given.text) : value;
+}
+
+base::Secrecy secrecy_in(Assignment const& given)
+{
+    Secrets ignored;
+    return given.member->type != Type::any || given.from_file
+               ? base::Secrecy::none
+               : mark_secrets(json{{given.item, parameter_value(given)}}, ignored);
+}
+
+std::string value_in_file(std::string const& path)
+{
+    auto const content = base::read_file(path, ExitCode::data);
+    if (!content) {
+        base::fail(ExitCode::data, "{}: no such file", path);
     }
-    auto value = base::parsed_json<json>(text);
-    value = value.is_discarded() ? json(text) : value;
-    Secrets secrets;
-    if (!is_file && mark_secrets(json{{given.item, value}}, secrets) == base::Secrecy::password) {
-        auto const key = given.item.empty() ? "value" : given.item;
-        throw Error(ExitCode::usage, key + ": other users of this machine could read a password on the command line",
-                    fmt::format("Write the value into a file, and give {}=@FILE.", key));
+    auto text = base::saved_text(*content);
+    text.erase(text.find_last_not_of("\r\n") + 1);
+    if (text.empty()) {
+        base::fail(ExitCode::data, "{}: the file is empty", path);
     }
-    return value;
+    return text;
+}
+
+/// Throws Error(usage) for an assignment that would change another object than the named one, or whose empty value has
+/// no meaning.
+void check_assignment(Selector const& selector, Assignment const& given)
+{
+    auto const& name = given.member->name;
+    if ((name == name_key(selector.kind.kind) && given.text != selector.name) ||
+        (name == "component" && !selector.kind.component.empty() && given.text != selector.kind.component)) {
+        throw Error(ExitCode::usage,
+                    fmt::format(R"({}={}: names another object than {} "{}")", name, given.text, selector.kind.word,
+                                selector.name.value_or("")),
+                    "Objects cannot be renamed. Create the new one, then delete the old one.");
+    }
+    bool const may_be_empty =
+        !given.item.empty() || name.starts_with("password") || std::ranges::count(k_may_be_empty, name) > 0;
+    if (given.text.empty() && !may_be_empty) {
+        throw Error(ExitCode::usage, fmt::format("{}: the value is empty", name), base::k_unset_variable_hint);
+    }
+}
+
+/// Throws Error(usage) for what the broker keeps among these objects, but is managed in another way.
+void check_identity(Identity const& id)
+{
+    auto const& first = id.names.empty() ? id.vhost : id.names.front();
+    char const* const hint =
+        id.kind == Kind::parameter && first == "vhost-limits"      ? "Use: rmqha setup set limits VHOST KEY=VALUE"
+        : id.kind == Kind::parameter && first == "operator_policy" ? "Use: rmqha policy set --operator"
+        : id.kind == Kind::exchange && is_of_broker(id)            ? R"(Names that begin with "amq." are the broker's.)"
+        : id.kind == Kind::global_parameter && is_own_parameter(first) && !first.starts_with("cluster_")
+            ? "The broker sets it itself."
+            : nullptr;
+    if (hint != nullptr) {
+        throw Error(ExitCode::usage, title_of(id) + ": cannot be set with this command", hint);
+    }
 }
 
 json assigned_value(Assignment const& given)
@@ -140,8 +183,8 @@ json entry_of(Selector const& selector, json entry)
     if (!selector.kind.component.empty()) {
         entry["component"] = selector.kind.component;
     }
-    for (auto const& word : selector.assignments) {
-        auto const given = parse_assignment(selector.kind, word);
+    for (auto const& given : selector.assignments) {
+        check_assignment(selector, given);
         auto& member = entry[std::string(given.member->name)];
         if (given.item.empty()) {
             member = assigned_value(given);
@@ -157,7 +200,7 @@ json entry_of(Selector const& selector, json entry)
     return entry;
 }
 
-bool is_selected(Selector const& selector, std::vector<Assignment> const& conditions, Object const& object)
+bool is_selected(Selector const& selector, Object const& object)
 {
     auto const& [kind, vhost, names] = object.id;
     bool const has_vhost = kind != Kind::vhost && !vhost.empty();
@@ -174,7 +217,8 @@ bool is_selected(Selector const& selector, std::vector<Assignment> const& condit
         return (one.item.empty() || !member.is_object() ? member : member.value(one.item, json())) ==
                assigned_value(one);
     };
-    return (!selector.name || entry.at(name_key(kind)) == *selector.name) && std::ranges::all_of(conditions, holds);
+    return (!selector.name || entry.at(name_key(kind)) == *selector.name) &&
+           std::ranges::all_of(selector.assignments, holds);
 }
 
 } // namespace
@@ -202,6 +246,25 @@ NamedKind const& kind_named(std::string const& word)
                     : fmt::format("Kinds: {}.{}", fmt::join(words, ", "), base::did_you_mean(word, words)));
 }
 
+std::vector<Assignment> parse_assignments(NamedKind const& kind, std::vector<std::string> const& words)
+{
+    std::vector<Assignment> assignments;
+    std::map<std::string, std::string> files; // a pipe can be read only once
+    for (auto const& word : words) {
+        auto& given = assignments.emplace_back(parse_assignment(kind, word));
+        given.from_file = given.member->type == Type::any && given.text.starts_with('@');
+        if (given.from_file) {
+            auto& text = files[given.text];
+            given.text = text = text.empty() ? value_in_file(given.text.substr(1)) : text;
+        } else if (secrecy_in(given) == base::Secrecy::password) {
+            throw Error(ExitCode::usage,
+                        given.key() + ": other users of this machine could read a password on the command line",
+                        fmt::format("Write the value into a file, and give {}=@FILE.", given.key()));
+        }
+    }
+    return assignments;
+}
+
 nlohmann::ordered_json shown_entry(Object const& object)
 {
     using nlohmann::ordered_json;
@@ -227,13 +290,9 @@ nlohmann::ordered_json shown_entry(Object const& object)
 
 std::vector<Object const*> select(Selector const& selector, std::vector<Object> const& objects)
 {
-    std::vector<Assignment> conditions;
-    for (auto const& word : selector.assignments) {
-        conditions.push_back(parse_assignment(selector.kind, word));
-    }
     std::vector<Object const*> selected;
     for (auto const& object : objects) {
-        if (is_selected(selector, conditions, object)) {
+        if (is_selected(selector, object)) {
             selected.push_back(&object);
         }
     }
@@ -255,7 +314,8 @@ Object const& select_one(Selector const& selector, Desired const& actual)
                                 base::shell_word(selector.name.value_or(""))));
     }
     if (auto const theirs = select(selector, actual.unmanaged); !theirs.empty()) {
-        throw Error(ExitCode::no, title_of(theirs.front()->id) + ": belongs to a client, a plugin or a pair of sites");
+        throw Error(ExitCode::no,
+                    title_of(theirs.front()->id) + ": belongs to the broker, a client, a plugin or a pair of sites");
     }
     throw Error(ExitCode::no,
                 fmt::format("{}: no such {}{}", subject, word,
@@ -278,7 +338,9 @@ Wanted assigned(Selector const& selector, Desired const& actual)
     if (form.members.back().type == Type::any) {
         kept["value"] = json::object();
     }
-    auto const* const existing = find_object(actual.objects, read(kept).object.id);
+    auto const id = read(kept).object.id;
+    check_identity(id);
+    auto const* const existing = find_anywhere(actual, id);
     for (auto const& member : form.members) { // the plan keeps the others by itself
         if (existing != nullptr && existing->fields.contains(member.name) &&
             (is_table(member) || !member.standard.empty())) {
@@ -292,9 +354,22 @@ Wanted assigned(Selector const& selector, Desired const& actual)
     return wanted;
 }
 
-std::vector<std::string> doubts_about(Object const& object, Desired const& actual)
+std::vector<std::string> doubts_about(Selector const& selector, Object const& object, Desired const& actual)
 {
     std::vector<std::string> doubts;
+    auto const* const existing = find_anywhere(actual, object.id);
+    for (auto const& given : selector.assignments) {
+        if (secrecy_in(given) == base::Secrecy::certain) {
+            doubts.push_back(fmt::format(
+                "{0}: other users of this machine can see it on the command line; give {0}=@FILE", given.key()));
+        } else if (given.key() == "password_hash" && given.text.empty() && existing != nullptr &&
+                   !text_of(*existing, "password_hash").empty()) {
+            doubts.emplace_back("password_hash is empty: the user can no longer log in with a password");
+        } else if (!given.item.empty() && given.text.empty() && existing == nullptr &&
+                   given.item != "x-dead-letter-exchange") {
+            doubts.push_back(fmt::format("{} is empty, so it is not set", given.item));
+        }
+    }
     auto const compare = [&](char const* what, std::string const& word, std::vector<std::string> const& known) {
         if (auto const nearest = base::nearest_word(word, known); nearest && std::ranges::count(known, word) == 0) {
             doubts.push_back(

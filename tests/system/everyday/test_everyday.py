@@ -96,8 +96,15 @@ class TestObjects:
         for limit in ("max-queues=7", "max-connections=8"):
             vhost.rmqha("setup set limits", vhost.name, limit)
         assert cluster.api("GET", f"vhost-limits/{vhost.path}")[0]["value"] == {"max-queues": 7, "max-connections": 8}
+        vhost.rmqha("setup delete limits", vhost.name, "max-queues=7")
+        assert cluster.api("GET", f"vhost-limits/{vhost.path}")[0]["value"] == {"max-connections": 8}
         vhost.rmqha("setup delete limits", vhost.name)
         assert [one for one in cluster.api("GET", f"vhost-limits/{vhost.path}") if one["value"]] == []
+
+    def test_the_name_of_the_cluster_is_set_from_a_pipe(self, cluster):
+        cluster.rmqha("setup set global-parameter cluster_name value=@/dev/stdin", stdin="renamed\r\n")
+        assert cluster.api("GET", "cluster-name") == {"name": "renamed"}
+        assert "cluster_name" not in cluster.rmqha("setup export")
 
     def test_a_shovel_and_a_link_keep_their_password_and_restart(self, cluster, vhost, tmp_path):
         uri = f"amqp://{cluster.user}:{cluster.password}@127.0.0.1:{cluster.port}/{vhost.path}"
