@@ -1,10 +1,7 @@
 #include "bundle/contents.hpp"
 
-#include "base/json.hpp"
 #include "base/units.hpp"
 #include "maintenance/node_config.hpp"
-#include "management/fields.hpp"
-#include "management/problem.hpp"
 #include "output/console.hpp"
 #include "runner/runner.hpp"
 #include "session/management.hpp"
@@ -69,14 +66,7 @@ void Contents::add_definitions(base::TimePoint deadline)
         auto const& password = m_session.credentials().password;
         m_redactor.add_secret(password == m_session.credentials().user ? "" : password);
         session::Management api(m_session, deadline);
-        auto const result = api.get("/api/definitions");
-        if (auto const problem = management::problem_in(result)) {
-            api.fail(*problem, "management API");
-        }
-        auto definitions = base::parsed_json<nlohmann::json>(std::get<http::Response>(result).body);
-        if (!definitions.is_object()) {
-            api.fail(management::unreadable("a JSON object"), "management API");
-        }
+        auto definitions = api.get_json("/api/definitions", "management API");
         m_redactor.redact(definitions);
         add("definitions.json", definitions.dump(2, ' ', false, nlohmann::json::error_handler_t::replace) + "\n");
     });

@@ -2,7 +2,6 @@
 
 #include "base/encoding.hpp"
 #include "base/error.hpp"
-#include "base/json.hpp"
 #include "base/poll.hpp"
 #include "flow/links.hpp"
 #include "management/fields.hpp"
@@ -49,16 +48,12 @@ std::vector<Link> get_links(session::Management& api, Link::Kind kind)
 std::string get_ack_mode(session::Management& api, Link const& owner)
 {
     bool const is_shovel = owner.kind == Link::Kind::shovel;
-    auto const result = api.get(management::path_of(
-        is_shovel ? k_shovel_parameters_path : "/api/parameters/federation-upstream", owner.vhost, owner.name));
-    if (is_absent(result)) {
+    auto const* const kind = is_shovel ? k_shovel_parameters_path : "/api/parameters/federation-upstream";
+    auto const parameter = api.find_json(management::path_of(kind, owner.vhost, owner.name), owner_label(owner));
+    if (parameter.is_null()) {
         throw base::Error(base::ExitCode::no, owner_label(owner) + ": not found",
                           fmt::format("See `rmqha setup list {}`.", is_shovel ? "shovels" : "upstreams"));
     }
-    if (auto const problem = management::problem_in(result)) {
-        api.fail(*problem, owner_label(owner));
-    }
-    auto const parameter = base::parsed_json<nlohmann::json>(std::get<http::Response>(result).body);
     auto const mode = management::text(management::object_in(parameter, "value"), "ack-mode");
     return mode.empty() ? "on-confirm" : mode;
 }

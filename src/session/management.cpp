@@ -1,9 +1,13 @@
 #include "session/management.hpp"
 
+#include "base/json.hpp"
+#include "management/fields.hpp"
+#include "management/problem.hpp"
 #include "session/connection.hpp"
 #include "session/network.hpp"
 
 #include <fmt/format.h>
+#include <nlohmann/json.hpp>
 
 #include <algorithm>
 #include <utility>
@@ -48,6 +52,23 @@ std::string hint_of(Kind kind, bool external)
     default:
         return "";
     }
+}
+
+std::string checked_body(http::Result result, Management const& api, std::string const& subject)
+{
+    if (auto const problem = management::problem_in(result)) {
+        api.fail(*problem, subject);
+    }
+    return std::move(std::get<http::Response>(result).body);
+}
+
+nlohmann::json checked_json(http::Result result, Management const& api, std::string const& subject)
+{
+    auto body = base::parsed_json<nlohmann::json>(checked_body(std::move(result), api, subject));
+    if (!body.is_structured()) {
+        api.fail(management::unreadable("a JSON object or array"), subject);
+    }
+    return body;
 }
 
 } // namespace
@@ -98,6 +119,23 @@ http::Result Management::get(std::string const& path, base::milliseconds patienc
     } catch (base::Error const& error) {
         return http::Fault{http::FaultKind::lost, error.what()};
     }
+}
+
+std::string Management::get_text(std::string const& path, std::string const& subject)
+{
+    return checked_body(get(path), *this, subject);
+}
+
+nlohmann::json Management::get_json(std::string const& path, std::string const& subject)
+{
+    return checked_json(get(path), *this, subject);
+}
+
+nlohmann::json Management::find_json(std::string const& path, std::string const& subject)
+{
+    auto result = get(path);
+    auto const problem = management::problem_in(result);
+    return problem && problem->kind == Kind::not_supported ? nlohmann::json() : checked_json(std::move(result), *this, subject);
 }
 
 void Management::allow(Session& session, base::milliseconds time)

@@ -7,6 +7,8 @@
 #include "management/client.hpp"
 #include "session/session.hpp"
 
+#include <nlohmann/json_fwd.hpp>
+
 #include <memory>
 #include <string>
 #include <variant>
@@ -40,6 +42,10 @@ public:
     http::Result get(std::string const& path) { return m_client.get(path, m_deadline); }
     /// For what the command can do without: waits no longer than `patience`, and is a Fault when no node is reached.
     http::Result get(std::string const& path, base::milliseconds patience);
+    /// The body of the answer; as JSON, which it must be; and the same, but null when there is no such object.
+    std::string get_text(std::string const& path, std::string const& subject);
+    nlohmann::json get_json(std::string const& path, std::string const& subject);
+    nlohmann::json find_json(std::string const& path, std::string const& subject);
     http::Result write(management::Write const& wanted) { return m_client.write(wanted, m_deadline); }
 
     /// The value, or the problem thrown.

@@ -34,15 +34,6 @@ constexpr char const* k_plugins = "/api/nodes?columns=enabled_plugins";
 constexpr char const* k_exchange_types = "/api/overview?columns=exchange_types.name";
 constexpr base::milliseconds k_patience = std::chrono::seconds(10);
 
-std::string body_of(session::Management& api, std::string const& path, std::string const& subject)
-{
-    auto result = api.get(path);
-    if (auto const problem = management::problem_in(result)) {
-        api.fail(*problem, subject);
-    }
-    return std::move(std::get<http::Response>(result).body);
-}
-
 /// Definitions with this one list.
 Setup list_of(std::string const& version, char const* list, json items)
 {
@@ -115,7 +106,7 @@ void read_clients(session::Management& api, ClusterState& cluster, std::string c
 
 ClusterState get_setup(session::Management& api, policy::Checkpoint const& checkpoint)
 {
-    auto const body = body_of(api, k_definitions, "definitions");
+    auto const body = api.get_text(k_definitions, "definitions");
     if (body.find(R"("queues")") == std::string::npos && body.find(R"("vhosts")") != std::string::npos) {
         api.fail(management::unreadable("definitions with a list of queues"), "definitions");
     }
@@ -125,7 +116,7 @@ ClusterState get_setup(session::Management& api, policy::Checkpoint const& check
                        .id = api.get(management::path::k_cluster_id, management::read_cluster_id, "cluster ID")};
     if (!has_descriptions(read)) {
         // Those of RabbitMQ 3 have only the names of vhosts.
-        add(read, list_of(state.version, "vhosts", base::parsed_json<json>(body_of(api, k_vhosts, "vhosts"))));
+        add(read, list_of(state.version, "vhosts", api.get_json(k_vhosts, "vhosts")));
     }
     add(read, internal_exchanges(api, state.version));
     state.setup = expanded(read, {});

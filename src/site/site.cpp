@@ -115,14 +115,10 @@ std::optional<std::string> Site::parameter(std::string const& name)
     constexpr auto k_timeout = std::chrono::seconds(8); // this is how a dead site is noticed
     auto& client = api();
     client.allow(session(), k_timeout);
-    auto const result = client.get(parameter_path(name));
-    if (auto const problem = management::problem_in(result)) {
-        if (problem->kind == management::Problem::Kind::not_supported) {
-            return std::nullopt;
-        }
-        api().fail(*problem, fmt::format("global parameter \"{}\"", name));
+    auto const answer = client.find_json(parameter_path(name), fmt::format("global parameter \"{}\"", name));
+    if (answer.is_null()) {
+        return std::nullopt;
     }
-    auto const answer = base::parsed_json<nlohmann::json>(std::get<http::Response>(result).body);
     auto const* const value = management::member(answer, "value");
     if (value == nullptr) {
         api().fail(management::unreadable("a parameter"), title());

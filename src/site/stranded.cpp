@@ -16,11 +16,7 @@ namespace {
 std::string definitions_of_queues(Site& site, std::vector<QueueKey> const& queues)
 {
     using management::text;
-    auto const result = site.api().get("/api/definitions");
-    if (auto const problem = management::problem_in(result)) {
-        site.api().fail(*problem, site.title() + ": definitions");
-    }
-    auto const all = base::parsed_json<nlohmann::json>(std::get<http::Response>(result).body);
+    auto const all = site.api().get_json("/api/definitions", site.title() + ": definitions");
     auto const list = [&](char const* kind, char const* key) {
         auto chosen = nlohmann::json::array();
         for (auto const& one : all.value(kind, nlohmann::json::array())) {

@@ -70,15 +70,8 @@ Depth depth_in(json const& item)
 json queue_object(session::Management& api, std::string const& path, std::string const& name)
 {
     auto const subject = fmt::format("queue \"{}\"", name);
-    auto const result = api.get(path);
-    if (auto const problem = management::problem_in(result)) {
-        if (problem->kind == management::Problem::Kind::not_supported) {
-            return nullptr;
-        }
-        api.fail(*problem, subject);
-    }
-    auto object = base::parsed_json<json>(std::get<http::Response>(result).body);
-    if (!management::has_name(object)) {
+    auto object = api.find_json(path, subject);
+    if (!object.is_null() && !management::has_name(object)) {
         api.fail(management::unreadable("a queue"), subject);
     }
     return object;
