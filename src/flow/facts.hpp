@@ -104,6 +104,7 @@ struct Link {
     std::optional<topology::Object> federated{}; ///< federation only
     std::string id{};                            ///< federation only: with `node`, it names the link in the API
     std::string node{};
+    std::string since{}; ///< when its state was last reported, to the second and by the broker's clock
 };
 
 /// What a queue or stream keeps on disk, as far as the API shows it.

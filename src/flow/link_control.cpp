@@ -75,19 +75,31 @@ std::vector<Link> restart_links(session::Session& session, session::Management& 
 {
     using namespace std::chrono_literals;
     api.allow(session, 1min);
+    session.clock.sleep_until(session.clock.now() + 1s, session.stop); // so that a new start has another timestamp
     for (auto const& link : links) {
         api.value(management::read_written(api.write({.method = "DELETE", .path = restart_path(link)})),
                   link_label(link));
     }
-    base::poll_until({session.clock, session.stop, session.clock.now() + 15s, 500ms}, [&] {
-        auto const now = get_links(api, links.front().kind);
-        for (auto& link : links) {
-            auto const found = std::ranges::find(now, link_label(link), link_label);
-            link.state = Link::State::missing;
-            link = found == now.end() ? link : *found;
-        }
-        return std::ranges::count(links, Link::State::running, &Link::state) == std::ssize(links);
-    });
+    auto unchanged = links; // not yet seen to stop or start
+    base::poll_until(
+        {session.clock, session.stop, std::min(session.clock.now() + 15s, api.deadline() - 1s), 500ms}, [&] {
+            auto const now = get_links(api, links.front().kind);
+            for (auto& link : links) {
+                auto const found = std::ranges::find(now, link_label(link), link_label);
+                link.state = Link::State::missing;
+                link = found == now.end() ? link : *found;
+                std::erase_if(unchanged, [&](Link const& old) {
+                    return link_label(old) == link_label(link) && (old.state != link.state || old.since != link.since);
+                });
+            }
+            return unchanged.empty() &&
+                   std::ranges::count(links, Link::State::running, &Link::state) == std::ssize(links);
+        });
+    if (!unchanged.empty()) {
+        throw base::Error(base::ExitCode::no,
+                          link_label(unchanged.front()) + ": the broker accepted the request, but did not restart it",
+                          "`rmqha failover diagnose` may show why.");
+    }
     return links;
 }
 

@@ -84,7 +84,8 @@ management::Answer<std::vector<Link>> read_shovels(http::Result const& result, A
                   .status = management::text(item, "state"),
                   .error = short_error(management::text(item, "reason")),
                   .source = local_queue(item, "src_", local),
-                  .target = local_queue(item, "dest_", local)};
+                  .target = local_queue(item, "dest_", local),
+                  .since = management::text(item, "timestamp")};
         if (link.status == "blocked" || management::text(item, "blocked_status") == "blocked") {
             link.state = Link::State::blocked;
         } else if (link.status == "running" || link.status == "flow") {
@@ -140,7 +141,8 @@ management::Answer<std::vector<Link>> read_federation_links(http::Result const& 
                     .target = is_queue ? std::optional(QueueKey(vhost, name)) : std::nullopt,
                     .federated = topology::Object{is_queue ? topology::Kind::queue : topology::Kind::exchange, name},
                     .id = management::text(item, "id"),
-                    .node = management::text(item, "node")};
+                    .node = management::text(item, "node"),
+                    .since = management::text(item, "timestamp")};
     });
 }
 
