@@ -741,7 +741,7 @@ Shows for each node what takes its memory, by category, and which causes are beh
 Then come the largest and busiest queues and clients, and the families of twenty or more queues without consumers.
 Memory and descriptor findings of *status* and *check* name the same first cause, with its remedy.
 
-The causes are _backlog_, _unacknowledged_, _connections_, _queues_, _write-ahead-log_ and _binaries_. Their sizes are
+The causes are _backlog_, _unacknowledged_, _connections_, _queues_, _write-ahead-log_ (up to RabbitMQ 4.0) and _binaries_. Their sizes are
 estimates: the request that would show who owns binaries can take down a node that is short of memory, so it is never sent.
 Nor are more than 20,000 queues or connections listed. The disk use of a queue is the size of its bodies, and that of a
 stream assumes segments of 500 MB. It needs only the management API, and the tag monitoring.

@@ -40,7 +40,7 @@ UsageReport collect_usage(Context& context)
         return results;
     };
     UsageReport report{usage::collect(ask), health::reach_of(context)};
-    report.facts.churn = report.facts.opened >= 1.0 ? usage::find_churn(ask) : std::nullopt;
+    report.facts.churn = report.facts.opened >= 1.0 ? usage::find_churn(ask, report.facts.connections) : std::nullopt;
     return report;
 }
 

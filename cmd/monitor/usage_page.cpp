@@ -33,7 +33,7 @@ std::vector<Item> largest(std::vector<Item> items, std::size_t rows, Measure con
 
 std::uint64_t memory_of(usage::Queue const& queue)
 {
-    return queue.memory + queue.ram_bytes;
+    return queue.memory.lower_bound() + queue.ram_bytes.lower_bound();
 }
 
 double load_of(usage::Queue const& queue)
@@ -48,7 +48,7 @@ double traffic_of(usage::Client const& client)
 
 std::uint64_t count_of(usage::Client const& client)
 {
-    return client.connections + client.channels;
+    return client.connections + client.channels.lower_bound();
 }
 
 struct Bar {
@@ -77,14 +77,18 @@ std::string size_text(base::Told<std::uint64_t> const& bytes)
     return bytes ? base::format_size(*bytes) : "?";
 }
 
+std::string reported_count(base::Told<std::uint64_t> const& count)
+{
+    return count ? base::format_count(*count) : "?";
+}
+
 std::string node_section(UsageReport const& report, usage::Node const& node, output::Layout layout)
 {
-    auto const count = [](base::Told<std::uint64_t> const& one) { return one ? base::format_count(*one) : "?"; };
-    auto text =
-        usage_line(fmt::format("{}: memory {} of {}; disk {} free, alarm at {}; {} of {} descriptors", node.name,
-                               size_text(node.memory_used), size_text(node.memory_limit), size_text(node.disk_free),
-                               size_text(node.disk_limit), count(node.fds_used), count(node.fds_total)),
-                   layout);
+    auto text = usage_line(fmt::format("{}: memory {} of {}; disk {} free, alarm at {}; {} of {} descriptors",
+                                       node.name, size_text(node.memory_used), size_text(node.memory_limit),
+                                       size_text(node.disk_free), size_text(node.disk_limit),
+                                       reported_count(node.fds_used), reported_count(node.fds_total)),
+                           layout);
     std::vector<Bar> rows;
     for (auto const& share : largest(usage::memory_categories(node), SIZE_MAX, &usage::Share::bytes)) {
         rows.push_back({share.name, static_cast<double>(share.bytes), base::format_size(share.bytes)});
@@ -118,11 +122,11 @@ std::string queue_sections(UsageReport const& report, output::Layout layout)
         return bars(heading, rows, layout);
     };
     auto text = section("QUEUES BY MEMORY", memory_of, [](usage::Queue const& queue) {
-        return fmt::format("{} ready, {} unacked, {}", base::format_count(queue.ready),
-                           base::format_count(queue.unacknowledged), base::format_size(memory_of(queue)));
+        return fmt::format("{} ready, {} unacked, {}", reported_count(queue.ready),
+                           reported_count(queue.unacknowledged), base::format_size(memory_of(queue)));
     });
     text += section("QUEUES BY DISK", usage::disk_bytes, [](usage::Queue const& queue) {
-        return queue.type == "stream" ? base::counted(queue.segments, "segment") : base::format_size(queue.bytes);
+        return queue.type == "stream" ? base::counted(*queue.segments, "segment") : size_text(queue.bytes);
     });
     text += section("QUEUES BY LOAD", load_of, [](usage::Queue const& queue) {
         return fmt::format("{} in, {} out", flow::rate_text(queue.published), flow::rate_text(queue.delivered));
@@ -150,7 +154,7 @@ std::string client_sections(UsageReport const& report, output::Layout layout)
     auto const rate = [](double bytes) { return base::format_size(static_cast<std::uint64_t>(bytes)) + "/s"; };
     auto text = section("CLIENTS BY CONNECTIONS", count_of, [](usage::Client const& client) {
         return fmt::format("{}, with {}", base::format_count(client.connections),
-                           base::counted(client.channels, "channel"));
+                           client.channels ? base::counted(*client.channels, "channel") : "? channels");
     });
     text += section("CLIENTS BY TRAFFIC", traffic_of, [&](usage::Client const& client) {
         return fmt::format("{} in, {} out", rate(client.received), rate(client.sent));
@@ -223,16 +227,17 @@ ordered_json usage_json(UsageReport const& report)
     };
     auto const queues = [&](auto const& measure) {
         return list(largest(facts.queues, report.rows, measure), [](usage::Queue const& queue) -> ordered_json {
-            return {{"vhost", queue.key.first},
-                    {"name", queue.key.second},
-                    {"type", queue.type},
-                    {"nodes", queue.nodes},
-                    {"ready", queue.ready},
-                    {"unacknowledged", queue.unacknowledged},
-                    {"memory_bytes", memory_of(queue)},
-                    {"disk_bytes", usage::disk_bytes(queue)},
-                    {"published_per_second", queue.published},
-                    {"delivered_per_second", queue.delivered}};
+            return {
+                {"vhost", queue.key.first},
+                {"name", queue.key.second},
+                {"type", queue.type},
+                {"nodes", queue.nodes},
+                {"ready", output::or_null<ordered_json>(queue.ready)},
+                {"unacknowledged", output::or_null<ordered_json>(queue.unacknowledged)},
+                {"memory_bytes", queue.memory ? ordered_json(memory_of(queue)) : ordered_json()},
+                {"disk_bytes", queue.bytes || queue.segments ? ordered_json(usage::disk_bytes(queue)) : ordered_json()},
+                {"published_per_second", queue.published},
+                {"delivered_per_second", queue.delivered}};
         });
     };
     auto const clients = [&](auto const& measure) {
@@ -241,7 +246,7 @@ ordered_json usage_json(UsageReport const& report)
                     {"host", client.host},
                     {"node", client.node},
                     {"connections", client.connections},
-                    {"channels", client.channels},
+                    {"channels", output::or_null<ordered_json>(client.channels)},
                     {"received_bytes_per_second", client.received},
                     {"sent_bytes_per_second", client.sent}};
         });

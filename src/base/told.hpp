@@ -3,6 +3,7 @@
 #include <compare>
 #include <concepts>
 #include <optional>
+#include <type_traits>
 #include <utility>
 
 namespace rmqha::base {
@@ -39,11 +40,14 @@ public:
     void reset() noexcept { m_value.reset(); }
 
     /// Of a list or text: what is known of it, for who looks for something in it. That nothing is found proves nothing.
-    Value const& known() const
+    Value const& known() const requires(!std::is_arithmetic_v<Value>)
     {
         static Value const none{};
         return m_value ? *m_value : none;
     }
+
+    /// Of a count: it is at least this. For sums and rankings; never show it as the count.
+    Value lower_bound() const requires std::is_arithmetic_v<Value> { return m_value.value_or(Value{}); }
 
     friend bool operator==(Told const& left, Told const& right) { return left.m_value == right.m_value; }
     friend auto operator<=>(Told const& left, Told const& right) { return left.m_value <=> right.m_value; }

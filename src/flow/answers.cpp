@@ -69,7 +69,7 @@ Consumer consumer_of(json const& item)
     return {.queue = {consumer.vhost, consumer.queue},
             .channel = consumer.channel,
             .connection = consumer.connection,
-            .prefetch = consumer.prefetch.known(),
+            .prefetch = consumer.prefetch.lower_bound(),
             .acknowledges = consumer.acknowledges,
             .active = !consumer.is_waiting,
             .may_hold_scheduled = application != nullptr && application->holds_scheduled_work};

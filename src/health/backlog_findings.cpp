@@ -99,9 +99,8 @@ void add_leak_findings(std::vector<Queue> const& queues, flow::Thresholds const&
     constexpr std::uint64_t k_leak = 1000;
     usage::Families families;
     for (auto const& queue : queues) {
-        if (queues.size() >= k_leak && queue.consumers == 0U && queue.type != "stream" &&
-            !flow::is_session_queue(queue.name) && thresholds.of(queue.vhost, queue.name).needs_consumers != false) {
-            families.add({queue.vhost, queue.name}, 0);
+        if (queues.size() >= k_leak && thresholds.of(queue.vhost, queue.name).needs_consumers != false) {
+            families.add({.key = {queue.vhost, queue.name}, .type = queue.type, .consumers = queue.consumers});
         }
     }
     for (auto const& family : families.of_at_least(k_leak)) {

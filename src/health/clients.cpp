@@ -10,8 +10,9 @@
 namespace rmqha::health {
 namespace {
 
-constexpr std::uint64_t k_most_listed = 20'000; ///< connections or channels; more take the broker too long to list
-constexpr double k_least_repeats = 10;          ///< per second: a few come with every lost connection
+using management::k_most_listed;
+
+constexpr double k_least_repeats = 10; ///< per second: a few come with every lost connection
 
 } // namespace
 
@@ -86,7 +87,8 @@ std::vector<Client> ask_for_clients(ClusterAnswers const& cluster, ClientLimits 
     };
     auto clients = clients_of(listed(connections), listed(channels));
     if (totals->opened > static_cast<double>(limits.opened)) {
-        if (auto const churn = usage::find_churn([&](auto const& paths) { return asker.ask(paths); })) {
+        if (auto const churn =
+                usage::find_churn([&](auto const& paths) { return asker.ask(paths); }, totals->connections)) {
             clients.push_back(
                 {.user = churn->user, .host = churn->host, .given_name = {}, .opened = churn->connections});
         }

@@ -10,6 +10,9 @@
 /// What clients do to a broker. Read as answer.hpp has it; a field that was not asked for is empty.
 namespace rmqha::management {
 
+/// A longer list of connections, channels or queues takes the broker too much time and memory.
+inline constexpr std::uint64_t k_most_listed = 20'000;
+
 /// An AMQP, MQTT, ... connection of a client.
 struct ClientConnection {
     std::string name{};       ///< "127.0.0.1:44934 -> 127.0.0.1:5672"

@@ -131,7 +131,7 @@ Contents BrokerVhost::contents(std::string const& queue, std::optional<base::Tim
                           "Check it with `rmqha queue status`, then run the same command again.");
     }
     return {.ready = ready,
-            .held = count.unacknowledged.known() + count.withheld.known(),
+            .held = count.unacknowledged.lower_bound() + count.withheld.lower_bound(),
             .consumers = *count.consumers,
             .is_empty = count.total.is_zero()};
 }

@@ -321,7 +321,7 @@ private:
             }
         }
         std::ranges::stable_sort(m_plan.queues, {}, [&](QueueVerdict const& one) {
-            return std::tuple(!catching.contains(one.name), one.messages.known(), std::string_view(one.name));
+            return std::tuple(!catching.contains(one.name), one.messages.lower_bound(), std::string_view(one.name));
         });
     }
 

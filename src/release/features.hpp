@@ -34,6 +34,7 @@ enum class Feature {
     strict_quorum_priorities,    ///< 32 levels
     quorum_counts_properties,    ///< towards max-length-bytes
     quorum_log_compaction,       ///< one unsettled message no longer keeps the rest of the log on disk
+    wal_keeps_consumed,          ///< the write-ahead log keeps consumed messages in memory until it is full
     delayed_retries,             ///< quorum queues can withhold messages that were given back
     uncounted_nacks,             ///< basic.nack does not count towards a delivery limit
     ignores_published_x_death,   ///< the x-death header of a published message does not count towards a cycle

@@ -12,7 +12,7 @@ std::vector<Release> table_of_releases()
     return {
         {.series = {3, 8},
          .support_ends = 2022y / July / 31,
-         .adds = {{Feature::mnesia}, {Feature::mirroring}},
+         .adds = {{Feature::mnesia}, {Feature::mirroring}, {Feature::wal_keeps_consumed}},
          .from = {},
          .erlang = "23.2 to 24.3",
          .erlang_first = 23,
@@ -90,6 +90,7 @@ std::vector<Release> table_of_releases()
         {.series = {4, 1},
          .support_ends = 2026y / January / 31,
          .adds = {{Feature::adopts_flags_on_join}, {Feature::large_minimum_frame}},
+         .removes = {Feature::wal_keeps_consumed},
          .from = {{{3, 13}, {}}, {{4, 0}, {}}},
          .erlang = "26.2 to 27",
          .erlang_first = 26,

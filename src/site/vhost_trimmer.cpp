@@ -121,7 +121,7 @@ void VhostTrimmer::compare_traffic(Observation& seen, std::string const& name, H
     auto& ledger = m_ledgers.at(name);
     auto const buffer = buffer_queue(m_pair.record().active, name, seen.standby_cluster);
     auto const figure = [](std::uint64_t count) { return static_cast<std::int64_t>(count); };
-    auto const published = seen.statistics[name].published.known();
+    auto const published = seen.statistics[name].published.lower_bound();
     auto const buffered = seen.statistics[buffer].published;
     if (!buffered || published < ledger.published || *buffered < ledger.buffered) {
         ledger.by_counters.interrupt();
@@ -131,7 +131,7 @@ void VhostTrimmer::compare_traffic(Observation& seen, std::string const& name, H
                                 .tolerance = figure((*buffered - ledger.buffered + k_tolerance / 2) / k_tolerance)});
     }
     ledger.published = published;
-    ledger.buffered = buffered.known();
+    ledger.buffered = buffered.lower_bound();
 
     auto const length = total_of(seen.readings, name);
     auto const in_buffer = total_of(seen.readings, buffer);

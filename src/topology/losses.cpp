@@ -58,8 +58,8 @@ std::vector<policy::Loss> count_losses(session::Session& session, session::Manag
                 contents[{vhost, name}] = {.messages = 0U};
             } else if (auto const& count = found->second; count.purged.exact) {
                 contents[{vhost, name}] = {.messages = count.ready.number,
-                                           .withheld = count.withheld.known(),
-                                           .unacknowledged = count.unacknowledged.known(),
+                                           .withheld = count.withheld.lower_bound(),
+                                           .unacknowledged = count.unacknowledged.lower_bound(),
                                            .consumers = count.consumers};
             }
         }

@@ -16,9 +16,9 @@ QueueCount count_of(CountEvidence const& evidence)
     bool const is_classic = depth.type == "classic";
     bool const is_stream = depth.type == "stream";
     bool const is_complete = depth.ready && depth.unacknowledged && depth.total && !depth.is_down();
-    auto const ready = depth.ready.known();
-    auto const unacknowledged = depth.unacknowledged.known();
-    auto const listed = std::max(depth.total.known(), ready + unacknowledged);
+    auto const ready = depth.ready.lower_bound();
+    auto const unacknowledged = depth.unacknowledged.lower_bound();
+    auto const listed = std::max(depth.total.lower_bound(), ready + unacknowledged);
     auto const withheld = depth.ready && depth.unacknowledged ? listed - ready - unacknowledged : 0;
     auto const [ready_now, consumers] = declared.value_or(Declared{});
 

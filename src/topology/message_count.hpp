@@ -18,7 +18,7 @@ struct [[nodiscard]] Count {
     bool exact = false; ///< else there were so many a few seconds ago, and there may be more
 
     bool is_zero() const { return exact && number == 0U; }
-    std::uint64_t lower_bound() const { return number.known(); }
+    std::uint64_t lower_bound() const { return number.lower_bound(); }
 };
 /// Not known unless both are.
 Count operator+(Count const& left, Count const& right);

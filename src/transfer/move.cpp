@@ -116,7 +116,7 @@ void Move::Run::find_source_differences()
              .vhost = m_source.vhost});
     }
     auto const clients = m_source.behavior && release::has(m_source.version, release::Feature::native_amqp10)
-                             ? amqp10_connections(m_here).known()
+                             ? amqp10_connections(m_here).lower_bound()
                              : 0;
     if (clients > 0) {
         m_report.differences.push_back(

@@ -131,7 +131,7 @@ std::uint64_t segments_of(session::Session& session, QueueFacts const& facts, st
         stream = optional_answer(session, path);
         return stream.is_null() || management::number(stream, "messages") >= std::max(messages, facts.ready);
     });
-    return management::number(stream, "segments").known();
+    return management::number(stream, "segments").lower_bound();
 }
 
 topology::QueueCount last_count(session::Session& session, QueueFacts const& facts)

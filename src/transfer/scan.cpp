@@ -97,7 +97,7 @@ void Scan::count_withheld(topology::QueueCount const& before, base::TimePoint st
         auto const now = last_count(m_session, m_facts).withheld;
         withheld = now ? now : withheld;
     }
-    m_report.unreadable = withheld.known();
+    m_report.unreadable = withheld.lower_bound();
     if (!withheld && release::has(m_facts.version, release::Feature::delayed_retries)) {
         m_session.console.warn(fmt::format(
             "queue \"{}\": it is not known whether messages wait for a delayed retry; rmqha cannot read those",
@@ -107,7 +107,7 @@ void Scan::count_withheld(topology::QueueCount const& before, base::TimePoint st
 
 void Scan::warn_if_in_use(topology::QueueCount const& count)
 {
-    auto const held = m_facts.consumers > 0 || !count.total.exact ? 0 : count.unacknowledged.known();
+    auto const held = m_facts.consumers > 0 || !count.total.exact ? 0 : count.unacknowledged.lower_bound();
     m_report.in_use = m_facts.consumers > 0 || held > 0;
     if (m_report.in_use) {
         m_session.console.warn(fmt::format(

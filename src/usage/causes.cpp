@@ -4,10 +4,12 @@
 #include "base/shell.hpp"
 #include "base/units.hpp"
 #include "flow/phrases.hpp"
+#include "release/features.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 
 namespace rmqha::usage {
 namespace {
@@ -15,27 +17,54 @@ namespace {
 constexpr std::uint64_t k_mebibyte = std::uint64_t{1} << 20U;
 constexpr std::uint64_t k_least_family = 20;
 
-std::string_view group_of(std::string_view category)
+/// The broker's categories of memory, as operators think of them.
+enum class MemoryGroup {
+    channels,
+    connections,
+    queues,
+    logs,
+    binaries,
+    statistics,
+    metadata,
+    plugins,
+    unused,
+    runtime
+};
+
+std::string name_of(MemoryGroup group)
 {
-    static constexpr auto k_groups = std::to_array<std::pair<std::string_view, std::string_view>>(
-        {{"connection_channels", "channels"},
-         {"connection_", "connections"},
-         {"queue_", "queues"},
-         {"quorum_queue_", "queues"},
-         {"stream_queue_", "queues"},
-         {"msg_index", "queues"},
-         {"quorum_ets", "quorum queue logs"},
-         {"binary", "binaries, mostly messages"},
-         {"metrics", "statistics"},
-         {"mgmt_db", "statistics"},
-         {"mnesia", "metadata"},
-         {"metadata_store", "metadata"},
-         {"plugins", "plugins"},
-         {"allocated_unused", "reserved, but unused"},
-         {"reserved_unallocated", "reserved, but unused"}});
-    auto const* const found =
-        std::ranges::find_if(k_groups, [&](auto const& one) { return category.starts_with(one.first); });
-    return found == k_groups.end() ? "code and runtime" : found->second;
+    constexpr std::array k_names{
+        "channels",   "connections", "queues",  "quorum queue logs",    "binaries, mostly messages",
+        "statistics", "metadata",    "plugins", "reserved, but unused", "code and runtime"};
+    return k_names.at(static_cast<std::size_t>(group));
+}
+
+std::map<MemoryGroup, std::uint64_t> memory_by_group(Node const& node)
+{
+    using enum MemoryGroup;
+    static constexpr auto k_groups =
+        std::to_array<std::pair<std::string_view, MemoryGroup>>({{"connection_channels", channels},
+                                                                 {"connection_", connections},
+                                                                 {"queue_", queues},
+                                                                 {"quorum_queue_", queues},
+                                                                 {"stream_queue_", queues},
+                                                                 {"msg_index", queues},
+                                                                 {"quorum_ets", logs},
+                                                                 {"binary", binaries},
+                                                                 {"metrics", statistics},
+                                                                 {"mgmt_db", statistics},
+                                                                 {"mnesia", metadata},
+                                                                 {"metadata_store", metadata},
+                                                                 {"plugins", plugins},
+                                                                 {"allocated_unused", unused},
+                                                                 {"reserved_unallocated", unused}});
+    std::map<MemoryGroup, std::uint64_t> groups;
+    for (auto const& category : node.memory) {
+        auto const* const found =
+            std::ranges::find_if(k_groups, [&](auto const& one) { return category.first.starts_with(one.first); });
+        groups[found == k_groups.end() ? runtime : found->second] += category.second;
+    }
+    return groups;
 }
 
 std::string title_of(Queue const& queue)
@@ -56,7 +85,7 @@ public:
         for (auto const& client : facts.clients) {
             if (client.node == m_node) {
                 connections += client.connections;
-                m_channels += client.channels;
+                m_channels += client.channels.lower_bound();
                 m_busiest = m_busiest == nullptr || weight(client) > weight(*m_busiest) ? &client : m_busiest;
             }
         }
@@ -67,10 +96,10 @@ public:
         Cause cause{"connections", amount, "connections and channels",
                     "close those that are not needed: rmqha client list"};
         if (m_busiest != nullptr) {
-            cause.text =
-                fmt::format(R"({} with {}; user "{}" on {} has {} and {})", base::counted(connections, "connection"),
-                            base::counted(m_channels, "channel"), m_busiest->user, m_busiest->host,
-                            base::format_count(m_busiest->connections), base::format_count(m_busiest->channels));
+            cause.text = fmt::format(R"({} with {}; user "{}" on {} has {} and {})",
+                                     base::counted(connections, "connection"), base::counted(m_channels, "channel"),
+                                     m_busiest->user, m_busiest->host, base::format_count(m_busiest->connections),
+                                     m_busiest->channels ? base::format_count(*m_busiest->channels) : "?");
             cause.remedy = "have that client close what it no longer needs; to close its connections now: rmqha client "
                            "close --of-user " +
                            base::shell_word(m_busiest->user);
@@ -82,9 +111,7 @@ public:
     {
         Families families;
         for (auto const* const queue : queues) {
-            if (queue->consumers == 0U) {
-                families.add(queue->key, queue->memory);
-            }
+            families.add(*queue);
         }
         Cause cause{"queues", amount, base::counted(queues.size(), "queue"),
                     "delete those that are not needed, or add nodes: rmqha queue list"};
@@ -105,7 +132,7 @@ public:
     std::uint64_t connections = 0;
 
 private:
-    static std::uint64_t weight(Client const& client) { return client.connections + client.channels; }
+    static std::uint64_t weight(Client const& client) { return client.connections + client.channels.lower_bound(); }
 
     std::string m_node;
     std::uint64_t m_channels = 0;
@@ -114,7 +141,7 @@ private:
 
 /// What the ready, or the unacknowledged, messages of all queues take.
 struct Messages {
-    std::uint64_t Queue::*count = &Queue::ready;
+    base::Told<std::uint64_t> Queue::*count = &Queue::ready;
     std::uint64_t processes = 0;
     std::uint64_t bodies = 0; ///< that may be in memory
     std::uint64_t most = 0;
@@ -122,15 +149,16 @@ struct Messages {
 
     void add(Queue const& queue)
     {
-        auto const part = [&](std::uint64_t whole) {
-            return static_cast<std::uint64_t>(static_cast<double>(whole) * static_cast<double>(queue.*count) /
-                                              static_cast<double>(queue.ready + queue.unacknowledged));
+        auto const part = [&](base::Told<std::uint64_t> const& all) {
+            return static_cast<std::uint64_t>(
+                static_cast<double>(all.lower_bound()) * static_cast<double>((queue.*count).lower_bound()) /
+                static_cast<double>(queue.ready.lower_bound() + queue.unacknowledged.lower_bound()));
         };
         // A classic queue keeps most of a backlog on disk alone, but what it has delivered may wait in the channel.
         auto const own = part(queue.type == "classic" && count == &Queue::ready ? queue.ram_bytes : queue.bytes);
         processes += part(queue.memory);
         bodies += own;
-        if (queue.*count > 0 && own + part(queue.memory) >= most) {
+        if (queue.*count > 0U && own + part(queue.memory) >= most) {
             most = own + part(queue.memory);
             largest = &queue;
         }
@@ -148,14 +176,9 @@ std::vector<Cause> largest_first(std::vector<Cause> causes, std::uint64_t least)
 
 std::vector<Share> memory_categories(Node const& node)
 {
-    std::map<std::string_view, std::uint64_t> groups;
-    for (auto const& [category, bytes] : node.memory) {
-        groups[group_of(category)] += bytes;
-    }
     std::vector<Share> shares;
-    shares.reserve(groups.size());
-    for (auto const& [name, bytes] : groups) {
-        shares.push_back({std::string(name), bytes});
+    for (auto const& [group, bytes] : memory_by_group(node)) {
+        shares.push_back({name_of(group), bytes});
     }
     std::ranges::stable_sort(shares, std::greater(), &Share::bytes);
     return shares;
@@ -166,20 +189,15 @@ std::vector<Cause> memory_causes(Facts const& facts, std::string const& node)
     constexpr std::uint64_t k_socket_buffer = std::uint64_t{128} << 10U;
     constexpr std::uint64_t k_idle_binaries = 24 * k_mebibyte; // of a node that does nothing
     auto const found = std::ranges::find(facts.nodes, node, &Node::name);
-    bool const knows_queues =
-        std::ranges::none_of(facts.gaps, [](auto const& gap) { return gap.starts_with("queues"); });
     if (found == facts.nodes.end() || found->memory.empty()) {
         return {};
     }
-    std::map<std::string, std::uint64_t> memory;
-    for (auto const& share : memory_categories(*found)) {
-        memory[share.name] = share.bytes;
-    }
+    auto memory = memory_by_group(*found);
     Tenants const tenants(facts, node);
     Messages ready{&Queue::ready};
     Messages held{&Queue::unacknowledged};
     for (auto const* const queue : tenants.queues) {
-        if (queue->type != "stream" && queue->ready + queue->unacknowledged > 0) {
+        if (queue->type != "stream" && (queue->ready > 0U || queue->unacknowledged > 0U)) {
             ready.add(*queue);
             held.add(*queue);
         }
@@ -191,8 +209,8 @@ std::vector<Cause> memory_causes(Facts const& facts, std::string const& node)
             return taken;
         };
     };
-    auto binaries = taker(memory["binaries, mostly messages"] + memory["quorum queue logs"]);
-    auto processes = taker(memory["queues"]);
+    auto binaries = taker(memory[MemoryGroup::binaries] + memory[MemoryGroup::logs]);
+    auto processes = taker(memory[MemoryGroup::queues]);
     auto const then_flush = [&](Queue const& queue) {
         return queue.type == "quorum" ? "; then free its log: " + tenants.flush_command() : "";
     };
@@ -200,7 +218,7 @@ std::vector<Cause> memory_causes(Facts const& facts, std::string const& node)
     if (auto const* const queue = held.largest) {
         causes.push_back(
             {"unacknowledged", binaries(held.bodies) + processes(held.processes),
-             fmt::format("unacknowledged messages, such as {} of {}", base::format_count(queue->unacknowledged),
+             fmt::format("unacknowledged messages, such as {} of {}", base::format_count(*queue->unacknowledged),
                          title_of(*queue)),
              fmt::format("have its consumers acknowledge, with a lower prefetch; to take the messages back now: "
                          "rmqha client close --vhost {} --queue {}{}",
@@ -209,22 +227,23 @@ std::vector<Cause> memory_causes(Facts const& facts, std::string const& node)
     if (auto const* const queue = ready.largest) {
         causes.push_back(
             {"backlog", binaries(ready.bodies) + processes(ready.processes),
-             fmt::format("a backlog, such as {} in {}", base::counted(queue->ready, "message"), title_of(*queue)),
+             fmt::format("a backlog, such as {} in {}", base::counted(*queue->ready, "message"), title_of(*queue)),
              "consume its messages, or save them and purge it: " +
                  flow::queue_command("purge", queue->key, "--save FILE") + then_flush(*queue)});
     }
-    causes.push_back(tenants.of_connections(memory["connections"] + memory["channels"] +
+    causes.push_back(tenants.of_connections(memory[MemoryGroup::connections] + memory[MemoryGroup::channels] +
                                             binaries(tenants.connections * k_socket_buffer)));
     causes.push_back(tenants.of_queues(processes(UINT64_MAX)));
     binaries(k_idle_binaries);
     auto const rest = binaries(UINT64_MAX);
-    if (std::ranges::count(tenants.queues, "quorum", &Queue::type) > 0) {
+    if (std::ranges::count(tenants.queues, "quorum", &Queue::type) > 0 &&
+        release::has(facts.version, release::Feature::wal_keeps_consumed)) {
         causes.push_back({"write-ahead-log", rest,
                           "the write-ahead log of quorum queues, which keeps consumed messages until it is full",
                           "set raft.wal_max_size_bytes in rabbitmq.conf to a quarter of the memory limit or less; to "
                           "flush it now: " +
                               tenants.flush_command()});
-    } else if (knows_queues) {
+    } else if (facts.has_all_queues) {
         causes.push_back({"binaries", rest, "binaries that no queue accounts for",
                           base::tool_line({"rabbitmqctl", "-n", node, "force_gc"})});
     }
@@ -252,16 +271,15 @@ std::vector<Cause> descriptor_causes(Facts const& facts, std::string const& node
 std::uint64_t disk_bytes(Queue const& queue)
 {
     constexpr std::uint64_t k_default_segment = 500'000'000;
-    return queue.type == "stream" ? (std::max<std::uint64_t>(queue.segments, 1) - 1) * k_default_segment : queue.bytes;
+    return queue.type == "stream" ? (std::max<std::uint64_t>(queue.segments.lower_bound(), 1) - 1) * k_default_segment
+                                  : queue.bytes.lower_bound();
 }
 
 std::vector<Family> unused_families(Facts const& facts)
 {
     Families families;
     for (auto const& queue : facts.queues) {
-        if (queue.consumers == 0U) {
-            families.add(queue.key, queue.memory);
-        }
+        families.add(queue);
     }
     return families.of_at_least(k_least_family);
 }

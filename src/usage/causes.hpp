@@ -22,7 +22,8 @@ struct Cause {
 };
 
 /// The broker does not say whose the binaries are without a request that is dangerous here. They are put down to the
-/// messages that queues keep in memory, then to connections, and the rest to the write-ahead log of quorum queues.
+/// messages that queues keep in memory, then to connections, and the rest to the write-ahead log of quorum queues,
+/// in the releases in which that keeps consumed messages.
 std::vector<Cause> memory_causes(Facts const& facts, std::string const& node);
 std::vector<Cause> descriptor_causes(Facts const& facts, std::string const& node);
 

@@ -17,12 +17,12 @@
 namespace rmqha::usage {
 namespace {
 
+using management::k_most_listed;
 using management::number;
 using management::object_in;
 using management::text;
 using nlohmann::json;
 
-constexpr std::uint64_t k_most_listed = 20'000;
 constexpr char const* k_queue_sizes =
     "/api/queues?columns=vhost,name,type,node,members,slave_nodes,memory,messages_ready,messages_unacknowledged,"
     "message_bytes,message_bytes_ram,segments,consumers,message_stats.publish_details,message_stats.deliver_get_"
@@ -38,18 +38,17 @@ json body_of(http::Result const& result)
 
 Queue queue_in(json const& item)
 {
-    auto const figure = [&](char const* key) { return std::uint64_t{number(item, key).known()}; };
     auto const& statistics = object_in(item, "message_stats");
     Queue queue{.key = {text(item, "vhost"), text(item, "name")},
                 .type = text(item, "type"),
                 .leader = text(item, "node"),
                 .nodes = {text(item, "node")},
-                .memory = figure("memory"),
-                .ready = figure("messages_ready"),
-                .unacknowledged = figure("messages_unacknowledged"),
-                .bytes = figure("message_bytes"),
-                .ram_bytes = figure("message_bytes_ram"),
-                .segments = figure("segments"),
+                .memory = number(item, "memory"),
+                .ready = number(item, "messages_ready"),
+                .unacknowledged = number(item, "messages_unacknowledged"),
+                .bytes = number(item, "message_bytes"),
+                .ram_bytes = number(item, "message_bytes_ram"),
+                .segments = number(item, "segments"),
                 .consumers = number(item, "consumers"),
                 .published = management::counter_in(statistics, "publish").rate,
                 .delivered = management::counter_in(statistics, "deliver_get").rate};
@@ -74,10 +73,15 @@ public:
             }
         }
         auto const totals = management::read_client_totals(first.back());
-        if (!note("queues and connections", problem_of(totals))) {
+        m_facts.has_all_queues = !note("queues and connections", problem_of(totals));
+        if (m_facts.has_all_queues) {
+            auto const overview = body_of(first.back());
+            m_facts.version = text(overview, "rabbitmq_version");
+            m_facts.connections = value_of(totals)->connections;
             m_facts.opened = value_of(totals)->opened;
-            list("queues", number(object_in(body_of(first.back()), "object_totals"), "queues"), k_queue_sizes,
-                 [&](json const& item) { m_facts.queues.push_back(queue_in(item)); });
+            m_facts.has_all_queues =
+                list("queues", number(object_in(overview, "object_totals"), "queues"), k_queue_sizes,
+                     [&](json const& item) { m_facts.queues.push_back(queue_in(item)); });
             add_clients(value_of(totals)->connections);
         }
         return std::move(m_facts);
@@ -93,15 +97,17 @@ private:
         return problem != nullptr;
     }
 
-    void list(char const* what, base::Told<std::uint64_t> count, char const* path,
+    /// Returns whether it got them all.
+    bool list(char const* what, base::Told<std::uint64_t> count, char const* path,
               std::function<void(json const&)> const& take)
     {
         if (count > k_most_listed) {
             m_facts.gaps.push_back(
                 fmt::format("{0}: {1} are too many to list safely", what, base::format_count(*count)));
-        } else if (auto const problem = management::for_each_item(m_ask({path}).front(), take)) {
-            note(what, &*problem);
+            return false;
         }
+        auto const problem = management::for_each_item(m_ask({path}).front(), take);
+        return !note(what, problem ? &*problem : nullptr);
     }
 
     void add_nodes(http::Result const& result)
@@ -144,7 +150,9 @@ private:
             }
             auto& client = clients.try_emplace({who.user, who.host, who.node}, who).first->second;
             ++client.connections;
-            client.channels += number(item, "channels").known();
+            if (auto const channels = number(item, "channels")) {
+                client.channels = client.channels.lower_bound() + *channels;
+            }
             client.received += management::counter_in(item, "recv_oct").rate;
             client.sent += management::counter_in(item, "send_oct").rate;
         });
@@ -164,16 +172,20 @@ Facts collect(flow::Ask const& ask, std::set<std::string> const& nodes)
     return Collector(ask).collect(nodes);
 }
 
-std::optional<Client> find_churn(flow::Ask const& ask)
+std::optional<Client> find_churn(flow::Ask const& ask, base::Told<std::uint64_t> connections)
 {
     constexpr std::uint64_t k_least_seen = 3;
     constexpr std::uint64_t k_enough_seen = 10;
-    constexpr int k_most_lists = 200;
+    if (!connections || *connections > k_most_listed) {
+        return std::nullopt;
+    }
+    // Together they cost the broker no more than five of the longest lists.
+    auto const most_lists = std::min<std::uint64_t>(200, 5 * k_most_listed / (*connections + 1));
     auto const end = std::chrono::steady_clock::now() + std::chrono::seconds(2);
     std::set<std::string> known;
     std::map<std::pair<std::string, std::string>, std::uint64_t> opened;
     std::uint64_t all = 0;
-    for (int round = 0; round < k_most_lists && all < k_enough_seen && std::chrono::steady_clock::now() < end;
+    for (std::uint64_t round = 0; round < most_lists && all < k_enough_seen && std::chrono::steady_clock::now() < end;
          ++round) {
         auto const problem = management::for_each_item(ask({k_open_connections}).front(), [&](json const& item) {
             if (auto const name = text(item, "name"); known.insert(name).second && round > 0) {

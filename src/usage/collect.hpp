@@ -11,7 +11,8 @@ namespace rmqha::usage {
 Facts collect(flow::Ask const& ask, std::set<std::string> const& nodes = {});
 
 /// Who opens most of the new connections. One that lives for milliseconds is in no statistics, so this lists the open
-/// ones again and again, for up to two seconds. Nothing without clear evidence.
-std::optional<Client> find_churn(flow::Ask const& ask);
+/// ones again and again, for up to two seconds. Nothing without clear evidence, or if the open `connections` are too
+/// many to list.
+std::optional<Client> find_churn(flow::Ask const& ask, base::Told<std::uint64_t> connections);
 
 } // namespace rmqha::usage

@@ -26,18 +26,18 @@ struct Node {
     std::map<std::string, std::uint64_t> memory{}; ///< bytes by the broker's categories; empty: not known
 };
 
-/// A figure that the broker has not reported yet is 0: the queue then has no share in anything.
+/// A queue has no share in anything as long as the broker has not reported its figures.
 struct Queue {
     QueueKey key;
     std::string type{};
     std::string leader{};
-    std::set<std::string> nodes{}; ///< with a replica
-    std::uint64_t memory = 0;      ///< bytes, of the leader's process
-    std::uint64_t ready = 0;
-    std::uint64_t unacknowledged = 0;
-    std::uint64_t bytes = 0; ///< of all bodies
-    std::uint64_t ram_bytes = 0;
-    std::uint64_t segments = 0; ///< of a stream
+    std::set<std::string> nodes{};      ///< with a replica
+    base::Told<std::uint64_t> memory{}; ///< bytes, of the leader's process
+    base::Told<std::uint64_t> ready{};
+    base::Told<std::uint64_t> unacknowledged{};
+    base::Told<std::uint64_t> bytes{}; ///< of all bodies
+    base::Told<std::uint64_t> ram_bytes{};
+    base::Told<std::uint64_t> segments{}; ///< of a stream
     base::Told<std::uint64_t> consumers{};
     double published = 0; ///< messages per second
     double delivered = 0;
@@ -49,18 +49,21 @@ struct Client {
     std::string host;
     std::string node{};
     std::uint64_t connections = 0;
-    std::uint64_t channels = 0;
-    double received = 0; ///< by the broker, in bytes per second
+    base::Told<std::uint64_t> channels{}; ///< of those connections that have reported theirs
+    double received = 0;                  ///< by the broker, in bytes per second
     double sent = 0;
 };
 
 struct Facts {
+    std::string version{};
     std::vector<Node> nodes{};
     std::vector<Queue> queues{};
     std::vector<Client> clients{};
+    base::Told<std::uint64_t> connections{};
     base::Told<double> opened{};     ///< connections per second
     std::optional<Client> churn{};   ///< who was seen to open most of them
     std::vector<std::string> gaps{}; ///< what is not known, and why
+    bool has_all_queues = true;
 };
 
 } // namespace rmqha::usage

@@ -2,6 +2,7 @@
 
 #include "base/pattern.hpp"
 #include "base/shell.hpp"
+#include "flow/behaviors.hpp"
 
 #include <fmt/format.h>
 
@@ -53,12 +54,16 @@ std::string Family::remedy() const
         base::shell_word(vhost), base::shell_word(pattern));
 }
 
-void Families::add(QueueKey const& queue, std::uint64_t memory)
+void Families::add(Queue const& queue)
 {
-    auto const prefix = prefix_of(queue.second);
-    auto& family = m_families.try_emplace({queue.first, prefix}, Family{queue.first, prefix}).first->second;
+    auto const& [vhost, name] = queue.key;
+    if (queue.consumers != 0U || queue.type == "stream" || flow::is_session_queue(name)) {
+        return;
+    }
+    auto const prefix = prefix_of(name);
+    auto& family = m_families.try_emplace({vhost, prefix}, Family{vhost, prefix}).first->second;
     ++family.count;
-    family.memory += memory;
+    family.memory += queue.memory.lower_bound();
 }
 
 std::vector<Family> Families::of_at_least(std::uint64_t count) const

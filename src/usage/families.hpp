@@ -16,10 +16,11 @@ struct Family {
     std::string remedy() const;
 };
 
-/// Pure.
+/// Of the queues that seem to be left behind. Pure.
 class Families {
 public:
-    void add(QueueKey const& queue, std::uint64_t memory);
+    /// Ignores a queue that may have consumers, or that needs none: a stream, or the session of an MQTT client.
+    void add(Queue const& queue);
     /// The largest first.
     std::vector<Family> of_at_least(std::uint64_t count) const;
 

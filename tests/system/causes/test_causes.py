@@ -85,9 +85,6 @@ class Memory:
 @pytest.mark.parametrize("way", ["backlog", "unacknowledged", "connections_and_channels", "queues", "write_ahead_log"])
 def test_the_first_cause_of_a_memory_alarm_is_right_and_its_remedy_ends_it(program, version, way, tmp_path):
     with Cluster.up(program, "memory", version, conf="vm_memory_calculation_strategy = allocated") as cluster:
-        if way == "write_ahead_log" and cluster.version >= (4, 1):
-            pytest.skip("the log of this release does not keep consumed messages in memory")
-
         def node():
             return cluster.api("GET", "nodes")[0]
 
@@ -102,6 +99,8 @@ def test_the_first_cause_of_a_memory_alarm_is_right_and_its_remedy_ends_it(progr
         cluster.ctl("rabbitmqctl", "set_vm_memory_high_watermark", "absolute", before + (used() - before) * 4 // 5)
         wait_until("the alarm is raised", lambda: node()["mem_alarm"])
         kind = way.removesuffix("_and_channels").replace("_", "-")
+        if way == "write_ahead_log" and cluster.version >= (4, 1):  # its log keeps no consumed messages
+            kind = "binaries"
         cause = wait_until(f"the cause is {kind}", lambda: [
             one for one in cluster.rmqha.json("monitor usage")["nodes"][0]["memory_causes"][:1] if one["kind"] == kind])[0]
         assert cause["remedy"].split(": ")[0] in cluster.rmqha("monitor status", exits=1).flat
