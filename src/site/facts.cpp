@@ -3,6 +3,7 @@
 #include "management/users.hpp"
 #include "policy/pattern.hpp"
 #include "site/fence.hpp"
+#include "site/proof.hpp"
 #include "site/site.hpp"
 #include "topology/collect.hpp"
 

@@ -29,7 +29,4 @@ struct Traffic {
 /// Throws Error.
 Traffic get_traffic(Site& site, topology::Model const& model);
 
-/// Corrects what the bindings promise by what the applications do. Pure.
-void apply_traffic(std::vector<QueueCoverage>& queues, topology::Model const& model, Traffic const& traffic, Slot slot);
-
 } // namespace rmqha::site

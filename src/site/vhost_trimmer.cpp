@@ -3,6 +3,7 @@
 #include "output/console.hpp"
 #include "release/features.hpp"
 #include "site/links.hpp"
+#include "site/proof.hpp"
 #include "topology/collect.hpp"
 #include "transfer/room.hpp"
 
@@ -117,7 +118,6 @@ void VhostTrimmer::observe_queue(Observation& seen, std::string const& name, Cop
 /// The counters are exact, but miss what does not come through a channel. The lengths miss what is consumed at once.
 void VhostTrimmer::compare_traffic(Observation& seen, std::string const& name, Holder const& holder)
 {
-    constexpr std::uint64_t k_tolerance = 100; // of so many, one can be counted a sample later in the buffer
     auto& ledger = m_ledgers.at(name);
     auto const buffer = buffer_queue(m_pair.record().active, name, seen.standby_cluster);
     auto const figure = [](std::uint64_t count) { return static_cast<std::int64_t>(count); };
@@ -126,9 +126,10 @@ void VhostTrimmer::compare_traffic(Observation& seen, std::string const& name, H
     if (!buffered || published < ledger.published || *buffered < ledger.buffered) {
         ledger.by_counters.interrupt();
     } else {
-        ledger.by_counters.add({.time = seen.requested,
-                                .entered = figure(published) - figure(*buffered),
-                                .tolerance = figure((*buffered - ledger.buffered + k_tolerance / 2) / k_tolerance)});
+        ledger.by_counters.add(
+            {.time = seen.requested,
+             .entered = figure(published) - figure(*buffered),
+             .tolerance = figure((*buffered - ledger.buffered + k_round_tolerance / 2) / k_round_tolerance)});
     }
     ledger.published = published;
     ledger.buffered = buffered.lower_bound();
