@@ -362,7 +362,7 @@ override a refusal. These options do:
 :[ *Commands*
 :< *What it allows*
 |  *--accept* _KEY_
-:  queue delete, purge, move, copy, retry, inspect, dump, load, migrate; consume --peek; policy set, set-ha, delete, plan, apply; setup set, delete, plan, apply, restore; site plan, setup, status, run, switch, rejoin; cluster upgrade-check, rolling-upgrade
+:  queue delete, purge, move, copy, retry, inspect, dump, load, migrate; consume --peek; policy set, set-ha, delete, plan, apply; setup set, delete, plan, apply, restore; site plan, setup, status, switch, rejoin; cluster upgrade-check, rolling-upgrade
 :  Go ahead despite one objection. The refusal shows its key.
 |  *--allow-unknown*
 :  policy set, plan, apply; setup plan, apply, diff
@@ -400,7 +400,7 @@ override a refusal. These options do:
 A key may also be the name of a policy key or an argument, such as _max-length_ or _x-delivery-limit_, whose effect
 would change or drop messages; the type of an exchange or queue that rmqha does not know; or _policy-tie_, for
 policies that tie. The upgrade commands take the names of plugins, files and releases. For any other word, rmqha
-prints a warning; the *site* commands refuse it. Several keys can be separated by commas.
+prints a warning; *site status*, *switch* and *rejoin* refuse it. Several keys can be separated by commas.
 
 _alternate-exchange_
 	Unroutable messages would go elsewhere, or nowhere.

@@ -9,6 +9,7 @@
 
 #include <functional>
 #include <map>
+#include <vector>
 
 namespace CLI {
 class App;
@@ -64,6 +65,7 @@ struct Behaviour {
     Action action;
     Failed failed;
     Effect effect = Effect::changes;
+    std::vector<std::function<void(Context&)>> checks{}; ///< of the options; they run first, and warn or throw
 };
 using Behaviours = std::map<CLI::App const*, Behaviour>;
 

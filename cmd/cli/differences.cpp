@@ -68,8 +68,7 @@ std::string indented_lines(std::string const& text, int width)
     return lines;
 }
 
-} // namespace
-
+/// Empty for a key of a difference.
 std::string unknown_key_warning(std::string const& word)
 {
     std::vector<std::string> known(topology::k_accept_keys.begin(), topology::k_accept_keys.end());
@@ -86,11 +85,32 @@ std::string unknown_key_warning(std::string const& word)
                        nearest ? fmt::format("; did you mean \"{}\"?", *nearest) : "");
 }
 
+} // namespace
+
 Option add_accept(Command command, Accepted& accepted)
 {
+    command.add_check([&accepted](Context& context) {
+        for (auto const& word : accepted.words) {
+            if (auto const warning = unknown_key_warning(word); !warning.empty()) {
+                context.console.warn(warning);
+            }
+        }
+    });
     return command
         .add_text("--accept", accepted.words, "KEY", "go ahead despite the objection with this key; repeat for more")
         .delimiter(',');
+}
+
+Option add_accept(Command command, Accepted& accepted, std::vector<std::string> const& keys, std::string const& help)
+{
+    command.add_check([&accepted, keys](Context& /*context*/) {
+        for (auto const& word : accepted.words) {
+            if (std::ranges::count(keys, word) == 0) {
+                base::fail(base::ExitCode::usage, "--accept: \"{}\" is not one of {}", word, fmt::join(keys, ", "));
+            }
+        }
+    });
+    return command.add_text("--accept", accepted.words, "KEY", help).delimiter(',');
 }
 
 std::string differences_page(std::vector<Difference> const& differences, std::vector<Difference> const& obstacles,

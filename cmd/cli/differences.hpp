@@ -21,10 +21,10 @@ struct Accepted {
 
     std::set<std::string> keys() const { return {words.begin(), words.end()}; }
 };
+/// For a command that objects to differences: warns of a word that is none of their keys.
 Option add_accept(Command command, Accepted& accepted);
-
-/// A warning for a word that is no key of --accept; else empty. Pure.
-std::string unknown_key_warning(std::string const& word);
+/// For a command with these keys alone: refuses any other word.
+Option add_accept(Command command, Accepted& accepted, std::vector<std::string> const& keys, std::string const& help);
 
 /// A paragraph for each difference, the gravest first; what several objects share is said once. Those among
 /// `obstacles` name their --accept key. Empty when there are none. Pure.

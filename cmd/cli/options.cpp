@@ -100,6 +100,11 @@ void Command::set_failed(Failed failed) const
     (*m_behaviours)[m_app].failed = std::move(failed);
 }
 
+void Command::add_check(std::function<void(Context&)> check) const
+{
+    (*m_behaviours)[m_app].checks.push_back(std::move(check));
+}
+
 void Command::set_examples(std::vector<Example> const& examples) const
 {
     std::string footer = "Examples:\n";

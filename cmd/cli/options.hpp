@@ -89,6 +89,8 @@ public:
         set_action(effect, [function, options](Context& context) -> ExitStatus { return function(context, *options); });
     }
     void set_failed(Failed failed) const;
+    /// Runs before the action, once all options have their values.
+    void add_check(std::function<void(Context&)> check) const;
     /// They end the command's --help.
     void set_examples(std::vector<Example> const& examples) const;
 

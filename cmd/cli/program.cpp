@@ -1,7 +1,6 @@
 #include "cmd/cli/program.hpp"
 
 #include "cmd/cli/command.hpp"
-#include "cmd/cli/differences.hpp"
 #include "cmd/cli/health_commands.hpp"
 #include "cmd/cli/help.hpp"
 #include "cmd/cli/misspelt_variables.hpp"
@@ -164,25 +163,13 @@ Behaviour chosen(CLI::App& root, Behaviours const& behaviours)
     return found == behaviours.end() ? Behaviour{} : found->second;
 }
 
-/// The keys of the upgrade commands are names of files and plugins, and those of `site` are checked by it.
-void warn_of_unknown_keys(CLI::App& root, output::Console& console)
-{
-    auto const chain = chosen_commands(root);
-    auto const* const option = chain.empty() ? nullptr : chain.back()->get_option_no_throw("--accept");
-    if (option == nullptr || chain.front()->get_name() == "cluster" || chain.front()->get_name() == "site") {
-        return;
-    }
-    for (auto const& word : option->results()) {
-        if (auto const warning = unknown_key_warning(word); !warning.empty()) {
-            console.warn(warning);
-        }
-    }
-}
-
 ExitStatus act(output::Console& console, Context& context, Behaviour const& command)
 {
     ExitStatus status = ExitCode::ok;
     try {
+        for (auto const& check : command.checks) {
+            check(context);
+        }
         status = command.action(context);
     } catch (...) {
         // What was answered so far stays an answer.
@@ -245,7 +232,6 @@ ExitStatus run_program(int argc, char** argv, Environment const& environment)
             }
         }
         auto const context = make_context(environment, *console, options, configuration);
-        warn_of_unknown_keys(root, *console);
         return act(*console, *context, chosen(root, behaviours));
     } catch (...) {
         output::Console plain(options.console, environment.streams);

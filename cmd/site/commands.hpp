@@ -19,9 +19,6 @@ void add_pair(Command command, site::PairNames& names);
 /// Throws Error(usage) unless two different contexts are named, and no option names a single cluster or vhost.
 site::PairNames const& checked(Context& context, site::PairNames const& names);
 
-/// Throws Error(usage) for a key of --accept that is not among `known`.
-std::set<std::string> accepted_keys(std::vector<std::string> const& words, std::vector<std::string> const& known);
-
 /// For a word of site::verdict_on().
 output::Cell coverage_cell(std::string_view verdict);
 

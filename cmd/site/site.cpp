@@ -6,8 +6,6 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
-
 namespace rmqha::cmd {
 
 void add_pair(Command command, site::PairNames& names)
@@ -31,16 +29,6 @@ site::PairNames const& checked(Context& context, site::PairNames const& names)
                           "Choose their vhosts with `rmqha site setup --vhosts PATTERN`.");
     }
     return names;
-}
-
-std::set<std::string> accepted_keys(std::vector<std::string> const& words, std::vector<std::string> const& known)
-{
-    for (auto const& word : words) {
-        if (std::ranges::count(known, word) == 0) {
-            base::fail(base::ExitCode::usage, "--accept: \"{}\" is not one of {}", word, fmt::join(known, ", "));
-        }
-    }
-    return {words.begin(), words.end()};
 }
 
 output::Cell coverage_cell(std::string_view verdict)

@@ -1,3 +1,4 @@
+#include "cmd/cli/differences.hpp"
 #include "cmd/site/commands.hpp"
 #include "cmd/site/status_page.hpp"
 
@@ -15,7 +16,7 @@ enum class SiteFormat { table, json, ndjson, nagios, prometheus };
 struct SiteStatusOptions {
     site::PairNames names;
     site::StatusLimits limits;
-    std::vector<std::string> accepted;
+    Accepted accepted;
     base::milliseconds probe_timeout = std::chrono::seconds(10);
     std::optional<SiteFormat> format;
     std::string textfile;
@@ -47,8 +48,7 @@ SiteReport report_of_failure(base::Error const& error, site::PairNames const& na
 SiteReport check_sites(Context& context, SiteStatusOptions const& options)
 {
     auto limits = options.limits;
-    limits.accepted =
-        accepted_keys(options.accepted, {"default-exchange", "exchange-type", "stream", "transient", "name"});
+    limits.accepted = options.accepted.keys();
     site::Pair pair(context, checked(context, options.names), "site status");
     pair.refresh();
     auto status = site::get_status(pair, context.dry_run() ? std::nullopt : std::optional(options.probe_timeout));
@@ -108,8 +108,8 @@ void add_site_status(Command site)
     command.add_number("--repeats-max", options->limits.repeats_max, {},
                        "warn when a disaster would repeat more messages of one queue (default 100000)");
     command.add_duration("--probe-timeout", options->probe_timeout, "how long to wait for the probes (default 10s)");
-    command.add_text("--accept", options->accepted, "KEY", "do not warn about this gap in coverage; repeatable")
-        .delimiter(',');
+    add_accept(command, options->accepted, {"default-exchange", "exchange-type", "stream", "transient", "name"},
+               "do not warn about this gap in coverage; repeatable");
     command.set_examples({{"rmqha site status --active east --standby west", "probe every link, and compare the sites"},
                           {"rmqha site status --active east --standby west --format nagios", "as a Nagios plugin"}});
     command.set_action(Effect::plans, [options](Context& context) { return show_site_status(context, *options); });

@@ -1,3 +1,4 @@
+#include "cmd/cli/differences.hpp"
 #include "cmd/cli/procedures.hpp"
 #include "cmd/site/commands.hpp"
 
@@ -20,7 +21,7 @@ using nlohmann::ordered_json;
 struct SiteSwitchOptions {
     site::PairNames names;
     site::SwitchOptions wanted;
-    std::vector<std::string> accepted;
+    Accepted accepted;
     bool resume = false;
 };
 
@@ -153,8 +154,7 @@ ExitCode run_switch(Context& context, site::Pair& pair, site::Switch const& plan
 ExitCode switch_sites(Context& context, SiteSwitchOptions const& options)
 {
     auto wanted = options.wanted;
-    wanted.accepted = accepted_keys(options.accepted, {"stream", "transient", "name", site::k_foreign_links_key,
-                                                       site::k_unfenced_key, "max-length", "max-length-bytes"});
+    wanted.accepted = options.accepted.keys();
     site::Pair pair(context, checked(context, options.names), "site switch");
     pair.refresh();
     if (options.resume && pair.record().phase == site::Phase::steady && !pair.has_stale_record()) {
@@ -166,10 +166,9 @@ ExitCode switch_sites(Context& context, SiteSwitchOptions const& options)
 
 ExitCode rejoin_site(Context& context, SiteSwitchOptions const& options)
 {
-    auto const accepted = accepted_keys(options.accepted, {"max-length", "max-length-bytes"});
     site::Pair pair(context, checked(context, options.names), "site rejoin");
     pair.refresh();
-    return run_switch(context, pair, {site::plan_rejoin(pair, accepted)});
+    return run_switch(context, pair, {site::plan_rejoin(pair, options.accepted.keys())});
 }
 
 } // namespace
@@ -189,7 +188,10 @@ void add_site_switch(Command site)
     command.add_text("--hook", wanted.hook, "COMMAND",
                      "shell command that moves the clients, run once the new site admits them");
     command.add_duration("--hook-timeout", wanted.hook_timeout, "longest time for each hook (default 5m)");
-    command.add_text("--accept", options->accepted, "KEY", k_accept_help).delimiter(',');
+    add_accept(command, options->accepted,
+               {"stream", "transient", "name", site::k_foreign_links_key, site::k_unfenced_key, "max-length",
+                "max-length-bytes"},
+               k_accept_help);
     add_resume(command, options->resume);
     command.set_examples({{"rmqha site switch --active east --standby west --hook ./move-dns",
                            "planned: west takes over, and nothing is lost"},
@@ -201,7 +203,7 @@ void add_site_switch(Command site)
     auto rejoining = std::make_shared<SiteSwitchOptions>();
     auto const rejoin = site.add_command("rejoin", "Make a site that is back after a disaster the standby");
     add_pair(rejoin, rejoining->names);
-    rejoin.add_text("--accept", rejoining->accepted, "KEY", k_accept_help).delimiter(',');
+    add_accept(rejoin, rejoining->accepted, {"max-length", "max-length-bytes"}, k_accept_help);
     rejoin.set_examples(
         {{"rmqha site rejoin --active west --standby east", "fence east, and deliver its late messages at west"}});
     rejoin.set_action(Effect::plans, rejoin_site, rejoining);

@@ -1,0 +1,2 @@
+64
+site plan --accept lost-dat
