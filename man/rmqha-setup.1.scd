@@ -168,7 +168,7 @@ them at the end, even if it is interrupted.
 
 ## export
 
-Writes the cluster's definitions, with hashes in place of passwords. Passwords in parameters, such as those in the
+Writes the cluster's definitions, with hashes in place of passwords. Secrets in parameters, such as the passwords in the
 URIs of shovels and federation upstreams, become variables, and a note names them.
 
 _FILE_
@@ -176,10 +176,15 @@ _FILE_
 	variables. The file is readable by its owner only. An existing file is replaced, except with *--dry-run*. Without
 	_FILE_, the definitions go to standard output: as TOML or, with *--format* json, as JSON.
 
+*--only-vhost* _VHOST_
+	@help. The file has the permissions in these vhosts, and *apply --prune* of it reaches no others. *--vhost* does not
+	limit the export.
+
 ## diff
 
 Compares two sets of definitions, and shows what changes from the first to the second. It exits with 0 if they are the
-same, and with 1 if they differ. *--set*, *--set-file* and *--allow-unknown* work as for *plan*.
+same, and with 1 if they differ. *--set*, *--set-file* and *--allow-unknown* work as for *plan*, and
+*--only-vhost* as for *export*.
 
 An object that exists on only one side is a difference. A field that a file leaves out takes the default for a new
 object: a user has no tags, and a queue has the default type of its vhost.

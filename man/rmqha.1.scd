@@ -133,6 +133,11 @@ These options can be given before or after the command. Write durations with a u
 Write sizes in bytes or with a unit: 512, 64KiB, 10MB. If an option is given twice, the last one wins, unless
 it can be repeated.
 
+An empty value, as an unset shell variable gives it, is refused or gets a warning, unless the option's help says what ""
+means. The same goes for _KEY=_ without a value; an empty _dead-letter-exchange_ is the default exchange. An empty
+environment variable counts as not set. A command that changes or exports more than the vhost of *--vhost* warns too, if
+you typed that option.
+
 *-h*, *--help*
 	@help.
 

@@ -1,5 +1,7 @@
 #include "cmd/cli/options.hpp"
 
+#include "cmd/cli/tree.hpp"
+
 #include "base/error.hpp"
 #include "base/spelling.hpp"
 #include "base/units.hpp"
@@ -38,20 +40,23 @@ auto percent_reader(T& target)
     return reader(target, base::parse_percent, "percentage", "Write percentages with a percent sign: 10%.");
 }
 
-/// Most likely a variable of a script that is not set. The broker takes an empty name for "make one up".
-std::string refuse_empty_name(std::string const& name)
-{
-    if (name.empty()) {
-        throw base::Error(base::ExitCode::usage, "QUEUE: the name is empty", base::k_unset_variable_hint);
-    }
-    return {};
-}
-
 } // namespace
 
 Option Option::required() const
 {
     m_option->required();
+    return m_option->get_positional() && !explains_empty(*m_option) ? refuse_empty() : *this;
+}
+
+Option Option::refuse_empty() const
+{
+    auto const refuse = [option = m_option](std::string const& value) {
+        if (value.empty()) {
+            throw base::Error(base::ExitCode::usage, typed_name(*option) + " is empty", base::k_unset_variable_hint);
+        }
+        return std::string();
+    };
+    m_option->check(refuse, "");
     return *this;
 }
 
@@ -131,10 +136,8 @@ Option Command::add_text(std::string const& names, std::string& target, std::str
                          std::string const& help) const
 {
     auto* const option = m_app->add_option(names, target, help)->type_name(metavar);
-    if (metavar == "QUEUE" && option->get_positional()) {
-        option->check(refuse_empty_name, "");
-    }
-    return added(option);
+    // The broker takes an empty name for "make one up".
+    return metavar == "QUEUE" && option->get_positional() ? added(option).refuse_empty() : added(option);
 }
 
 Option Command::add_text(std::string const& names, std::optional<std::string>& target, std::string const& metavar,

@@ -29,7 +29,11 @@ class Option {
 public:
     explicit Option(CLI::Option& option) : m_option(&option) {}
 
+    /// A required argument also refuses an empty value, unless its help says what "" means.
     Option required() const;
+    /// For a value that, taken as not given, would let the command do more than was asked. Any other option warns of
+    /// an empty value, unless its help says what "" means.
+    Option refuse_empty() const;
     /// Never both; told of one, it holds for the other.
     Option excludes(Option other) const;
     /// Only together with the other.

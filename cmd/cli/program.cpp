@@ -8,6 +8,7 @@
 #include "cmd/cli/shared.hpp"
 #include "cmd/cli/tree.hpp"
 #include "cmd/cli/typed_hints.hpp"
+#include "cmd/cli/unused_input.hpp"
 
 #include "base/error.hpp"
 #include "base/stop.hpp"
@@ -221,9 +222,9 @@ ExitStatus run_program(int argc, char** argv, Environment const& environment)
             return print(*text, alone ? ExitCode::usage : ExitCode::ok);
         }
         auto configuration = make_configuration(root, options);
+        auto const empty_values = unexplained_empty_values(root);
         if (!root.got_subcommand(k_completion_helper)) { // completion should not depend on a file without mistakes
             fill_in(root, configuration);
-            check_dry_run(root, chosen(root, behaviours).effect, options);
         }
         console.emplace(options.console, environment.streams, &environment.stop);
         if (!root.got_subcommand(k_completion_helper)) {
@@ -232,6 +233,8 @@ ExitStatus run_program(int argc, char** argv, Environment const& environment)
             }
         }
         auto const context = make_context(environment, *console, options, configuration);
+        warn_of_empty_values(*context, empty_values);
+        check_dry_run(root, chosen(root, behaviours).effect, options);
         return act(*console, *context, chosen(root, behaviours));
     } catch (...) {
         output::Console plain(options.console, environment.streams);

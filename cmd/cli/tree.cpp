@@ -111,8 +111,10 @@ std::optional<config::Found> found_for_all(CLI::Option const& option, config::Co
 }
 
 constexpr std::string_view k_as_it_is = "]\x01"; ///< in place of the "]" that ends a word
+constexpr std::string_view k_no_value = "\x02";  ///< after the "=" that ends an option
 
 /// CLI11 takes "[a,b]" for two words where an argument may be repeated. What may be an option's value is left alone.
+/// And after "--context=" it takes the next word for the value.
 std::vector<std::string> arguments_as_they_are(std::vector<std::string> words)
 {
     bool behind = false;
@@ -120,6 +122,9 @@ std::vector<std::string> arguments_as_they_are(std::vector<std::string> words)
         bool const value = !behind && words[i - 1].starts_with('-');
         if (!value && words[i].starts_with('[') && words[i].ends_with(']')) {
             words[i].replace(words[i].size() - 1, 1, k_as_it_is);
+        }
+        if (!behind && words[i].starts_with("--") && words[i].find('=') == words[i].size() - 1) {
+            words[i] += k_no_value;
         }
         behind = behind || words[i] == "--";
     }
@@ -175,6 +180,49 @@ std::string key_of(CLI::Option const& option)
     return key;
 }
 
+std::string typed_name(CLI::Option const& option)
+{
+    auto name = option.get_name(option.get_positional(), false);
+    if (option.get_positional()) {
+        std::ranges::transform(name, name.begin(), [](unsigned char c) { return std::toupper(c); });
+    }
+    return name;
+}
+
+bool explains_empty(CLI::Option const& option)
+{
+    // The arguments of another program are its own business.
+    return option.get_description().find(R"("")") != std::string::npos || option.get_type_name() == k_command_line ||
+           option.get_type_name() == "TOOL";
+}
+
+std::vector<EmptyValue> unexplained_empty_values(CLI::App& root)
+{
+    auto apps = chosen_commands(root);
+    if (apps.empty() || apps.back()->get_group().empty()) {
+        return {}; // completion passes on words that are not typed yet
+    }
+    apps.insert(apps.begin(), &root);
+    std::vector<EmptyValue> found;
+    for (auto* const app : apps) {
+        for (auto const* const option : app->get_options()) {
+            auto const metavar = option->get_type_name();
+            bool const takes_pairs =
+                (metavar + option->get_description()).find("=VALUE") != std::string::npos || metavar == "CONDITION";
+            for (auto const& value : explains_empty(*option) ? CLI::results_t{} : option->results()) {
+                if (value.empty()) {
+                    found.push_back({typed_name(*option), app == &root && option->get_group() != "Context"});
+                } else if (takes_pairs && value.find('=') == value.size() - 1 &&
+                           !value.ends_with("dead-letter-exchange=")) { // the default exchange
+                    found.push_back({(option->get_positional() ? "" : typed_name(*option) + " ") +
+                                     value.substr(0, value.size() - 1)});
+                }
+            }
+        }
+    }
+    return found;
+}
+
 std::vector<CLI::Option*> settable_options(CLI::App& app)
 {
     auto options = app.get_options([&app](CLI::Option const* option) {
@@ -218,7 +266,7 @@ config::Vocabulary vocabulary_of(CLI::App& root)
 
 std::string as_typed(std::string word)
 {
-    if (word.ends_with(k_as_it_is)) {
+    if (word.ends_with(k_as_it_is) || word == k_no_value || word.ends_with("=" + std::string(k_no_value))) {
         word.pop_back();
     }
     return word;
@@ -228,9 +276,7 @@ void normalise(CLI::App& root)
 {
     visit(root, [](CLI::App& app) {
         for (auto* const option : app.get_options()) {
-            if (option->get_positional()) {
-                option->transform(as_typed);
-            }
+            option->transform(as_typed);
             if (option->get_positional() || option->get_items_expected_max() == 0) {
                 continue;
             }

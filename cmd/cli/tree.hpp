@@ -33,6 +33,10 @@ inline constexpr auto* k_command_line = "-- COMMAND";
 std::string path_of(CLI::App const& app);
 /// The name in configuration files: "idle_timeout" for --idle-timeout.
 std::string key_of(CLI::Option const& option);
+/// What messages call it: "--idle-timeout", or "QUEUE" for an argument.
+std::string typed_name(CLI::Option const& option);
+/// Whether its help says what an empty value, written "", means.
+bool explains_empty(CLI::Option const& option);
 /// The app's options, those in unnamed groups too, that can be set from outside: no arguments, no --help.
 std::vector<CLI::Option*> settable_options(CLI::App& app);
 /// The commands given, outermost first: queue, declare. The last one's parent chain is the same list.
@@ -51,6 +55,14 @@ std::string as_typed(std::string word);
 /// Parses; a required option is not missed here yet, as environment and files may still give it. Throws what CLI11
 /// throws, and Error(usage) from options that read their value and for a command line without "--" before it.
 void parse(CLI::App& root, int argc, char const* const* argv);
+
+/// An option or argument that was typed with an empty value, or as KEY= without one.
+struct EmptyValue {
+    std::string name;        ///< "--to-vhost", "--set size"
+    bool is_setting = false; ///< one of config::options()
+};
+/// Those whose help gives that no meaning. Call it before fill_in().
+std::vector<EmptyValue> unexplained_empty_values(CLI::App& root);
 
 /// Gives the options that no flag gave, those of the chosen commands and of all commands, what environment and files
 /// say for them, unless that would exclude an option given. A command's own option that is called like one of all

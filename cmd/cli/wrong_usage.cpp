@@ -156,9 +156,7 @@ Error usage_error(CLI::App& root, CLI::ParseError const& error)
         }
         for (auto const* const option : command.get_options()) {
             if (option->get_positional() && option->get_required() && option->count() == 0) {
-                auto name = option->get_name(true, false);
-                std::transform(name.begin(), name.end(), name.begin(), [](unsigned char c) { return std::toupper(c); });
-                return {ExitCode::usage, fmt::format("{}: missing argument {}", command.get_name(), name),
+                return {ExitCode::usage, fmt::format("{}: missing argument {}", command.get_name(), typed_name(*option)),
                         fmt::format("See \"{}\".", help_of(command))};
             }
         }

@@ -1,4 +1,5 @@
 #include "cmd/cli/options.hpp"
+#include "cmd/cli/unused_input.hpp"
 #include "cmd/client/commands.hpp"
 
 #include "base/units.hpp"
@@ -100,6 +101,11 @@ base::ExitCode close_clients(Context& context, CloseOptions const& options)
     if (clients.empty()) {
         throw base::Error(base::ExitCode::no, "no connection matches", "See `rmqha client list`.");
     }
+    std::set<std::string> vhosts;
+    for (auto const& client : clients) {
+        vhosts.insert(client.connection.vhost);
+    }
+    warn_of_other_vhosts(context, vhosts);
     if (context.wants_table()) {
         context.console.answer(clients_table(clients, context.console.layout()));
         context.console.flush();

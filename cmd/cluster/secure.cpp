@@ -3,6 +3,7 @@
 #include "cmd/cli/procedures.hpp"
 #include "cmd/cli/runner.hpp"
 #include "cmd/cli/secret_files.hpp"
+#include "cmd/cli/unused_input.hpp"
 #include "cmd/cluster/commands.hpp"
 #include "cmd/cluster/nested_context.hpp"
 #include "cmd/page/audit.hpp"
@@ -279,9 +280,10 @@ void add_cluster_secure(Command cluster)
     auto const options = std::make_shared<SecureOptions>();
     auto const sub =
         cluster.add_command("secure", "Replace the default user by an administrator and a monitoring user");
-    sub.add_text("--admin", options->admin, "NAME", "the new administrator (default admin)");
+    sub.add_text("--admin", options->admin, "NAME", "the new administrator (default admin)").refuse_empty();
     sub.add_text("--monitor", options->monitor, "NAME",
-                 "user for rmqha monitor, which changes nothing (default monitor)");
+                 "user for rmqha monitor, which changes nothing (default monitor)")
+        .refuse_empty();
     sub.add_text(
         "--dir", options->folder, "DIR",
         "directory with their passwords, NAME.password; missing ones are generated (default: in the configuration "
@@ -289,6 +291,7 @@ void add_cluster_secure(Command cluster)
     sub.add_flag("--check", options->check, "only report unsafe users, as monitor audit does");
     sub.set_examples({{"rmqha cluster secure", "on a fresh cluster; deletes guest last"},
                       {"rmqha cluster secure --check", "exits 0 if there is nothing to report"}});
+    set_all_vhosts(sub, "the new users get permissions in all vhosts");
     sub.set_action(Effect::plans, secure, options);
 }
 

@@ -331,7 +331,7 @@ void add_consume(Command root)
     auto const exchange = sub.add_text("--exchange", options->exchange, "NAME",
                                        "in place of QUEUE: show copies of the messages that pass this exchange").excludes(queue);
     sub.add_text("--binding-key", options->binding_keys, "KEY",
-                 "with --exchange: only messages that match this key; repeat for more").needs(exchange);
+                 "with --exchange: only messages that match this key, which may be \"\"; repeat for more").needs(exchange);
     add_receiving_options(sub, *options, command, exchange);
     add_output_options(sub, *options, command);
     add_command_options(sub, *options, command);

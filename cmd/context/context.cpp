@@ -1,6 +1,7 @@
 #include "cmd/cli/command.hpp"
 #include "cmd/cli/options.hpp"
 #include "cmd/cli/own_text.hpp"
+#include "cmd/cli/unused_input.hpp"
 #include "cmd/context/changes.hpp"
 #include "cmd/context/import.hpp"
 
@@ -275,11 +276,12 @@ void add_context(Command root)
     setter.add_text("name", options->name, "NAME", "context to add or change").required();
     setter
         .add_text("setting", options->words, "KEY=VALUE",
-                  "KEY=VALUE; repeat node=HOST for more nodes; KEY= removes a setting")
+                  "KEY=VALUE; repeat node=HOST for more nodes; KEY=\"\" removes a setting")
         .required();
     setter.set_examples({{"rmqha context set prod node=rabbit1 node=rabbit2,weight=2 user=ops", "two nodes, one user"},
                          {"rmqha context set prod thresholds.memory_usage_max=70", "change a threshold"},
                          {"rmqha context set prod vhost=", "back to the default"}});
+    set_all_vhosts(setter, "it is not saved either; to save it, give vhost=NAME");
     setter.set_action(Effect::plans, [options](Context& c) { return set(c, options->name, options->words); });
 
     add_context_import(context);

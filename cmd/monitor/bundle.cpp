@@ -1,5 +1,6 @@
 #include "cmd/cli/options.hpp"
 #include "cmd/cli/runner.hpp"
+#include "cmd/cli/unused_input.hpp"
 #include "cmd/monitor/commands.hpp"
 #include "cmd/monitor/reports.hpp"
 #include "cmd/page/parts.hpp"
@@ -149,6 +150,7 @@ void add_monitor_bundle(Command monitor)
                      "take this much from the end of each node's log, up to 100MB; 0 takes no logs (default 10MB)");
     command.set_examples({{"rmqha monitor bundle", "for a colleague or for support; exits 3 if some parts are missing"},
                           {"rmqha monitor bundle incident.tar.gz --log-size 50MB", "with more of each log"}});
+    set_all_vhosts(command, "the bundle covers all vhosts");
     command.set_action(Effect::plans, write_bundle, options);
 }
 

@@ -1,5 +1,6 @@
 #include "cmd/policy/comparison.hpp"
 
+#include "cmd/cli/unused_input.hpp"
 #include "cmd/page/policy.hpp"
 #include "cmd/policy/commands.hpp"
 
@@ -116,6 +117,11 @@ PolicyComparison compare_policies(Context& context, session::Management& api, Po
         made.not_in_file = policy::not_in_file(made.desired, made.actual);
     }
     auto changes = policy::changes_to(made.desired, made.actual, options.prune);
+    std::set<std::string> vhosts;
+    for (auto const& change : changes) {
+        vhosts.insert(policy::subject(change).vhost);
+    }
+    warn_of_other_vhosts(context, vhosts);
     if (!changes.empty()) {
         auto const rules = policy::get_rules(api);
         policy::refuse_untaken(changes, rules);

@@ -215,7 +215,7 @@ void add_policy_set(Command policy)
     auto const sub = policy.add_command("set", "Create or replace a policy");
     sub.add_text("name", options->name, "NAME", "name of the policy").required();
     sub.add_text("pattern", options->pattern, "PATTERN",
-                 "regular expression for queue names; it may match any part of a name")
+                 "regular expression for queue names; it may match any part of a name, and \"\" matches all")
         .required();
     sub.add_text("key", options->keys, "KEY=VALUE", "keys of the definition, KEY=VALUE: max-length=1000");
     sub.add_text("--definition", options->definition, "JSON",

@@ -83,7 +83,7 @@ void add_policy_set_ha(Command policy)
     auto const sub = policy.add_command("set-ha", "Mirror classic queues, up to RabbitMQ 3.13");
     sub.add_text("name", options->name, "NAME", "name of the policy").required();
     sub.add_text("pattern", options->pattern, "PATTERN",
-                 "regular expression for queue names; it may match any part of a name")
+                 "regular expression for queue names; it may match any part of a name, and \"\" matches all")
         .required();
     sub.add_choice("--mode", mirroring.mode, {"all", "exactly", "nodes"},
                    "mirror to all nodes, to a number of nodes, or to named nodes")

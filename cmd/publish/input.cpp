@@ -30,9 +30,9 @@ void add_property_options(Command properties, PublishInput& input)
     auto const add = [&](char const* name, std::string& target, char const* help) {
         properties.add_text(name, target, "TEXT", help);
     };
-    properties.add_text(
-        "-H,--header", input.headers, "HEADER",
-        "header, NAME=VALUE or NAME:TYPE=VALUE (string, int, double, bool, timestamp); repeat for more");
+    properties.add_text("-H,--header", input.headers, "HEADER",
+                        "header, NAME=VALUE or NAME:TYPE=VALUE (string, int, double, bool, timestamp); VALUE may be "
+                        "\"\"; repeat for more");
     properties.add_flag("--transient", input.transient, "send transient messages, which are lost when a node restarts");
     add("--content-type", input.content_type, "MIME type of the body");
     add("--content-encoding", input.content_encoding, "encoding of the body, such as gzip");
@@ -182,8 +182,8 @@ std::map<std::string, std::string> target_of(PublishInput const& input, std::str
 
 void add_publish_input(Command sub, PublishInput& input)
 {
-    auto const body =
-        sub.add_text("body", input.body, "BODY", "message body (default: read from standard input or --file)");
+    auto const body = sub.add_text("body", input.body, "BODY",
+                                   R"(message body, which may be "" (default: read from standard input or --file))");
     auto const file = sub.add_text("-f,--file", input.file, "FILE",
                                    "read the input from this file: one message or, with --lines, -0 or --ndjson, many");
     auto const lines = sub.add_flag("-l,--lines", input.lines, "send each line of the input as a message");
@@ -194,9 +194,11 @@ void add_publish_input(Command sub, PublishInput& input)
         sub.add_flag("-0,--null", input.null, "send each NUL-terminated record of the input as a message");
     auto const ndjson =
         sub.add_flag("--ndjson", input.ndjson, "read a JSON object per line, with body, routing_key, headers …");
-    sub.add_text("-e,--exchange", input.exchange, "NAME", "exchange to publish to (default: the default exchange)");
+    sub.add_text("-e,--exchange", input.exchange, "NAME",
+                 R"(exchange to publish to (default: "", the default exchange))");
     sub.add_text("-r,--routing-key", input.routing_key, "KEY",
-                 "routing key; for the default exchange, the queue name. {user.id} inserts a field of a JSON message, "
+                 "routing key (default \"\"); for the default exchange, the queue name. {user.id} inserts a field of a "
+                 "JSON message, "
                  "{1} its first word");
     auto const count =
         sub.add_number("-c,--count", input.count, {.low = 1}, "with --lines, -0 or --ndjson: stop after N messages");

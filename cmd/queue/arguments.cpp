@@ -148,7 +148,7 @@ void add_queue_arguments(Command sub, QueueArguments& a)
     sub.add_duration("--message-ttl", a.message_ttl, "message TTL");
     sub.add_duration("--expires", a.expires, "delete the queue after this long without use");
     sub.add_text("--dead-letter-exchange", a.dead_letter_exchange, "NAME",
-                 "exchange for rejected, expired and surplus messages");
+                 R"(exchange for rejected, expired and surplus messages; "" is the default exchange)");
     sub.add_text("--dead-letter-routing-key", a.dead_letter_routing_key, "KEY",
                  "routing key for dead letters instead of their own");
     sub.add_choice("--dead-letter-strategy", a.dead_letter_strategy, {"at-most-once", "at-least-once"},

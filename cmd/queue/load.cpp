@@ -62,7 +62,8 @@ void add_queue_load(Command queue)
     sub.add_text("file", arguments->file, "FILE", "file that `queue dump` or --save has written").required();
     auto const to = sub.add_text("queue", load.to, "QUEUE",
                                  "queue to send them to, which must exist (default: the one they came from)");
-    auto const from = sub.add_text("--from", load.from, "NAME", "of a file with several queues, load only this one");
+    auto const from =
+        sub.add_text("--from", load.from, "NAME", "of a file with several queues, load only this one").refuse_empty();
     auto const verify = sub.add_flag("--verify", load.verify,
                                      "read the queue afterwards, and check that it holds every message unchanged");
     auto const resume =

@@ -163,6 +163,7 @@ void add_queue_migrate(Command queue)
         .excludes(plan)
         .excludes(prepare);
     auto const save = sub.add_text("--save", way.save, "FILE", "save the messages in this new dump file first")
+                          .refuse_empty()
                           .excludes(plan)
                           .excludes(prepare);
     sub.add_flag("--rollback", way.rollback, "move the messages back to the classic queues")

@@ -3,6 +3,7 @@
 #include "cmd/cli/options.hpp"
 #include "cmd/cli/own_nodes.hpp"
 #include "cmd/cli/runner.hpp"
+#include "cmd/cli/unused_input.hpp"
 #include "cmd/cli/zones.hpp"
 #include "cmd/queue/commands.hpp"
 
@@ -166,6 +167,7 @@ void add_queue_rebalance(Command queue)
     sub.add_flag("--ignore-zones", options->ignore_zones, "do not spread the leaders over the zones of the nodes");
     sub.set_examples({{"rmqha queue rebalance --dry-run", "show the leaders of each node and how many would move"},
                       {"rmqha queue rebalance --yes", "after a node has come back"}});
+    set_all_vhosts(sub, "the leaders in all vhosts are moved");
     sub.set_action(Effect::plans, rebalance, options);
 }
 

@@ -331,7 +331,7 @@ void add_queue_remove(Command queue)
     add_queue_choice(sub, deleting->choice, "");
     auto const if_empty = sub.add_flag("--if-empty", deleting->if_empty, "delete only if the queue has no messages, ready or unacknowledged");
     sub.add_flag("--if-unused", deleting->if_unused, "delete only if the queue has no consumers");
-    sub.add_text("--save", deleting->save, "FILE", "save the messages in this new dump file first").excludes(if_empty);
+    sub.add_text("--save", deleting->save, "FILE", "save the messages in this new dump file first").refuse_empty().excludes(if_empty);
     add_accept(sub, deleting->accepted);
     sub.set_examples(
         {{"rmqha queue delete old --if-empty --if-unused", "delete a queue only if it is empty and unused"},
@@ -343,7 +343,7 @@ void add_queue_remove(Command queue)
     auto const purge = queue.add_command("purge", "Drop all ready messages of queues; asks first");
     add_queue_choice(purge, purging->choice, "");
     add_where(purge, purging->where);
-    purge.add_text("--save", purging->save, "FILE", "save the messages in this new dump file first");
+    purge.add_text("--save", purging->save, "FILE", "save the messages in this new dump file first").refuse_empty();
     add_accept(purge, purging->accepted);
     purge.set_examples({{"rmqha queue purge jobs", "ask first; unacknowledged messages stay"},
                         {"rmqha queue purge jobs --save jobs.dump", "keep them in a file for `queue load`"},

@@ -1,4 +1,5 @@
 #include "cmd/cli/options.hpp"
+#include "cmd/cli/unused_input.hpp"
 #include "cmd/setup/applying.hpp"
 #include "cmd/setup/commands.hpp"
 
@@ -60,6 +61,9 @@ std::vector<std::string> rotate(Context& context, std::filesystem::path const& n
 
 ExitCode backup(Context& context, BackupOptions const& options)
 {
+    if (context.console.answers_to_terminal()) { // a cron job may share its options, and a complete backup does no harm
+        warn_of_unused_vhost(context, "a backup has all vhosts; for one, use `rmqha setup export --only-vhost`");
+    }
     auto const folder = options.folder.empty() ? base::state_home() / "backups" : std::filesystem::path(options.folder);
     session::Management api(context, setup::k_setup_time);
     auto const cluster = api.get(management::path::k_overview, management::read_overview, "overview").cluster_name;
@@ -170,6 +174,7 @@ void add_setup_backup(Command setup)
     restored.set_examples(
         {{"rmqha setup restore backup.json --dry-run", "what would be created, and what a newer version changes"},
          {"rmqha setup restore backup.json --quorum", "move to RabbitMQ 4 with replicated queues"}});
+    set_all_vhosts(restored, "all vhosts of the backup are restored");
     restored.set_action(Effect::plans, restore, restoring);
 }
 

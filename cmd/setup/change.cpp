@@ -1,4 +1,5 @@
 #include "cmd/cli/options.hpp"
+#include "cmd/cli/unused_input.hpp"
 #include "cmd/setup/applying.hpp"
 #include "cmd/setup/commands.hpp"
 #include "cmd/setup/source.hpp"
@@ -33,6 +34,12 @@ struct ObjectOptions {
     setup::Selector selector(Context& context) const
     {
         auto const& named = setup::kind_named(kind);
+        if (setup::form_of(named.kind).vhost.empty()) {
+            warn_of_unused_vhost(context,
+                                 fmt::format("a {} belongs to the whole cluster", setup::form_of(named.kind).word));
+        } else if (named.kind == setup::Kind::vhost && name != context.settings().vhost) {
+            warn_of_unused_vhost(context, fmt::format(R"(this is about vhost "{}")", name));
+        }
         return {named, context.settings().vhost, name, setup::parse_assignments(named, assignments)};
     }
 };
@@ -59,7 +66,8 @@ void ask_for_password(Context& context, ObjectOptions const& options, SetupRun c
         return field.first.starts_with("password") || field.first == "plain_text_password";
     });
     bool const is_typed = text_of(user, "password_file") == "-" && ::isatty(STDIN_FILENO) == 1;
-    bool const is_optional = !is_new && options.assignments.empty() && name != run.options.user && !context.assumes_yes();
+    bool const is_optional =
+        !is_new && options.assignments.empty() && name != run.options.user && !context.assumes_yes();
     if (!is_typed && (context.dry_run() || has_source || (!is_new && !is_optional))) {
         return;
     }
@@ -147,7 +155,8 @@ base::ExitCode delete_object(Context& context, ObjectOptions const& options)
     session::Management api(context, setup::k_setup_time);
     auto run = begin_run(context, api, {});
     run.options.removed = setup::select_one(selector, run.actual.setup).id;
-    if (auto const field = std::ranges::find(selector.assignments, false, [](auto const& one) { return one.member->identifies; });
+    if (auto const field =
+            std::ranges::find(selector.assignments, false, [](auto const& one) { return one.member->identifies; });
         field != selector.assignments.end()) {
         context.console.warn(fmt::format("{} only selects the {}, and all of it is deleted; to change a field, use "
                                          "`rmqha setup set`",
@@ -201,8 +210,9 @@ std::shared_ptr<ObjectOptions> add_object_arguments(Command command, std::string
 void add_setup_change(Command setup)
 {
     auto const setting = setup.add_command("set", "Create or change one object; its other fields stay as they are");
-    auto const to_set = add_object_arguments(setting, "a field as in set-up files, an argument such as x-max-length, a "
-                                                      "limit, or a setting of a shovel or upstream");
+    auto const to_set =
+        add_object_arguments(setting, "a field as in set-up files, an argument such as x-max-length, a "
+                                      "limit, or a setting of a shovel or upstream; KEY=\"\" removes it");
     setting.add_flag("--replace", to_set->planning.replace,
                      "delete a queue or exchange that cannot be changed, and declare it again");
     setting.set_examples(
@@ -216,7 +226,8 @@ void add_setup_change(Command setup)
     setting.set_action(Effect::plans, set_object, to_set);
 
     auto const deleting = setup.add_command("delete", "Delete one object; says who is affected, and asks first");
-    auto const to_delete = add_object_arguments(deleting, "fields to match, if several objects have this name");
+    auto const to_delete =
+        add_object_arguments(deleting, "fields to match, if several objects have this name; VALUE may be \"\"");
     deleting.set_examples({{"rmqha setup delete user intern", "also closes its connections"},
                            {"rmqha setup delete binding events destination=mail", "unbind a queue"}});
     deleting.set_action(Effect::plans, delete_object, to_delete);

@@ -20,6 +20,7 @@ struct DiffOptions {
     std::string before;
     std::string after;
     SetupSource source;
+    std::vector<std::string> vhosts;
 };
 
 /// Names of contexts may have dots.
@@ -49,7 +50,8 @@ ExitCode diff(Context& context, DiffOptions const& options)
 {
     std::vector<std::string> notes;
     auto before = read_side(context, options, options.before, notes);
-    auto const compared = setup::diff_of(std::move(before), read_side(context, options, options.after, notes));
+    auto const compared = setup::diff_of(std::move(before), read_side(context, options, options.after, notes),
+                                         {options.vhosts.begin(), options.vhosts.end()});
     answer_plan(context, compared, notes);
     return compared.empty() ? ExitCode::ok : ExitCode::no;
 }
@@ -65,6 +67,7 @@ void add_setup_diff(Command setup)
     diffing.add_text("after", options->after, "B", "file or context; the output shows what changed since BEFORE")
         .required();
     add_variable_options(diffing, options->source);
+    add_only_vhost(diffing, options->vhosts, "compared");
     diffing.set_examples({{"rmqha setup diff staging production", "exits 1 if the two clusters differ"},
                           {"rmqha setup diff yesterday.toml production", "what has changed since"}});
     diffing.set_action(Effect::reads, diff, options);

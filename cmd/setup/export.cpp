@@ -2,6 +2,7 @@
 
 #include "cmd/cli/options.hpp"
 #include "cmd/setup/commands.hpp"
+#include "cmd/setup/source.hpp"
 
 #include "base/file.hpp"
 #include "config/document.hpp"
@@ -17,6 +18,7 @@ namespace {
 
 struct ExportOptions {
     std::string file;
+    std::vector<std::string> vhosts;
 };
 
 base::ExitCode write_out(Context& context, ExportOptions const& options)
@@ -29,7 +31,11 @@ base::ExitCode write_out(Context& context, ExportOptions const& options)
         base::require_writable(options.file);
     }
     session::Management api(context, setup::k_setup_time);
-    auto const state = setup::get_exact_setup(context, api);
+    auto state = setup::get_exact_setup(context, api);
+    if (std::set const vhosts(options.vhosts.begin(), options.vhosts.end()); !vhosts.empty()) {
+        setup::require_vhosts(vhosts, vhosts_of(state.setup));
+        setup::keep_vhosts(state.setup, vhosts);
+    }
     bool const toml = options.file.empty() ? context.wants_table() : config::is_toml(options.file);
     auto const exported = toml ? setup::to_toml(state.setup) : setup::to_definitions(state.setup, state.version);
     if (options.file.empty()) {
@@ -58,7 +64,9 @@ void add_setup_export(Command setup)
         setup.add_command("export", "Write the cluster's definitions in the format that apply reads");
     exporting.add_text("file", options->file, "FILE",
                        "file to write or replace: TOML (*.toml) or definitions (default: standard output)");
+    add_only_vhost(exporting, options->vhosts, "exported");
     exporting.set_examples({{"rmqha setup export shop.toml", "keep the definitions under version control"},
+                            {"rmqha setup export team.toml --only-vhost team", "a file that reaches no other vhost"},
                             {"rmqha setup export --format json", "definitions that RabbitMQ can import"}});
     exporting.set_action(Effect::plans, write_out, options);
 }

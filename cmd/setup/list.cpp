@@ -124,11 +124,10 @@ std::vector<Entry> object_entries(Context& context, session::Management& api, se
 {
     auto state = setup::get_setup(api);
     auto const vhosts = vhosts_of(state.setup);
-    if (selector.vhost && !vhosts.contains(*selector.vhost)) {
-        throw base::Error(base::ExitCode::no, fmt::format("vhost \"{}\": no such vhost", *selector.vhost));
-    }
+    auto const chosen = selector.vhost ? std::set{*selector.vhost} : vhosts;
+    setup::require_vhosts(chosen, vhosts);
     if (selector.kind.kind == setup::Kind::queue || selector.kind.kind == setup::Kind::binding) {
-        setup::add_clients(context, api, state, selector.vhost ? std::set{*selector.vhost} : vhosts);
+        setup::add_clients(context, api, state, chosen);
     }
     std::vector<Entry> entries;
     for (auto const* const objects : {&state.setup.objects, &state.setup.unmanaged}) {
@@ -188,7 +187,8 @@ void add_setup_list(Command setup)
     listing.add_text("kind", options->kind, "KIND", std::string(k_kinds_help) + "; or link, for federation links")
         .required();
     listing.add_text("name", options->name, "NAME", k_object_name_help);
-    listing.add_text("fields", options->conditions, "KEY=VALUE", "list only objects with this value");
+    listing.add_text("fields", options->conditions, "KEY=VALUE",
+                     "list only objects with this value, which may be \"\"");
     listing.set_examples({{"rmqha setup list users", "with their tags and limits"},
                           {"rmqha setup list permissions shop", "those of one user, in all vhosts"},
                           {"rmqha setup list bindings destination=mail", "what a queue is bound to"},

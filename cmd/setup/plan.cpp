@@ -1,4 +1,5 @@
 #include "cmd/cli/options.hpp"
+#include "cmd/cli/unused_input.hpp"
 #include "cmd/setup/applying.hpp"
 #include "cmd/setup/commands.hpp"
 #include "cmd/setup/source.hpp"
@@ -21,6 +22,14 @@ SetupRun prepare(Context& context, session::Management& api, setup::Setup const&
     run.notes = files.commands;
     run.compared = setup::compare_with_cluster(
         context, api, setup::desired_of(context, files, run.actual, setup::Listing::partial), run.actual, run.options);
+    std::set<std::string> vhosts;
+    for (auto const& change : run.compared.plan.changes) {
+        vhosts.insert(subject(change).vhost);
+    }
+    for (auto const& change : run.compared.policies.changes) {
+        vhosts.insert(policy::subject(change).vhost);
+    }
+    warn_of_other_vhosts(context, vhosts);
     return run;
 }
 

@@ -2,6 +2,7 @@
 
 #include "cmd/cli/options.hpp"
 #include "cmd/cli/secret_files.hpp"
+#include "cmd/cli/unused_input.hpp"
 
 #include "base/file.hpp"
 #include "base/json.hpp"
@@ -98,8 +99,9 @@ void find_passwords(Context& context, setup::Setup& state)
                 auto const value = base::required_json<json>(found->second).get<std::string>();
                 fields.erase(found);
                 if (std::string_view(way) == "password_command") {
-                    state.commands.push_back(fmt::format("{}: runs this command for the password: {}", wanted.place,
-                                                         base::masked_command(setup::masked_text(value, wanted.object.secrets))));
+                    state.commands.push_back(
+                        fmt::format("{}: runs this command for the password: {}", wanted.place,
+                                    base::masked_command(setup::masked_text(value, wanted.object.secrets))));
                     context.console.detail(state.commands.back());
                 }
                 fields["plain_text_password"] = setup::canonical(password_from(context, way, value, wanted.place));
@@ -114,6 +116,20 @@ void add_variable_options(Command command, SetupSource& source)
     command.add_text("--set-file", source.set_file, "NAME=FILE", "the same from a file, for secrets; repeat for more");
     command.add_flag("--allow-unknown", source.allow_unknown,
                      "accept policy keys that rmqha does not know, such as those of plugins");
+}
+
+void add_only_vhost(Command command, std::vector<std::string>& vhosts, std::string const& verb)
+{
+    command
+        .add_text("--only-vhost", vhosts, "VHOST",
+                  "only this vhost, without users and global parameters; repeat for more")
+        .refuse_empty();
+    command.add_check([&vhosts, verb](Context& context) {
+        if (vhosts.empty()) {
+            warn_of_unused_vhost(context,
+                                 fmt::format("all vhosts and users are {}; for one vhost, use --only-vhost", verb));
+        }
+    });
 }
 
 bool is_vhost_given(Context& context)

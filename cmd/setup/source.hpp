@@ -21,6 +21,9 @@ struct SetupSource {
 /// --set, --set-file and --allow-unknown.
 void add_variable_options(Command command, SetupSource& source);
 
+/// --only-vhost, and the warning that --vhost is not that. `verb`: "exported".
+void add_only_vhost(Command command, std::vector<std::string>& vhosts, std::string const& verb);
+
 /// Replaces each password_file, password_command and password_variable by the password that it gives.
 void find_passwords(Context& context, setup::Setup& state);
 

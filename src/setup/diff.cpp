@@ -77,7 +77,7 @@ std::vector<FieldChange> all_differences(Object const& before, Object after)
 
 } // namespace
 
-SetupComparison diff_of(DiffSide before, DiffSide after)
+SetupComparison diff_of(DiffSide before, DiffSide after, std::set<std::string> const& only_vhosts)
 {
     if (std::holds_alternative<Setup>(before) && std::holds_alternative<Setup>(after)) {
         add_patterns_as_names(std::get<Setup>(before));
@@ -88,6 +88,11 @@ SetupComparison diff_of(DiffSide before, DiffSide after)
     add_named_vhosts(after, vhosts);
     auto first = completed(std::move(before), vhosts);
     auto second = completed(std::move(after), vhosts);
+    if (!only_vhosts.empty()) {
+        require_vhosts(only_vhosts, vhosts);
+        keep_vhosts(first, only_vhosts);
+        keep_vhosts(second, only_vhosts);
+    }
     settle_passwords(first.objects, second.objects);
     settle_passwords(second.objects, first.objects);
     SetupComparison compared{.is_diff = true};

@@ -126,6 +126,22 @@ void resolve_queue_types(Desired& state)
     }
 }
 
+void require_vhosts(std::set<std::string> const& wanted, std::set<std::string> const& known)
+{
+    for (auto const& vhost : wanted) {
+        if (!known.contains(vhost)) {
+            base::fail(base::ExitCode::no, "vhost \"{}\": no such vhost", vhost);
+        }
+    }
+}
+
+void keep_vhosts(Desired& state, std::set<std::string> const& vhosts)
+{
+    std::erase_if(state.objects, [&](Object const& one) { return !vhosts.contains(one.id.vhost); });
+    std::erase_if(state.policies.policies, [&](policy::Policy const& one) { return !vhosts.contains(one.vhost); });
+    state.is_partial = true;
+}
+
 std::set<std::string> vhosts_of(Desired const& state)
 {
     std::set<std::string> vhosts;

@@ -153,12 +153,20 @@ std::string line_of(Object const& object, PasswordVariables& secrets)
     return fmt::format("    {{ {} }},\n", fmt::join(parts, ", "));
 }
 
+/// An empty list would let --prune-cluster delete them all.
+bool has_list(Desired const& actual, Form const& form)
+{
+    return !actual.is_partial || !form.vhost.empty();
+}
+
 /// Definitions with every list, be it empty.
 ordered_json all_lists(Desired const& actual, std::string const& version)
 {
     auto root = definitions_of(actual.objects, version);
     for (auto const& form : forms()) {
-        root.emplace(std::string(form.list), ordered_json::array());
+        if (has_list(actual, form)) {
+            root.emplace(std::string(form.list), ordered_json::array());
+        }
     }
     auto const policies = policy::to_definitions({.policies = actual.policies.policies, .vhosts = {}});
     root["policies"] = policies["policies"];
@@ -206,7 +214,8 @@ Exported to_toml(Desired const& actual)
     std::string text = "# The definitions of a RabbitMQ cluster: see rmqha-setup(1).\n";
     for (auto const& form : forms()) {
         auto const& lines = lists[form.kind];
-        text += fmt::format("\n{} = [{}{}]\n", form.list, lines.empty() ? "" : "\n", lines);
+        text +=
+            has_list(actual, form) ? fmt::format("\n{} = [{}{}]\n", form.list, lines.empty() ? "" : "\n", lines) : "";
     }
     auto policies = actual.policies.policies;
     std::erase_if(policies, [](policy::Policy const& one) { return management::is_site_object(one.name); });

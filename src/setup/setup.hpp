@@ -59,6 +59,7 @@ struct Desired {
     std::vector<std::string> pruned_policies{}; ///< sorted: vhosts in which policies that are missing can be deleted
     bool has_policies = false;
     std::vector<Object> unmanaged{}; ///< sorted; what belongs to clients and plugins: see set_aside_unmanaged()
+    bool is_partial = false;         ///< see keep_vhosts(): it says nothing of users and global parameters
 
     /// Whether what is missing there can be deleted: the files have this list, and are about all of the vhost, or at
     /// least about its objects of this kind.
@@ -74,6 +75,12 @@ Desired expanded(Setup const& setup, std::set<std::string> const& vhosts);
 
 /// Gives each queue without a type the one that it would get in its vhost.
 void resolve_queue_types(Desired& state);
+
+/// Throws Error(no) for one of `wanted` that is not among `known`.
+void require_vhosts(std::set<std::string> const& wanted, std::set<std::string> const& known);
+
+/// Removes what is in other vhosts than these, and users and global parameters.
+void keep_vhosts(Desired& state, std::set<std::string> const& vhosts);
 
 /// Those that are objects of it.
 std::set<std::string> vhosts_of(Desired const& state);

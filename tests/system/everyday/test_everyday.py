@@ -101,6 +101,19 @@ class TestObjects:
         vhost.rmqha("setup delete limits", vhost.name)
         assert [one for one in cluster.api("GET", f"vhost-limits/{vhost.path}") if one["value"]] == []
 
+    @pytest.mark.parametrize("file", ["team.toml", "team.json"])
+    def test_the_export_of_one_vhost_prunes_no_other(self, cluster, vhost, tmp_path, file):
+        assert "--only-vhost" in vhost.rmqha("setup export", tmp_path / "all.toml")
+        assert vhost.rmqha("setup export", tmp_path / file, "--only-vhost", vhost.name) == ""
+        assert "password_hash" not in (tmp_path / file).read_text()
+        cluster.api("PUT", "queues/%2F/theirs", {"durable": True})
+        cluster.rmqha("setup diff", tmp_path / "all.toml", cluster.context, "--only-vhost", vhost.name)
+        assert 'also reaches vhost "/"' in vhost.rmqha("setup plan --prune", tmp_path / "all.toml", exits=1)
+        vhost.client.declare("ours", {})
+        vhost.rmqha("setup apply --prune --yes", tmp_path / file)
+        assert vhost.queue_types() == {} and cluster.api("GET", "queues/%2F/theirs")
+        cluster.api("DELETE", "queues/%2F/theirs")
+
     def test_the_name_of_the_cluster_is_set_from_a_pipe(self, cluster):
         cluster.rmqha("setup set global-parameter cluster_name value=@/dev/stdin", stdin="renamed\r\n")
         assert cluster.api("GET", "cluster-name") == {"name": "renamed"}

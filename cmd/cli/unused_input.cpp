@@ -1,0 +1,64 @@
+#include "cmd/cli/unused_input.hpp"
+
+#include "base/units.hpp"
+
+#include <fmt/format.h>
+
+namespace rmqha::cmd {
+namespace {
+
+/// Null if they are refused, which the command will report.
+config::Settings const* valid_settings(Context& context)
+{
+    try {
+        return &context.configuration().settings();
+    } catch (base::Error const&) {
+        return nullptr;
+    }
+}
+
+} // namespace
+
+void warn_of_empty_values(Context& context, std::vector<EmptyValue> const& values)
+{
+    for (auto const& [name, is_setting] : values) {
+        auto const* const settings = valid_settings(context);
+        if (settings == nullptr && is_setting) {
+            continue;
+        }
+        std::string used;
+        if (settings != nullptr && (name == "--context" || name == "--to-context")) {
+            used = fmt::format(R"(, so {} "{}" is used)", settings->context.empty() ? "node" : "context",
+                               config::cluster_label(*settings));
+        } else if (settings != nullptr && name == "--to-vhost") {
+            used = fmt::format(R"(, so vhost "{}" is used, or that of --to-context)", settings->vhost);
+        }
+        context.console.warn(
+            fmt::format("{} is empty{}; if it comes from a variable, check that the variable is set", name, used));
+    }
+}
+
+void warn_of_unused_vhost(Context& context, std::string const& reason)
+{
+    if (context.configuration().flags().contains("vhost")) {
+        context.console.warn("--vhost does not limit this command: " + reason);
+    }
+}
+
+void set_all_vhosts(Command command, std::string const& reason)
+{
+    command.add_check([reason](Context& context) { warn_of_unused_vhost(context, reason); });
+}
+
+void warn_of_other_vhosts(Context& context, std::set<std::string> vhosts)
+{
+    vhosts.erase(context.settings().vhost);
+    if (vhosts.erase("") > 0 && vhosts.empty()) {
+        warn_of_unused_vhost(context, "it also changes users or global parameters, which belong to the whole cluster");
+    } else if (!vhosts.empty()) {
+        auto const more = vhosts.size() > 1 ? " and " + base::counted(vhosts.size() - 1, "other") : "";
+        warn_of_unused_vhost(context, fmt::format(R"(it also reaches vhost "{}"{})", *vhosts.begin(), more));
+    }
+}
+
+} // namespace rmqha::cmd

@@ -1,0 +1,23 @@
+#pragma once
+
+#include "cmd/cli/options.hpp"
+#include "cmd/cli/tree.hpp"
+
+#include <set>
+
+// Warnings of what was typed, and does not do what it seems to. Variables and contexts are shared by all commands, and
+// get none.
+namespace rmqha::cmd {
+
+/// Each with the context or vhost that is used instead.
+void warn_of_empty_values(Context& context, std::vector<EmptyValue> const& values);
+
+/// If --vhost was typed. `reason` follows "--vhost does not limit this command: ".
+void warn_of_unused_vhost(Context& context, std::string const& reason);
+/// The same before each run of a command that changes or exports what is in all vhosts.
+void set_all_vhosts(Command command, std::string const& reason);
+
+/// If --vhost was typed, and the command is about to change something in other `vhosts`; "" stands for the cluster.
+void warn_of_other_vhosts(Context& context, std::set<std::string> vhosts);
+
+} // namespace rmqha::cmd
