@@ -19,6 +19,7 @@ foreach(suite access catalog dry-run upgrade)
     add_pytest(${suite} ${suite}-main system/${directory})
 endforeach()
 add_pytest(twin twin-main oracles/twin)
+add_pytest(definitions-oracle definitions-oracle-main oracles/definitions)
 
 # a part of these,
 foreach(suite flow moving sites)
