@@ -436,3 +436,11 @@ TEST_CASE("errors that no rule knows are grouped by their text")
     REQUIRE(diagnosis.errors.size() == 1);
     CHECK(diagnosis.errors.front().times == 2);
 }
+
+TEST_CASE("a cookie file that others may read is named with its remedy")
+{
+    auto const cause = cause_of(
+        Logs().add("a@h", 1, "Cookie file /var/lib/rabbitmq/.erlang.cookie must be accessible by owner only", "error"));
+    CHECK(cause.code == "COOKIE-PERMISSIONS");
+    CHECK_THAT(cause.remedy, Catch::StartsWith("chmod 400 /var/lib/rabbitmq/.erlang.cookie"));
+}

@@ -388,3 +388,42 @@ TEST_CASE("a release that rmqha does not know is not known to be safe", "[mainte
     CHECK(upgrade_of(upgrade_facts("9.4.0", {4, 3}), version("9.4.1")).verdict == Verdict::yes);
     CHECK(upgrade_of(upgrade_facts("9.4.0", {4, 3}), version("9.5")).verdict == Verdict::unknown);
 }
+
+TEST_CASE("what a release refuses is found in queues, in the broker's own list, and in files", "[maintenance]")
+{
+    auto facts = upgrade_facts("4.2.5", {4, 3});
+    auto const found = [&](char const* code, Accepted const& accepted = {}) {
+        return finding(upgrade_of(facts, version("4.3"), accepted).steps.at(0).findings, code);
+    };
+    auto& config = std::get<std::vector<NodeConfig>>(facts.configs).front();
+    auto transient = test::audited_queue("replies", "classic");
+    transient.durable = false;
+    facts.queues = std::vector{transient};
+    CHECK_THAT(found("UPGRADE-TRANSIENT-QUEUE").remedy, Contains("durable or exclusive"));
+
+    facts.deprecated_in_use = std::vector<std::string>{"amqp_address_v1"};
+    CHECK_THAT(found("UPGRADE-DEPRECATED").evidence, Contains("amqp_address_v1"));
+    CHECK(found("UPGRADE-DEPRECATED").severity == Severity::critical);
+
+    config.definitions = {{.file = "/etc/defs.json", .queues = {transient}}};
+    CHECK_THAT(found("UPGRADE-DEFINITIONS").evidence, Contains("/etc/defs.json") && Contains("transient"));
+
+    config.unchecked = {{"/etc/rabbitmq/advanced.config", "Erlang terms"}};
+    CHECK(found("UPGRADE-FILE").severity == Severity::unknown);
+    CHECK(found("UPGRADE-FILE", {"advanced.config"}).severity == Severity::warning);
+
+    facts.hidden_vhosts = std::set<std::string>{"shop"};
+    CHECK(found("UPGRADE-VHOSTS").severity == Severity::unknown);
+}
+
+TEST_CASE("an upgrade may need a late patch of the release before", "[maintenance]")
+{
+    auto const codes = [](char const* from) {
+        auto const upgrade = upgrade_of(upgrade_facts(from, {3, 12}), version("3.12"));
+        auto const& findings = upgrade.steps.at(0).findings;
+        return std::ranges::count(findings, "UPGRADE-PATCH", &audit::Finding::code) +
+               std::ranges::count(upgrade.findings, "UPGRADE-PATCH", &audit::Finding::code);
+    };
+    CHECK(codes("3.11.17") == 1);
+    CHECK(codes("3.11.18") == 0);
+}

@@ -112,3 +112,11 @@ TEST_CASE("what loses messages is found, and whose value it is")
     CHECK(findings[2].policy == "p");
     CHECK(policy::lint(evaluator, {queue, bills}).size() == 2); // targets not known
 }
+
+TEST_CASE("at-least-once dead-lettering needs reject-publish and an exchange")
+{
+    policy::PolicyDefinition definition{{"dead-letter-strategy", R"("at-least-once")"}, {"dead-letter-exchange", R"("x")"}};
+    CHECK(codes({linted_policy("a", "q", 0, definition)}) == Codes{"POLICY-AT-LEAST-ONCE a"});
+    definition["overflow"] = R"("reject-publish")";
+    CHECK(codes({linted_policy("a", "q", 0, definition)}).empty());
+}

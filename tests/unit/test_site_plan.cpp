@@ -233,3 +233,30 @@ TEST_CASE("extra_bcc takes the place of the taps, on tested releases only", "[si
     CHECK(site::plan_of(record, site_with("east", k_bound_queue), site_with("west", "", "4.4.0")).obstacles.size() ==
           1);
 }
+
+TEST_CASE("a site that is down, given up or in use is a finding, and so is a queue without copies", "[site]")
+{
+    auto const first_after = [](std::function<void(site::Status&)> const& change,
+                                site::StatusLimits const& limits = {}) {
+        auto status = healthy_pair();
+        change(status);
+        auto const findings = site::findings_of(status, limits);
+        return findings.empty() ? "" : findings.front().code + ": " + findings.front().remedy;
+    };
+    using Catch::Contains;
+    using Catch::StartsWith;
+    CHECK_THAT(
+        first_after([](auto& status) { status.active = {.name = "east", .failure = "refused", .is_down = true}; }),
+        StartsWith("SITE-DOWN") && Contains("switch --disaster"));
+    CHECK_THAT(first_after([](auto& status) { status.active.failure = "wrong password"; }),
+               StartsWith("SITE-NOT-CHECKED"));
+    CHECK_THAT(first_after([](auto& status) { status.record.phase = site::Phase::promoted; }),
+               StartsWith("SITE-NO-STANDBY") && Contains("site rejoin"));
+    CHECK_THAT(first_after([](auto& status) { status.strays = {"q"}; }),
+               StartsWith("SITE-STRAY") && Contains("--context west queue move QUEUE --to-context east"));
+    auto const stream = [](auto& status) {
+        status.queues = {{.name = "log", .gap = site::Gap::stream, .messages = 1}};
+    };
+    CHECK_THAT(first_after(stream), StartsWith("SITE-UNCOVERED") && Contains("--accept stream"));
+    CHECK(first_after(stream, {.accepted = {"stream"}}).empty());
+}
