@@ -365,7 +365,16 @@ TEST_CASE("queues are deleted and purged as planned, and what cannot be is said"
     CHECK(partly.status == 3);
     CHECK_THAT(partly.output, Contains("\"t.2\"") && Contains("deleted"));
     CHECK_THAT(partly.errors, Contains("\"t.1\"") && Contains("not empty"));
-    CHECK(queues.rmqha({"queue", "delete", "t.q", "--if-unused", "--dry-run"}).status == 0);
+    {
+        test::TemporaryFolder const folder;
+        test::RunningRmqha const consumer(
+            {"--context", queues.cluster.name(), "--vhost", queues.vhost.name(), "consume", "t.q"}, folder.path());
+        REQUIRE(queues.until([&] { return queues.list().at("t.q").at("consumers") == 1; }));
+        auto const used = queues.rmqha({"queue", "delete", "t.q", "--if-unused", "--yes"});
+        CHECK(used.status == 65);
+        CHECK_THAT(used.errors, Contains("in use"));
+        CHECK(queues.list().contains("t.q"));
+    }
 
     CHECK(queues.rmqha({"queue", "purge", "t.1", "--yes"}).status == 0);
     CHECK(queues.rmqha({"consume", "t.1", "--idle-timeout", "1s"}).output.empty());

@@ -3,11 +3,12 @@ import re
 import signal
 import time
 
+import pika
 import pytest
 
 from lab import wire
 from lab.applications import Celery, Proton
-from lab.program import ANY, Process
+from lab.program import Process
 from lab.topology import Flow
 from lab.wait import wait_until
 from lab.witness import ALL_PERMISSIONS, Vhost, quoted
@@ -187,8 +188,7 @@ class TestCoverage:
         scene.publish("orders", range(4), exchange="")
         scene.await_copies(scene.west, celery=10, orders=7)
         status = scene.status()
-        codes = [one["code"] for one in status["findings"] if one.get("queue") != "mail"]  # which has no extra_bcc
-        assert (status["at_risk"], codes) == (0, ["SITE-NOT-TRIMMED"])
+        assert (status["at_risk"], [one["code"] for one in status["findings"]]) == (0, ["SITE-NOT-TRIMMED"])
         assert "UPGRADE-EXTRA-BCC" in scene.east.rmqha("cluster upgrade-check --to 4.3.99", exits=(0, 1, 3))
         scene.east.api("DELETE", f"queues/{VHOST}/orders")
         scene.declare("orders", {"x-queue-type": "quorum"})
@@ -211,8 +211,10 @@ class TestCoverage:
         scene.publish("mail", range(100))
         assert len(scene.numbers(scene.east, "mail")) == 100
         scene.await_copies(scene.west, mail=100)
-        sample = time.time() // 15  # in the one in which a link begins, other traffic of the exchange can hide them
-        wait_until("the broker takes the next sample but one", lambda: time.time() // 15 > sample + 1)
+        wait_until("the broker has sampled the link twice", lambda: [  # in its first sample, other traffic can hide them
+            queue for queue in scene.east.api("GET", f"queues/{VHOST}?msg_rates_age=300&msg_rates_incr=15")
+            if " -> " in queue["name"] and sum(one["sample"] >= 100 for one in queue.get("message_stats", {}).get(
+                "publish_details", {}).get("samples", [])) > 2])
         scene.publish("mail", range(30), exchange="")
         wait_until("status has counted them", lambda: scene.status()["at_risk"] == 30)
         assert "SITE-DEFAULT-EXCHANGE" in scene.findings()
@@ -240,7 +242,10 @@ class TestCoverage:
         scene.east.api("POST", f"bindings/{VHOST}/e/shop/q/mail", {"routing_key": "letters"})
         scene.publish("mail", range(5))
         assert scene.spawn("run --interval 1s").prints("5 messages may have reached no queue")
-        assert "returned" in scene.east.rmqha(f"--vhost {VHOST} publish -e shop -r mail x", exits=ANY)
+        with scene.east.connect_application() as connection, pytest.raises(pika.exceptions.UnroutableError):
+            channel = connection.channel()
+            channel.confirm_delivery()
+            channel.basic_publish("shop", "mail", "", mandatory=True)
         scene.publish("letters", [5])
         wait_until("it is reported", lambda: "SITE-UNROUTED" in scene.findings())
         scene.west.rmqha(f"--vhost {VHOST} queue move rmqha.site.unrouted.mail mail --to-context east --yes")
