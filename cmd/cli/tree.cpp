@@ -212,7 +212,7 @@ std::vector<EmptyValue> unexplained_empty_values(CLI::App& root)
             for (auto const& value : explains_empty(*option) ? CLI::results_t{} : option->results()) {
                 if (value.empty()) {
                     found.push_back({typed_name(*option), app == &root && option->get_group() != "Context"});
-                } else if (takes_pairs && value.find('=') == value.size() - 1 &&
+                } else if (takes_pairs && value.find_first_of("=~") == value.size() - 1 &&
                            !value.ends_with("dead-letter-exchange=")) { // the default exchange
                     found.push_back({(option->get_positional() ? "" : typed_name(*option) + " ") +
                                      value.substr(0, value.size() - 1)});

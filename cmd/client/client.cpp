@@ -3,12 +3,17 @@
 
 namespace rmqha::cmd {
 
-void add_client_choice(Command command, ClientChoiceOptions& options)
+void add_client_choice(Command command, ClientChoiceOptions& options, Effect effect)
 {
     command.add_text("connection", options.names, "CONNECTION",
                      "address and port of a client, or the name of its connection; repeat for more");
-    command.add_text("--of-user", options.user, "USER", "only the connections of this user");
-    command.add_text("--queue", options.queue, "QUEUE", "only the connections that consume from this queue");
+    auto const user = command.add_text("--of-user", options.user, "USER", "only the connections of this user");
+    auto const queue =
+        command.add_text("--queue", options.queue, "QUEUE", "only the connections that consume from this queue");
+    if (effect != Effect::reads) {
+        user.refuse_empty();
+        queue.refuse_empty();
+    }
 }
 
 flow::ClientChoice choice_of(Context& context, ClientChoiceOptions const& options)

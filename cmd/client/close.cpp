@@ -137,7 +137,7 @@ void add_client_close(Command client)
 {
     auto const options = std::make_shared<CloseOptions>();
     auto const command = client.add_command("close", "Close connections, so that their messages are redelivered");
-    add_client_choice(command, options->choice);
+    add_client_choice(command, options->choice, Effect::plans);
     command.add_flag("--force", options->force,
                      "close them even if that deletes exclusive or auto-delete queues that hold messages");
     command.set_examples({{"rmqha client close 10.0.0.5:41234", "one connection, after a question"},

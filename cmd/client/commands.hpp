@@ -21,7 +21,7 @@ struct ClientChoiceOptions {
 };
 
 /// `options` must live as long as the option tree.
-void add_client_choice(Command command, ClientChoiceOptions& options);
+void add_client_choice(Command command, ClientChoiceOptions& options, Effect effect);
 
 /// The queue is that of the vhost in force.
 flow::ClientChoice choice_of(Context& context, ClientChoiceOptions const& options);

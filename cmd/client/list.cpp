@@ -63,7 +63,7 @@ void add_client_list(Command client)
     auto const options = std::make_shared<ClientChoiceOptions>();
     auto const command =
         client.add_command("list", "List connections with their channels, queues and unacknowledged messages");
-    add_client_choice(command, *options);
+    add_client_choice(command, *options, Effect::reads);
     command.set_examples({{"rmqha client list", "those that hold the most messages come first"},
                           {"rmqha client list --queue orders", "who consumes from this queue?"}});
     command.set_action(Effect::reads, list_clients, options);

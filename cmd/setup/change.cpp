@@ -34,12 +34,6 @@ struct ObjectOptions {
     setup::Selector selector(Context& context) const
     {
         auto const& named = setup::kind_named(kind);
-        if (setup::form_of(named.kind).vhost.empty()) {
-            warn_of_unused_vhost(context,
-                                 fmt::format("a {} belongs to the whole cluster", setup::form_of(named.kind).word));
-        } else if (named.kind == setup::Kind::vhost && name != context.settings().vhost) {
-            warn_of_unused_vhost(context, fmt::format(R"(this is about vhost "{}")", name));
-        }
         return {named, context.settings().vhost, name, setup::parse_assignments(named, assignments)};
     }
 };
@@ -152,6 +146,9 @@ base::ExitCode delete_object(Context& context, ObjectOptions const& options)
         return delete_limits(context, options);
     }
     auto const selector = options.selector(context);
+    if (auto const& form = setup::form_of(selector.kind.kind); form.vhost.empty()) {
+        warn_of_unused_vhost(context, fmt::format("the {} is deleted from the whole cluster", form.word));
+    }
     session::Management api(context, setup::k_setup_time);
     auto run = begin_run(context, api, {});
     run.options.removed = setup::select_one(selector, run.actual.setup).id;

@@ -123,6 +123,9 @@ Selection::Condition Selection::parse(std::string_view text)
         refuse_condition(text, "unknown operator", "Use one of = != ~ !~ < <= > >=.");
     }
     condition.text = text[at - 1] == ' ' ? without_blanks(rest) : rest;
+    if (condition.test == Test::pattern && condition.text.empty() && !condition.field.name().starts_with("header.")) {
+        refuse_condition(text, "the pattern is empty, and would match every message", base::k_unset_variable_hint);
+    }
     read_operand(condition, text);
     return condition;
 }

@@ -1,0 +1,2 @@
+64
+client close --of-user shop --queue= --yes

@@ -1,0 +1,2 @@
+64
+queue purge jobs --where body~ --yes
