@@ -27,7 +27,7 @@ or one object on the command line, with the cluster and change only what differs
 The user needs the tag _administrator_. The cluster's own name, ID and tags are left out of files. *list* and *set* know
 the name and the tags as the global parameters _cluster\_name_ and _cluster\_tags_.
 
-So are objects that belong to clients and plugins: exclusive and server-named queues, the queues of MQTT and STOMP
+Files also leave out the objects that belong to clients and plugins: exclusive and server-named queues, the queues of MQTT and STOMP
 subscribers, objects declared by federation links, and the bindings of all these. They are not exported, compared or
 pruned.
 
@@ -65,7 +65,7 @@ _KEY=VALUE_
 Passwords are refused on the command line, where other users could read them. Give a user's as _password\_file_,
 _password\_variable_ or _password\_command_. On a terminal, rmqha asks for it without echo: for a new
 user, for an existing one if you give no field, and with _password\_file=-_. For a URI with a password, or another
-secret, write _KEY=@FILE_.
+secret, write _KEY=@FILE_, or _KEY=@-_ for standard input.
 
 Whoever creates a vhost gets all permissions in it, as in the management UI.
 

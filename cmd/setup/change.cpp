@@ -128,9 +128,12 @@ base::ExitCode delete_limits(Context& context, ObjectOptions options)
     auto run = begin_run(context, api, {});
     auto with_values = selector;
     std::erase_if(with_values.assignments, [](auto const& one) { return one.text.empty(); });
-    setup::select_one(with_values, run.actual.setup);
-    std::erase_if(selector.assignments, [](auto const& one) { return one.item.empty(); });
+    auto const limits = setup::shown_entry(setup::select_one(with_values, run.actual.setup)).at("limits");
     for (auto& one : selector.assignments) {
+        if (!limits.contains(one.item)) {
+            throw base::Error(base::ExitCode::no, fmt::format(R"(vhost "{}": no limit "{}")", options.name, one.key()),
+                              "See `rmqha setup list limits`.");
+        }
         one.text.clear();
     }
     if (selector.assignments.empty()) {

@@ -7,6 +7,7 @@
 #include "base/file.hpp"
 #include "base/json.hpp"
 #include "base/stop.hpp"
+#include "base/utf8.hpp"
 #include "config/configuration.hpp"
 #include "config/credentials.hpp"
 #include "setup/secrets.hpp"
@@ -43,6 +44,10 @@ void add_variable(setup::Variables& variables, std::string const& option, std::s
                     fmt::format("Write {} NAME={}.", option, from_file ? "FILE" : "VALUE"));
     }
     auto value = given.substr(sign + 1);
+    if (from_file && value.empty()) {
+        throw Error(ExitCode::usage, fmt::format("{} {}: the file name is empty", option, given),
+                    base::k_unset_variable_hint);
+    }
     if (from_file) {
         value = text_of(value, "Write the value into this file.");
         value.erase(value.find_last_not_of("\r\n") + 1);
@@ -104,7 +109,11 @@ void find_passwords(Context& context, setup::Setup& state)
                                     base::masked_command(setup::masked_text(value, wanted.object.secrets))));
                     context.console.detail(state.commands.back());
                 }
-                fields["plain_text_password"] = setup::canonical(password_from(context, way, value, wanted.place));
+                auto const password = password_from(context, way, value, wanted.place);
+                if (!base::is_utf8(password)) {
+                    throw Error(ExitCode::data, wanted.place + ": the password is not UTF-8", "Save it as UTF-8.");
+                }
+                fields["plain_text_password"] = setup::canonical(password);
             }
         }
     }

@@ -6,6 +6,7 @@
 #include "base/saved_text.hpp"
 #include "base/shell.hpp"
 #include "base/spelling.hpp"
+#include "base/utf8.hpp"
 #include "policy/key.hpp"
 #include "setup/entry.hpp"
 #include "setup/ownership.hpp"
@@ -113,14 +114,17 @@ base::Secrecy secrecy_in(Assignment const& given)
 
 std::string value_in_file(std::string const& path)
 {
-    auto const content = base::read_file(path, ExitCode::data);
+    if (path.empty()) {
+        throw Error(ExitCode::usage, "the file name after @ is empty", base::k_unset_variable_hint);
+    }
+    auto const content = base::read_file(path == "-" ? "/dev/stdin" : path, ExitCode::data);
     if (!content) {
         base::fail(ExitCode::data, "{}: no such file", path);
     }
     auto text = base::saved_text(*content);
     text.erase(text.find_last_not_of("\r\n") + 1);
-    if (text.empty()) {
-        base::fail(ExitCode::data, "{}: the file is empty", path);
+    if (text.empty() || !base::is_utf8(text)) {
+        base::fail(ExitCode::data, "{}: the file is {}", path, text.empty() ? "empty" : "not UTF-8");
     }
     return text;
 }
@@ -313,6 +317,11 @@ Object const& select_one(Selector const& selector, Desired const& actual)
                     fmt::format("Add KEY=VALUE to choose one. To see them: {} {}", list,
                                 base::shell_word(selector.name.value_or(""))));
     }
+    if (!selector.assignments.empty() &&
+        !select({selector.kind, selector.vhost, selector.name}, actual.objects).empty()) {
+        throw Error(ExitCode::no, subject + ": its fields do not have the given values",
+                    fmt::format("See `{}`.", list));
+    }
     if (auto const theirs = select(selector, actual.unmanaged); !theirs.empty()) {
         throw Error(ExitCode::no,
                     title_of(theirs.front()->id) + ": belongs to the broker, a client, a plugin or a pair of sites");
@@ -362,6 +371,10 @@ std::vector<std::string> doubts_about(Selector const& selector, Object const& ob
         if (secrecy_in(given) == base::Secrecy::certain) {
             doubts.push_back(fmt::format(
                 "{0}: other users of this machine can see it on the command line; give {0}=@FILE", given.key()));
+        } else if (given.member->type == Type::any && given.text.starts_with('{') &&
+                   parameter_value(given).is_string()) {
+            doubts.push_back(given.key() +
+                             " is not valid JSON, so it is set as text, and secrets in it are not hidden");
         } else if (given.key() == "password_hash" && given.text.empty() && existing != nullptr &&
                    !text_of(*existing, "password_hash").empty()) {
             doubts.emplace_back("password_hash is empty: the user can no longer log in with a password");

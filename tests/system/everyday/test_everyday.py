@@ -96,6 +96,8 @@ class TestObjects:
         for limit in ("max-queues=7", "max-connections=8"):
             vhost.rmqha("setup set limits", vhost.name, limit)
         assert cluster.api("GET", f"vhost-limits/{vhost.path}")[0]["value"] == {"max-queues": 7, "max-connections": 8}
+        for other in ("description", "max-queue", "max-queues=9"):
+            assert "no such vhost" not in vhost.rmqha("setup delete limits", vhost.name, other, exits=1)
         vhost.rmqha("setup delete limits", vhost.name, "max-queues=7")
         assert cluster.api("GET", f"vhost-limits/{vhost.path}")[0]["value"] == {"max-connections": 8}
         vhost.rmqha("setup delete limits", vhost.name)
