@@ -94,11 +94,15 @@ std::size_t end_of_login(std::string_view url, std::size_t word)
         return opens_password ? word : k_nowhere;
     }
     auto const query = url.find('?');
-    if (!opens_password && (first > word || (query < first && url.find('=', query) < first))) {
-        return k_nowhere;
+    if (!opens_password) {
+        bool const is_in_query = query < first && url.find('=', query) < first;
+        return first > word || is_in_query ? k_nowhere : url.rfind('@', url.find_first_of("? \t\"'", first));
     }
-    auto const host_end = url.find_first_of("? \t\"'", first);
-    return url.rfind('@', host_end);
+    if (url.substr(colon + 1, first - colon - 1) == k_mask) {
+        return first;
+    }
+    auto const sign = url.find('=', std::min(url.find('?', first), url.size())); // an "@" after it is in the query
+    return url.rfind('@', sign);
 }
 
 void add_query(std::string_view query, std::size_t offset, std::vector<SecretSpan>& spans)
@@ -139,8 +143,9 @@ Secrecy secrecy_of(std::string_view name)
     auto const words = lower_case_words(name);
     // What only says where a secret is, or what it is like; and the subject of a certificate.
     if (words.empty() || name.find('=') != k_nowhere || words.back().ends_with("file") ||
-        is_among(words.back(), {"path", "dir", "url", "uri", "endpoint", "command", "variable", "module", "backend",
-                                "length", "regexp", "prefix", "timeout", "ttl", "type", "scope", "audience"})) {
+        is_among(words.back(),
+                 {"path", "dir", "url", "uri", "endpoint", "command", "variable", "module", "backend", "length",
+                  "regexp", "prefix", "timeout", "ttl", "count", "type", "scope", "audience"})) {
         return Secrecy::none;
     }
     if (ends_with_any(words.back(), {"password", "passphrase", "secret", "token"})) {

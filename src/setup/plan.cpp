@@ -21,6 +21,27 @@
 namespace rmqha::setup {
 namespace {
 
+/// The broker quotes a URI that it cannot parse, with its password, in its answer and in its log.
+bool has_unreadable_uri(Object const& link)
+{
+    auto const is_unreadable = [](nlohmann::json const& item) {
+        auto const uri = item.is_string() ? item.get<std::string>() : "";
+        auto const breaks_it = [&uri](base::SecretSpan const& span) {
+            auto const password = uri.substr(span.begin, span.end - span.begin);
+            bool const may_be_port =
+                password.find('/') > 0 && password.find_first_not_of("0123456789") == password.find('/');
+            return span.secrecy == base::Secrecy::password && uri.find('?') >= span.begin &&
+                   password.find_first_of("/?# ") != std::string::npos && !may_be_port;
+        };
+        return uri.find("://") == std::string::npos ? uri.find('@') != std::string::npos
+                                                    : std::ranges::any_of(base::secrets_in_urls(uri), breaks_it);
+    };
+    auto const value = base::required_json<nlohmann::json>(field_of(link, "value"));
+    return std::ranges::any_of(std::array{"uri", "src-uri", "dest-uri"}, [&](char const* key) {
+        return value.contains(key) && std::any_of(value[key].begin(), value[key].end(), is_unreadable);
+    });
+}
+
 /// Compares objects one by one.
 class Planner {
 public:
@@ -169,6 +190,11 @@ private:
                 return Obstacle{title_of(id), "its password_hash is not Base64",
                                 "Export it again, or give a password."};
             }
+        }
+        if (id.kind == Kind::parameter && has_unreadable_uri(object)) {
+            return Obstacle{title_of(id), "its URI is not valid",
+                            "Write amqp://USER:PASSWORD@HOST, and percent-encode the password: %2F for /, %3F for ?, "
+                            "%23 for # and %20 for a space."};
         }
         if (id.kind != Kind::binding) {
             return std::nullopt;

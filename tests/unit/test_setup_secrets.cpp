@@ -18,11 +18,10 @@ parameters = [{ component = "federation-upstream", name = "u", value = { )" +
 /// "before -> after" of the one field that differs.
 std::string shown_change(std::string const& before, std::string const& after, setup::Variables const& variables = {})
 {
-    auto const changes =
-        setup::plan_of(test::desired(upstream(after), variables), test::desired(upstream(before)), {}).changes;
-    REQUIRE(changes.size() == 1);
-    REQUIRE(changes.front().fields.size() == 1);
-    return changes.front().fields.front().before + " -> " + changes.front().fields.front().after;
+    auto const fields = setup::masked_differences(test::desired(upstream(before)).objects.back(),
+                                                  test::desired(upstream(after), variables).objects.back());
+    REQUIRE(fields.size() == 1);
+    return fields.front().before + " -> " + fields.front().after;
 }
 
 std::string filled_uri(std::string const& uri, std::string const& value)
@@ -108,4 +107,18 @@ TEST_CASE("an empty source of a password is refused", "[setup]")
     CHECK(setup::parse_setup(R"({"users": [{"name": "a", "password": ""}, {"name": "b", "password_hash": ""}]})",
                              {.path = "s"})
               .objects.size() == 2);
+}
+
+TEST_CASE("a URI that the broker would quote in its log is not sent to it", "[setup]")
+{
+    auto const obstacles = [](std::string const& uri) {
+        return setup::plan_of(test::desired(upstream("uri = " + uri)), {}, {}).obstacles.size();
+    };
+    for (auto const* const uri :
+         {"'amqp://u:a/b@h'", "'amqp://u:a#b@h'", "'u:p@h:5672'", "['amqp://', 'amqp://u:a?b@h']"}) {
+        CHECK(obstacles(uri) == 1);
+    }
+    for (auto const* const uri : {"'amqp://u:a%2Fb+=@h/v'", "'amqp://h:5672/a@b'", "'amqps://h?password=a/b'"}) {
+        CHECK(obstacles(uri) == 0);
+    }
 }
