@@ -2,6 +2,7 @@
 
 #include "base/encoding.hpp"
 #include "base/json.hpp"
+#include "release/features.hpp"
 #include "setup/binding_types.hpp"
 #include "setup/definitions.hpp"
 #include "setup/ownership.hpp"
@@ -73,13 +74,17 @@ Write deletion_of(Object const& object)
     return {.method = "DELETE", .path = path(), .repeatable = true};
 }
 
-Write vhost_write(Object const& vhost)
+Write vhost_write(Object const& vhost, std::string const& version)
 {
     auto body = ordered_json::object();
     for (auto const* const name : {"description", "tags", "default_queue_type"}) {
         if (auto const found = vhost.fields.find(name); found != vhost.fields.end()) {
             body[name] = base::required_json<ordered_json>(found->second);
         }
+    }
+    if (body.contains("tags") && !release::has(version, release::Feature::vhost_metadata_updates)) {
+        // RabbitMQ 3.8 joins a list into one tag.
+        body["tags"] = fmt::format("{}", fmt::join(body["tags"].get<std::vector<std::string>>(), ","));
     }
     return {.method = "PUT", .path = within("/api/vhosts", vhost.id.vhost), .body = base::json_text(body)};
 }
@@ -200,7 +205,7 @@ private:
         if (change.action == Action::make || std::ranges::any_of(change.fields, [&](FieldChange const& field) {
                 return !field.name.starts_with("limits") && field.name != k_protection;
             })) {
-            m_steps.first.push_back({.write = vhost_write(vhost), .objects = {vhost}});
+            m_steps.first.push_back({.write = vhost_write(vhost, m_options.version), .objects = {vhost}});
         }
         bool const protects = field_of(vhost, k_protection) == "true";
         if (protects != (field_of(change.before, k_protection) == "true")) {
