@@ -2,9 +2,11 @@
 #include "cmd/page/policy.hpp"
 #include "cmd/policy/commands.hpp"
 
+#include "management/request.hpp"
 #include "output/json.hpp"
 #include "policy/explanation.hpp"
 #include "policy/lint.hpp"
+#include "topology/collect.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -53,7 +55,9 @@ std::optional<policy::Targets> get_targets(Context& context, session::Management
         return std::nullopt;
     }
     auto const exchanges = api.get(policy::k_exchanges);
-    auto const targets = policy::read_targets(exchanges, api.get(policy::k_bindings), queues);
+    auto const version = api.get(management::path::k_overview, management::read_overview, "overview").version;
+    auto const targets = topology::read_targets(exchanges, api.get(policy::k_bindings), queues,
+                                                {.version = version, .vhost = {}, .policies = policies});
     if (auto const* const problem = management::problem_of(targets)) {
         context.console.warn(fmt::format("dead-letter target not checked: {}", problem->reason));
         return std::nullopt;

@@ -7,6 +7,7 @@
 #include "health/members.hpp"
 #include "management/fields.hpp"
 #include "management/request.hpp"
+#include "topology/collect.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -195,7 +196,8 @@ Facts collect(health::CollectOptions options, http::Transport& transport, base::
     auto const* const policies = value_of(facts.policies);
     if (queues != nullptr && policies != nullptr && policy::have_dead_letters(*queues, *policies)) {
         auto const targets = asker.ask({policy::k_exchanges, policy::k_bindings});
-        facts.targets = policy::read_targets(targets[0], targets[1], *queues);
+        facts.targets = topology::read_targets(targets[0], targets[1], *queues,
+                                               {.version = facts.version, .vhost = {}, .policies = *policies});
     }
     return facts;
 }

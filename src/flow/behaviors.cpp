@@ -43,11 +43,6 @@ Queue Behaviors::queue_of(management::Queue const& listed)
     return queue;
 }
 
-bool is_delay_queue(topology::QueueBehavior const& behavior)
-{
-    return behavior.message_ttl && behavior.dead_letter_exchange;
-}
-
 bool has_uuid_name(std::string const& name)
 {
     constexpr std::size_t k_uuid_length = 36;

@@ -28,9 +28,6 @@ private:
     std::set<std::string> m_federated;
 };
 
-/// Whether its messages leave by expiring into another exchange, so that it needs no consumer.
-bool is_delay_queue(topology::QueueBehavior const& behavior);
-
 /// Whether it keeps the messages of an MQTT client while that is offline.
 bool is_session_queue(std::string const& name);
 

@@ -5,6 +5,7 @@
 #include "health/members.hpp"
 #include "policy/effective.hpp"
 #include "release/features.hpp"
+#include "topology/dead_letters.hpp"
 
 #include <algorithm>
 #include <iterator>
@@ -172,7 +173,7 @@ void mark_delay_queues(std::vector<Queue>& queues, flow::Behaviors behaviors)
 {
     for (Queue& queue : queues) {
         queue.delays =
-            queue.messages > 0U && queue.consumers == 0U && flow::is_delay_queue(behaviors.queue_of(queue).behavior);
+            queue.messages > 0U && queue.consumers == 0U && topology::is_delay_queue(behaviors.queue_of(queue).behavior);
     }
 }
 

@@ -6,26 +6,7 @@
 
 namespace rmqha::migration {
 
-Gap::Gap(topology::Model const& model, Facts const& facts) : m_model(model), m_facts(facts)
-{
-    for (auto const& queue : model.topology().queues) {
-        auto const dead = model.dead_letters(queue);
-        if (!dead || !dead->exchange.empty() || original_of(queue)) {
-            continue;
-        }
-        if (dead->routing_key) {
-            m_feeders.emplace(*dead->routing_key, queue.name);
-            continue;
-        }
-        // Dead letters keep their key, which then names a queue.
-        for (auto const* const binding : model.bindings_to({topology::Kind::queue, queue.name})) {
-            auto const* const source = model.exchange(binding->source);
-            bool const fixed = source != nullptr && (source->type == "direct" || source->type == "topic") &&
-                               binding->routing_key.find_first_of("*#") == std::string::npos;
-            m_feeders.emplace(fixed ? binding->routing_key : "", queue.name);
-        }
-    }
-}
+Gap::Gap(topology::Model const& model, Facts const& facts) : m_model(model), m_facts(facts), m_sources(model) {}
 
 std::vector<Reason> Gap::reasons(std::string const& queue) const
 {
@@ -42,13 +23,9 @@ std::vector<Reason> Gap::reasons(std::string const& queue) const
                              bound ? "it may receive messages" : "it receives its messages"),
                          .remedy = "Pause those publishers, or use --to-vhost."});
     }
-    std::set<std::string> feeders;
-    for (auto const& key : {queue, std::string()}) {
-        for (auto [one, end] = m_feeders.equal_range(key); one != end; ++one) {
-            feeders.insert(one->second);
-        }
-    }
-    feeders.erase(queue);
+    auto feeders = m_sources.by_name(queue);
+    feeders.merge(m_sources.by_name(""));
+    std::erase_if(feeders, [&](std::string const& one) { return one == queue || original_of(*m_model.queue(one)); });
     if (!feeders.empty()) {
         found.push_back(
             {.verdict = Verdict::meaning,

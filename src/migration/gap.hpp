@@ -1,8 +1,8 @@
 #pragma once
 
 #include "migration/verdict.hpp"
+#include "topology/dead_letters.hpp"
 
-#include <map>
 #include <string>
 #include <vector>
 
@@ -20,7 +20,7 @@ public:
 private:
     topology::Model const& m_model;
     Facts const& m_facts;
-    std::multimap<std::string, std::string> m_feeders; ///< queues, by the queue that they dead-letter to that way
+    topology::DeadLetterSources m_sources;
 };
 
 } // namespace rmqha::migration

@@ -4,6 +4,7 @@
 #include "migration/declares.hpp"
 #include "migration/spare.hpp"
 #include "topology/binding_arguments.hpp"
+#include "topology/dead_letters.hpp"
 
 #include <fmt/format.h>
 
@@ -87,8 +88,7 @@ private:
             return;
         }
         auto const& model = m_models.after;
-        auto const dead = model.dead_letters(m_queue.after);
-        bool const kept = dead && !model.route(*dead).queues.empty();
+        bool const kept = !dead_letter_queues(model, m_behavior, std::nullopt).empty();
         bool const chosen = m_queue.after.arguments.contains("x-delivery-limit") ||
                             model.policies().effective(m_queue.after).definition.contains("delivery-limit");
         add({.verdict = kept || chosen ? Verdict::ready : Verdict::meaning,

@@ -27,46 +27,15 @@ Pitfall at_least_once_pitfall()
             .remedy = "Add overflow reject-publish and dead-letter-exchange."};
 }
 
-/// What is in force of the keys about dead letters.
-struct DeadLetters {
-    std::optional<std::string> exchange;
-    std::optional<std::string> routing_key;
-    bool at_least_once = false;
-};
-
-Pitfall target_pitfall(DeadLetters const& letters, char const* key, std::string const& target)
+Pitfall target_pitfall(DeadEnd const& end, bool at_least_once)
 {
     auto const* const fate =
-        letters.at_least_once ? "they stay until the queue is full and rejects new messages" : "they are lost";
+        at_least_once ? "they stay until the queue is full and rejects new messages" : "they are lost";
     return {.code = "POLICY-DEAD-LETTERS",
-            .key = key,
-            .text = fmt::format("dead letters go to {}: {}", target, fate),
+            .key = end.key,
+            .text = fmt::format("dead letters go to {}: {}", end.target, fate),
             .remedy = "Create the target, or correct dead-letter-exchange and dead-letter-routing-key.",
-            .fills_queue = letters.at_least_once};
-}
-
-std::vector<Pitfall> missing_target(std::string const& vhost, DeadLetters const& letters, Targets const& targets)
-{
-    if (!letters.exchange) {
-        return {};
-    }
-    if (letters.exchange->empty()) { // the default exchange: the key is a queue's name
-        return !letters.routing_key || targets.queues.contains({vhost, *letters.routing_key})
-                   ? std::vector<Pitfall>{}
-                   : std::vector{
-                         target_pitfall(letters, "dead-letter-routing-key",
-                                        fmt::format("queue \"{}\", which does not exist", *letters.routing_key))};
-    }
-    Targets::Name const name{vhost, *letters.exchange};
-    if (!targets.exchanges.contains(name)) {
-        return {target_pitfall(letters, "dead-letter-exchange",
-                               fmt::format("exchange \"{}\", which does not exist", *letters.exchange))};
-    }
-    if (!targets.routing.contains(name)) {
-        return {target_pitfall(letters, "dead-letter-exchange",
-                               fmt::format("exchange \"{}\", which has no bindings", *letters.exchange))};
-    }
-    return {};
+            .fills_queue = at_least_once};
 }
 
 } // namespace
@@ -80,15 +49,15 @@ std::vector<Pitfall> pitfalls_of(PolicyQueue const& queue, PolicyDefinition cons
         return json.is_string() ? std::optional(json.get<std::string>()) : std::nullopt;
     };
     std::vector<Pitfall> found;
-    DeadLetters letters{.exchange = text_of("dead-letter-exchange"), .routing_key = text_of("dead-letter-routing-key")};
+    bool at_least_once = false;
     if (queue.type == "quorum") {
         auto const overflow = text_of("overflow");
         bool const wanted = text_of("dead-letter-strategy") == "at-least-once";
-        letters.at_least_once = wanted && overflow == "reject-publish" && letters.exchange;
+        at_least_once = wanted && overflow == "reject-publish" && text_of("dead-letter-exchange");
         if (overflow == "reject-publish-dlx") {
             found.push_back(overflow_pitfall());
         }
-        if (wanted && !letters.at_least_once) {
+        if (wanted && !at_least_once) {
             found.push_back(at_least_once_pitfall());
         }
         auto const limit = value_at(queue, policies, "delivery-limit", rules);
@@ -101,9 +70,8 @@ std::vector<Pitfall> pitfalls_of(PolicyQueue const& queue, PolicyDefinition cons
                              .remedy = "Delete the queue and declare it without x-delivery-limit."});
         }
     }
-    if (targets != nullptr && queue.type != "stream") {
-        auto missing = missing_target(queue.vhost, letters, *targets);
-        std::move(missing.begin(), missing.end(), std::back_inserter(found));
+    if (targets != nullptr && targets->dead_ends.contains({queue.vhost, queue.name})) {
+        found.push_back(target_pitfall(targets->dead_ends.at({queue.vhost, queue.name}), at_least_once));
     }
     return found;
 }

@@ -8,6 +8,7 @@
 #include "queues/choice.hpp"
 #include "session/management.hpp"
 #include "topology/collect.hpp"
+#include "topology/dead_letters.hpp"
 
 #include <fmt/format.h>
 
@@ -81,7 +82,7 @@ Explanation why_waiting(QueuePath const& path)
                               ? "its MQTT client is offline, and the session keeps the messages for it"
                           : flow::has_uuid_name(queue.key.second) && queue.behavior.expires
                               ? "it holds replies until their caller asks for them, and expires when it is not used"
-                          : flow::is_delay_queue(queue.behavior)
+                          : topology::is_delay_queue(queue.behavior)
                               ? "it is a delay queue: messages wait until they expire, and are then dead-lettered"
                               : "it has no consumers, and the context says that it needs none"};
     }

@@ -2,6 +2,7 @@
 
 #include "policy/pattern.hpp"
 #include "site/names.hpp"
+#include "topology/dead_letters.hpp"
 
 #include <fmt/format.h>
 
@@ -43,19 +44,6 @@ void add_bindings(topology::Model const& model, QueueCoverage& queue)
     if (queue.bindings.empty() && queue.gap == Gap::none) {
         set_gap(queue, Gap::default_exchange, "it has no binding, and the default exchange cannot be federated");
     }
-}
-
-/// Whether its dead letters come back from a queue that dead-letters them in turn.
-bool has_retry_loop(topology::Model const& model, topology::Queue const& queue)
-{
-    auto const targets = [&](topology::Queue const& from) {
-        auto const letters = model.dead_letters(from);
-        return letters ? model.route(*letters).queues : std::set<std::string>{};
-    };
-    return std::ranges::any_of(targets(queue), [&](std::string const& name) {
-        auto const* const next = model.queue(name);
-        return next != nullptr && targets(*next).contains(queue.name);
-    });
 }
 
 /// How its copies differ from what it holds.
@@ -150,30 +138,21 @@ std::vector<QueueCoverage> coverage_of(topology::Model const& model, Record cons
         policy::Pattern(record.queue_pattern),
         record.extra_bcc_pattern.empty() ? std::nullopt : std::optional(policy::Pattern(record.extra_bcc_pattern))};
     std::vector<QueueCoverage> queues;
-    std::map<std::string, std::string> dead_letter_sources; // by the queue that they reach through the default exchange
+    topology::DeadLetterSources const dead_letters(model);
     for (auto const& queue : model.topology().queues) {
         if (management::is_site_object(queue.name) || queue.name.starts_with("federation: ") ||
             queue.name.ends_with(k_set_aside_suffix)) {
             continue;
         }
-        auto const& behavior = queues.emplace_back(coverage_of_queue(model, queue, patterns)).behavior;
-        if (!behavior.dead_letter_exchange || !behavior.dead_letter_exchange->empty()) {
-            continue;
-        }
-        if (behavior.dead_letter_routing_key) {
-            dead_letter_sources[*behavior.dead_letter_routing_key] = queue.name;
-        } else {
-            for (auto const* const binding : model.bindings_to({topology::Kind::queue, queue.name})) {
-                dead_letter_sources[binding->routing_key] = queue.name;
-            }
-        }
-    }
-    for (auto& queue : queues) {
-        if (auto const source = dead_letter_sources.find(queue.name);
-            source != dead_letter_sources.end() && queue.gap == Gap::none && !queue.uses_extra_bcc) {
-            set_gap(queue, Gap::default_exchange,
+        auto& covered = queues.emplace_back(coverage_of_queue(model, queue, patterns));
+        auto sources = dead_letters.by_name(queue.name);
+        std::erase_if(sources, [](std::string const& one) {
+            return management::is_site_object(one) || one.ends_with(k_set_aside_suffix);
+        });
+        if (!sources.empty() && covered.gap == Gap::none && !covered.uses_extra_bcc) {
+            set_gap(covered, Gap::default_exchange,
                     fmt::format("dead letters from \"{}\" come through the default exchange, and are not copied",
-                                source->second));
+                                *sources.begin()));
         }
     }
     std::ranges::sort(queues, {}, &QueueCoverage::name);

@@ -7,6 +7,7 @@
 #include "management/request.hpp"
 #include "policy/requests.hpp"
 #include "session/management.hpp"
+#include "topology/dead_letters.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -56,6 +57,26 @@ Queue queue_in(json const& item)
             .arguments = arguments_in(item)};
 }
 
+Exchange exchange_in(json const& item)
+{
+    return {.name = management::text(item, "name"),
+            .type = management::text(item, "type"),
+            .durable = management::truth(item, "durable") != false,
+            .auto_delete = management::truth(item, "auto_delete") == true,
+            .internal = management::truth(item, "internal") == true,
+            .arguments = arguments_in(item)};
+}
+
+Binding binding_in(json const& item)
+{
+    auto const kind = management::text(item, "destination_type") == "exchange" ? Kind::exchange : Kind::queue;
+    return {.source = management::text(item, "source"),
+            .destination = {kind, management::text(item, "destination")},
+            .routing_key = management::text(item, "routing_key"),
+            .arguments = arguments_in(item),
+            .properties_key = management::text(item, "properties_key")};
+}
+
 Depth depth_in(json const& item)
 {
     return {.ready = management::number(item, "messages_ready"),
@@ -98,30 +119,53 @@ management::Answer<std::vector<Queue>> read_queues(http::Result const& result)
 
 management::Answer<std::vector<Exchange>> read_exchanges(http::Result const& result)
 {
-    return management::list_of<Exchange>(result, [](json const& item) {
-        return Exchange{.name = management::text(item, "name"),
-                        .type = management::text(item, "type"),
-                        .durable = management::truth(item, "durable") != false,
-                        .auto_delete = management::truth(item, "auto_delete") == true,
-                        .internal = management::truth(item, "internal") == true,
-                        .arguments = arguments_in(item)};
-    });
+    return management::list_of<Exchange>(result, exchange_in);
 }
 
 management::Answer<std::vector<Binding>> read_bindings(http::Result const& result)
 {
-    auto answer = management::list_of<Binding>(result, [](json const& item) {
-        auto const kind = management::text(item, "destination_type") == "exchange" ? Kind::exchange : Kind::queue;
-        return Binding{.source = management::text(item, "source"),
-                       .destination = {kind, management::text(item, "destination")},
-                       .routing_key = management::text(item, "routing_key"),
-                       .arguments = arguments_in(item),
-                       .properties_key = management::text(item, "properties_key")};
-    });
+    auto answer = management::list_of<Binding>(result, binding_in);
     if (auto* const bindings = std::get_if<std::vector<Binding>>(&answer)) {
         std::erase_if(*bindings, [](Binding const& one) { return one.source.empty(); });
     }
     return answer;
+}
+
+management::Answer<policy::Targets> read_targets(http::Result const& exchanges, http::Result const& bindings,
+                                                 std::vector<management::PolicyQueue> const& queues,
+                                                 Topology const& cluster)
+{
+    std::map<std::string, Topology> vhosts;
+    for (auto const& queue : queues) {
+        vhosts[queue.vhost].queues.push_back({.name = queue.name, .type = queue.type, .arguments = queue.arguments});
+    }
+    for (auto const& one : cluster.policies) {
+        vhosts[one.vhost].policies.push_back(one);
+    }
+    auto problem = management::for_each_item(exchanges, [&](json const& item) {
+        vhosts[management::text(item, "vhost")].exchanges.push_back(exchange_in(item));
+    });
+    auto const add_binding = [&](json const& item) {
+        if (!management::text(item, "source").empty()) {
+            vhosts[management::text(item, "vhost")].bindings.push_back(binding_in(item));
+        }
+    };
+    problem = problem ? problem : management::for_each_item(bindings, add_binding);
+    if (problem) {
+        return *problem;
+    }
+    policy::Targets targets;
+    for (auto& [name, vhost] : vhosts) {
+        vhost.version = cluster.version;
+        vhost.vhost = name;
+        Model const model(std::move(vhost));
+        for (auto const& queue : model.topology().queues) {
+            if (auto const end = dead_end_of(model, queue)) {
+                targets.dead_ends[{name, queue.name}] = *end;
+            }
+        }
+    }
+    return targets;
 }
 
 Topology get_topology(session::Management& api, std::string const& vhost)

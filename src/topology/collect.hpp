@@ -1,6 +1,7 @@
 #pragma once
 
 #include "management/answer.hpp"
+#include "policy/targets.hpp"
 #include "topology/message_count.hpp"
 #include "topology/topology.hpp"
 
@@ -31,5 +32,10 @@ std::map<std::string, Depth> get_depths(session::Management& api, std::string co
 management::Answer<std::vector<Queue>> read_queues(http::Result const& result);
 management::Answer<std::vector<Exchange>> read_exchanges(http::Result const& result);
 management::Answer<std::vector<Binding>> read_bindings(http::Result const& result);
+/// From the answers to policy::k_exchanges and k_bindings. `cluster` has the version, and the policies of all vhosts.
+/// Pure.
+management::Answer<policy::Targets> read_targets(http::Result const& exchanges, http::Result const& bindings,
+                                                 std::vector<management::PolicyQueue> const& queues,
+                                                 Topology const& cluster);
 
 } // namespace rmqha::topology

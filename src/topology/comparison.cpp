@@ -1,3 +1,4 @@
+#include "topology/dead_letters.hpp"
 #include "topology/difference.hpp"
 
 #include <fmt/format.h>
@@ -104,12 +105,21 @@ private:
         if (!before.dead_letter_exchange || !after.dead_letter_exchange) {
             return;
         }
-        if (auto const& found = diversion({*before.dead_letter_exchange, before.dead_letter_routing_key},
-                                          {*after.dead_letter_exchange, after.dead_letter_routing_key})) {
-            m_found.push_back({.impact = found->impact,
-                               .object = object,
-                               .key = "dead-letters",
-                               .text = "dead letters " + found->text});
+        // The default exchange routes no message whose key is open.
+        auto const letters = before.dead_letter_exchange->empty()
+                                 ? dead_letters_of(m_before, queue)
+                                 : std::vector<Message>{{*before.dead_letter_exchange, before.dead_letter_routing_key}};
+        for (auto const& letter : letters) {
+            auto const own_key = before.dead_letter_routing_key ? std::nullopt : letter.routing_key;
+            auto const& key = after.dead_letter_routing_key ? after.dead_letter_routing_key : own_key;
+            if (auto const& found = letter.routing_key == queue.name && own_key
+                                        ? std::nullopt
+                                        : diversion(letter, {*after.dead_letter_exchange, key})) {
+                m_found.push_back({.impact = found->impact,
+                                   .object = object,
+                                   .key = "dead-letters",
+                                   .text = "dead letters " + found->text});
+            }
         }
     }
 

@@ -3,6 +3,7 @@
 #include "amqp/property_list.hpp"
 #include "base/units.hpp"
 #include "release/features.hpp"
+#include "topology/dead_letters.hpp"
 #include "transfer/address.hpp"
 
 #include <fmt/format.h>
@@ -27,16 +28,6 @@ QueueBehavior const& behavior_of(QueueFacts const& facts)
 bool is_lower(std::optional<std::int64_t> limit, std::optional<std::int64_t> before)
 {
     return limit && (!before || *limit < *before);
-}
-
-std::set<std::string> dead_letter_queues(topology::Model const& model, QueueBehavior const& queue,
-                                         std::optional<std::string> const& key)
-{
-    if (!queue.dead_letter_exchange) {
-        return {};
-    }
-    auto const& own_key = queue.dead_letter_routing_key;
-    return model.route({.exchange = *queue.dead_letter_exchange, .routing_key = own_key ? own_key : key}).queues;
 }
 
 /// Whether messages would expire as soon in the source, and fare no better there.
@@ -147,23 +138,7 @@ std::optional<std::string> cycle_queue(Comparison const& queues, std::string con
         }
         died_in.insert(death.queue);
     }
-    std::set<std::string> seen;
-    std::vector<std::pair<QueueBehavior, std::string>> expiring{{behavior_of(queues.target), key}};
-    while (!died_in.empty() && !expiring.empty()) {
-        auto const [queue, arrived_with] = expiring.back();
-        expiring.pop_back();
-        for (auto const& name : dead_letter_queues(*queues.model, queue, arrived_with)) {
-            if (died_in.contains(name)) {
-                return name;
-            }
-            auto const* const next = queues.model->queue(name);
-            if (next != nullptr && seen.insert(name).second && queues.model->behavior(*next).message_ttl) {
-                expiring.emplace_back(queues.model->behavior(*next),
-                                      queue.dead_letter_routing_key.value_or(arrived_with));
-            }
-        }
-    }
-    return std::nullopt;
+    return first_reached(*queues.model, behavior_of(queues.target), key, died_in);
 }
 
 } // namespace

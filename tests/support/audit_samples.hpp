@@ -68,7 +68,7 @@ inline audit::Facts clean_facts()
     queue.arguments["x-dead-letter-exchange"] = R"("")";
     queue.arguments["x-dead-letter-routing-key"] = R"("orders")";
     facts.queues = std::vector{queue};
-    facts.targets = policy::Targets{.queues = {{"/", "orders"}}};
+    facts.targets = policy::Targets{};
     facts.policies = std::vector<management::Policy>{};
     facts.mirroring = false;
     facts.snapshot.khepri = false;

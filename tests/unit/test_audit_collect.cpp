@@ -113,16 +113,12 @@ TEST_CASE("dead letters have their targets looked up")
     answer_all(transport, R"("administrator")");
     transport.answer(path::k_queues, 200,
                      R"([{"vhost":"/","name":"q","type":"quorum","arguments":{"x-dead-letter-exchange":"dlx"}}])");
-    transport.answer(
-        policy::k_exchanges, 200,
-        R"([{"vhost":"/","name":"dlx"},{"vhost":"/","name":"ae","arguments":{"alternate-exchange":"x"}}])");
-    transport.answer(policy::k_bindings, 200, R"([{"vhost":"/","source":"dlx"}])");
+    transport.answer(policy::k_exchanges, 200, R"([{"vhost":"/","name":"dlx","type":"fanout"}])");
+    transport.answer(policy::k_bindings, 200, R"([{"vhost":"other","source":"dlx","destination":"q"}])");
     base::Stop const stop;
     auto const facts = audit::collect(test::two_nodes_asked("4.0.5"), transport, stop);
     REQUIRE(value_of(facts.targets) != nullptr);
-    CHECK(value_of(facts.targets)->exchanges.size() == 2);
-    CHECK(value_of(facts.targets)->routing == std::set<policy::Targets::Name>{{"/", "ae"}, {"/", "dlx"}});
-    CHECK(value_of(facts.targets)->queues.contains({"/", "q"}));
+    CHECK(value_of(facts.targets)->dead_ends.at({"/", "q"}).target == R"(exchange "dlx", which has no bindings)");
 }
 
 TEST_CASE("what one node leaves without an answer another is asked")

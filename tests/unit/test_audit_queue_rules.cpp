@@ -1,5 +1,6 @@
 #include "support/audit_samples.hpp"
 #include "support/catch.hpp"
+#include "topology/collect.hpp"
 
 using namespace rmqha;
 using audit::Severity;
@@ -218,12 +219,26 @@ TEST_CASE("dead letters need a target, and stop a queue that keeps them for one 
 {
     auto const* const code = "AUDIT-DEAD-LETTERS";
     auto facts = facts_with("classic", {{"x-dead-letter-exchange", "\"dlx\""}});
+    auto const look_up = [&facts](std::string const& exchanges, std::string const& bindings) {
+        facts.targets = topology::read_targets(http::Response{.status = 200, .body = exchanges},
+                                               http::Response{.status = 200, .body = bindings}, *value_of(facts.queues),
+                                               {.version = facts.version, .vhost = {}});
+    };
+    auto const* const dlx = R"([{"vhost":"/","name":"dlx","type":"direct"}])";
+    auto const bound_by = [&facts](std::string const& key) {
+        return R"([{"vhost":"/","source":"dlx","routing_key":")" + key + R"(","destination":")" +
+               value_of(facts.queues)->front().name + "\"}]";
+    };
+    look_up("[]", "[]");
     CHECK_THAT(judged(facts, code).front().evidence,
                Catch::Contains("exchange \"dlx\", which does not exist: they are lost"));
     CHECK(verdict(facts, code) == Severity::warning);
-    facts.targets = policy::Targets{.exchanges = {{"/", "dlx"}}, .routing = {}, .queues = {}};
+    look_up(dlx, "[]");
     CHECK_THAT(judged(facts, code).front().evidence, Catch::Contains("has no bindings"));
-    facts.targets = policy::Targets{.exchanges = {{"/", "dlx"}}, .routing = {{"/", "dlx"}}, .queues = {}};
+    facts = facts_with("classic", {{"x-dead-letter-exchange", "\"dlx\""}, {"x-dead-letter-routing-key", "\"k\""}});
+    look_up(dlx, bound_by("other"));
+    CHECK_THAT(judged(facts, code).front().evidence, Catch::Contains("routes their key \"k\" to no queue"));
+    look_up(dlx, bound_by("k"));
     CHECK(verdict(facts, code) == Severity::ok);
     facts.targets = test::not_permitted();
     CHECK(verdict(facts, code) == Severity::unknown);
@@ -232,9 +247,11 @@ TEST_CASE("dead letters need a target, and stop a queue that keeps them for one 
                                   {"x-dead-letter-routing-key", "\"gone\""},
                                   {"x-dead-letter-strategy", "\"at-least-once\""},
                                   {"x-overflow", "\"reject-publish\""}});
+    look_up("[]", "[]");
     CHECK_THAT(judged(facts, code).front().evidence,
                Catch::Contains("queue \"gone\", which does not exist: they stay until the queue is full"));
     CHECK(verdict(facts, code) == Severity::critical);
-    facts.targets = policy::Targets{.exchanges = {}, .routing = {}, .queues = {{"/", "gone"}}};
+    std::get<std::vector<management::PolicyQueue>>(facts.queues).push_back({.vhost = "/", .name = "gone", .type = "classic"});
+    look_up("[]", "[]");
     CHECK(verdict(facts, code) == Severity::ok);
 }

@@ -99,7 +99,8 @@ TEST_CASE("what loses messages is found, and whose value it is")
     bills.name = "bills";
     policy::Evaluator const evaluator({linted_policy("p", "", 1, {{"overflow", "\"reject-publish-dlx\""}})},
                                       policy::rules_of("3.10.8"));
-    policy::Targets const targets;
+    policy::DeadEnd const end{"dead-letter-exchange", "exchange \"dlx\", which does not exist"};
+    policy::Targets const targets{.dead_ends = {{{queue.vhost, "orders"}, end}, {{queue.vhost, "bills"}, end}}};
     auto const findings = policy::lint(evaluator, {queue, bills}, &targets);
     REQUIRE(findings.size() == 3);
     CHECK(findings[0].code == "POLICY-DEAD-LETTERS");

@@ -1,0 +1,176 @@
+#include "topology/dead_letters.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace rmqha::topology {
+
+bool is_delay_queue(QueueBehavior const& behavior)
+{
+    return behavior.message_ttl && behavior.dead_letter_exchange;
+}
+
+bool is_expiring_delay_queue(Queue const& queue)
+{
+    auto const& arguments = queue.arguments;
+    return arguments.contains("x-expires") && arguments.contains("x-message-ttl") &&
+           arguments.contains("x-dead-letter-exchange");
+}
+
+std::set<std::string> dead_letter_queues(Model const& model, QueueBehavior const& queue,
+                                         std::optional<std::string> const& key)
+{
+    if (!queue.dead_letter_exchange) {
+        return {};
+    }
+    auto const& own_key = queue.dead_letter_routing_key;
+    return model.route({.exchange = *queue.dead_letter_exchange, .routing_key = own_key ? own_key : key}).queues;
+}
+
+std::vector<Message> dead_letters_of(Model const& model, Queue const& queue)
+{
+    auto const letter = model.dead_letters(queue);
+    if (!letter || letter->routing_key) {
+        return letter ? std::vector{*letter} : std::vector<Message>{};
+    }
+    // They keep the key that they came with: that of a binding, or the queue's name.
+    std::set<std::optional<std::string>> keys;
+    for (auto const* const binding : model.bindings_to({Kind::queue, queue.name})) {
+        auto const* const source = model.exchange(binding->source);
+        auto const type = source == nullptr ? "" : source->type;
+        keys.emplace(binding->routing_key);
+        if (type != "direct" && (type != "topic" || binding->routing_key.find_first_of("*#") != std::string::npos)) {
+            keys.emplace(std::nullopt);
+        }
+    }
+    if (keys.empty() || !letter->exchange.empty()) {
+        keys.emplace(queue.name);
+    }
+    std::vector<Message> letters;
+    letters.reserve(keys.size());
+    for (auto const& key : keys) {
+        letters.push_back({.exchange = letter->exchange, .routing_key = key});
+    }
+    return letters;
+}
+
+std::set<std::string> dead_letter_queues(Model const& model, Queue const& queue)
+{
+    std::set<std::string> queues;
+    for (auto const& letter : dead_letters_of(model, queue)) {
+        queues.merge(model.route(letter).queues);
+    }
+    return queues;
+}
+
+std::optional<policy::DeadEnd> dead_end_of(Model const& model, Queue const& queue)
+{
+    auto const behavior = model.behavior(queue);
+    if (!behavior.dead_letter_exchange) {
+        return std::nullopt;
+    }
+    auto const& exchange = *behavior.dead_letter_exchange;
+    auto const& key = behavior.dead_letter_routing_key;
+    auto const letters = dead_letters_of(model, queue);
+    if (!letters.front().routing_key && (exchange.empty() || !model.bindings_from(exchange).empty())) {
+        return std::nullopt; // they may have any key
+    }
+    auto const* const setting = key ? "dead-letter-routing-key" : "dead-letter-exchange";
+    if (auto const reached = dead_letter_queues(model, queue); !reached.empty()) {
+        return behavior.message_ttl && reached == std::set{queue.name} // the broker drops what only expires in a cycle
+                   ? std::optional(policy::DeadEnd{setting, "the queue that they have just expired in"})
+                   : std::nullopt;
+    }
+    if (exchange.empty()) {
+        return policy::DeadEnd{
+            setting, fmt::format(R"(queue "{}", which does not exist)", letters.front().routing_key.value_or(""))};
+    }
+    auto const title = title_of({Kind::exchange, exchange});
+    if (model.bindings_from(exchange).empty()) {
+        auto const* const lack = model.exchange(exchange) == nullptr ? "does not exist" : "has no bindings";
+        return policy::DeadEnd{"dead-letter-exchange", fmt::format("{}, which {}", title, lack)};
+    }
+    return policy::DeadEnd{setting, fmt::format("{}, which routes their key{} to no queue", title,
+                                                key ? fmt::format(R"( "{}")", *key) : "s")};
+}
+
+std::optional<std::string> first_reached(Model const& model, QueueBehavior const& queue, std::string const& key,
+                                         std::set<std::string> const& wanted)
+{
+    std::set<std::string> seen;
+    std::vector<std::pair<QueueBehavior, std::string>> expiring{{queue, key}};
+    while (!wanted.empty() && !expiring.empty()) {
+        auto const [current, arrived_with] = expiring.back();
+        expiring.pop_back();
+        for (auto const& name : dead_letter_queues(model, current, arrived_with)) {
+            if (wanted.contains(name)) {
+                return name;
+            }
+            if (auto next = model.behavior(*model.queue(name)); seen.insert(name).second && next.message_ttl) {
+                expiring.emplace_back(std::move(next), current.dead_letter_routing_key.value_or(arrived_with));
+            }
+        }
+    }
+    return std::nullopt;
+}
+
+bool has_retry_loop(Model const& model, Queue const& queue)
+{
+    return std::ranges::any_of(dead_letter_queues(model, queue), [&](std::string const& name) {
+        return dead_letter_queues(model, *model.queue(name)).contains(queue.name);
+    });
+}
+
+DeadLetterSources::DeadLetterSources(Model const& model) : m_model(model)
+{
+    for (auto const& queue : model.topology().queues) {
+        for (auto const& letter : dead_letters_of(model, queue)) {
+            m_users[{letter.exchange, letter.routing_key}].insert(queue.name);
+        }
+    }
+    for (auto const& [way, users] : m_users) {
+        for (auto const& queue : model.route({way.first, way.second}).queues) {
+            m_ways.emplace(queue, &way);
+        }
+    }
+}
+
+std::set<std::string> DeadLetterSources::of(std::string const& queue) const
+{
+    std::set<std::string> sources;
+    for (auto [way, end] = m_ways.equal_range(queue); way != end; ++way) {
+        auto const& users = m_users.at(*way->second);
+        sources.insert(users.begin(), users.end());
+    }
+    return sources;
+}
+
+std::set<std::string> DeadLetterSources::by_name(std::string const& queue) const
+{
+    auto const found = m_users.find({"", queue.empty() ? std::nullopt : std::optional(queue)});
+    return found == m_users.end() ? std::set<std::string>{} : found->second;
+}
+
+std::set<std::string> DeadLetterSources::before(std::set<std::string> const& queues) const
+{
+    std::set<std::string> found;
+    std::set<Way const*> followed;
+    for (std::vector<std::string> open(queues.begin(), queues.end()); !open.empty();) {
+        auto [way, end] = m_ways.equal_range(open.back());
+        for (open.pop_back(); way != end; ++way) {
+            if (!followed.insert(way->second).second) {
+                continue;
+            }
+            for (auto const& source : m_users.at(*way->second)) {
+                if (!queues.contains(source) && found.insert(source).second &&
+                    m_model.behavior(*m_model.queue(source)).message_ttl) {
+                    open.push_back(source);
+                }
+            }
+        }
+    }
+    return found;
+}
+
+} // namespace rmqha::topology
