@@ -5,6 +5,7 @@
 #include "output/text.hpp"
 #include "policy/key.hpp"
 #include "topology/accept_keys.hpp"
+#include "topology/waiting.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -151,6 +152,34 @@ void note_differences(Context& context, std::vector<Difference> const& differenc
     if (auto const page = differences_page(differences, obstacles, {.width = context.console.width()}); !page.empty()) {
         context.console.note(page.substr(1)); // without the empty line that it begins with
     }
+}
+
+bool passes_gate(Context& context, std::string const& action, std::vector<Difference> const& differences,
+                 std::vector<Difference> const& obstacles)
+{
+    note_differences(context, differences, obstacles);
+    topology::refuse(obstacles);
+    auto const hit = topology::messages_hit(context, differences);
+    std::vector<std::string> parts{action};
+    if (!hit.empty()) {
+        parts.push_back("drop " + output::escaped(topology::waiting_text(hit)) + " when they expire or are rejected");
+        if (context.assumes_yes()) {
+            context.console.warn("about to " + parts.back());
+        }
+    }
+    auto others = differences; // those that can only hit later messages
+    auto const is_of_link = [](Difference const& one) { return one.key == "links" && one.impact == Impact::loss; };
+    if (std::erase_if(others, is_of_link) > 0) {
+        parts.emplace_back("drop the messages that wait for a shovel or federation link");
+    }
+    std::erase_if(others, [&](Difference const& one) {
+        return one.key.starts_with("max-") || std::ranges::count(hit, one.object.name, &topology::Waiting::queue) > 0;
+    });
+    std::erase(parts, "");
+    if (auto const risk = topology::risk_text(others); !parts.empty() && !risk.empty()) {
+        parts.push_back(risk);
+    }
+    return parts.empty() || context.confirmed(fmt::format("{}", fmt::join(parts, ", and ")));
 }
 
 nlohmann::ordered_json differences_json(std::vector<Difference> const& differences,

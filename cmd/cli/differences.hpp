@@ -35,6 +35,11 @@ std::string differences_page(std::vector<topology::Difference> const& difference
 void note_differences(Context& context, std::vector<topology::Difference> const& differences,
                       std::vector<topology::Difference> const& obstacles);
 
+/// The gate before a change: shows the differences, and throws Error(no) at obstacles. Then it asks if messages that
+/// wait now would be lost, and in any case before `action` ("delete policy \"a\""), unless that is empty.
+bool passes_gate(Context& context, std::string const& action, std::vector<topology::Difference> const& differences,
+                 std::vector<topology::Difference> const& obstacles);
+
 /// The page as a JSON array, for the key "differences". Pure.
 nlohmann::ordered_json differences_json(std::vector<topology::Difference> const& differences,
                                         std::vector<topology::Difference> const& obstacles);

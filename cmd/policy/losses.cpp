@@ -35,26 +35,13 @@ void accept_unknown_keys(std::set<std::string>& accepted, std::vector<policy::Po
     }
 }
 
-/// What is asked: the action, the messages that go at once, and then the other losses. Empty when the first two are.
+/// The action, and the messages that go at once. Empty without either.
 std::string question_of(std::string const& action, PolicyConsequences const& consequences)
 {
     std::vector<std::string> parts{
         action, consequences.known ? policy::losses_text(consequences.losses)
                                    : "possibly drop messages, because the contents of the queues are not known"};
     std::erase(parts, "");
-    std::set<std::pair<std::string, std::string>> counted;
-    for (auto const& loss : consequences.losses) {
-        if (loss.needs_consent()) {
-            counted.emplace(loss.vhost, loss.queue);
-        }
-    }
-    auto others = consequences.differences;
-    std::erase_if(others, [&](topology::Difference const& one) {
-        return one.object.kind == topology::Kind::queue && counted.contains({one.vhost, one.object.name});
-    });
-    if (auto const risk = topology::risk_text(others); !parts.empty() && !risk.empty()) {
-        parts.push_back(risk);
-    }
     return fmt::format("{}", fmt::join(parts, " and "));
 }
 
@@ -103,16 +90,11 @@ nlohmann::ordered_json preview_json(policy::Plan plan, PolicyConsequences const&
 
 bool is_agreed(Context& context, std::string const& action, PolicyConsequences const& consequences)
 {
-    note_differences(context, consequences.differences, consequences.obstacles);
-    topology::refuse(consequences.obstacles);
     auto const question = question_of(action, consequences);
-    if (question.empty()) {
-        return true;
-    }
-    if (!context.confirmed(question)) {
+    if (!passes_gate(context, question, consequences.differences, consequences.obstacles)) {
         return false;
     }
-    if (!context.assumes_yes() && !consequences.limits.empty()) {
+    if (!question.empty() && !context.assumes_yes() && !consequences.limits.empty()) {
         session::Management api(context, policy::k_policy_time);
         policy::require_agreed(topology::count_losses(context, api, consequences.limits), consequences.losses);
     }

@@ -37,8 +37,7 @@ PolicyConsequences consequences_of(Context& context, session::Management& api,
 std::string preview_page(policy::Plan plan, PolicyConsequences const& consequences, output::Layout const& layout);
 nlohmann::ordered_json preview_json(policy::Plan plan, PolicyConsequences const& consequences);
 
-/// Shows the differences, and throws Error(no) at obstacles. Then asks before `action` ("delete policy \"a\"", or
-/// nothing) if there is one, or messages may be lost at once.
+/// passes_gate(), with the messages that limits drop at once. Throws Error(no) if these have become more meanwhile.
 bool is_agreed(Context& context, std::string const& action, PolicyConsequences const& consequences);
 bool is_agreed(Context& context, std::string const& action, std::vector<policy::Loss> const& losses);
 

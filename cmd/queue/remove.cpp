@@ -141,13 +141,6 @@ std::string question(std::vector<Doomed> const& chosen, RemoveOptions const& opt
                        current ? "" : ", as of up to 5s ago");
 }
 
-std::string with_risk(std::string const& question, Consequences const& consequences)
-{
-    auto const risk = consequences.known ? topology::risk_text(consequences.differences)
-                                         : "risk losing messages that are routed there";
-    return risk.empty() ? question : fmt::format("{}, and {}", question, risk);
-}
-
 base::ExitCode tell(Context& context, std::vector<RemovalOutcome> outcomes, Consequences const& consequences,
                     RemoveOptions const& options)
 {
@@ -313,9 +306,9 @@ base::ExitCode remove(Context& context, RemoveOptions const& options)
         console.note(
             fmt::format("about to {}:\n{}", options.verb(), plan_text(chosen, {.width = console.width(), .verbose = console.layout().verbose})));
     }
-    note_differences(context, consequences.differences, consequences.obstacles);
-    topology::refuse(consequences.obstacles);
-    if (!context.confirmed(with_risk(saving_text(options) + question(chosen, options), consequences))) {
+    auto const action = saving_text(options) + question(chosen, options) +
+                        (consequences.known ? "" : ", and risk losing messages that are routed there");
+    if (!passes_gate(context, action, consequences.differences, consequences.obstacles)) {
         console.note(fmt::format("nothing was {}", options.done()));
         return base::ExitCode::no;
     }

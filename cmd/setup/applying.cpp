@@ -28,9 +28,6 @@ std::string question_of(setup::SetupComparison const& compared)
 {
     std::vector<std::string> parts{deletions_text(compared), policy::losses_text(compared.policies.losses)};
     std::erase(parts, "");
-    if (auto const risk = topology::risk_text(compared.consequences.differences); !parts.empty() && !risk.empty()) {
-        parts.push_back(risk);
-    }
     return fmt::format("{}", fmt::join(parts, " and "));
 }
 
@@ -75,15 +72,12 @@ ExitCode apply_run(Context& context, session::Management& api, SetupRun run, Acc
     if (context.dry_run()) {
         return show_run(context, run, accepted);
     }
-    auto const objections = objections_of(run, accepted);
-    note_differences(context, compared.consequences.differences, objections);
-    topology::refuse(objections);
-    if (auto const deletions = deletions_text(compared); !deletions.empty() && context.assumes_yes()) {
-        context.console.note("about to " + deletions);
-    }
-    if (auto const question = question_of(compared); !question.empty() && !context.confirmed(question)) {
+    if (!passes_gate(context, question_of(compared), compared.consequences.differences, objections_of(run, accepted))) {
         context.console.note("nothing changed");
         return ExitCode::no;
+    }
+    if (auto const deletions = deletions_text(compared); !deletions.empty() && context.assumes_yes()) {
+        context.console.note("about to " + deletions);
     }
     if (compared.resumed.empty()) { // nothing of an earlier run is missing any more
         setup::write_pending(run.actual, {});
