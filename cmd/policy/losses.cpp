@@ -4,6 +4,7 @@
 #include "cmd/cli/differences.hpp"
 #include "cmd/page/policy.hpp"
 
+#include "flow/link_backlog.hpp"
 #include "policy/key.hpp"
 #include "policy/losses.hpp"
 #include "policy/requests.hpp"
@@ -62,6 +63,8 @@ PolicyConsequences consequences_of(Context& context, session::Management& api,
         auto const now = topology::get_topology(api, vhost);
         auto effects = topology::effects_of(now, changes, policy::checkpoint_of(context, api));
         std::ranges::move(effects.differences, std::back_inserter(found.differences));
+        std::ranges::move(flow::link_losses(context, api, vhost, {.exchanges = relinked_exchanges(now, changes)}),
+                          std::back_inserter(found.differences));
         std::ranges::move(effects.limits, std::back_inserter(limits));
         if (consent.allow_unknown) {
             accept_unknown_keys(accepted, now.policies);

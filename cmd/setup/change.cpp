@@ -7,6 +7,7 @@
 #include "base/error.hpp"
 #include "config/credentials.hpp"
 #include "config/settings.hpp"
+#include "flow/link_backlog.hpp"
 #include "flow/link_control.hpp"
 #include "flow/links.hpp"
 #include "output/console.hpp"
@@ -173,13 +174,19 @@ base::ExitCode restart_object(Context& context, ObjectOptions const& options)
                            .name = options.name};
     auto const mode = flow::get_ack_mode(api, owner);
     auto links = flow::get_links_to_restart(api, owner);
-    if (!context.dry_run()) {
-        if (mode != "on-confirm" &&
-            !context.confirmed(fmt::format("restart {}, which has ack-mode {} and loses the messages in flight",
-                                           output::escaped(owner_label(owner)), output::escaped(mode)))) {
-            return base::ExitCode::no;
-        }
+    flow::StoppedLinks stopped;
+    (options.kind == "shovel" ? stopped.shovels : stopped.upstreams).insert(options.name);
+    auto const differences = flow::link_losses(context, api, owner.vhost, stopped);
+    auto const action = mode == "on-confirm"
+                            ? ""
+                            : fmt::format("restart {}, which has ack-mode {} and loses the messages in flight",
+                                          output::escaped(owner_label(owner)), output::escaped(mode));
+    if (context.dry_run()) {
+        note_differences(context, differences, {});
+    } else if (passes_gate(context, action, differences, {})) {
         links = flow::restart_links(context, api, links);
+    } else {
+        return base::ExitCode::no;
     }
     std::string page;
     auto list = nlohmann::ordered_json::array();

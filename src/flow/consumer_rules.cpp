@@ -169,6 +169,11 @@ private:
             problem.evidence =
                 fmt::format(R"({} "{}" is connected, but has moved nothing {})",
                             shovel ? "its shovel" : "the federation link for upstream", link->name, details);
+            if (shovel && m_queue.key.second.starts_with("amq.gen-")) {
+                problem.remedy = "make its destination answer; do not restart it or close its connection, because "
+                                 "that deletes this queue with its messages";
+                return;
+            }
             problem.remedy =
                 "check that its destination answers, then restart it, which may duplicate the "
                 "unacknowledged messages: " +

@@ -48,8 +48,7 @@ std::vector<Link> get_links(session::Management& api, Link::Kind kind)
 std::string get_ack_mode(session::Management& api, Link const& owner)
 {
     bool const is_shovel = owner.kind == Link::Kind::shovel;
-    auto const* const kind = is_shovel ? k_shovel_parameters_path : "/api/parameters/federation-upstream";
-    auto const parameter = api.find_json(management::path_of(kind, owner.vhost, owner.name), owner_label(owner));
+    auto const parameter = api.find_json(parameter_path(owner), owner_label(owner));
     if (parameter.is_null()) {
         throw base::Error(base::ExitCode::no, owner_label(owner) + ": not found",
                           fmt::format("See `rmqha setup list {}`.", is_shovel ? "shovels" : "upstreams"));

@@ -5,6 +5,7 @@
 #include "base/shell.hpp"
 #include "config/uri.hpp"
 #include "management/fields.hpp"
+#include "management/request.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -16,7 +17,7 @@ namespace rmqha::flow {
 namespace {
 
 /// The vhost that an AMQP URI names in this cluster; nothing if it leads elsewhere, or cannot be read.
-std::optional<std::string> local_vhost(std::string const& uri, Addresses const& local)
+std::optional<std::string> vhost_in(std::string const& uri, Addresses const& local)
 {
     auto const scheme = uri.find("://");
     if (scheme == std::string::npos) {
@@ -42,9 +43,7 @@ std::optional<std::string> local_vhost(std::string const& uri, Addresses const& 
 
 std::optional<QueueKey> local_queue(nlohmann::json const& shovel, std::string const& end, Addresses const& local)
 {
-    auto const uri_key = end + "uri";
-    auto const uris = management::texts(shovel, uri_key.c_str()).known();
-    auto const vhost = local_vhost(uris.empty() ? management::text(shovel, uri_key.c_str()) : uris.front(), local);
+    auto const vhost = local_vhost(shovel, end + "uri", local);
     auto const queue = management::text(shovel, (end + "queue").c_str());
     return vhost && !queue.empty() ? std::optional(QueueKey(*vhost, queue)) : std::nullopt;
 }
@@ -73,6 +72,19 @@ auto find_shovel(std::vector<Link>& shovels, Link const& wanted)
 }
 
 } // namespace
+
+std::optional<std::string> local_vhost(nlohmann::json const& settings, std::string const& key, Addresses const& local)
+{
+    auto const uris = management::texts(settings, key.c_str()).known();
+    return vhost_in(uris.empty() ? management::text(settings, key.c_str()) : uris.front(), local);
+}
+
+std::string parameter_path(Link const& owner)
+{
+    return management::path_of(owner.kind == Link::Kind::shovel ? k_shovel_parameters_path
+                                                                : "/api/parameters/federation-upstream",
+                               owner.vhost, owner.name);
+}
 
 management::Answer<std::vector<Link>> read_shovels(http::Result const& result, Addresses const& local)
 {

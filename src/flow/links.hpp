@@ -3,6 +3,8 @@
 #include "flow/facts.hpp"
 #include "management/answer.hpp"
 
+#include <nlohmann/json_fwd.hpp>
+
 /// Shovels and federation links as the management API reports them. Pure.
 namespace rmqha::flow {
 
@@ -14,6 +16,12 @@ inline constexpr char const* k_shovel_parameters_path = "/api/parameters/shovel"
 
 /// "host:port" of this cluster's AMQP listeners. An end of a shovel is local if its URI has one of them, or no host.
 using Addresses = std::set<std::string>;
+
+/// The vhost of this cluster that the URI `key` of a shovel or upstream names; nothing if it leads elsewhere.
+std::optional<std::string> local_vhost(nlohmann::json const& settings, std::string const& key, Addresses const& local);
+
+/// Of the parameter that defines a shovel or an upstream.
+std::string parameter_path(Link const& owner);
 
 /// The shovels that have a status, each once.
 management::Answer<std::vector<Link>> read_shovels(http::Result const& result, Addresses const& local);

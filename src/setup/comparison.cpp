@@ -1,11 +1,13 @@
 #include "setup/comparison.hpp"
 
 #include "base/units.hpp"
+#include "flow/link_backlog.hpp"
 #include "output/console.hpp"
 #include "policy/requests.hpp"
 #include "setup/counts.hpp"
 #include "setup/password.hpp"
 #include "setup/pending.hpp"
+#include "setup/topologies.hpp"
 #include "topology/losses.hpp"
 #include "topology/policy_change.hpp"
 
@@ -63,6 +65,38 @@ std::set<std::string> vhosts_to_inspect(SetupComparison const& compared, std::ve
         vhosts.insert(object.id.vhost);
     }
     return vhosts;
+}
+
+/// By vhost: the links that the broker stops, for good or to start them again.
+std::map<std::string, flow::StoppedLinks> stopped_links(SetupComparison const& compared, ClusterState const& actual)
+{
+    std::map<std::string, flow::StoppedLinks> stopped;
+    auto const stop = [&](Identity const& id) {
+        if (id.kind == Kind::parameter && id.names.front() == "shovel") {
+            stopped[id.vhost].shovels.insert(id.names.back());
+        } else if (id.kind == Kind::parameter && id.names.front().starts_with("federation-upstream")) {
+            stopped[id.vhost].upstreams.insert(id.names.back());
+        }
+    };
+    std::set<std::string> federated;
+    for (auto const& object : actual.setup.objects) {
+        if (object.id.kind == Kind::parameter && object.id.names.front() == "federation-upstream") {
+            federated.insert(object.id.vhost);
+        }
+    }
+    for (auto const& change : compared.plan.changes) {
+        if (auto const& id = subject(change); id.kind != Kind::exchange && change.action != Action::make) {
+            stop(id);
+        } else if (is_deletion(change) && federated.contains(id.vhost)) {
+            stopped[id.vhost].exchanges.insert(id.names.front());
+        }
+    }
+    if (!compared.policies.changes.empty()) {
+        for (auto const& [vhost, now] : topologies_of(actual.setup, federated, actual.version)) {
+            stopped[vhost].exchanges.merge(relinked_exchanges(now, compared.policies.changes));
+        }
+    }
+    return stopped;
 }
 
 void warn_of_untyped(session::Session& session, std::set<Identity> const& untyped, Desired const& actual)
@@ -149,6 +183,10 @@ SetupComparison compare_with_cluster(session::Session& session, session::Managem
             topology::count_losses(session, api, topology::limits_of(compared.policies, policies, actual.version));
     }
     compared.consequences = consequences_of(compared.plan, compared.policies.changes, actual, checkpoint);
+    for (auto const& [vhost, links] : stopped_links(compared, actual)) {
+        std::ranges::move(flow::link_losses(session, api, vhost, links),
+                          std::back_inserter(compared.consequences.differences));
+    }
     return compared;
 }
 

@@ -214,6 +214,23 @@ PolicyEffects effects_of(Topology const& topology, std::vector<policy::Change> c
     return changes.empty() ? PolicyEffects{} : PolicyWalk(topology, changes, checkpoint).effects();
 }
 
+std::set<std::string> relinked_exchanges(Topology const& topology, std::vector<policy::Change> const& changes)
+{
+    Policies const before(topology.version, topology.vhost, topology.policies);
+    Policies const after(topology.version, topology.vhost, policy::applied(topology.policies, changes));
+    auto const is_same = [](auto const* one, auto const* other) {
+        return one->name == other->name && policy::same_content(*one, *other);
+    };
+    std::set<std::string> names;
+    for (auto const& exchange : topology.exchanges) {
+        if (before.behavior(exchange).federation &&
+            !std::ranges::equal(before.best(exchange), after.best(exchange), is_same)) {
+            names.insert(exchange.name);
+        }
+    }
+    return names;
+}
+
 std::vector<policy::Loss> limits_of(policy::Plan const& plan, std::vector<management::Policy> const& policies,
                                     std::string const& version)
 {

@@ -20,6 +20,10 @@ struct PolicyEffects {
 PolicyEffects effects_of(
     Topology const& topology, std::vector<policy::Change> changes, policy::Checkpoint const& checkpoint = [] {});
 
+/// The federated exchanges whose policy is another, or differs, after these changes: the broker restarts their links.
+/// Pure.
+std::set<std::string> relinked_exchanges(Topology const& topology, std::vector<policy::Change> const& changes);
+
 /// Only the limits, for the queues that a plan changes, in all its vhosts. `policies` are those before it. Pure.
 std::vector<policy::Loss> limits_of(policy::Plan const& plan, std::vector<management::Policy> const& policies,
                                     std::string const& version);

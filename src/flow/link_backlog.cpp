@@ -1,0 +1,189 @@
+#include "flow/link_backlog.hpp"
+
+#include "base/units.hpp"
+#include "config/settings.hpp"
+#include "flow/links.hpp"
+#include "management/fields.hpp"
+#include "management/request.hpp"
+#include "session/management.hpp"
+#include "topology/collect.hpp"
+#include "topology/counter.hpp"
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include <algorithm>
+
+namespace rmqha::flow {
+namespace {
+
+using topology::Difference;
+using topology::Kind;
+
+/// Source: terminate() in rabbit_federation_exchange_link.erl, and src_decl_exchange() of the shovel plugin.
+class LinkBacklogs {
+public:
+    LinkBacklogs(session::Session& session, session::Management& api, std::string vhost)
+        : m_api(api), m_vhost(std::move(vhost)), m_counter(session)
+    {
+        for (auto const& node : session.settings().nodes) {
+            for (std::string const& host : {node.host, std::string("localhost"), std::string("127.0.0.1")}) {
+                m_addresses.insert(fmt::format("{}:{}", host, node.port));
+            }
+        }
+    }
+
+    void stop_shovel(std::string const& name)
+    {
+        Link const shovel{.vhost = m_vhost, .name = name};
+        auto const settings = settings_of(shovel);
+        auto const exchange = management::text(settings, "src-exchange");
+        if (exchange.empty() || settings.contains("src-queue") ||
+            is_stopped(shovel, read_shovels(m_api.get(k_shovels_path), {}))) {
+            return;
+        }
+        std::set<std::string> queues; // the broker has named it
+        auto const source = local_vhost(settings, "src-uri", m_addresses);
+        auto const bindings =
+            source ? topology::read_bindings(
+                         m_api.get(management::path_of("/api/exchanges", *source, exchange) + "/bindings/source"))
+                   : std::vector<topology::Binding>{};
+        for (auto const& one : value_of(bindings) != nullptr ? *value_of(bindings) : std::vector<topology::Binding>{}) {
+            if (one.destination.kind == Kind::queue && one.destination.name.starts_with("amq.gen-")) {
+                queues.insert(one.destination.name);
+            }
+        }
+        add(shovel, exchange, count(source, [&](std::string const& queue) { return queues.contains(queue); }),
+            "A shovel keeps its messages if it has a src-queue, which you bind to the exchange.");
+    }
+
+    void stop_federation(StoppedLinks const& stopped)
+    {
+        topology::Model const model(topology::get_topology(m_api, m_vhost));
+        std::optional<management::Answer<std::vector<Link>>> listed;
+        for (auto const& exchange : model.topology().exchanges) {
+            auto const federation = model.behavior(exchange).federation;
+            if (!federation || exchange.internal) {
+                continue;
+            }
+            if (!listed) {
+                listed = read_federation_links(m_api.get(k_federation_links_path));
+            }
+            bool const stops_all = stopped.exchanges.contains(exchange.name) || stopped.upstreams.contains(*federation);
+            for (auto const& link : links_of(exchange.name, *federation, value_of(*listed))) {
+                // Without their status, a set or a pattern may stand for any upstream.
+                if (stops_all || stopped.upstreams.contains(link.name) ||
+                    (value_of(*listed) == nullptr && !stopped.upstreams.empty() && settings_of(link).empty())) {
+                    stop_link(link, exchange.name);
+                }
+            }
+        }
+    }
+
+    std::vector<Difference> take() { return std::move(m_found); }
+
+private:
+    /// Empty if there is no such shovel or upstream, or the user may not read it.
+    nlohmann::json settings_of(Link const& owner)
+    {
+        try {
+            return management::object_in(m_api.find_json(parameter_path(owner), owner_label(owner)), "value");
+        } catch (base::Error const& error) {
+            if (error.code() != base::ExitCode::denied) {
+                throw;
+            }
+            return nlohmann::json::object();
+        }
+    }
+
+    static bool is_stopped(Link const& shovel, management::Answer<std::vector<Link>> const& listed)
+    {
+        return value_of(listed) != nullptr && std::ranges::any_of(*value_of(listed), [&](Link const& one) {
+                   return one.vhost == shovel.vhost && one.name == shovel.name && one.state == Link::State::down;
+               });
+    }
+
+    /// A link that is not connected leaves its queue alone. `listed` is null where the broker does not report links.
+    std::vector<Link> links_of(std::string const& exchange, std::string const& federation,
+                               std::vector<Link> const* listed) const
+    {
+        if (listed == nullptr) {
+            return {{.kind = Link::Kind::federation, .vhost = m_vhost, .name = federation}};
+        }
+        std::vector<Link> links;
+        std::ranges::copy_if(*listed, std::back_inserter(links), [&](Link const& one) {
+            return one.vhost == m_vhost && one.federated == topology::Object{Kind::exchange, exchange} &&
+                   one.state == Link::State::running;
+        });
+        return links;
+    }
+
+    void stop_link(Link const& link, std::string const& exchange)
+    {
+        auto const settings = settings_of(link);
+        if (management::text(settings, "resource-cleanup-mode") == "never") {
+            return;
+        }
+        auto const other = management::text(settings, "exchange");
+        auto const prefix = fmt::format("federation: {} -> ", other.empty() ? exchange : other);
+        add(link, exchange,
+            count(local_vhost(settings, "uri", m_addresses),
+                  [&](std::string const& queue) { return queue.starts_with(prefix); }),
+            "An upstream keeps its queue if it has resource-cleanup-mode=never; set that while the queue is empty.");
+    }
+
+    /// Of all queues that may be the link's. Not known if there is none.
+    topology::Count count(std::optional<std::string> const& vhost, topology::Counter::Filter const& may_be_its)
+    {
+        auto const counts =
+            vhost ? m_counter.count_all(*vhost, {.wait = topology::CountOptions::Wait::for_exact}, may_be_its)
+                  : std::nullopt;
+        if (!counts || counts->empty()) {
+            return {};
+        }
+        topology::Count sum{0U, true};
+        for (auto const& [name, one] : *counts) {
+            sum = sum + one.total;
+        }
+        return sum;
+    }
+
+    void add(Link const& link, std::string const& exchange, topology::Count const& backlog, std::string const& setting)
+    {
+        auto const contents = backlog.is_zero() ? std::string("which is empty now")
+                              : backlog.lower_bound() > 0
+                                  ? "with up to " + base::counted(backlog.lower_bound(), "message")
+                                  : "with any messages that wait there; rmqha cannot count them";
+        m_found.push_back({.impact = backlog.is_zero() ? topology::Impact::change : topology::Impact::loss,
+                           .object = {Kind::exchange, exchange},
+                           .key = "links",
+                           .text = fmt::format(R"({} "{}" stops, and deletes its queue at the source, {})",
+                                               link.kind == Link::Kind::shovel ? "shovel" : "the link to upstream",
+                                               link.name, contents),
+                           .remedy = setting,
+                           .vhost = m_vhost});
+    }
+
+    session::Management& m_api;
+    std::string m_vhost;
+    topology::Counter m_counter;
+    Addresses m_addresses;
+    std::vector<Difference> m_found;
+};
+
+} // namespace
+
+std::vector<Difference> link_losses(session::Session& session, session::Management& api, std::string const& vhost,
+                                    StoppedLinks const& stopped)
+{
+    LinkBacklogs backlogs(session, api, vhost);
+    for (auto const& name : stopped.shovels) {
+        backlogs.stop_shovel(name);
+    }
+    if (!stopped.upstreams.empty() || !stopped.exchanges.empty()) {
+        backlogs.stop_federation(stopped);
+    }
+    return backlogs.take();
+}
+
+} // namespace rmqha::flow
