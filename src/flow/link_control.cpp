@@ -6,6 +6,7 @@
 #include "flow/links.hpp"
 #include "management/fields.hpp"
 #include "management/problem.hpp"
+#include "output/console.hpp"
 #include "session/management.hpp"
 #include "session/session.hpp"
 
@@ -75,25 +76,44 @@ std::vector<Link> restart_links(session::Session& session, session::Management& 
     using namespace std::chrono_literals;
     api.allow(session, 1min);
     session.clock.sleep_until(session.clock.now() + 1s, session.stop); // so that a new start has another timestamp
+    // The broker gives up on a shovel that takes 25 seconds to close a silent connection, but the restart goes on.
+    std::optional<management::Problem> given_up;
     for (auto const& link : links) {
-        api.value(management::read_written(api.write({.method = "DELETE", .path = restart_path(link)})),
-                  link_label(link));
+        auto const answer = management::read_written(api.write({.method = "DELETE", .path = restart_path(link)}));
+        if (auto const* const problem = problem_of(answer); problem != nullptr &&
+                                                            problem->kind == management::Problem::Kind::failed &&
+                                                            link.kind == Link::Kind::shovel) {
+            given_up = *problem;
+            session.console.note(link_label(link) + " is slow to stop; waiting for it");
+        } else {
+            api.value(answer, link_label(link));
+        }
     }
+    api.allow(session, given_up ? 3min : 16s);
     auto unchanged = links; // not yet seen to stop or start
-    base::poll_until(
-        {session.clock, session.stop, std::min(session.clock.now() + 15s, api.deadline() - 1s), 500ms}, [&] {
-            auto const now = get_links(api, links.front().kind);
-            for (auto& link : links) {
-                auto const found = std::ranges::find(now, link_label(link), link_label);
-                link.state = Link::State::missing;
-                link = found == now.end() ? link : *found;
-                std::erase_if(unchanged, [&](Link const& old) {
-                    return link_label(old) == link_label(link) && (old.state != link.state || old.since != link.since);
-                });
+    base::poll_until({session.clock, session.stop, api.deadline() - 1s, 500ms}, [&] {
+        std::vector<Link> now;
+        try {
+            now = get_links(api, links.front().kind);
+        } catch (base::Error const&) { // the broker cannot list shovels while one is stopping
+            if (!given_up) {
+                throw;
             }
-            return unchanged.empty() &&
-                   std::ranges::count(links, Link::State::running, &Link::state) == std::ssize(links);
-        });
+            return false;
+        }
+        for (auto& link : links) {
+            auto const found = std::ranges::find(now, link_label(link), link_label);
+            link.state = Link::State::missing;
+            link = found == now.end() ? link : *found;
+            std::erase_if(unchanged, [&](Link const& old) {
+                return link_label(old) == link_label(link) && (old.state != link.state || old.since != link.since);
+            });
+        }
+        return unchanged.empty() && std::ranges::count(links, Link::State::running, &Link::state) == std::ssize(links);
+    });
+    if (!unchanged.empty() && given_up) {
+        api.fail(*given_up, link_label(unchanged.front()));
+    }
     if (!unchanged.empty()) {
         throw base::Error(base::ExitCode::no,
                           link_label(unchanged.front()) + ": the broker accepted the request, but did not restart it",

@@ -22,7 +22,8 @@ std::string get_ack_mode(session::Management& api, Link const& owner);
 /// Throws Error(no) when there is none.
 std::vector<Link> get_links_to_restart(session::Management& api, Link const& owner);
 
-/// Returns them as they are once all are running, or after 15 seconds. Throws Error(no) if one was not restarted.
+/// Returns them as they are once all are running, or after 15 seconds; after 3 minutes for a shovel that is slow to
+/// stop. Throws Error if one was not restarted.
 std::vector<Link> restart_links(session::Session& session, session::Management& api, std::vector<Link> links);
 
 } // namespace rmqha::flow
