@@ -176,7 +176,8 @@ bool execute(Context& context, PlannedMigration const& planned, migration::Run& 
     }
     if (way.rollback) {
         bool const complete = run.move_back(*planned.target, planned.plan, queues);
-        context.console.note("the quorum queues are still there; delete them when nobody uses them");
+        context.console.note(complete ? "the quorum queues are still there; delete them when nobody uses them"
+                                      : "keep the quorum queues, and run the same command again");
         return complete;
     }
     run.prepare(*planned.target, planned.plan);

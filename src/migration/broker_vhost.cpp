@@ -13,6 +13,7 @@
 #include "policy/requests.hpp"
 #include "topology/binding_arguments.hpp"
 #include "topology/collect.hpp"
+#include "topology/dead_letters.hpp"
 #include "transfer/router.hpp"
 
 #include <fmt/format.h>
@@ -115,6 +116,13 @@ void BrokerVhost::declare(Declarations const& declarations)
         console.note(fmt::format("{}: declared a {}", queue.name, queue.type == "stream" ? "stream" : "quorum queue"));
     }
     bind(declarations.bindings);
+}
+
+std::vector<topology::Waiting> BrokerVhost::still_to_arrive(std::vector<std::string> const& queues)
+{
+    m_api.allow(m_session, std::chrono::seconds(30));
+    topology::Model const model(topology::get_topology(m_api, m_vhost));
+    return count_waiting(m_counter, model, topology::DeadLetterSources(model).before({queues.begin(), queues.end()}));
 }
 
 Contents BrokerVhost::contents(std::string const& queue, std::optional<base::TimePoint> since)

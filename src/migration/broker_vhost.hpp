@@ -3,7 +3,7 @@
 #include "migration/mover.hpp"
 #include "migration/plan.hpp"
 #include "migration/vhost_client.hpp"
-#include "topology/counter.hpp"
+#include "topology/waiting.hpp"
 
 #include <string>
 
@@ -37,6 +37,8 @@ public:
     /// With `since` they are exact; without, those of a quorum queue may be 5 s old. Throws Error(unavailable) when the
     /// queue does not say.
     Contents contents(std::string const& queue, std::optional<base::TimePoint> since = {});
+    /// The messages of other queues that will expire into these.
+    std::vector<topology::Waiting> still_to_arrive(std::vector<std::string> const& queues);
     /// Waits a little for consumers to leave and to settle their messages. Throws Error(no) that names who does not.
     void wait_until_unused(std::string const& queue);
 

@@ -172,8 +172,14 @@ bool Run::drain(Direction const& direction, std::vector<std::string> const& queu
             pass(queue);
         }
     }
+    auto const waiting = vhost.still_to_arrive(queues); // first: what expires meanwhile is then counted below
+    if (!waiting.empty()) {
+        m_source.console.warn(fmt::format(R"({} in vhost "{}" will still arrive in the queues there: run the same )"
+                                          "command again when they have",
+                                          waiting_text(waiting), direction.from.settings().vhost));
+    }
     auto const moved = m_source.clock.now();
-    bool complete = true;
+    bool complete = waiting.empty();
     for (auto const& queue : queues) {
         auto const rest = vhost.contents(queue, moved);
         bool const empty = rest.is_empty;
