@@ -2,6 +2,7 @@
 
 #include "migration/arguments.hpp"
 #include "topology/binding_arguments.hpp"
+#include "topology/dead_letters.hpp"
 
 #include <fmt/format.h>
 
@@ -19,7 +20,8 @@ namespace {
 /// Whether its clients declare the queue wherever they connect, as it does not outlast them or a restart.
 bool is_temporary(topology::Queue const& queue)
 {
-    return owner_of(queue) != topology::Owner::nobody || queue.auto_delete || !queue.durable;
+    return owner_of(queue) != topology::Owner::nobody || queue.auto_delete || !queue.durable ||
+           is_expiring_delay_queue(queue);
 }
 
 /// The queues that dead letters and unroutable messages end in.

@@ -74,10 +74,9 @@ private:
         if (m_behavior.expires) {
             add({.verdict = Verdict::meaning,
                  .key = "x-expires",
-                 .text =
-                     "it expires without use, and a quorum queue that waits for its consumers could be deleted with "
-                     "its messages",
-                 .remedy = "Remove the limit for the migration, or start the consumers in time."});
+                 .text = "it expires without use, and declaring a quorum queue again does not count as use: while it "
+                         "has no consumers, it can be deleted with its messages",
+                 .remedy = "Remove the limit, or make sure that it always has a consumer."});
         }
     }
 
@@ -367,6 +366,13 @@ std::vector<Reason> reasons_to_stay(topology::Queue const& queue, Facts const& f
         stays(k_transient, "quorum queues cannot be transient",
               facts.mode == Mode::elsewhere
                   ? "Once its clients have declared it in the target, this command moves its messages there."
+                  : "");
+    } else if (is_expiring_delay_queue(queue)) {
+        stays("x-expires",
+              "its clients keep this delay queue alive by declaring it, which does not renew the x-expires of a quorum "
+              "queue",
+              facts.mode == Mode::elsewhere
+                  ? "Its clients declare it in the target. Run the same command again when its messages have expired."
                   : "");
     } else if (auto const owner = owner_of(queue);
                owner != topology::Owner::nobody && !accepted.contains("plugin-queue")) {
