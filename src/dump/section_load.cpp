@@ -9,6 +9,7 @@
 #include "messaging/checkpoint.hpp"
 #include "output/console.hpp"
 #include "session/connection.hpp"
+#include "transfer/expiry_guard.hpp"
 #include "transfer/hint.hpp"
 #include "transfer/room.hpp"
 #include "transfer/verify.hpp"
@@ -187,6 +188,8 @@ void SectionLoad::publish(dumpfile::Reader& reader, transfer::Router& router, tr
     m_amqp.disconnect();
     transfer::MoveOrder const order{.full_timeout = std::chrono::minutes(1), .accepted = m_options.accepted};
     auto const room = transfer::plan_room({.order = order, .target = &m_target});
+    transfer::ExpiryGuard expiry(m_session);
+    expiry.keep(queue, m_target.behavior);
     transfer::Forwarder forwarder(
         m_session, router,
         {.source = report.from.queue,

@@ -4,6 +4,7 @@
 #include "output/console.hpp"
 #include "session/session.hpp"
 #include "topology/applications.hpp"
+#include "transfer/expiry_guard.hpp"
 
 #include <fmt/format.h>
 
@@ -145,6 +146,11 @@ std::string Forwarder::find_origin(amqp::Delivery const& delivery, std::optional
     }
     if (m_options.origin_exists && !m_options.origin_exists(origin->queue)) {
         return "queue \"" + origin->queue + "\", where it died, no longer exists";
+    }
+    if (m_options.expiry != nullptr && m_origins.insert(origin->queue).second && model() != nullptr) {
+        if (auto const* const queue = model()->queue(origin->queue)) {
+            m_options.expiry->keep(queue->name, model()->behavior(*queue));
+        }
     }
     auto hazard = take_origin_room(delivery, *origin);
     return hazard ? note_hazard(std::move(*hazard)) : "";

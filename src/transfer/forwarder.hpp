@@ -14,6 +14,8 @@
 
 namespace rmqha::transfer {
 
+class ExpiryGuard;
+
 inline constexpr auto k_amqp10_key = "amqp-1.0"; ///< of --accept
 
 /// Whether a message shows that it was converted from AMQP 1.0. Not all such messages do.
@@ -48,6 +50,7 @@ struct ForwardOptions {
     OriginRoom::Gauges gauges{}; ///< for dead letters that go back, when there is a model
     /// Unless null, dead letters go only to the queue where they died, and stay if this says that it is gone.
     std::function<bool(std::string const& queue)> origin_exists{};
+    ExpiryGuard* expiry = nullptr;                                        ///< keeps the origins of dead letters alive
     std::string (*edit_properties)(std::string const& encoded) = nullptr; ///< see MoveOrder
 };
 
@@ -91,6 +94,7 @@ private:
     Router& m_router;
     ForwardOptions m_options;
     OriginRoom m_origin_room;
+    std::set<std::string> m_origins; ///< that `expiry` was told of
     std::optional<bool> m_impersonator;
     std::string m_login_name; ///< asked for with m_impersonator
     std::optional<bool> m_source_key_matters;

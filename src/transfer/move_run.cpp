@@ -4,6 +4,7 @@
 #include "output/console.hpp"
 #include "session/connection.hpp"
 #include "session/other_session.hpp"
+#include "transfer/expiry_guard.hpp"
 
 #include <fmt/format.h>
 
@@ -87,6 +88,10 @@ void Move::Run::pump_all(MoveProgress const& progress)
     if (m_order.retry) {
         exists = std::bind_front(&Run::origin_exists, this);
     }
+    ExpiryGuard expiry(m_there);
+    if (m_target) {
+        expiry.keep(m_order.to, m_target->behavior);
+    }
     Forwarder forwarder(m_there, m_router,
                         {.source = m_order.from,
                          .queue = m_order.to,
@@ -98,6 +103,7 @@ void Move::Run::pump_all(MoveProgress const& progress)
                          .accepted = m_order.accepted,
                          .gauges = origin_gauges(),
                          .origin_exists = exists,
+                         .expiry = &expiry,
                          .edit_properties = m_order.edit_properties});
     auto const sum_up = [&] {
         m_report.alterations = forwarder.alterations();
