@@ -9,6 +9,7 @@
 #include "messaging/checkpoint.hpp"
 #include "output/console.hpp"
 #include "session/connection.hpp"
+#include "topology/dead_letters.hpp"
 #include "transfer/expiry_guard.hpp"
 #include "transfer/hint.hpp"
 #include "transfer/room.hpp"
@@ -29,6 +30,18 @@ using transfer::rest_of;
 
 constexpr auto k_load_command = "queue load";
 
+/// For --argument of `queue declare`; empty for a list or a table.
+std::string argument_option(std::string const& name, std::string const& json)
+{
+    if (json.starts_with('"')) {
+        return fmt::format("{}={}", name, topology::string_in(json));
+    }
+    if (json == "true" || json == "false") {
+        return fmt::format("{}:bool={}", name, json);
+    }
+    return json.find_first_not_of("-0123456789") == std::string::npos ? fmt::format("{}:int={}", name, json) : "";
+}
+
 transfer::QueueFacts inspect_target(session::Session& session, session::Amqp& amqp, std::string const& name,
                                     topology::Queue const& dumped)
 {
@@ -38,18 +51,19 @@ transfer::QueueFacts inspect_target(session::Session& session, session::Amqp& am
         if (error.code() != base::ExitCode::no || dumped.type.empty()) {
             throw;
         }
-        auto const declare =
-            transfer::queue_command(session, {"declare", {name}, {"--type", dumped.type}}, session.settings().vhost);
-        std::vector<std::string> arguments;
+        transfer::QueueCommand declare{"declare", {name}, {"--type", dumped.type}};
+        std::vector<std::string> others; // that no option can give
         for (auto const& [key, value] : dumped.arguments) {
-            if (key != "x-queue-type") {
-                arguments.push_back(fmt::format("{}={}", key, value));
+            if (auto const option = argument_option(key, value); option.empty()) {
+                others.push_back(fmt::format("{}={}", key, value));
+            } else if (key != "x-queue-type") {
+                declare.options.insert(declare.options.end(), {"--argument", option});
             }
         }
         throw base::Error(error.code(), error.what(),
-                          fmt::format("Create it with `{}`, or name another queue. The dump is of a {} queue{}{}.",
-                                      declare, dumped.type, arguments.empty() ? "" : " with ",
-                                      fmt::join(arguments, ", ")));
+                          fmt::format("Create it with `{}`, or name another queue.{}{}",
+                                      transfer::queue_command(session, declare, session.settings().vhost),
+                                      others.empty() ? "" : " The dumped queue also had ", fmt::join(others, ", ")));
     }
 }
 
@@ -125,6 +139,16 @@ void SectionLoad::find_differences()
 {
     auto& found = m_report.transfer.differences;
     found = transfer::target_differences(comparison(), m_report.transfer.remaining);
+    if (m_origin.queue.name == m_target.queue.name && m_origin.behavior && is_delay_queue(*m_origin.behavior) &&
+        m_target.behavior && !m_target.behavior->message_ttl && m_target.consumers == 0) {
+        found.push_back({.impact = topology::Impact::loss,
+                         .object = m_target.object(),
+                         .key = "delay-queue",
+                         .text = "the dump is of a delay queue, but this queue has no message TTL: its messages would "
+                                 "never leave it",
+                         .remedy = "Delete it, and run this command again to see how to declare it.",
+                         .vhost = m_target.vhost});
+    }
     for (auto& one : found) { // the remedies of a move
         if (one.key == "max-length" && !one.remedy.empty()) {
             one.remedy = "Raise the limit, or load the messages into another queue.";
