@@ -39,6 +39,20 @@ Marks marks_of(amqp::PropertyList const& properties)
     return marks;
 }
 
+/// The queues that get such a message, without those that get every message of the exchange, unless these are all.
+std::set<std::string> addressed_queues(topology::Model const& model, std::string const& exchange,
+                                       std::string const& key)
+{
+    auto const all = model.route({exchange, key}).queues;
+    auto addressed = all;
+    for (auto const* const binding : model.bindings_from(exchange)) {
+        if (binding->routing_key == "#" && binding->destination.kind == topology::Kind::queue) {
+            addressed.erase(binding->destination.name);
+        }
+    }
+    return addressed.empty() ? all : addressed;
+}
+
 } // namespace
 
 bool has_amqp10_marks(std::string_view encoded_properties)
@@ -131,7 +145,7 @@ std::string Forwarder::find_origin(amqp::Delivery const& delivery, std::optional
     if (m_options.origin_exists && origin->queue.empty()) {
         auto const& key = origin->routing_keys.front();
         auto const queues =
-            model() == nullptr ? std::set<std::string>{} : model()->route({origin->exchange, key}).queues;
+            model() == nullptr ? std::set<std::string>{} : addressed_queues(*model(), origin->exchange, key);
         auto const found = std::ranges::find_if( // Spring Cloud Stream names its error queues so
             queues, [&](std::string const& one) { return queues.size() == 1 || one + ".dlq" == m_options.source; });
         if (found == queues.end()) {
@@ -145,7 +159,12 @@ std::string Forwarder::find_origin(amqp::Delivery const& delivery, std::optional
         return "its headers name this queue as its origin";
     }
     if (m_options.origin_exists && !m_options.origin_exists(origin->queue)) {
-        return "queue \"" + origin->queue + "\", where it died, no longer exists";
+        // A message that was parked after a delay queue had passed it on still has the key by which it went on.
+        auto const& key = delivery.routing_key;
+        if (origin->reason != "expired" || key.empty() || key == m_options.source || !m_options.origin_exists(key)) {
+            return "queue \"" + origin->queue + "\", where it died, no longer exists";
+        }
+        origin = Death{key, origin->reason, "", {key}};
     }
     if (m_options.expiry != nullptr && m_origins.insert(origin->queue).second && model() != nullptr) {
         if (auto const* const queue = model()->queue(origin->queue)) {
