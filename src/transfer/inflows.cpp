@@ -81,8 +81,12 @@ bool Inflows::serves(std::string const& exchange, Inflow& inflow, std::string co
     }
     if (!inflow.permitted) {
         inflow.permitted = m_may_publish(exchange);
+        if (auto const keys =
+                model->exchange(exchange)->type == "topic" ? writable_topics(m_session, exchange) : std::nullopt) {
+            inflow.keys.emplace(keys->empty() ? "^$" : *keys);
+        }
     }
-    return *inflow.permitted;
+    return *inflow.permitted && (!inflow.keys || inflow.keys->matches(routing_key));
 }
 
 /// All other destinations become one queue without a name. Those of a standby are left out: it should get its copy.

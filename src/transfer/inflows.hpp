@@ -1,5 +1,6 @@
 #pragma once
 
+#include "policy/pattern.hpp"
 #include "topology/model.hpp"
 
 #include <functional>
@@ -33,6 +34,7 @@ private:
     struct Inflow {
         std::optional<std::unique_ptr<topology::Model const>> model{}; ///< of this exchange alone; null: of no use
         std::optional<bool> permitted{};
+        std::optional<policy::Pattern> keys{}; ///< that a topic permission allows
     };
 
     bool serves(std::string const& exchange, Inflow& inflow, std::string const& routing_key);

@@ -189,6 +189,18 @@ std::optional<topology::Topology> exchange_with_bindings(session::Session& sessi
         .bindings = *management::value_of(answer)};
 }
 
+std::optional<std::string> writable_topics(session::Session& session, std::string const& exchange)
+{
+    auto const permissions = optional_answer(
+        session, management::path_of("/api/topic-permissions", session.settings().vhost, session.credentials().user));
+    for (auto const& one : permissions) {
+        if (management::text(one, "exchange") == exchange) {
+            return management::text(one, "write");
+        }
+    }
+    return std::nullopt;
+}
+
 std::string login_name(session::Session& session)
 {
     return management::text(optional_answer(session, management::path::k_whoami), "name");

@@ -53,6 +53,8 @@ std::unique_ptr<topology::Model const> vhost_model(session::Session& session);
 std::vector<topology::Binding> bindings_into(session::Session& session, std::string const& queue);
 /// One exchange, and the bindings from it.
 std::optional<topology::Topology> exchange_with_bindings(session::Session& session, std::string const& exchange);
+/// The pattern of the routing keys that the user may publish to a topic exchange. Only an administrator is told.
+std::optional<std::string> writable_topics(session::Session& session, std::string const& exchange);
 /// Connections of the session's vhost that use AMQP 1.0 or, with `streams`, the stream protocol.
 base::Told<std::size_t> amqp10_connections(session::Session& session, bool streams = false);
 /// What the broker calls the user, who may have logged in with a token; empty when it does not say.
