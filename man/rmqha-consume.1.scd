@@ -177,11 +177,13 @@ to the queue and to _amq.default_.
 The queue holds 10,000 messages or 256 MiB, and then drops the oldest, so publishers never wait for it. If that
 happens, or the connection is lost, rmqha says so, and exits with 3.
 
-Without *--binding-key*, it shows every message. For a direct exchange, and for one with an alternate exchange, it
-shows those that match a binding which existed at its start.
+Without *--binding-key*, it shows every message. For a direct exchange, it shows those that match a binding which
+existed at its start. For one with an alternate exchange, it shows those that match its bindings, which it reads again
+every second.
 
 A message that only the temporary queue matches counts as routed. It is not returned to a publisher that has set
-_mandatory_, and rmqha warns of this. Nor does it go to an alternate exchange, so in that case rmqha asks first.
+_mandatory_, and rmqha warns of this. Nor does it go to an alternate exchange. That can happen whenever another binding
+is removed, so rmqha asks before it watches an exchange that has one.
 
 The default exchange cannot be watched. Nor can types such as _x-consistent-hash_, which would give the temporary queue
 a share of the messages instead of copies.

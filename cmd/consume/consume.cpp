@@ -239,7 +239,7 @@ base::ExitCode watch_exchange(Context& context, ConsumeOptions const& options)
             throw base::Error(error.code(), error.what(), "Add --yes to go ahead.");
         }
     }
-    transfer::ExchangeTap tap(plan, context.console);
+    transfer::ExchangeTap tap(plan, context);
     auto consumed = consuming(context, options);
     consumed.temporary = &tap;
     messaging::SinkHandler handler(std::move(sink));

@@ -2,8 +2,11 @@
 
 #include "base/error.hpp"
 #include "base/random.hpp"
+#include "management/request.hpp"
 #include "output/console.hpp"
+#include "session/management.hpp"
 #include "topology/binding_arguments.hpp"
+#include "topology/collect.hpp"
 
 #include <fmt/format.h>
 
@@ -12,6 +15,8 @@
 
 namespace rmqha::transfer {
 namespace {
+
+constexpr base::milliseconds k_following_time = std::chrono::seconds(5);
 
 /// "direct", "fanout", "topic" or "headers".
 std::string routing_type(topology::Exchange const& exchange)
@@ -40,6 +45,15 @@ bool is_routed_anyway(std::string const& type, topology::Binding const& existing
     return existing.routing_key == key ||
            (type == "topic" &&
             (existing.routing_key == "#" || (is_literal && topology::topic_matches(existing.routing_key, key))));
+}
+
+/// Without those of taps.
+std::vector<topology::Binding const*> lasting_bindings(topology::Model const& model, std::string const& exchange)
+{
+    std::vector<topology::Binding const*> bindings;
+    std::ranges::copy_if(model.bindings_from(exchange), std::back_inserter(bindings),
+                         [](auto const* one) { return !one->destination.name.starts_with("rmqha.tap."); });
+    return bindings;
 }
 
 std::vector<amqp::BindingSpec> copies_of(std::span<topology::Binding const* const> bindings)
@@ -90,14 +104,21 @@ TapPlan plan_tap(topology::Model const& model, std::string const& exchange, std:
         base::fail(base::ExitCode::usage, R"(--binding-key: exchange "{}" has the type {}, which ignores keys)",
                    exchange, type);
     }
-    std::vector<topology::Binding const*> existing;
-    std::ranges::copy_if(model.bindings_from(exchange), std::back_inserter(existing),
-                         [](auto const* one) { return !one->destination.name.starts_with("rmqha.tap."); });
+    auto const existing = lasting_bindings(model, exchange);
     auto const alternate = model.behavior(*found).alternate_exchange;
     TapPlan plan{.exchange = exchange};
     if (keys.empty() && (type == "direct" || alternate) && !existing.empty()) {
         plan.bindings = copies_of(existing);
-        plan.warning = "only messages that match one of its present bindings are shown; --binding-key chooses others";
+        plan.follows = alternate.has_value();
+        plan.warning =
+            fmt::format("only messages that match one of its {}bindings are shown; --binding-key chooses others",
+                        alternate ? "" : "present ");
+        if (alternate) {
+            plan.risk =
+                fmt::format(R"(for a second or two after a binding is removed, its messages will not reach the )"
+                            R"(alternate exchange "{}")",
+                            *alternate);
+        }
         return plan;
     }
     if (keys.empty() && type == "direct") {
@@ -112,9 +133,10 @@ TapPlan plan_tap(topology::Model const& model, std::string const& exchange, std:
                                return is_routed_anyway(type, *one, key);
                            });
     }
-    if (takes_unroutable && alternate) {
-        plan.risk = fmt::format(R"(messages that only this command matches will not reach the alternate exchange "{}")",
-                                *alternate);
+    if (alternate) {
+        plan.risk =
+            fmt::format(R"({}messages that only this command matches will not reach the alternate exchange "{}")",
+                        takes_unroutable ? "" : "if other bindings are removed, ", *alternate);
     } else if (found->auto_delete && existing.empty()) {
         plan.risk = "the exchange is auto-delete, and will be deleted when this command ends";
     } else if (takes_unroutable) {
@@ -122,6 +144,13 @@ TapPlan plan_tap(topology::Model const& model, std::string const& exchange, std:
             "while this runs, mandatory messages that match no other binding are not returned to their publishers";
     }
     return plan;
+}
+
+ExchangeTap::ExchangeTap(TapPlan plan, session::Session& session)
+    : m_plan(std::move(plan)),
+      m_session(session),
+      m_amqp(session, {.command = "consume", .timeout = k_following_time, .quiet = true, .unstoppable = true})
+{
 }
 
 std::string ExchangeTap::declare(amqp::Channel& channel, base::TimePoint deadline)
@@ -135,14 +164,50 @@ std::string ExchangeTap::declare(amqp::Channel& channel, base::TimePoint deadlin
     channel.declare_queue(bounded_queue(name, k_most_copies, overflow), deadline);
     channel.set_prefetch(1, deadline);
     m_overflow_tag = channel.consume(overflow, {}, deadline);
+    std::scoped_lock const lock(m_mutex);
+    m_name = name;
+    if (m_plan.follows) {
+        channel.declare_exchange(
+            {.name = name, .type = "fanout", .durable = false, .auto_delete = true, .internal = true}, deadline);
+        channel.bind_queue({.source = name, .destination = name}, deadline);
+    }
     for (auto binding : m_plan.bindings) {
         binding.destination = name;
-        channel.bind_queue(binding, deadline);
+        m_plan.follows ? channel.bind_exchange(binding, deadline) : channel.bind_queue(binding, deadline);
+    }
+    if (m_plan.follows && !m_following) {
+        m_amqp.connector(); // it asks the session, which the other thread may not
+        m_following.emplace(std::chrono::seconds(1), [this] { follow(); });
     }
     m_interrupted = !is_first;
-    m_console.note(fmt::format(R"(watching exchange "{}"{})", m_plan.exchange,
-                               is_first ? "" : " again; messages of the meantime are not shown"));
+    m_session.console.note(fmt::format(R"(watching exchange "{}"{})", m_plan.exchange,
+                                       is_first ? "" : " again; messages of the meantime are not shown"));
     return name;
+}
+
+void ExchangeTap::follow()
+{
+    auto const path = management::path_of("/api/exchanges", m_session.settings().vhost, m_plan.exchange);
+    auto api = session::Management::unstoppable(m_session, k_following_time);
+    topology::Model const model({.version = {},
+                                 .vhost = {},
+                                 .bindings = api.get(path + "/bindings/source", topology::read_bindings, "bindings")});
+    auto const wanted = copies_of(lasting_bindings(model, m_plan.exchange));
+    std::scoped_lock const lock(m_mutex);
+    auto const change = [this](auto const& bindings, auto const& except, auto method) {
+        for (auto one : bindings) {
+            if (std::ranges::none_of(except, [&](amqp::BindingSpec const& other) {
+                    return other.routing_key == one.routing_key && other.arguments == one.arguments;
+                })) {
+                one.destination = m_name;
+                m_amqp.call("", [&](amqp::Channel& channel, base::TimePoint end) { (channel.*method)(one, end); });
+            }
+        }
+    };
+    change(m_plan.bindings, wanted, &amqp::Channel::unbind_exchange);
+    change(wanted, m_plan.bindings, &amqp::Channel::bind_exchange);
+    m_plan.bindings = wanted;
+    m_amqp.disconnect(); // nobody keeps its heartbeats
 }
 
 bool ExchangeTap::intercepts(amqp::Delivery const& delivery)
@@ -151,7 +216,7 @@ bool ExchangeTap::intercepts(amqp::Delivery const& delivery)
         return false;
     }
     if (!std::exchange(m_dropped, true)) {
-        m_console.warn("cannot keep up: some messages are not shown; the other queues still get them");
+        m_session.console.warn("cannot keep up: some messages are not shown; the other queues still get them");
     }
     return true;
 }

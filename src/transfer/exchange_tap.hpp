@@ -1,14 +1,14 @@
 #pragma once
 
+#include "base/periodic.hpp"
 #include "messaging/temporary_queue.hpp"
+#include "session/amqp.hpp"
 #include "topology/model.hpp"
 
+#include <mutex>
+#include <optional>
 #include <string>
 #include <vector>
-
-namespace rmqha::output {
-class Console;
-}
 
 namespace rmqha::transfer {
 
@@ -18,6 +18,7 @@ struct TapPlan {
     std::vector<amqp::BindingSpec> bindings{}; ///< without a destination
     std::string warning{};                     ///< what clients may notice
     std::string risk{};                        ///< what may be lost; the user has to agree
+    bool follows = false; ///< it copies the bindings of an exchange with an alternate exchange, and keeps them current
 };
 
 /// Without `keys`, all messages. But a direct exchange, and one with an alternate exchange, get copies of the bindings
@@ -28,7 +29,7 @@ TapPlan plan_tap(topology::Model const& model, std::string const& exchange, std:
 /// An exclusive queue that drops its oldest copies when it is full, and so never holds up a publisher.
 class ExchangeTap final : public messaging::TemporaryQueue {
 public:
-    ExchangeTap(TapPlan plan, output::Console& console) : m_plan(std::move(plan)), m_console(console) {}
+    ExchangeTap(TapPlan plan, session::Session& session);
 
     std::string declare(amqp::Channel& channel, base::TimePoint deadline) override;
     bool intercepts(amqp::Delivery const& delivery) override;
@@ -37,11 +38,18 @@ public:
     bool has_gaps() const { return m_dropped || m_interrupted; }
 
 private:
+    void follow();
+
     TapPlan m_plan;
-    output::Console& m_console;
+    session::Session& m_session;
     std::string m_overflow_tag; ///< of the subscription to the queue that dropped copies are dead-lettered to
     bool m_dropped = false;
     bool m_interrupted = false;
+    // Only its own connection may bind an exclusive queue, so the bindings that follow lead to an exchange before it.
+    session::Amqp m_amqp;
+    std::mutex m_mutex; ///< for m_name, and the bindings of m_plan
+    std::string m_name; ///< of the queue, and of that exchange
+    std::optional<base::Periodic> m_following;
 };
 
 } // namespace rmqha::transfer

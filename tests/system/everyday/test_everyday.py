@@ -157,12 +157,20 @@ class TestWatching:
         for line in ("exchange rest type=fanout", "exchange shop type=topic alternate-exchange=rest", "queue mail",
                      "queue unrouted", "binding rest destination=unrouted", "binding shop destination=mail routing_key=m.*"):
             vhost.rmqha("setup set " + line)
-        tap = watch(vhost, "shop --count 1")
+        for line in ("shop", "shop --binding-key other", "shop --binding-key m.1"):
+            assert "alternate exchange" in vhost.rmqha("consume --exchange " + line, exits=64).flat
+        tap = watch(vhost, "shop --count 2 --yes")
         for key in ("other", "m.1"):
             vhost.client.publish("shop", key, key.encode(), {})
-        assert tap.finish().out == "m.1\n"
-        assert (vhost.client.ready("mail"), vhost.client.ready("unrouted")) == (1, 1)
-        assert "alternate exchange" in vhost.rmqha("consume --exchange shop --binding-key other", exits=64).flat
+        vhost.client.channel.queue_unbind("mail", "shop", "m.*")
+        vhost.client.channel.queue_bind("mail", "shop", "n.*")
+        wait_until("the tap has followed", lambda: [one["routing_key"] for one in vhost.cluster.api(
+            "GET", f"exchanges/{vhost.path}/shop/bindings/source")] == ["n.*"] * 2)
+        for key in ("m.2", "n.1"):
+            vhost.client.publish("shop", key, key.encode(), {})
+        assert tap.finish().out == "m.1\nn.1\n"
+        assert (vhost.client.ready("mail"), vhost.client.ready("unrouted")) == (2, 2)
+        wait_until("it has left nothing", lambda: not [line for line in vhost.definitions() if "rmqha.tap" in line])
 
     def test_an_exchange_that_shares_messages_out_is_refused(self, vhost):
         vhost.rmqha("setup set exchange hashed type=x-consistent-hash")
