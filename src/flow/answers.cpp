@@ -54,7 +54,8 @@ Traffic traffic_in(json const& item)
             .auto_acknowledged = counter("deliver_no_ack") + counter("get_no_ack"),
             .redelivered = counter("redeliver"),
             .acknowledged = counter("ack"),
-            .unroutable = counter("drop_unroutable")};
+            .unroutable = counter("drop_unroutable"),
+            .polled = counter("get") + counter("get_no_ack")};
 }
 
 QueueKey queue_key_in(json const& item)
@@ -72,7 +73,8 @@ Consumer consumer_of(json const& item)
             .prefetch = consumer.prefetch.lower_bound(),
             .acknowledges = consumer.acknowledges,
             .active = !consumer.is_waiting,
-            .may_hold_scheduled = application != nullptr && application->holds_scheduled_work};
+            .may_hold_scheduled = (application != nullptr && application->holds_scheduled_work) ||
+                                  topology::keeps_scheduled_work(consumer.queue)};
 }
 
 std::vector<Consumer> consumers_in(json const& item)

@@ -6,6 +6,7 @@
 #include "flow/gaps.hpp"
 #include "flow/phrases.hpp"
 #include "flow/selection.hpp"
+#include "flow/unconsumed.hpp"
 #include "management/batches.hpp"
 #include "management/request.hpp"
 #include "release/features.hpp"
@@ -69,6 +70,7 @@ public:
         ask_for_logs();
         send();
         add_missing_links();
+        m_facts.waits = examine_waits(m_cluster, m_thresholds, m_request, m_behaviors, m_ask);
 
         Report report{.history = advanced(before, m_facts)};
         ask_for_connections(diagnose({m_facts, report.history, m_thresholds}));

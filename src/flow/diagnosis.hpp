@@ -40,7 +40,7 @@ void add_link_problems(Evidence const& evidence, std::vector<Problem>& out);
 /// Poison messages, stuck consumers and the links that are such, and stream consumers that fall behind.
 void add_consumer_problems(Evidence const& evidence, std::vector<Problem>& out);
 
-/// Full queues, old messages, and messages dropped at a delivery limit.
+/// Full queues, old messages, and messages dropped at a delivery limit or on leaving a delay queue.
 void add_limit_problems(Evidence const& evidence, std::vector<Problem>& out);
 
 /// Publishers whose messages reach no queue.

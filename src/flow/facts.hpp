@@ -28,6 +28,7 @@ struct Traffic {
     Counter redelivered{};
     Counter acknowledged{}; ///< without rejected messages, which the broker does not count
     Counter unroutable{};   ///< dropped without a word to the publisher; channels only
+    Counter polled{};       ///< by basic.get; these are also among the delivered or auto-acknowledged
 
     Counter consumed() const { return acknowledged + auto_acknowledged; }
 };
@@ -118,6 +119,15 @@ struct DiskUse {
     std::string node{};                      ///< one that is short of disk space, and has a replica
 };
 
+/// Why messages wait in a queue without consumers.
+struct Wait {
+    bool is_polled = false;        ///< a worker takes them with basic.get
+    bool may_delay = false;        ///< nobody reads it, and it dead-letters messages that have a TTL of their own
+    bool delays = false;           ///< it is known to be used for that
+    std::string dead_letters_of{}; ///< a queue with consumers that dead-letters into it
+    std::string dead_end{};        ///< of a delay queue: see policy::DeadEnd::target
+};
+
 /// What one collection saw. Only the queues that need a closer look are in it, with their channels.
 struct Facts {
     Time time{};
@@ -131,12 +141,15 @@ struct Facts {
     std::vector<Link> links{};
     bool has_shovel_definitions = false;            ///< else a shovel without a status is not among the links
     std::map<QueueKey, std::uint64_t> unconsumed{}; ///< ready messages of the queues that have no consumer
+    std::map<QueueKey, Wait> waits{};               ///< of some of these
     std::vector<DiskUse> disk_use{};
     std::vector<Connection> blocked{}; ///< by an alarm
     /// By node: messages that quorum queues without a dead-letter exchange dropped at their delivery limit.
     std::map<std::string, std::uint64_t> dropped{};
     std::map<std::string, std::uint64_t> failed_logins{}; ///< by node, since its start
     bool counts_replies_as_dropped = false;               ///< those of direct reply-to
+
+    Wait wait_of(QueueKey const& queue) const { return waits.contains(queue) ? waits.at(queue) : Wait{}; }
 };
 
 } // namespace rmqha::flow

@@ -52,8 +52,8 @@ void add_unseen(Evidence const& evidence, Cluster const& cluster, Request const&
     add(k_consumer_stuck, uncounted,
         "its consumers hold messages, and the broker does not count the acknowledgements of MQTT and AMQP 1.0",
         "check in the application that they work");
-    add(k_consumer_stuck, scheduling, "Celery holds tasks, probably until their ETA, and no other task waits",
-        "celery inspect scheduled lists them");
+    add(k_consumer_stuck, scheduling, "its workers hold tasks, probably until their ETA, and no other task waits",
+        "with Celery, celery inspect scheduled lists them");
     add(k_message_old, undated, "the age of its messages is not known",
         "the broker reports it only for classic queues whose publishers set the timestamp");
     if (std::ranges::any_of(evidence.facts.channels,

@@ -104,6 +104,19 @@ std::string reached_limit(Queue const& queue)
 
 void add_limit_problems(Evidence const& evidence, std::vector<Problem>& out)
 {
+    for (auto const& [key, wait] : evidence.facts.waits) {
+        if (!wait.dead_end.empty()) {
+            out.push_back(
+                {.code = k_messages_dropped,
+                 .critical = true,
+                 .queue = key,
+                 .evidence = fmt::format("its {} will be dropped on expiry: dead letters go to {}",
+                                         base::counted(evidence.facts.unconsumed.at(key), "message"), wait.dead_end),
+                 .remedy = "create or bind the target, or correct dead-letter-exchange and "
+                           "dead-letter-routing-key; to see which policy sets them: rmqha policy lint --vhost " +
+                           base::shell_word(key.first)});
+        }
+    }
     auto const add = [&](std::optional<Problem> problem) {
         if (problem) {
             out.push_back(std::move(*problem));

@@ -65,4 +65,12 @@ std::string span_text(Time::duration span)
     return seconds < std::chrono::minutes(1) ? fmt::format("{}s", seconds.count()) : base::format_duration(seconds);
 }
 
+std::string head_remedy(QueueKey const& queue)
+{
+    return fmt::format(
+        "messages expire only at the head of a queue, so a long expiration holds back all behind it; to "
+        "see that of the first: rmqha consume --vhost {} --peek --count 1 --format '{{expiration}}' {}{}",
+        base::shell_word(queue.first), queue.second.starts_with('-') ? "-- " : "", base::shell_word(queue.second));
+}
+
 } // namespace rmqha::flow

@@ -27,4 +27,7 @@ std::string rate_text(double per_second);
 /// Whole seconds: "20s", "16m5s".
 std::string span_text(Time::duration span);
 
+/// What to do about messages that wait in a delay queue without a TTL of its own.
+std::string head_remedy(QueueKey const& queue);
+
 } // namespace rmqha::flow

@@ -1,5 +1,6 @@
 #include "base/units.hpp"
 #include "flow/behaviors.hpp"
+#include "flow/collect.hpp"
 #include "flow/phrases.hpp"
 #include "flow/thresholds.hpp"
 #include "health/findings.hpp"
@@ -92,6 +93,21 @@ std::optional<Finding> backlog(Queue const& queue, flow::Limits const& limits)
                    .unit = "messages"};
 }
 
+std::string unconsumed_remedy(flow::QueueKey const& queue, flow::Wait const& wait)
+{
+    if (wait.may_delay) {
+        return (wait.delays ? "" : "start its consumers, unless it is a delay queue: ") + flow::head_remedy(queue);
+    }
+    if (!wait.dead_letters_of.empty()) {
+        return fmt::format(R"(it gets the dead letters of "{}": see why they failed with `{}`, then send them back )"
+                           "with `{}`",
+                           wait.dead_letters_of, flow::queue_command("inspect", queue),
+                           flow::queue_command("retry", queue));
+    }
+    return "start its consumers; if it is no longer needed, save its messages and delete it: " +
+           flow::queue_command("delete", queue, "--save FILE");
+}
+
 } // namespace
 
 void add_leak_findings(std::vector<Queue> const& queues, flow::Thresholds const& thresholds, std::vector<Finding>& out)
@@ -114,7 +130,8 @@ void add_leak_findings(std::vector<Queue> const& queues, flow::Thresholds const&
     }
 }
 
-void add_backlog_findings(Queue const& queue, flow::Thresholds const& thresholds, std::vector<Finding>& out)
+void add_backlog_findings(Queue const& queue, Snapshot const& snapshot, flow::Thresholds const& thresholds,
+                          std::vector<Finding>& out)
 {
     if (queue.type == "stream" || !queue.messages) {
         return; // a stream keeps what was consumed: its length is no backlog
@@ -123,8 +140,13 @@ void add_backlog_findings(Queue const& queue, flow::Thresholds const& thresholds
         return; // `site status` judges the copies at a standby
     }
     auto const limits = thresholds.of(queue.vhost, queue.name);
-    bool const needs_consumers = limits.needs_consumers.value_or(!queue.delays);
-    if (auto finding = needs_consumers || !queue.delays ? backlog(queue, limits) : std::nullopt) {
+    flow::QueueKey const key{queue.vhost, queue.name};
+    auto const wait = snapshot.flow ? snapshot.flow->facts.wait_of(key) : flow::Wait{};
+    bool const needs_consumers = limits.needs_consumers.value_or(!queue.delays && !wait.delays) && !wait.is_polled;
+    if (auto finding = limits.needs_consumers == true || !queue.delays ? backlog(queue, limits) : std::nullopt) {
+        if (wait.may_delay || !wait.dead_letters_of.empty()) {
+            finding->remedy = unconsumed_remedy(key, wait);
+        }
         out.push_back(std::move(*finding));
     }
     if (auto finding = dead_letters(queue)) {
@@ -140,8 +162,7 @@ void add_backlog_findings(Queue const& queue, flow::Thresholds const& thresholds
                        .severity = Severity::warning,
                        .object = queue_object(queue),
                        .evidence = fmt::format("{} messages waiting, no consumers", base::format_count(waiting)),
-                       .remedy = "start its consumers; if it is no longer needed, save its messages and delete it: " +
-                                 flow::queue_command("delete", {queue.vhost, queue.name}, "--save FILE"),
+                       .remedy = unconsumed_remedy(key, wait),
                        .cause = "QUEUE-NO-CONSUMER"});
     }
 }

@@ -87,7 +87,8 @@ void add_coordinator_findings(Snapshot const& snapshot, std::vector<Finding>& ou
 std::string if_lost_for_good(Snapshot const& snapshot);
 
 /// Messages that pile up in a queue, or that nobody consumes. Appends.
-void add_backlog_findings(Queue const& queue, flow::Thresholds const& thresholds, std::vector<Finding>& out);
+void add_backlog_findings(Queue const& queue, Snapshot const& snapshot, flow::Thresholds const& thresholds,
+                          std::vector<Finding>& out);
 
 /// A thousand or more queues with like names and no consumers. Appends.
 void add_leak_findings(std::vector<Queue> const& queues, flow::Thresholds const& thresholds, std::vector<Finding>& out);

@@ -77,7 +77,16 @@ Explanation why_waiting(QueuePath const& path)
 {
     auto const& queue = path.queue;
     auto const& traffic = queue.traffic;
-    if (!queue.has_consumers) {
+    auto const wait = path.facts.wait_of(queue.key);
+    if (wait.delays) {
+        return {.reason = "it is a delay queue: messages wait until their own TTL ends, and are then dead-lettered",
+                .next = flow::head_remedy(queue.key)};
+    }
+    if (wait.is_polled && traffic.consumed().rate == 0) {
+        return {.reason = fmt::format("a worker polls it with basic.get, and has taken {} in the last minute",
+                                      base::counted(traffic.polled.recent, "message"))};
+    }
+    if (!queue.has_consumers && !wait.is_polled) {
         return {.reason = flow::is_session_queue(queue.key.second)
                               ? "its MQTT client is offline, and the session keeps the messages for it"
                           : flow::has_uuid_name(queue.key.second) && queue.behavior.expires
@@ -99,7 +108,7 @@ Explanation why_waiting(QueuePath const& path)
                 .next = "add consumers, or raise their prefetch"};
     }
     if (flow::may_hold_scheduled(queue)) {
-        return {.reason = "no task waits; Celery holds the others while they run, or until their ETA"};
+        return {.reason = "no task waits; its workers hold the others while they run, or until their ETA"};
     }
     auto const holders = flow::idle_holders(queue, path.facts);
     auto const time = flow::span_text(path.limits.stuck_after);

@@ -61,7 +61,10 @@ constexpr Application k_nservicebus{
     .for_quorum = "With NServiceBus.RabbitMQ 7 or later, give the routing topology QueueType.Quorum.",
     .origin = {.queue = "NServiceBus.FailedQ"}};
 
-constexpr std::array k_applications{k_celery, k_openstack, k_mqtt, k_spring, k_masstransit, k_nservicebus};
+/// Source: Dramatiq 2.2, brokers/rabbitmq.py and worker.py.
+constexpr Application k_dramatiq{.name = "Dramatiq", .scheduled_queues = "*.DQ"};
+
+constexpr std::array k_applications{k_celery, k_openstack, k_mqtt, k_spring, k_masstransit, k_nservicebus, k_dramatiq};
 
 bool matches_any(std::string_view patterns, std::string const& name)
 {
@@ -117,6 +120,12 @@ Application const* application_of(ClientMarks const& client)
         return matches_any(one.clients, client.product) || matches_any(one.clients, client.name) ||
                matches_any(one.consumer_tags, client.consumer_tag);
     });
+}
+
+bool keeps_scheduled_work(std::string const& queue)
+{
+    return first_application([&](Application const& one) { return matches_any(one.scheduled_queues, queue); }) !=
+           nullptr;
 }
 
 bool marks_republishing(std::string_view header)

@@ -32,7 +32,8 @@ struct Application {
     bool sets_global_prefetch = false;
     /// Its consumers hold scheduled work unacknowledged, and raise their prefetch for it, so that nothing else waits.
     bool holds_scheduled_work = false;
-    std::string_view for_quorum{}; ///< what it needs for quorum queues, in full sentences
+    std::string_view scheduled_queues{}; ///< patterns of the queues that it keeps for such work
+    std::string_view for_quorum{};       ///< what it needs for quorum queues, in full sentences
     /// If it publishes through the default exchange although it binds its queues: the setting that changes that. A
     /// format with the exchange and the routing key.
     std::string_view for_named_exchange{};
@@ -52,6 +53,9 @@ struct ClientMarks {
     std::string consumer_tag{};
 };
 Application const* application_of(ClientMarks const& client);
+
+/// See Application::scheduled_queues.
+bool keeps_scheduled_work(std::string const& queue);
 
 /// Whether consumers publish a message with this header again: see Application::republished.
 bool marks_republishing(std::string_view header);
