@@ -56,7 +56,7 @@ Facts get_facts(session::Session& source, Mode mode)
     facts.messages =
         api.get(fmt::format("/api/queues/{}?disable_stats=true&enable_queue_totals=true", base::percent_encoded(vhost)),
                 read_messages, "queues");
-    auto const connections = api.get(management::path::k_connections);
+    auto const connections = api.get(std::string(management::path::k_connections) + ",client_properties.client_api");
     auto const settings = api.get(k_node_settings);
     facts.subscribers = read_subscribers(api.get(k_subscribers), api.get(management::path::k_channels), connections);
     facts.links = get_links(api, vhost);

@@ -118,7 +118,7 @@ Application const* application_of(ClientMarks const& client)
 {
     return first_application([&](Application const& one) {
         return matches_any(one.clients, client.product) || matches_any(one.clients, client.name) ||
-               matches_any(one.consumer_tags, client.consumer_tag);
+               matches_any(one.clients, client.client_api) || matches_any(one.consumer_tags, client.consumer_tag);
     });
 }
 

@@ -24,7 +24,7 @@ struct Application {
     std::string_view queues{};        ///< patterns
     std::string_view exchanges{};     ///< patterns, of those that its queues are bound to
     std::string_view companion{};     ///< an exchange; beside it, queues that are bound by their own name are its too
-    std::string_view clients{};       ///< patterns of the product or name of its connections
+    std::string_view clients{};       ///< patterns of the product, client_api or name of its connections
     std::string_view consumer_tags{}; ///< patterns
     // How it behaves.
     /// A header of those messages that its consumers publish again, to the exchange and key that they came with.
@@ -51,6 +51,7 @@ struct ClientMarks {
     std::string product{};
     std::string name{}; ///< of its connection
     std::string consumer_tag{};
+    std::string client_api{}; ///< a client property of .NET frameworks
 };
 Application const* application_of(ClientMarks const& client);
 
