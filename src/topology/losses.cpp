@@ -1,6 +1,7 @@
 #include "topology/losses.hpp"
 
 #include "base/encoding.hpp"
+#include "base/poll.hpp"
 #include "management/fields.hpp"
 #include "policy/losses.hpp"
 #include "policy/requests.hpp"
@@ -9,6 +10,7 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
+#include <algorithm>
 #include <set>
 
 namespace rmqha::topology {
@@ -63,8 +65,16 @@ std::vector<policy::Loss> count_losses(session::Session& session, session::Manag
                                            .consumers = count.consumers};
             }
         }
-        api.allow(session, policy::k_policy_time);
-        add_statistics(api, vhost, contents);
+        auto const lacks_bytes = [&](policy::Loss const& limit) {
+            auto const content = contents.find({vhost, limit.queue});
+            return limit.key == "max-length-bytes" && limit.vhost == vhost && !limit.of_stream &&
+                   content != contents.end() && content->second.messages > 0U && !content->second.bytes;
+        };
+        base::poll_until({session.clock, session.stop, session.clock.now() + 2 * k_tick_time, k_tick_time / 3}, [&] {
+            api.allow(session, policy::k_policy_time);
+            add_statistics(api, vhost, contents);
+            return std::ranges::none_of(limits, lacks_bytes);
+        });
     }
     return policy::losses_of(std::move(limits), contents);
 }
