@@ -5,11 +5,14 @@
 #include "cmd/setup/source.hpp"
 
 #include "base/file.hpp"
+#include "base/units.hpp"
 #include "config/document.hpp"
+#include "setup/pruning.hpp"
 #include "setup/state.hpp"
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <filesystem>
 
 namespace rmqha::cmd {
@@ -35,6 +38,13 @@ base::ExitCode write_out(Context& context, ExportOptions const& options)
     if (std::set const vhosts(options.vhosts.begin(), options.vhosts.end()); !vhosts.empty()) {
         setup::require_vhosts(vhosts, vhosts_of(state.setup));
         setup::keep_vhosts(state.setup, vhosts);
+    }
+    auto const temporary = setup::temporary_objects(state.setup, {});
+    std::erase_if(state.setup.objects, [&](setup::Object const& one) { return temporary.contains(one.id); });
+    if (auto const queues = std::ranges::count(temporary, setup::Kind::queue, &setup::Identity::kind); queues > 0) {
+        context.console.note(fmt::format("leaving out {} with auto-delete or x-expires, such as {}",
+                                         base::counted(static_cast<std::uint64_t>(queues), "queue"),
+                                         title_of(*temporary.begin())));
     }
     bool const toml = options.file.empty() ? context.wants_table() : config::is_toml(options.file);
     auto const exported = toml ? setup::to_toml(state.setup) : setup::to_definitions(state.setup, state.version);

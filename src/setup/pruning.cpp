@@ -1,5 +1,7 @@
 #include "setup/pruning.hpp"
 
+#include "setup/topologies.hpp"
+
 #include <algorithm>
 #include <set>
 
@@ -45,9 +47,25 @@ std::vector<Identity> owners_of(Identity const& id)
     return owners;
 }
 
+std::set<Identity> temporary_objects(Desired const& actual, Desired const& desired)
+{
+    std::set<Identity> ids; // bindings are sorted after their queues
+    for (auto const& object : actual.objects) {
+        if (object.id.kind == Kind::queue && find_object(desired.objects, object.id) == nullptr) {
+            if (auto const queue = queue_of(object); queue.auto_delete || queue.arguments.contains("x-expires")) {
+                ids.insert(object.id);
+            }
+        } else if (object.id.kind == Kind::binding && ids.contains(needs_of(object.id).back())) {
+            ids.insert(object.id);
+        }
+    }
+    return ids;
+}
+
 void prune(Desired const& desired, Desired const& actual, PlanOptions const& options, Plan& plan)
 {
     std::set<Identity> removed; // kinds are sorted so that owners come first
+    auto const temporary = temporary_objects(actual, desired);
     auto wanted = desired.objects.begin();
     for (auto const& object : actual.objects) {
         auto const& id = object.id;
@@ -63,7 +81,7 @@ void prune(Desired const& desired, Desired const& actual, PlanOptions const& opt
             plan.obstacles.push_back({title_of(id), self ? "this user is logged in" : "the broker needs it",
                                       self ? "Run this command as another administrator." : "Leave it as it is."});
         }
-        if (((in_files || !covered) && !named) || is_of_broker(id) || self) {
+        if (((in_files || !covered || temporary.contains(id)) && !named) || is_of_broker(id) || self) {
             continue;
         }
         auto const owners = owners_of(id);

@@ -2,6 +2,7 @@
 
 #include "setup/plan.hpp"
 
+#include <set>
 #include <vector>
 
 namespace rmqha::setup {
@@ -19,5 +20,9 @@ bool is_of_broker(Identity const& id);
 /// What goes with something else, as a vhost's queues do, is not listed by itself. Exchanges and queues that the broker
 /// names (amq.*), and who is logged in with its permissions, are left alone.
 void prune(Desired const& desired, Desired const& actual, PlanOptions const& options, Plan& plan);
+
+/// The queues that come and go with their clients, by auto-delete or x-expires, with their bindings. One that is among
+/// the `desired` is the operator's.
+std::set<Identity> temporary_objects(Desired const& actual, Desired const& desired);
 
 } // namespace rmqha::setup
