@@ -1,5 +1,7 @@
 #include "output/console.hpp"
 #include "session/other_session.hpp"
+#include "topology/dead_letters.hpp"
+#include "topology/waiting.hpp"
 #include "transfer/move_run.hpp"
 #include "transfer/verify.hpp"
 
@@ -10,8 +12,31 @@
 
 namespace rmqha::transfer {
 
+namespace {
+
+/// For a source that its consumers may be leaving.
+void warn_of_delayed(session::Session& session, std::string const& queue)
+{
+    auto const model = vhost_model(session);
+    if (model == nullptr) {
+        return;
+    }
+    topology::Counter counter(session);
+    auto const waiting = count_waiting(counter, *model, topology::DeadLetterSources(*model).before({queue}));
+    if (!waiting.empty()) {
+        session.console.warn(fmt::format(R"({} will still arrive in queue "{}" on expiry, and are not moved)",
+                                         waiting_text(waiting), queue));
+    }
+}
+
+} // namespace
+
 void Move::Run::check_result(bool kept_by_other)
 {
+    if (m_report.to && (m_report.to->vhost != m_source.vhost || !m_report.to->context.empty()) && m_source.behavior &&
+        !m_order.copy && !m_order.compared && !m_here.stop.requested()) {
+        warn_of_delayed(m_here, m_order.from);
+    }
     if (kept_by_other && m_source.ready > 0 && (is_selective() || m_order.retry)) {
         m_report.tally.ending = Ending::other_consumer;
     } else if (is_selective()) {
