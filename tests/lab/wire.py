@@ -66,9 +66,8 @@ def text_of(field):
     return field[5:].decode(errors="replace")
 
 
-class Properties:
-    """What pika sends and receives in place of its BasicProperties."""
-    INDEX = pika.spec.BasicProperties.INDEX
+class Properties(pika.spec.BasicProperties):
+    """What pika sends and receives in place of its own. It checks the type of those that the broker returns."""
 
     def __init__(self, values=None):
         flags, self.data = 0, b""

@@ -188,7 +188,9 @@ class TestCoverage:
         scene.publish("orders", range(4), exchange="")
         scene.await_copies(scene.west, celery=10, orders=7)
         status = scene.status()
-        assert (status["at_risk"], [one["code"] for one in status["findings"]]) == (0, ["SITE-NOT-TRIMMED"])
+        assert status["at_risk"] == 0
+        assert [(one["code"], one.get("queue")) for one in status["findings"]] == [
+            ("SITE-NOT-TRIMMED", None), ("SITE-UNCOVERED", "mail")]  # Celery's other queue, which has no extra_bcc
         assert "UPGRADE-EXTRA-BCC" in scene.east.rmqha("cluster upgrade-check --to 4.3.99", exits=(0, 1, 3))
         scene.east.api("DELETE", f"queues/{VHOST}/orders")
         scene.declare("orders", {"x-queue-type": "quorum"})
