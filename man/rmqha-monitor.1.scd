@@ -142,7 +142,7 @@ become critical at the second level.
 	known only if management statistics are enabled.
 
 *QUEUE-NO-CONSUMER* (consumers)
-	Messages are waiting and there is no consumer. Delay queues and MQTT sessions are exempt: see *MESSAGE FLOW*.
+	Messages are waiting and there is no consumer. Workers that poll, delay queues and MQTT sessions are exempt: see *MESSAGE FLOW*.
 
 *QUEUE-LEAK* (consumers)
 	A thousand or more queues whose names differ only from a number or random word on have no consumers.
@@ -171,6 +171,7 @@ become critical at the second level.
 *MESSAGES-DROPPED* (flow)
 	Critical: quorum queues without a dead-letter exchange have dropped messages at their delivery limit. The broker
 	counts these by node; the queue named is the one with redeliveries. It is reported for a minute, or by the next run.
+	Also: messages wait in a delay queue whose dead letters reach no queue.
 
 *STREAM-LAG* (flow)
 	For _stuck\_after_, a consumer over the stream protocol has read nothing and given no credit, or has been falling
@@ -232,9 +233,18 @@ One cause is one finding. A stuck consumer, a poison message, a broken link or a
 findings that it explains, such as QUEUE-BACKLOG, and has the worst of their severities. In JSON, _covers_ lists their
 codes, and _rmqha\_findings_ still counts them. The metric _rmqha\_flow\_problem_ names up to 100 of these findings.
 
-These harmless cases are recognised. An MQTT session keeps messages while its client is offline. A Celery worker
-holds tasks until their ETA, so it is stuck only if other tasks wait. A queue with a message TTL, a dead-letter exchange and no consumers is a delay
-queue, and has neither QUEUE-NO-CONSUMER nor QUEUE-BACKLOG. A queue that drops its oldest messages is QUEUE-FULL only
+These harmless cases are recognised. An MQTT session keeps messages while its client is offline. A Celery worker holds
+tasks until their ETA, as does a Dramatiq worker in _NAME.DQ_, so it is stuck only if other tasks wait. A worker that
+polls with basic.get counts as a consumer if it has taken a message in the last minute.
+
+A queue with a message TTL, a dead-letter exchange and no consumers is a delay queue, and has neither QUEUE-NO-CONSUMER
+nor QUEUE-BACKLOG. If only its messages have a TTL, it looks like a queue whose consumers have not started. It then
+counts as a delay queue if nobody has read it since its node started, and either messages have left it all the same,
+or it forms a retry loop with a queue that has consumers. It can still have QUEUE-BACKLOG, because one long TTL at the
+head holds back all others. rmqha asks this of up to 100 queues, and follows dead letters in up to 20 vhosts of at most
+5,000 queues each.
+
+A queue that drops its oldest messages is QUEUE-FULL only
 if it has consumers, no dead-letter exchange, and a limit from a policy that does not set _overflow_. Describe other
 cases in the context:
 

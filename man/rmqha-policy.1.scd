@@ -80,6 +80,10 @@ the number of messages, and asks for confirmation. It also asks if it cannot cou
 would exceed _max-length_ when they go back. After your answer it counts again, and changes nothing if more would go. Without a terminal it needs
 *--yes*. *--dry-run* shows the same.
 
+rmqha also asks if dead letters would no longer reach a queue while messages wait to take that way: in a queue that has
+a message TTL or no consumers, or in a delay queue before it. And any change to the policy of a federated exchange
+restarts its links: see *restart* in *rmqha-setup*(1).
+
 rmqha warns about two settings. _dead-letter-strategy=at-least-once_ has no effect without _overflow=reject-publish_
 and a _dead-letter-exchange_. _overflow=reject-publish-dlx_ acts like _drop-head_ on quorum queues.
 
@@ -217,7 +221,8 @@ These codes are about losing messages, and also cover the arguments of queues:
 	confirmed messages.
 
 *POLICY-DEAD-LETTERS*
-	Dead letters go to an exchange or queue that does not exist, or to an exchange without bindings. They are lost.
+	Dead letters go to an exchange or queue that does not exist, to an exchange that routes none of their keys, or only
+	back to the queue in which they have expired. They are lost.
 	With _dead-letter-strategy=at-least-once_ they stay in the source queue instead, until the queue is full and
 	refuses messages.
 

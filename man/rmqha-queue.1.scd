@@ -234,7 +234,7 @@ rabbitmqctl(8) for those.
 	arrives in between is lost, like those that arrive later. Streams are never deleted on a condition.
 
 *--if-unused*
-	@help. For classic queues only.
+	@help. See *--if-empty*.
 
 *--save* _FILE_
 	@help. The messages are taken out as by *purge --save*; a stream is copied. A queue with consumers is left alone.
@@ -403,7 +403,8 @@ _message-ttl_
 	the source.
 
 _expires_, _max-age_
-	The target, or its old messages, would be deleted sooner.
+	The target, or its old messages, would be deleted sooner. Publishing does not count as use of a queue, so rmqha
+	keeps a classic target alive by declaring it until the end. It cannot do that for a quorum queue without consumers.
 
 _dead-letter-cycle_
 	Before RabbitMQ 4.0: a dead letter would expire in the target, and be dropped on its way to a queue that its
@@ -512,14 +513,15 @@ for what changes for consumers. The expiration that dead-lettering has removed i
 [[ *Framework*
 :[ *Headers*
 |  Spring AMQP
-:  x-original-exchange and x-original-routingKey, if they lead to one queue
+:  x-original-exchange and x-original-routingKey, if they lead to one queue, apart from those bound by _#_
 |  MassTransit
 :  MT-Fault-InputAddress
 |  NServiceBus
 :  NServiceBus.FailedQ
 
 A message that an application has parked may have last expired in a delay queue, where it would now stay for ever. It
-goes where that queue would have sent it. If that is not known, it stays, unless you add *--accept delay-queue*.
+goes where that queue would have sent it. If that is not known, it stays, unless you add *--accept delay-queue*. If
+the delay queue is gone, as happens with Symfony Messenger, it goes to the queue that its routing key names.
 
 A message stays, and the exit code is 3, if it is no dead letter, if its queue no longer exists, or if that queue is
 full. Messages that die again during the run are left for the next one.
@@ -613,6 +615,9 @@ Publishes the messages of a dump file to a queue, in their order. It first check
 or damaged, *load* names the place, publishes nothing, and exits with 65. See *move* for what changes for consumers,
 and for the objections to a target that would drop messages. *load* stops at a message that the queue does not take,
 and exits with 3. Loading a file twice publishes its messages twice.
+
+If the queue does not exist, the hint declares it with the arguments that it had. *load* objects to putting the dump of
+a delay queue into a queue of that name without a message TTL (_delay-queue_).
 
 *--from* _NAME_
 	@help. By default, each is loaded into the queue of its name.
@@ -725,6 +730,9 @@ exchange type. Messages are moved as by *move*; see there for what changes for c
 If a migration is interrupted, run the same command again: it finds out from the broker where it stopped. *rmqha
 failover history* lists the steps that were taken. A user can run one migration per vhost at a time.
 
+*Delay queues* that have _x-expires_, as those of Symfony Messenger do, stay classic. Their clients keep them alive by
+declaring them again, which does not renew the expiry of a quorum queue.
+
 *Policies.* A policy with a key that quorum queues do not accept, such as ha-mode, does not apply to them at all. The
 migrated queues would lose that policy's limits and dead-letter exchange, and a lower-priority policy would take over.
 The plan shows which policies to add to prevent both. A policy whose only purpose is to outrank another one has the
@@ -771,6 +779,8 @@ overlap arrive twice, and some arrive out of order.
 - Each run moves the messages that a queue holds when rmqha gets to it, but no more than the target has room for. The
   exit code is 3 while messages remain, unacknowledged ones included. Repeat the command until no publisher uses the
   old queues and it exits with 0.
+- Messages in delay queues that will still expire into the old queues are counted, and the exit code is 3 until they
+  have arrived and been moved. The same holds for the other side with *--rollback*.
 - Messages in queues that stay classic are counted, and the exit code is 3 for them too. Those of a transient queue,
   as OpenStack has by default, are moved once its clients have declared it in the target.
 

@@ -80,7 +80,14 @@ deleted, nor are that user's permissions. It exits with 1 if there is no such ob
 ## restart
 
 Restarts a shovel, or all federation links to an upstream, and waits up to 15 seconds until they are running; else it
-exits with 1. It asks first if their _ack-mode_ would lose the messages in flight.
+exits with 1. For a shovel that is slow to stop, it waits up to 3 minutes. It asks first if their _ack-mode_ would lose
+the messages in flight.
+
+The link of a federated exchange, and a shovel from an exchange, have a queue of their own at the source, and *delete it
+with its messages when they stop*. They also stop when their parameter or the exchange's policy is changed or deleted.
+So *restart*, *set*, *delete*, *apply* and *rmqha policy* ask first, unless they see that the queue is empty. They can
+only count it if the source is this cluster. An upstream with _resource-cleanup-mode=never_ keeps its queue, and so does
+a shovel with a _src-queue_.
 
 ## plan
 
@@ -117,7 +124,8 @@ _FILE_
 	Delete objects that are missing from the files. Only kinds of objects that have a list in the files are pruned: a
 	file without _queues_ deletes no queue. In the vhosts listed under _vhosts_, all those kinds are pruned, so
 	_queues = []_ deletes all queues there. In any other vhost, a kind is pruned only if the files define an object of
-	that kind in that vhost. Vhost patterns do not count.
+	that kind in that vhost. Vhost patterns do not count. Queues with _auto\_delete_ or _x-expires_ come and go with
+	their clients, and are never pruned.
 
 *--prune-cluster*
 	@help. A vhost that is protected from deletion stays. The user who is logged in is never deleted, and
@@ -169,7 +177,8 @@ them at the end, even if it is interrupted.
 ## export
 
 Writes the cluster's definitions, with hashes in place of passwords. Secrets in parameters, such as the passwords in the
-URIs of shovels and federation upstreams, become variables, and a note names them.
+URIs of shovels and federation upstreams, become variables, and a note names them. Queues with _auto\_delete_ or
+_x-expires_ are left out; *backup* has them.
 
 _FILE_
 	A name that ends in .toml selects TOML. Any other selects JSON, which RabbitMQ can import if it contains no

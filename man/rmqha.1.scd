@@ -444,7 +444,8 @@ _default-exchange_
 	Messages sent to the queue by its name would be lost during a migration, or get no copy at a standby.
 
 _delay-queue_
-	*queue retry*: send a message back to the delay queue in which it expired.
+	*queue retry*: send a message back to the delay queue in which it expired. *queue load*: load the dump of a
+	delay queue into a queue without a message TTL.
 
 _durable_
 	The target does not survive a restart.

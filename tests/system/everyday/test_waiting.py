@@ -1,0 +1,228 @@
+"""Messages on their way: in delay queues, and in the queues of shovels and federation links."""
+import re
+
+import pika
+import pytest
+
+from lab.cluster import Cluster
+from lab.program import ANY
+from lab.wait import wait_until
+from lab.witness import QUORUM, Vhost, take_all
+
+pytestmark = pytest.mark.main
+HOUR = 3_600_000
+TO_JOBS = {"x-dead-letter-exchange": "", "x-dead-letter-routing-key": "jobs"}
+
+
+@pytest.fixture(scope="module")
+def cluster(program, version):
+    plugins = ["rabbitmq_shovel_management", "rabbitmq_federation_management"]
+    with Cluster.up(program, "waiting", version, plugins=plugins) as made:
+        yield made
+
+
+@pytest.fixture
+def other(cluster, vhost):
+    with Vhost(cluster, vhost.name + "-other") as made:
+        yield made
+
+
+def fill(vhost, queue, count, arguments=None, **properties):
+    assert vhost.client.declare(queue, arguments or {}) is None
+    for number in range(count):
+        vhost.client.publish("", queue, b"%d" % number, properties)
+
+
+def findings(vhost, queue):
+    """Of `monitor check`, by code."""
+    return {one["code"]: one for one in vhost.rmqha.json("monitor check", exits=ANY)["findings"]
+            if (one.get("vhost"), one.get("queue")) == (vhost.name, queue) and one["severity"] in ("WARNING", "CRITICAL")}
+
+
+class TestGate:
+    def test_a_cut_route_is_asked_about_while_messages_wait_before_it(self, vhost):
+        fill(vhost, "jobs", 0)
+        vhost.client.channel.queue_bind("jobs", "amq.topic", "jobs.#")
+        fill(vhost, "minute", 0, {"x-message-ttl": HOUR, "x-dead-letter-exchange": "amq.topic"})
+        fill(vhost, "hour", 3, TO_JOBS | {"x-message-ttl": HOUR, "x-dead-letter-routing-key": "minute"})
+        cuts = ("policy set p ^minute dead-letter-routing-key=dead", "setup delete binding amq.topic", "queue delete jobs")
+        for line in cuts:
+            assert 'drop 3 messages of queue "hour"' in vhost.rmqha(line, exits=64).flat
+        assert vhost.cluster.api("GET", f"policies/{vhost.path}") == []
+        vhost.client.channel.queue_purge("hour")
+        assert "are dropped" in vhost.rmqha(cuts[0]).flat
+
+    def test_a_byte_limit_above_what_has_just_arrived_is_not_asked_about(self, vhost):
+        fill(vhost, "jobs", 3)
+        vhost.rmqha("policy set p ^jobs max-length-bytes=10MB")
+
+    @pytest.mark.parametrize("kind", ["upstream", "shovel"])
+    def test_a_link_keeps_its_backlog(self, cluster, vhost, other, kind):
+        def uri(place):
+            return f"amqp://{cluster.user}:{cluster.password}@127.0.0.1:{cluster.port}/{place.path}"
+
+        fill(vhost, "work", 1, {"x-max-length": 1, "x-overflow": "reject-publish"})  # full, so the link's queue keeps them
+        vhost.client.channel.queue_bind("work", "amq.fanout")
+        lines = [f"setup restart {kind} link", f"setup set {kind} link reconnect-delay=7"]
+        if kind == "upstream":
+            cluster.api("PUT", f"parameters/federation-upstream/{vhost.path}/link",
+                        {"value": {"uri": uri(other), "prefetch-count": 1}})
+            vhost.rmqha("policy set f ^amq.fanout federation-upstream=link --apply-to exchanges")
+            lines.append("policy set f ^amq.fanout federation-upstream=link --apply-to exchanges --priority 1")
+        else:
+            cluster.api("PUT", f"parameters/shovel/{vhost.path}/link", {"value": {
+                "src-uri": uri(other), "src-exchange": "amq.fanout", "src-exchange-key": "", "dest-uri": uri(vhost),
+                "dest-queue": "work", "src-prefetch-count": 1}})
+        wait_until("it runs", lambda: vhost.rmqha.json(f"setup list {kind}s")["objects"][0]["state"] == "running"
+                   and cluster.api("GET", f"exchanges/{other.path}/amq.fanout/bindings/source"))
+        for number in range(20):
+            other.client.publish("amq.fanout", "", b"link %d" % number, {})
+        for line in lines:
+            assert "deletes its queue at the source, with up to" in vhost.rmqha(line, exits=64).flat
+        arrived = set()
+        wait_until("all arrive", lambda: arrived.update(one[2] for one in take_all(vhost.client.channel, "work"))
+                   or len(arrived) == 21)
+        wait_until("nothing is asked any more", lambda: vhost.rmqha(lines[0], exits=(0, 64)).code == 0)
+
+
+class TestTransfers:
+    DELAY = TO_JOBS | {"x-message-ttl": 5000, "x-expires": 10_000}
+
+    def test_a_target_outlasts_its_expiry(self, vhost):
+        fill(vhost, "jobs", 0)
+        fill(vhost, "parked", 14)
+        fill(vhost, "delay", 0, self.DELAY)
+        vhost.rmqha("queue move parked delay --rate 1 --accept expires")
+        wait_until("all jobs are due", lambda: vhost.client.ready("jobs") == 14, seconds=60)
+
+    def test_a_quorum_queue_that_expires_is_objected_to(self, vhost):
+        fill(vhost, "parked", 1, {"x-expires": HOUR})
+        fill(vhost, "target", 0, QUORUM | {"x-expires": HOUR})
+        assert "cannot renew" in vhost.rmqha("queue move parked target", exits=1).flat
+
+    def test_the_hint_of_load_declares_the_delay_queue_as_it_was(self, vhost, tmp_path):
+        fill(vhost, "jobs", 0)
+        fill(vhost, "delay", 3, self.DELAY | {"x-message-ttl": HOUR, "x-expires": 2 * HOUR})
+        before = vhost.cluster.api("GET", f"queues/{vhost.path}/delay")["arguments"]
+        vhost.rmqha("queue delete delay --yes --save", tmp_path / "saved")
+        hint = re.search("`rmqha (queue declare [^`]*)`", vhost.rmqha("queue load", tmp_path / "saved", exits=1).flat)[1]
+        fill(vhost, "delay", 0)
+        assert "--accept delay-queue" in vhost.rmqha("queue load", tmp_path / "saved", exits=1).flat
+        vhost.client.channel.queue_delete("delay")
+        vhost.cluster.program(hint)
+        vhost.rmqha("queue load", tmp_path / "saved")
+        assert vhost.cluster.api("GET", f"queues/{vhost.path}/delay")["arguments"] == before | {"x-queue-type": "classic"}
+
+    def test_a_failed_job_is_retried_after_its_delay_queue_has_gone(self, vhost):
+        fill(vhost, "jobs", 0)
+        fill(vhost, "failed", 0)
+        vhost.client.channel.queue_bind("failed", "amq.fanout")
+        fill(vhost, "delay", 3, TO_JOBS | {"x-message-ttl": 1})
+        wait_until("they are due", lambda: vhost.client.ready("jobs") == 3)
+        vhost.client.channel.queue_delete("delay")
+        for method, properties, body in take_all(vhost.client.channel, "jobs"):
+            vhost.client.channel.basic_publish("amq.fanout", method.routing_key, body, properties)
+        vhost.rmqha("queue retry failed")
+        assert vhost.client.ready("jobs") == 3
+
+    def test_a_queue_that_gets_everything_is_not_where_a_republished_message_has_failed(self, vhost):
+        for queue, key in (("jobs", "job.*"), ("audit", "#")):
+            fill(vhost, queue, 0)
+            vhost.client.channel.queue_bind(queue, "amq.topic", key)
+        fill(vhost, "errors", 2, headers={"x-original-exchange": "amq.topic", "x-original-routingKey": "job.new"})
+        vhost.rmqha("queue retry errors")
+        assert (vhost.client.ready("jobs"), vhost.client.ready("audit")) == (2, 0)
+
+    def test_a_move_goes_around_a_topic_permission(self, cluster, vhost):
+        for queue in ("work", "parked"):
+            fill(vhost, queue, 0)
+        vhost.client.channel.queue_bind("parked", "amq.topic", "order.*")
+        vhost.client.publish("amq.topic", "order.new", b"", {})
+        vhost.client.channel.queue_unbind("parked", "amq.topic", "order.*")
+        vhost.client.channel.queue_bind("work", "amq.topic", "order.*")
+        cluster.api("PUT", f"topic-permissions/{vhost.path}/{cluster.user}",
+                    {"exchange": "amq.topic", "write": "^$", "read": ".*"})
+        vhost.rmqha("queue move parked work")
+        assert [one[0].routing_key for one in take_all(vhost.client.channel, "work")] == ["order.new"]
+
+    def test_a_move_to_another_vhost_names_what_is_still_to_come(self, vhost, other):
+        for place in (vhost, other):
+            fill(place, "jobs", 1)
+        fill(vhost, "later", 3, TO_JOBS | {"x-message-ttl": HOUR})
+        assert '3 messages of queue "later"' in vhost.rmqha("queue move jobs --to-vhost", other.name).flat
+
+    def test_a_migration_is_not_done_while_delayed_jobs_wait_on_the_abandoned_side(self, vhost, other):
+        fill(vhost, "jobs", 3)
+        line = f"queue migrate jobs --to-vhost {other.name} --delivery-limit unlimited --yes"
+        for side, way in ((vhost, line), (other, line + " --rollback")):
+            fill(side, "later", 2, TO_JOBS | {"x-message-ttl": HOUR})
+            assert '2 messages of queue "later"' in vhost.rmqha(way, exits=3).flat
+            side.client.channel.queue_purge("later")
+            vhost.rmqha(way)
+        assert vhost.client.ready("jobs") == 3
+
+    def test_a_delay_queue_that_expires_stays_classic(self, vhost, other):
+        fill(vhost, "jobs", 1)
+        fill(vhost, "delay", 0, self.DELAY | {"x-expires": HOUR})
+        vhost.rmqha(f"queue migrate --all --to-vhost {other.name} --delivery-limit unlimited --yes")
+        assert other.queue_types() == {"jobs": "quorum"}
+
+
+class TestVerdicts:
+    def test_a_delay_queue_that_leads_nowhere(self, vhost):
+        fill(vhost, "jobs", 0)
+        vhost.client.channel.queue_bind("jobs", "amq.topic", "jobs.#")
+        fill(vhost, "later", 3, {"x-message-ttl": HOUR, "x-dead-letter-exchange": "amq.topic",
+                                 "x-dead-letter-routing-key": "lost"})
+        wait_until("check reports it", lambda: list(findings(vhost, "later")) == ["MESSAGES-DROPPED"])
+        wait_until("the statistics count them", lambda: "3 ready" in vhost.rmqha("queue why later", exits=ANY))
+        for line in ("queue why later", "policy lint", "monitor audit"):
+            assert 'routes their key "lost" to no queue' in vhost.rmqha(line, exits=(1, 2)).flat
+        vhost.client.channel.queue_bind("jobs", "amq.topic", "lost")
+        assert findings(vhost, "later") == {}
+        assert "delay queue" in vhost.rmqha("queue why later")
+
+    def test_a_worker_that_polls_is_a_consumer(self, vhost):
+        def works_unblamed():
+            vhost.client.channel.basic_ack(vhost.client.channel.basic_get("jobs")[0].delivery_tag)
+            return findings(vhost, "jobs") == {}
+
+        fill(vhost, "jobs", 500)
+        wait_until("nobody takes them", lambda: "QUEUE-NO-CONSUMER" in findings(vhost, "jobs"))
+        wait_until("the worker counts", works_unblamed)
+        vhost.rmqha("queue why jobs")
+
+    def test_a_retry_loop_with_a_ttl_on_each_message_and_a_dead_letter_queue(self, vhost):
+        fill(vhost, "jobs", 0, TO_JOBS | {"x-dead-letter-routing-key": "later"})
+        fill(vhost, "later", 3, TO_JOBS, expiration=str(HOUR))
+        fill(vhost, "mail", 0, TO_JOBS | {"x-dead-letter-routing-key": "dead"})
+        fill(vhost, "dead", 1)
+        unsure = wait_until("it has no consumer", lambda: findings(vhost, "later").get("QUEUE-NO-CONSUMER"))
+        assert "unless it is a delay queue" in unsure["remedy"]
+        for queue in ("jobs", "mail"):
+            vhost.client.subscribe(queue, 1)
+        wait_until("it is a delay queue", lambda: findings(vhost, "later") == {})
+        hint = re.search("rmqha (consume .*)", vhost.rmqha.json("queue why later")["next"])[1]
+        assert vhost.cluster.rmqha(hint).out == f"{HOUR}\n"
+        wait_until("it is a dead-letter queue", lambda: "queue retry" in findings(vhost, "dead")["QUEUE-NO-CONSUMER"]["remedy"])
+
+
+def test_temporary_queues_are_neither_exported_nor_pruned(vhost, tmp_path):
+    fill(vhost, "jobs", 0)
+    vhost.client.declare("reply", {}, auto_delete=True)
+    vhost.rmqha("setup export", tmp_path / "shop.toml", "--only-vhost", vhost.name)
+    assert "reply" not in (tmp_path / "shop.toml").read_text()
+    fill(vhost, "delay", 3, TO_JOBS | {"x-message-ttl": HOUR, "x-expires": 2 * HOUR})
+    vhost.client.channel.queue_bind("delay", "amq.direct", "delay")
+    before = vhost.definitions()
+    vhost.rmqha("setup apply --prune --yes", tmp_path / "shop.toml")
+    assert vhost.definitions() == before
+
+
+def test_a_framework_is_recognised_by_its_client_api(cluster, vhost):
+    fill(vhost, "jobs", 0)
+    with pika.BlockingConnection(pika.ConnectionParameters(
+            cluster.host, cluster.port, vhost.name, pika.PlainCredentials(cluster.user, cluster.password), heartbeat=0,
+            client_properties={"client_api": "MassTransit"})) as connection:
+        connection.channel().basic_consume("jobs", print)
+        wait_until("the plan has its advice", lambda: "SetQuorumQueue" in vhost.rmqha("queue migrate jobs --plan", exits=(0, 1)))
