@@ -37,6 +37,7 @@ class Application:
     queue = None  # where jobs of the first kind wait
     protocol = "amqp"
     permissions = {}
+    quorum_advice = ()  # words of `queue migrate`, other than a setting of its own, that call for its option `quorum`
 
     def __init__(self, vhost, folder, **options):
         """`options` change its settings, also later: see the program."""
@@ -161,6 +162,18 @@ class Proton(PythonApplication):
         vhost.client.declare(self.queue, {})
 
 
+class Symfony(Application):
+    """Its jobs of the kind "failing" end in the queue `failed` until the file "mended" exists."""
+    queue, failed, quorum_advice = "messages", "failed", ("programs that declare it",)
+    kinds = ("plain", "delayed", "retrying")
+    _own = "messages|failed|delays|delay_.*"
+    permissions = {"configure": f"^({_own})$", "read": f"^({_own})$", "write": rf"^({_own}|amq\.default)$"}
+
+    def command(self, role):
+        installed("symfony")
+        return ["php", HERE / "symfony_app.php", role]
+
+
 class NodeApplication(Application):
     file = None
 
@@ -172,6 +185,13 @@ class NestJs(NodeApplication):
     file, queue = "nest_app.js", "default"
     kinds = ("event", "request")
     permissions = {"configure": "^default$", "read": r"^(default|amq\.rabbitmq\.reply-to)$", "write": r"^amq\.default$"}
+
+
+class Rascal(NodeApplication):
+    """With the kinds of jobs that Symfony has."""
+    file, queue, failed = "rascal_app.js", "jobs", "dead"
+    kinds, quorum_advice = Symfony.kinds, Symfony.quorum_advice
+    permissions = dict.fromkeys(("configure", "read", "write"), "^(service|delay|retry|dead|jobs|later)$")
 
 
 class StreamClient(NodeApplication):

@@ -24,10 +24,12 @@ def move_and_back(trial):
 
 
 def move_over(trial):
-    queues = [name for name in trial.vhost.queue_types() if name in ("celery", "mail", "compute", "notifications.info")]
+    queues = trial.vhost.queue_types().keys() & {trial.application.queue, "mail", "notifications.info"}
     _switch(trial)
-    for queue in queues:
-        trial.do(f"queue move {queue} {_target(trial)}", slow="--rate 3")
+    for queue in sorted(queues):
+        line = f"queue move {queue} {_target(trial)}"
+        trial.do(line, slow="--rate 3")
+        wait_until("no more will arrive", lambda line=line: "will still arrive" not in trial.vhost.rmqha(line, exits=(0, 3)).flat)
 
 
 def retry(trial):

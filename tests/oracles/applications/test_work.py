@@ -14,14 +14,14 @@ from pathlib import Path
 
 import pytest
 
-from lab.applications import PLUGINS, Celery, Mqtt, OsloMessaging
+from lab.applications import PLUGINS, Celery, Mqtt, OsloMessaging, Rascal, Symfony
 from lab.cluster import Cluster
 from lab.program import ROOT
 from lab.witness import Vhost
 from oracles.applications import scenarios
 from oracles.applications.trial import Trial
 
-APPLICATIONS = [(Celery, {}), (Celery, {"topic": True}), (OsloMessaging, {}), (Mqtt, {})]
+APPLICATIONS = [(Celery, {}), (Celery, {"topic": True}), (OsloMessaging, {}), (Symfony, {}), (Rascal, {}), (Mqtt, {})]
 IN_PLACE = [scenarios.move_and_back, scenarios.retry, scenarios.save_and_load, scenarios.migrate_in_place,
             scenarios.migrate_elsewhere, scenarios.backup_and_restore]
 UPGRADE = [scenarios.migrate_elsewhere, scenarios.migrate_elsewhere, scenarios.move_over, scenarios.backup_and_restore]

@@ -5,7 +5,7 @@ import subprocess
 from lab.program import ANY
 from lab.wait import wait_until
 
-WITHOUT_REPLY = ("plain", "routed", "retrying", "eta", "cast", "notification")  # a reply is for one connection
+WITHOUT_REPLY = ("plain", "routed", "retrying", "eta", "delayed", "cast", "notification")  # a reply is for one connection
 QUORUM_SETTINGS = ("worker_prefetch_multiplier = 0", "rabbit_quorum_queue = true")
 # What an operator can vouch for who has paused the publishers and changed the settings.
 ACCEPTABLE = ("default-exchange", "declare", "global-prefetch")
@@ -45,12 +45,15 @@ class Trial:
     def read(self, said, options, acceptable=ACCEPTABLE):
         """Follows the advice. Returns whether there was any."""
         before = list(options), dict(self.application.options)
-        if any(setting in said.flat for setting in QUORUM_SETTINGS):
+        if any(setting in said.flat for setting in QUORUM_SETTINGS + self.application.quorum_advice):
             self.application.options["quorum"] = True
         if "--delivery-limit unlimited" in said.flat and "--delivery-limit" not in options:
             options += ["--delivery-limit", "unlimited"]
         if re.search("--resume|--restart", said) and "--resume" not in options:
             options.append("--resume")
+        if feeder := re.search('dead letters of "([^"]+)" reach it through the default exchange', said.flat):
+            wait_until("no message can expire there", lambda: not self.vhost.client.ready(feeder[1]))
+            acceptable = (*acceptable, "dead-letters")
         for key in set(re.findall(r"--accept ([\w.-]*\w)", said.flat)) & set(acceptable) - set(options):
             options += ["--accept", key]
         return before != (options, self.application.options)
