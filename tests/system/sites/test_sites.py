@@ -330,10 +330,13 @@ class TestTrimming:
     def test_a_queue_with_a_lasting_backlog_is_trimmed_with_max_hold(self, scene):
         scene.set_up()
         scene.publish("orders", range(60))
-        trimmer = scene.spawn("run --interval 1s --max-hold 6s --verbose --deadline 5m")
-        publisher = scene.running(Publisher([scene.east], [Flow("shop", "orders", "", {"delivery-mode": 2}, live=10**6)], 25))
+        trimmer = scene.spawn("run --interval 1s --max-hold 6s --verbose --deadline 15m")
+        publisher = scene.running(Publisher([scene.east], [Flow("shop", "orders", "", {"delivery-mode": 2}, live=10**6)], 20))
         consumer = scene.running(Consumer([scene.east], {"orders": "slow"}))
-        assert trimmer.prints("trimmed", times=3)
+        # A message may be requeued behind the backlog, so that must pass twice. Many copies go in steps of 2,000.
+        wait_until("more than the first backlog is trimmed", lambda: sum(
+            int(count.replace(",", "")) for count in re.findall(r"trimmed ([\d,]+)", trimmer.err)) > 100, seconds=800)
+        assert scene.east.lengths()["orders"] > 0
         scene.declare_disaster("--force")
         delivered = {body.decode() for _, _, body in scene.take(scene.west, "orders")}
         assert set(publisher.confirmed) - delivered - {body for _, body in consumer.finished} == set()
