@@ -111,13 +111,23 @@ TEST_CASE("dead letters have their targets looked up")
 {
     test::FakeTransport transport;
     answer_all(transport, R"("administrator")");
-    transport.answer(path::k_queues, 200,
-                     R"([{"vhost":"/","name":"q","type":"quorum","arguments":{"x-dead-letter-exchange":"dlx"}}])");
-    transport.answer(policy::k_exchanges, 200, R"([{"vhost":"/","name":"dlx","type":"fanout"}])");
-    transport.answer(policy::k_bindings, 200, R"([{"vhost":"other","source":"dlx","destination":"q"}])");
+    transport.answer(path::k_queues, 200, R"([
+        {"vhost":"/","name":"q","type":"quorum","arguments":{"x-dead-letter-exchange":"dlx"}},
+        {"vhost":"/","name":"bound","type":"quorum","arguments":{"x-dead-letter-exchange":"x"}},
+        {"vhost":"/","name":"alternate","type":"quorum","arguments":{"x-dead-letter-exchange":"ae"}},
+        {"vhost":"/","name":"named","type":"quorum",
+         "arguments":{"x-dead-letter-exchange":"","x-dead-letter-routing-key":"q"}}])");
+    transport.answer(policy::k_exchanges, 200, R"([
+        {"vhost":"/","name":"dlx","type":"fanout"},
+        {"vhost":"/","name":"x","type":"fanout"},
+        {"vhost":"/","name":"ae","type":"direct","arguments":{"alternate-exchange":"x"}}])");
+    transport.answer(policy::k_bindings, 200, R"([
+        {"vhost":"other","source":"dlx","destination":"q"},
+        {"vhost":"/","source":"x","destination":"q"}])");
     base::Stop const stop;
     auto const facts = audit::collect(test::two_nodes_asked("4.0.5"), transport, stop);
     REQUIRE(value_of(facts.targets) != nullptr);
+    CHECK(value_of(facts.targets)->dead_ends.size() == 1);
     CHECK(value_of(facts.targets)->dead_ends.at({"/", "q"}).target == R"(exchange "dlx", which has no bindings)");
 }
 
