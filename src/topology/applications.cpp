@@ -61,7 +61,7 @@ constexpr Application k_nservicebus{
     .for_quorum = "With NServiceBus.RabbitMQ 7 or later, give the routing topology QueueType.Quorum.",
     .origin = {.queue = "NServiceBus.FailedQ"}};
 
-/// Source: Dramatiq 2.2, brokers/rabbitmq.py and worker.py.
+/// Its workers hold the delayed jobs of queue NAME in NAME.DQ, unacknowledged, until they are due.
 constexpr Application k_dramatiq{.name = "Dramatiq", .scheduled_queues = "*.DQ"};
 
 constexpr std::array k_applications{k_celery, k_openstack, k_mqtt, k_spring, k_masstransit, k_nservicebus, k_dramatiq};
