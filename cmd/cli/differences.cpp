@@ -162,7 +162,7 @@ bool passes_gate(Context& context, std::string const& action, std::vector<Differ
     auto const hit = topology::messages_hit(context, differences);
     std::vector<std::string> parts{action};
     if (!hit.empty()) {
-        parts.push_back("drop " + output::escaped(topology::waiting_text(hit)) + " when they expire or are rejected");
+        parts.push_back("drop " + output::escaped(topology::waiting_text(hit)) + " on expiry or rejection");
         if (context.assumes_yes()) {
             context.console.warn("about to " + parts.back());
         }

@@ -170,7 +170,7 @@ private:
                 fmt::format(R"({} "{}" is connected, but has moved nothing {})",
                             shovel ? "its shovel" : "the federation link for upstream", link->name, details);
             if (shovel && m_queue.key.second.starts_with("amq.gen-")) {
-                problem.remedy = "make its destination answer; do not restart it or close its connection, because "
+                problem.remedy = "check its destination; do not restart the shovel or close its connection, because "
                                  "that deletes this queue with its messages";
                 return;
             }
