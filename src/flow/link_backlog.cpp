@@ -24,13 +24,8 @@ using topology::Kind;
 class LinkBacklogs {
 public:
     LinkBacklogs(session::Session& session, session::Management& api, std::string vhost)
-        : m_api(api), m_vhost(std::move(vhost)), m_counter(session)
+        : m_api(api), m_vhost(std::move(vhost)), m_counter(session), m_addresses(addresses_of(session.settings().nodes))
     {
-        for (auto const& node : session.settings().nodes) {
-            for (std::string const& host : {node.host, std::string("localhost"), std::string("127.0.0.1")}) {
-                m_addresses.insert(fmt::format("{}:{}", host, node.port));
-            }
-        }
     }
 
     void stop_shovel(std::string const& name)
@@ -138,14 +133,7 @@ private:
         auto const counts =
             vhost ? m_counter.count_all(*vhost, {.wait = topology::CountOptions::Wait::for_exact}, may_be_its)
                   : std::nullopt;
-        if (!counts || counts->empty()) {
-            return {};
-        }
-        topology::Count sum{0U, true};
-        for (auto const& [name, one] : *counts) {
-            sum = sum + one.total;
-        }
-        return sum;
+        return counts && !counts->empty() ? topology::total_of(*counts) : topology::Count{};
     }
 
     void add(Link const& link, std::string const& exchange, topology::Count const& backlog, std::string const& setting)

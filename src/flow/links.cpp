@@ -73,6 +73,20 @@ auto find_shovel(std::vector<Link>& shovels, Link const& wanted)
 
 } // namespace
 
+void add_address(Addresses& addresses, std::string const& host, std::string const& port)
+{
+    addresses.insert({host + ":" + port, "localhost:" + port, "127.0.0.1:" + port});
+}
+
+Addresses addresses_of(std::vector<config::Node> const& nodes)
+{
+    Addresses addresses;
+    for (auto const& node : nodes) {
+        add_address(addresses, node.host, std::to_string(node.port));
+    }
+    return addresses;
+}
+
 std::optional<std::string> local_vhost(nlohmann::json const& settings, std::string const& key, Addresses const& local)
 {
     auto const uris = management::texts(settings, key.c_str()).known();

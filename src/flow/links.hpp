@@ -1,5 +1,6 @@
 #pragma once
 
+#include "config/node.hpp"
 #include "flow/facts.hpp"
 #include "management/answer.hpp"
 
@@ -16,6 +17,10 @@ inline constexpr char const* k_shovel_parameters_path = "/api/parameters/shovel"
 
 /// "host:port" of this cluster's AMQP listeners. An end of a shovel is local if its URI has one of them, or no host.
 using Addresses = std::set<std::string>;
+
+/// Adds a listener under the name of its host, and as a node sees its own.
+void add_address(Addresses& addresses, std::string const& host, std::string const& port);
+Addresses addresses_of(std::vector<config::Node> const& nodes);
 
 /// The vhost of this cluster that the URI `key` of a shovel or upstream names; nothing if it leads elsewhere.
 std::optional<std::string> local_vhost(nlohmann::json const& settings, std::string const& key, Addresses const& local);

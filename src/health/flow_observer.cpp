@@ -1,6 +1,7 @@
 #include "health/flow_observer.hpp"
 
 #include "flow/collect.hpp"
+#include "flow/links.hpp"
 #include "health/asker.hpp"
 #include "health/findings.hpp"
 #include "health/members.hpp"
@@ -20,10 +21,10 @@ flow::Addresses addresses_of(Snapshot const& snapshot)
     flow::Addresses addresses;
     for (auto const& node : snapshot.nodes) {
         if (auto const colon = node.address.rfind(':'); colon != std::string::npos) {
-            auto const port = node.address.substr(colon);
-            addresses.insert({node.address, "localhost" + port, "127.0.0.1" + port});
+            auto const port = node.address.substr(colon + 1);
+            flow::add_address(addresses, node.address.substr(0, colon), port);
             if (auto const at = node.name.find('@'); at != std::string::npos) {
-                addresses.insert(node.name.substr(at + 1) + port);
+                flow::add_address(addresses, node.name.substr(at + 1), port);
             }
         }
     }

@@ -44,7 +44,8 @@ ClientConnection connection_in(json const& item)
             .frame_max = number(item, "frame_max"),
             .host = host == "unknown" ? "" : host,
             .vhost = text(item, "vhost"),
-            .state = text(item, "state")};
+            .state = text(item, "state"),
+            .client_api = text(properties, "client_api")};
 }
 
 Consumer consumer_in(json const& item)

@@ -25,7 +25,8 @@ struct ClientConnection {
     base::Told<std::uint64_t> frame_max{}; ///< bytes, 0: no limit
     std::string host{};                    ///< empty for a connection within the broker
     std::string vhost{};
-    std::string state{}; ///< "running", "blocked", ...
+    std::string state{};      ///< "running", "blocked", ...
+    std::string client_api{}; ///< a client property of .NET frameworks
 
     bool uses_amqp10() const { return protocol.ends_with("AMQP 1-0") || protocol.ends_with("AMQP 1.0"); }
 };

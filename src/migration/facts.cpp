@@ -97,12 +97,9 @@ Answer<std::vector<Subscriber>> read_subscribers(http::Result const& consumers, 
     }
     std::map<std::string, topology::ClientMarks> marks;
     for (auto const& connection : *management::value_of(clients)) {
-        marks[connection.name] = {.product = connection.product, .name = connection.given_name};
+        marks[connection.name] = {
+            .product = connection.product, .name = connection.given_name, .client_api = connection.client_api};
     }
-    std::ignore = management::for_each_item(connections, [&](json const& one) {
-        marks[management::text(one, "name")].client_api =
-            management::text(management::object_in(one, "client_properties"), "client_api");
-    });
     if (auto* const list = std::get_if<std::vector<Subscriber>>(&answer)) {
         for (auto& one : *list) {
             one.global_prefetch = limited[one.channel];

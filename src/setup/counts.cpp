@@ -13,14 +13,7 @@ topology::Count count_messages(topology::Counter& counter, Identity const& id, t
         return counter.count(id.vhost, id.names.front(), options).total;
     }
     auto const counts = counter.count_all(id.vhost, options);
-    if (!counts) {
-        return {};
-    }
-    topology::Count sum{0U, true};
-    for (auto const& [name, count] : *counts) {
-        sum = sum + count.total;
-    }
-    return sum;
+    return counts ? topology::total_of(*counts) : topology::Count{};
 }
 
 void count_deletions(session::Session& session, session::Management& api, Plan& plan)

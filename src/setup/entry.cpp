@@ -275,9 +275,9 @@ void settle_password(Wanted& wanted, EntryOptions const& options, bool is_rabbit
     // An empty hash is how RabbitMQ writes "no password", and its definitions may say so with an empty password.
     if (!given.empty() && text_of(wanted.object, given.front()).empty() && given.front() != "password_hash" &&
         (given.front() != "plain_text_password" || !is_rabbitmqs)) {
-        throw Error(ExitCode::data, fmt::format("{}: {} is empty", wanted.place, given.front()),
-                    "If it comes from a variable, check that the variable is set. For a user without a password, give "
-                    "an empty password_hash.");
+        throw Error(
+            ExitCode::data, fmt::format("{}: {} is empty", wanted.place, given.front()),
+            fmt::format("{} For a user without a password, give an empty password_hash.", base::k_unset_variable_hint));
     }
     if (options.definitions && fields.contains("password_command")) {
         throw Error(ExitCode::data, wanted.place + ": password_command: not run from definitions exported by RabbitMQ",

@@ -160,4 +160,13 @@ std::optional<Counter::Counts> Counter::count_all(std::string const& vhost, Coun
     return counts;
 }
 
+Count total_of(Counter::Counts const& counts)
+{
+    Count sum{0U, true};
+    for (auto const& [name, count] : counts) {
+        sum = sum + count.total;
+    }
+    return sum;
+}
+
 } // namespace rmqha::topology

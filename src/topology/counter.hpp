@@ -54,4 +54,6 @@ private:
     std::string m_silence; ///< the management API has not answered in time, and is not asked again
 };
 
+Count total_of(Counter::Counts const& counts);
+
 } // namespace rmqha::topology
