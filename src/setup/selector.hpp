@@ -1,6 +1,6 @@
 #pragma once
 
-#include "setup/form.hpp"
+#include "setup/assignment.hpp"
 #include "setup/setup.hpp"
 
 #include <nlohmann/json_fwd.hpp>
@@ -10,33 +10,6 @@
 
 /// Single objects as a command line names them: KIND NAME KEY=VALUE...
 namespace rmqha::setup {
-
-/// A kind of the set-up files, or a part of one that has a name of its own.
-struct NamedKind {
-    std::string_view word; ///< singular
-    Kind kind;
-    std::string_view component{}; ///< of a parameter
-    bool is_limits = false;       ///< the limits of a vhost
-};
-
-/// Singular or plural, in any letter case. Null if there is no such kind.
-NamedKind const* find_kind(std::string word);
-/// The same, but throws Error(usage).
-NamedKind const& kind_named(std::string const& word);
-
-/// KEY=VALUE, taken apart.
-struct Assignment {
-    Member const* member;
-    std::string item; ///< within a member that is a table
-    std::string text; ///< of KEY=@FILE, what the file holds
-    bool from_file = false;
-
-    std::string key() const { return item.empty() ? std::string(member->name) : item; }
-};
-
-/// Reads the files that values name as @FILE, each once. Throws Error(usage) for an unknown key, and for a password or
-/// a URI with one; Error(data) for a file that is missing or empty.
-std::vector<Assignment> parse_assignments(NamedKind const& kind, std::vector<std::string> const& words);
 
 struct Selector {
     NamedKind kind;
