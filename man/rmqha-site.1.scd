@@ -58,13 +58,16 @@ All that rmqha declares has "rmqha.site" in its name. Exports and backups leave 
 
 Bindings show what can be copied, and traffic shows what is. *plan* and *status* compare the broker's counters of the last five minutes.
 *run* compares counters and lengths all the time, and remembers messages without a copy until the queue has finished with them.
-Either takes up to half a minute to notice. Messages from before a link, or from its first 15 seconds, may go unnoticed.
+Either takes up to half a minute to notice.
+A queue is taken to deliver its oldest messages first: one from before the link that a consumer holds for more than five minutes may go
+unnoticed.
 
 *yes*
-	All that the broker has counted got a copy, or would get one.
+	All that the broker has counted got a copy, or would get one, and the queue holds no message that is older than this proof.
 
 *unproved*
-	Its bindings can be copied, but the broker has counted no publish. It counts neither dead letters, nor MQTT, nor AMQP 1.0 on RabbitMQ 4.
+	Its bindings can be copied, but the broker has counted no publish, or the queue holds more messages than the counters account for.
+	The broker counts neither dead letters, nor MQTT, nor local shovels, nor AMQP 1.0 on RabbitMQ 4.
 
 *partly*, *no*
 	Some or all of its messages get no copy. The note says why, and what to do.
@@ -73,7 +76,7 @@ Either takes up to half a minute to notice. Messages from before a link, or from
 
 *default-exchange*
 	Messages that are published or dead-lettered through the default exchange, which cannot be federated. Celery and NestJS
-	publish that way, and so do AMQP 1.0 clients that address a queue. Publish through a named exchange, or see EXTRA_BCC.
+	publish that way, and so do AMQP 1.0 clients that address a queue, and shovels with a _dest-queue_. Publish through a named exchange, or see EXTRA_BCC.
 
 *exchange-type*
 	Messages that reach a queue straight from a plugin's exchange, such as x-consistent-hash.

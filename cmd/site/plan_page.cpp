@@ -28,9 +28,16 @@ std::string_view verdict_of(site::QueueCoverage const& queue)
 
 std::string note_with_remedy(site::QueueCoverage const& queue)
 {
+    bool const is_unproved = verdict_of(queue) == "unproved";
     std::vector<std::string> parts{
-        queue.note, queue.remedy, queue.uses_extra_bcc ? "by extra_bcc" : "",
-        verdict_of(queue) == "unproved" ? "no traffic seen; check with site status once there is some" : ""};
+        queue.unlinked > 0 ? fmt::format("no copy of the {} already in it", base::counted(queue.unlinked, "message"))
+                           : "",
+        queue.note, queue.remedy, queue.uses_extra_bcc ? "by extra_bcc" : ""};
+    if (is_unproved) {
+        parts.emplace_back(queue.proof == site::Proof::none
+                               ? "no traffic seen; check with site status once there is some"
+                               : "it may hold messages that are older than its link; check with site status");
+    }
     std::erase(parts, "");
     return fmt::format("{}", fmt::join(parts, "; "));
 }
@@ -45,7 +52,7 @@ std::string coverage_table(site::Plan const& plan, output::Layout layout)
     std::ranges::stable_sort(queues, {}, [](auto const& queue) { // what may surprise comes first
         return queue.gap == site::Gap::transient || queue.gap == site::Gap::excluded
                    ? 2
-                   : static_cast<int>(queue.gap == site::Gap::none && queue.bypassed == 0);
+                   : static_cast<int>(queue.gap == site::Gap::none && queue.proof < site::Proof::some_copied);
     });
     queues.resize(std::min(queues.size(), k_most_plan_rows));
     for (auto const& queue : queues) {
@@ -68,11 +75,7 @@ std::vector<std::string> limits_of(site::Plan const& plan)
     }
     std::uint64_t backlog = 0;
     for (auto const& queue : plan.queues) {
-        auto const& vhost = plan.active.vhosts.at(queue.vhost);
-        if (queue.is_covered() &&
-            (plan.replaces_standby || vhost.model->exchange(site::inlet_exchange(queue.name)) == nullptr)) {
-            backlog += site::total_of(vhost.readings, queue.name).value_or(0);
-        }
+        backlog += queue.unlinked;
     }
     if (backlog > 0) {
         limits.push_back(

@@ -88,12 +88,13 @@ std::string exposure_text(site::Status const& status)
             unproved.push_back(fmt::format("queue \"{}\"", queue.name));
         }
     }
-    return fmt::format("If {} died now: about {} lost, and {} repeated.{}", status.active.name,
-                       base::counted(*lost, "message"), base::format_count(*repeated),
-                       unproved.empty()
-                           ? ""
-                           : fmt::format(" For {}, this rests on lengths alone: the broker has counted no publishes.",
-                                         site::first_and_more(unproved)));
+    return fmt::format(
+        "If {} died now: about {} lost, and {} repeated.{}", status.active.name, base::counted(*lost, "message"),
+        base::format_count(*repeated),
+        unproved.empty()
+            ? ""
+            : fmt::format(" For {}, this rests on lengths alone: the broker's counters do not cover all messages.",
+                          site::first_and_more(unproved)));
 }
 
 ordered_json site_json(site::SiteStatus const& site)

@@ -113,7 +113,7 @@ std::string_view verdict_on(bool has_link, Gap gap, Proof proof)
     if (!has_link || proof == Proof::none_copied) {
         return "no";
     }
-    return gap != Gap::none || proof == Proof::some_copied ? "partly" : proof == Proof::none ? "unproved" : "yes";
+    return gap != Gap::none || proof == Proof::some_copied ? "partly" : proof == Proof::all_copied ? "yes" : "unproved";
 }
 
 bool has_inlet(topology::Model const& model, std::string const& queue)

@@ -17,8 +17,14 @@ enum class Gap { none, default_exchange, exchange_type, stream, transient, name,
 /// "default-exchange", "stream", ...: what --accept names.
 std::string_view to_string(Gap gap);
 
-/// What traffic shows of a queue's coverage.
-enum class Proof { none, all_copied, some_copied, none_copied };
+/// What traffic shows of a queue's coverage. The last two are evidence against it, the weaker first.
+enum class Proof {
+    none,
+    backlog_unproved, ///< what the samples show was copied, but the queue may hold older messages
+    all_copied,
+    some_copied,
+    none_copied
+};
 
 struct QueueCoverage {
     std::string vhost;
@@ -34,6 +40,8 @@ struct QueueCoverage {
     std::string remedy{};        ///< for the gap, or for `bypassed`
     Proof proof = Proof::none;
     std::uint64_t bypassed = 0; ///< messages of the last minutes that got no copy
+    std::uint64_t doubtful = 0; ///< in the queue, from the sample in which the link began; they may have no copy
+    std::uint64_t unlinked = 0; ///< in the queue, which gets its link only now
 
     /// Whether it has a link. With a gap, only some of its messages take that.
     bool is_covered() const { return !bindings.empty() || is_draining || uses_extra_bcc; }

@@ -1,11 +1,17 @@
 #include "site/facts.hpp"
 
+#include "base/json.hpp"
+#include "config/settings.hpp"
+#include "flow/links.hpp"
+#include "management/fields.hpp"
 #include "management/users.hpp"
 #include "policy/pattern.hpp"
 #include "site/fence.hpp"
 #include "site/proof.hpp"
 #include "site/site.hpp"
 #include "topology/collect.hpp"
+
+#include <nlohmann/json.hpp>
 
 #include <algorithm>
 
@@ -60,6 +66,17 @@ void add_traffic(Site& site, SiteFacts& facts)
     for (auto& entry : facts.vhosts) {
         entry.second.traffic = get_traffic(site, *entry.second.model);
     }
+    auto const addresses = flow::addresses_of(site.session().settings().nodes);
+    for (auto const& object : facts.state.setup.objects) {
+        if (object.id.kind != setup::Kind::parameter || object.id.names.front() != "shovel") {
+            continue;
+        }
+        auto const shovel = base::parsed_json<nlohmann::json>(field_of(object, "value"));
+        auto const vhost = facts.vhosts.find(flow::local_vhost(shovel, "dest-uri", addresses).value_or(""));
+        if (management::text(shovel, "dest-protocol") == "local" && vhost != facts.vhosts.end()) {
+            vhost->second.traffic->shoveled.emplace(management::text(shovel, "dest-queue"), object.id.names.back());
+        }
+    }
 }
 
 std::vector<QueueCoverage> coverage_of(SiteFacts const& site, Record const& record)
@@ -69,7 +86,7 @@ std::vector<QueueCoverage> coverage_of(SiteFacts const& site, Record const& reco
         if (record.vhosts.contains(name)) {
             auto own = coverage_of(*vhost.model, record);
             if (vhost.traffic) {
-                apply_traffic(own, *vhost.model, *vhost.traffic, record.active);
+                apply_traffic(own, *vhost.model, *vhost.traffic, vhost.readings, record.active);
             }
             std::ranges::move(own, std::back_inserter(queues));
         }

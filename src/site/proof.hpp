@@ -1,5 +1,6 @@
 #pragma once
 
+#include "site/readings.hpp"
 #include "site/traffic.hpp"
 
 namespace rmqha::site {
@@ -11,6 +12,7 @@ inline constexpr std::uint64_t k_window_tolerance = 500;
 inline constexpr std::uint64_t k_round_tolerance = 100;
 
 /// Corrects what the bindings promise by what the applications do. Pure.
-void apply_traffic(std::vector<QueueCoverage>& queues, topology::Model const& model, Traffic const& traffic, Slot slot);
+void apply_traffic(std::vector<QueueCoverage>& queues, topology::Model const& model, Traffic const& traffic,
+                   Readings const& readings, Slot slot);
 
 } // namespace rmqha::site

@@ -19,6 +19,19 @@ namespace {
 using base::Error;
 using base::ExitCode;
 
+/// A link copies only what comes after it.
+void count_unlinked(Plan& plan)
+{
+    for (auto& queue : plan.queues) {
+        auto const& vhost = plan.active.vhosts.at(queue.vhost);
+        if (queue.is_covered() &&
+            (plan.replaces_standby || vhost.model->exchange(inlet_exchange(queue.name)) == nullptr)) {
+            queue.unlinked = total_of(vhost.readings, queue.name).value_or(0);
+            queue.proof = queue.unlinked > 0 ? std::max(queue.proof, Proof::some_copied) : queue.proof;
+        }
+    }
+}
+
 void check_uris(std::string_view option, std::vector<std::string> const& uris)
 {
     policy::Pattern const form(R"(^amqps?://([\w.-]+|\[[0-9A-Fa-f:.]+\])(:\d{1,5})?(\?\S+)?\z)");
@@ -281,6 +294,7 @@ Plan plan_setup(Pair& pair, SetupOptions const& options)
     auto plan = plan_of(record, std::move(active), inspect(pair.standby(), record));
     require_no_late_messages(pair, plan.active);
     plan.replaces_standby = pair.has_record() && !pair.is_member(pair.standby());
+    count_unlinked(plan);
     plan.changes_record =
         !pair.has_record() || pair.has_stale_record() || record_json({plan.record}) != record_json({pair.record()});
     setup::count_deletions(pair.standby().session(), pair.standby().api(), plan.definitions.compared.plan);

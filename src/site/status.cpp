@@ -85,6 +85,7 @@ private:
                                        .remedy = queue.remedy,
                                        .proof = queue.proof,
                                        .bypassed = queue.bypassed,
+                                       .doubtful = queue.doubtful,
                                        .uses_extra_bcc = queue.uses_extra_bcc});
         }
     }
@@ -200,7 +201,7 @@ private:
     {
         if (std::ranges::none_of(m_status.queues, [](auto const& queue) {
                 return queue.is_covered && queue.is_set_up &&
-                       queue.uncopied() > std::max(queue.bypassed, queue.seen_uncopied);
+                       queue.uncopied() > std::max({queue.bypassed, queue.seen_uncopied, queue.doubtful});
             })) {
             return;
         }
@@ -272,7 +273,7 @@ Count QueueStatus::uncopied() const
         return std::nullopt;
     }
     return std::max(transfer::rest_of(*messages, *buffered + *copies),
-                    std::min(*messages, std::max(bypassed, seen_uncopied)));
+                    std::min(*messages, std::max({bypassed, seen_uncopied, doubtful})));
 }
 
 std::string_view QueueStatus::verdict() const

@@ -22,6 +22,7 @@ struct QueueStatus {
     Proof proof = Proof::all_copied;
     std::uint64_t bypassed = 0;      ///< in the last minutes, whether or not they are finished
     std::uint64_t seen_uncopied = 0; ///< unfinished, as `site run` has counted them
+    std::uint64_t doubtful = 0;      ///< see QueueCoverage
     bool uses_extra_bcc = false;
     bool is_set_up = true; ///< else some of its messages may not be copied
     Count messages{};      ///< at the active site

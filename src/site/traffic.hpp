@@ -13,7 +13,7 @@ class Site;
 inline constexpr std::chrono::minutes k_traffic_time{5};
 
 /// What was published in a vhost. The broker counts only what comes through channels: neither dead letters, nor MQTT,
-/// nor AMQP 1.0 from RabbitMQ 4.0 on.
+/// nor local shovels, nor AMQP 1.0 from RabbitMQ 4.0 on.
 struct Traffic {
     struct Counter {
         std::uint64_t total = 0;
@@ -22,8 +22,9 @@ struct Traffic {
 
     std::map<std::string, Counter> queues{};
     std::map<std::string, Counter> exchanges{};
-    std::set<std::string> addressed{}; ///< queues that AMQP 1.0 clients send to directly
-    bool has_open_addresses = false;   ///< an AMQP 1.0 client may send to any queue
+    std::set<std::string> addressed{};             ///< queues that AMQP 1.0 clients send to directly
+    bool has_open_addresses = false;               ///< an AMQP 1.0 client may send to any queue
+    std::map<std::string, std::string> shoveled{}; ///< by queue: a local shovel that has it as its dest-queue
 };
 
 /// Throws Error.
