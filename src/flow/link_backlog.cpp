@@ -20,6 +20,13 @@ namespace {
 using topology::Difference;
 using topology::Kind;
 
+/// It has no queue, or leaves it alone. A status that is not known here does not say so.
+bool is_unconnected(Link const& link)
+{
+    return link.status == "starting" || link.status == "terminated" || link.status == "shutdown" ||
+           link.status == "error";
+}
+
 /// Source: terminate() in rabbit_federation_exchange_link.erl, and src_decl_exchange() of the shovel plugin.
 class LinkBacklogs {
 public:
@@ -94,11 +101,11 @@ private:
     static bool is_stopped(Link const& shovel, management::Answer<std::vector<Link>> const& listed)
     {
         return value_of(listed) != nullptr && std::ranges::any_of(*value_of(listed), [&](Link const& one) {
-                   return one.vhost == shovel.vhost && one.name == shovel.name && one.state == Link::State::down;
+                   return one.vhost == shovel.vhost && one.name == shovel.name && is_unconnected(one);
                });
     }
 
-    /// A link that is not connected leaves its queue alone. `listed` is null where the broker does not report links.
+    /// `listed` is null where the broker does not report links.
     std::vector<Link> links_of(std::string const& exchange, std::string const& federation,
                                std::vector<Link> const* listed) const
     {
@@ -108,7 +115,7 @@ private:
         std::vector<Link> links;
         std::ranges::copy_if(*listed, std::back_inserter(links), [&](Link const& one) {
             return one.vhost == m_vhost && one.federated == topology::Object{Kind::exchange, exchange} &&
-                   one.state == Link::State::running;
+                   !is_unconnected(one);
         });
         return links;
     }
