@@ -74,6 +74,7 @@ ExitCode set_up_sites(Context& context, SiteSetupOptions const& options)
     bool const is_possible = plan.obstacles.empty() && compared.plan.obstacles.empty() && objections.empty();
     if (options.only_plans || context.dry_run() || !is_possible) {
         answer(context, page, site_plan_json(plan, objections));
+        note_differences(context, plan.link_losses, {});
         if (!options.only_plans && !context.dry_run()) {
             throw base::Error(ExitCode::no, "nothing changed: the plan names what is not possible, or needs --accept");
         }
@@ -83,7 +84,7 @@ ExitCode set_up_sites(Context& context, SiteSetupOptions const& options)
         context.console.answer(page);
         context.console.flush();
     }
-    if (auto const question = setup_question(plan); !question.empty() && !context.confirmed(question)) {
+    if (!passes_gate(context, setup_question(plan), plan.link_losses, {})) {
         context.console.note("nothing changed");
         return ExitCode::no;
     }

@@ -71,7 +71,8 @@ public:
             if (!listed) {
                 listed = read_federation_links(m_api.get(k_federation_links_path));
             }
-            bool const stops_all = stopped.exchanges.contains(exchange.name) || stopped.upstreams.contains(*federation);
+            bool const stops_all = stopped.all_federation || stopped.exchanges.contains(exchange.name) ||
+                                   stopped.upstreams.contains(*federation);
             for (auto const& link : links_of(exchange.name, *federation, value_of(*listed))) {
                 // Without their status, a set or a pattern may stand for any upstream.
                 if (stops_all || stopped.upstreams.contains(link.name) ||
@@ -175,7 +176,7 @@ std::vector<Difference> link_losses(session::Session& session, session::Manageme
     for (auto const& name : stopped.shovels) {
         backlogs.stop_shovel(name);
     }
-    if (!stopped.upstreams.empty() || !stopped.exchanges.empty()) {
+    if (stopped.all_federation || !stopped.upstreams.empty() || !stopped.exchanges.empty()) {
         backlogs.stop_federation(stopped);
     }
     return backlogs.take();

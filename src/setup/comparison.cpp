@@ -78,14 +78,14 @@ std::map<std::string, flow::StoppedLinks> stopped_links(SetupComparison const& c
             stopped[id.vhost].upstreams.insert(id.names.back());
         }
     };
-    std::set<std::string> federated;
-    for (auto const& object : actual.setup.objects) {
-        if (object.id.kind == Kind::parameter && object.id.names.front() == "federation-upstream") {
-            federated.insert(object.id.vhost);
-        }
-    }
+    auto const federated = federated_vhosts(actual);
     for (auto const& change : compared.plan.changes) {
-        if (auto const& id = subject(change); id.kind != Kind::exchange && change.action != Action::make) {
+        auto const& id = subject(change);
+        if (id.kind == Kind::global_parameter && id.names.front() == "cluster_name" && !is_deletion(change)) {
+            for (auto const& vhost : federated) {
+                stopped[vhost].all_federation = true;
+            }
+        } else if (id.kind != Kind::exchange && change.action != Action::make) {
             stop(id);
         } else if (is_deletion(change) && federated.contains(id.vhost)) {
             stopped[id.vhost].exchanges.insert(id.names.front());
@@ -119,6 +119,17 @@ void warn_of_untyped(session::Session& session, std::set<Identity> const& untype
 }
 
 } // namespace
+
+std::set<std::string> federated_vhosts(ClusterState const& actual)
+{
+    std::set<std::string> vhosts;
+    for (auto const& object : actual.setup.objects) {
+        if (object.id.kind == Kind::parameter && object.id.names.front() == "federation-upstream") {
+            vhosts.insert(object.id.vhost);
+        }
+    }
+    return vhosts;
+}
 
 SetupComparison compare_setups(Desired wanted, ClusterState const& actual, PlanOptions options)
 {

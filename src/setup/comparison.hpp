@@ -22,6 +22,9 @@ struct SetupComparison {
     bool empty() const { return plan.changes.empty() && plan.lost.empty() && policies.empty(); }
 };
 
+/// Those that have a federation upstream.
+std::set<std::string> federated_vhosts(ClusterState const& actual);
+
 /// What makes `actual` as it is wanted, as far as its version can; one without a version takes everything.
 SetupComparison compare_setups(Desired wanted, ClusterState const& actual, PlanOptions options);
 

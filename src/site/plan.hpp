@@ -21,7 +21,8 @@ struct Plan {
     std::vector<std::string> unfenceable{};    ///< clients of the active site; only plan_setup() looks for them
     std::vector<std::string> cautions{};       ///< see add_cautions()
     std::vector<setup::Obstacle> obstacles{};
-    bool changes_record = false; ///< this and the next are set by plan_setup()
+    std::vector<topology::Difference> link_losses{}; ///< of the sites' own federation links; set by plan_setup()
+    bool changes_record = false;                     ///< this and the next are set by plan_setup()
     bool replaces_standby = false;
 
     bool empty() const { return definitions.compared.empty() && links.empty() && revoked.empty() && !changes_record; }

@@ -1,6 +1,7 @@
 #include "site/setup.hpp"
 
 #include "base/random.hpp"
+#include "flow/link_backlog.hpp"
 #include "management/problem.hpp"
 #include "output/console.hpp"
 #include "policy/pattern.hpp"
@@ -18,6 +19,15 @@ namespace {
 
 using base::Error;
 using base::ExitCode;
+
+/// A cluster without a name gets one, and that restarts its federation links.
+void add_link_losses(Site& site, SiteFacts const& facts, Plan& plan)
+{
+    for (auto const& vhost : facts.has_cluster_name ? std::set<std::string>{} : setup::federated_vhosts(facts.state)) {
+        std::ranges::move(flow::link_losses(site.session(), site.api(), vhost, {.all_federation = true}),
+                          std::back_inserter(plan.link_losses));
+    }
+}
 
 /// A link copies only what comes after it.
 void count_unlinked(Plan& plan)
@@ -295,6 +305,8 @@ Plan plan_setup(Pair& pair, SetupOptions const& options)
     require_no_late_messages(pair, plan.active);
     plan.replaces_standby = pair.has_record() && !pair.is_member(pair.standby());
     count_unlinked(plan);
+    add_link_losses(pair.active(), plan.active, plan);
+    add_link_losses(pair.standby(), plan.standby, plan);
     plan.changes_record =
         !pair.has_record() || pair.has_stale_record() || record_json({plan.record}) != record_json({pair.record()});
     setup::count_deletions(pair.standby().session(), pair.standby().api(), plan.definitions.compared.plan);
