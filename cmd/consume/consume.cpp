@@ -230,9 +230,12 @@ base::ExitCode watch_exchange(Context& context, ConsumeOptions const& options)
         context.console.warn(plan.warning);
     }
     if (!plan.risk.empty()) {
-        context.console.warn(plan.risk);
+        topology::Difference const risk{.impact = topology::Impact::loss,
+                                        .object = {topology::Kind::exchange, plan.exchange},
+                                        .key = "route",
+                                        .text = plan.risk};
         try {
-            if (!context.confirmed("watch the exchange all the same")) {
+            if (!passes_gate(context, "watch the exchange", {risk}, {})) {
                 return base::ExitCode::no;
             }
         } catch (base::Error const& error) { // its hint is --dry-run, which consume lacks

@@ -177,7 +177,14 @@ std::string ExchangeTap::declare(amqp::Channel& channel, base::TimePoint deadlin
     }
     if (m_plan.follows && !m_following) {
         m_amqp.connector(); // it asks the session, which the other thread may not
-        m_following.emplace(std::chrono::seconds(1), [this] { follow(); });
+        m_following.emplace(std::chrono::seconds(1), [this] {
+            try {
+                follow();
+                m_is_behind = false;
+            } catch (base::Error const&) {
+                m_is_behind = true;
+            }
+        });
     }
     m_interrupted = !is_first;
     m_session.console.note(fmt::format(R"(watching exchange "{}"{})", m_plan.exchange,
@@ -212,6 +219,10 @@ void ExchangeTap::follow()
 
 bool ExchangeTap::intercepts(amqp::Delivery const& delivery)
 {
+    if (bool const is_behind = m_is_behind; !std::exchange(m_was_behind, is_behind) && is_behind) {
+        m_session.console.warn("cannot read the exchange's bindings: if one is removed now, its messages will not "
+                               "reach the alternate exchange until this command ends");
+    }
     if (delivery.consumer_tag != m_overflow_tag) {
         return false;
     }

@@ -5,6 +5,7 @@
 #include "session/amqp.hpp"
 #include "topology/model.hpp"
 
+#include <atomic>
 #include <mutex>
 #include <optional>
 #include <string>
@@ -45,6 +46,8 @@ private:
     std::string m_overflow_tag; ///< of the subscription to the queue that dropped copies are dead-lettered to
     bool m_dropped = false;
     bool m_interrupted = false;
+    std::atomic<bool> m_is_behind = false; ///< the last attempt to follow the bindings has failed
+    bool m_was_behind = false;             ///< at the last delivery
     // Only its own connection may bind an exclusive queue, so the bindings that follow lead to an exchange before it.
     session::Amqp m_amqp;
     std::mutex m_mutex; ///< for m_name, and the bindings of m_plan
