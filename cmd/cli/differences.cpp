@@ -69,6 +69,11 @@ std::string indented_lines(std::string const& text, int width)
     return lines;
 }
 
+std::string dropping_text(std::vector<topology::Waiting> const& hit)
+{
+    return "drop " + output::escaped(topology::waiting_text(hit)) + " on expiry or rejection";
+}
+
 /// Empty for a key of a difference.
 std::string unknown_key_warning(std::string const& word)
 {
@@ -154,6 +159,13 @@ void note_differences(Context& context, std::vector<Difference> const& differenc
     }
 }
 
+void warn_of_messages_hit(Context& context, std::vector<Difference> const& differences)
+{
+    if (auto const hit = topology::messages_hit(context, differences); !hit.empty()) {
+        context.console.warn("this would " + dropping_text(hit));
+    }
+}
+
 bool passes_gate(Context& context, std::string const& action, std::vector<Difference> const& differences,
                  std::vector<Difference> const& obstacles)
 {
@@ -162,7 +174,7 @@ bool passes_gate(Context& context, std::string const& action, std::vector<Differ
     auto const hit = topology::messages_hit(context, differences);
     std::vector<std::string> parts{action};
     if (!hit.empty()) {
-        parts.push_back("drop " + output::escaped(topology::waiting_text(hit)) + " on expiry or rejection");
+        parts.push_back(dropping_text(hit));
         if (context.assumes_yes()) {
             context.console.warn("about to " + parts.back());
         }

@@ -35,6 +35,9 @@ std::string differences_page(std::vector<topology::Difference> const& difference
 void note_differences(Context& context, std::vector<topology::Difference> const& differences,
                       std::vector<topology::Difference> const& obstacles);
 
+/// For a dry run: warns of the waiting messages that passes_gate() would ask about.
+void warn_of_messages_hit(Context& context, std::vector<topology::Difference> const& differences);
+
 /// The gate before a change: shows the differences, and throws Error(no) at obstacles. Then it asks if messages that
 /// wait now would be lost, and in any case before `action` ("delete policy \"a\""), unless that is empty.
 bool passes_gate(Context& context, std::string const& action, std::vector<topology::Difference> const& differences,

@@ -110,6 +110,7 @@ ExitCode show_preview(Context& context, session::Management& api, policy::Change
         json.update(preview_json(plan, consequences));
         answer_json(context, json);
     }
+    warn_of_messages_hit(context, consequences.differences);
     return consequences.obstacles.empty() ? ExitCode::ok : ExitCode::no;
 }
 

@@ -213,6 +213,7 @@ base::ExitCode preview(Context& context, std::vector<Doomed> const& chosen, Cons
     } else {
         tell(context, planned, consequences, options);
     }
+    warn_of_messages_hit(context, consequences.differences);
     return consequences.obstacles.empty() ? queues::exit_code_of(outcomes) : base::ExitCode::no;
 }
 

@@ -62,6 +62,7 @@ ExitCode show_run(Context& context, SetupRun const& run, Accepted const& accepte
 {
     auto const objections = objections_of(run, accepted);
     answer_plan(context, run.compared, run.notes, objections);
+    warn_of_messages_hit(context, run.compared.consequences.differences);
     note_unlisted(context, run);
     return run.compared.plan.obstacles.empty() && objections.empty() ? ExitCode::ok : ExitCode::partial;
 }
