@@ -171,10 +171,13 @@ OriginRoom::Gauges Move::Run::origin_gauges()
     auto const messages = [this](std::string const& queue) -> std::uint64_t {
         return m_target_amqp.queue_state(queue).messages;
     };
-    return {.messages = messages, .bytes = [this, messages](std::string const& queue) {
-                return ready_bytes(m_there,
-                                   {.queue = {.name = queue}, .vhost = m_source.vhost, .ready = messages(queue)});
-            }};
+    return {.messages = messages,
+            .bytes =
+                [this, messages](std::string const& queue) {
+                    return ready_bytes(m_there,
+                                       {.queue = {.name = queue}, .vhost = m_source.vhost, .ready = messages(queue)});
+                },
+            .consumers = [this](std::string const& queue) { return m_target_amqp.queue_state(queue).consumers; }};
 }
 
 bool Move::Run::origin_exists(std::string const& queue)

@@ -22,6 +22,12 @@ OriginRoom::Room& OriginRoom::room_of(topology::Model const& model, std::string 
         return room;
     }
     auto const behavior = model.behavior(*found);
+    if (behavior.expires && !topology::is_accepted("expires", m_accepted)) {
+        if (auto const loss =
+                expiry_difference({.queue = *found, .consumers = m_gauges.consumers(queue), .behavior = behavior})) {
+            room.expiry = Hazard{loss->key, fmt::format(R"(queue "{}": {})", queue, loss->text)};
+        }
+    }
     if (behavior.overflow != topology::Overflow::drop_head) {
         if (behavior.has_length_limit()) {
             room.refuses_at = static_cast<std::uint64_t>(behavior.max_length_bytes ? 0 : behavior.max_length.value());
@@ -46,6 +52,9 @@ std::optional<Hazard> OriginRoom::take(topology::Model const& model, std::set<st
 {
     for (auto const& queue : queues) {
         auto const& room = room_of(model, queue);
+        if (room.expiry) {
+            return room.expiry;
+        }
         bool const by_count = room.messages == std::uint64_t{0};
         if (by_count || (room.bytes && *room.bytes < room.bytes_of(size))) {
             return Hazard{by_count ? "max-length" : "max-length-bytes",

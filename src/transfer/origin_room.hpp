@@ -19,6 +19,7 @@ public:
     struct Gauges {
         std::function<std::uint64_t(std::string const& queue)> messages;
         std::function<std::optional<std::uint64_t>(std::string const& queue)> bytes;
+        std::function<std::uint32_t(std::string const& queue)> consumers;
     };
     struct Size {
         std::uint64_t body = 0;
@@ -27,7 +28,7 @@ public:
 
     OriginRoom(Gauges gauges, std::set<std::string> accepted);
 
-    /// Takes room for one message in all these queues, or in none if one of them is full.
+    /// Takes room for one message in all these queues, or in none if one of them is full or may expire.
     std::optional<Hazard> take(topology::Model const& model, std::set<std::string> const& queues, Size size);
     /// Of the queues that take() was asked about, those that refuse messages at a length limit and may have reached it.
     /// Asks the gauge of messages again.
@@ -39,6 +40,7 @@ private:
         std::optional<std::uint64_t> bytes{};
         bool counts_properties = false;
         std::optional<std::uint64_t> refuses_at{}; ///< messages; 0 for a limit in bytes, which any number may reach
+        std::optional<Hazard> expiry{};            ///< the queue itself may expire
 
         std::uint64_t bytes_of(Size size) const { return size.body + (counts_properties ? size.properties : 0); }
     };

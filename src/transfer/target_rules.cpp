@@ -68,24 +68,6 @@ std::optional<Difference> ttl_difference(Comparison const& queues)
                : std::nullopt;
 }
 
-/// Where an ExpiryGuard is not enough.
-std::optional<Difference> expiry_difference(QueueFacts const& facts)
-{
-    auto const& target = behavior_of(facts);
-    bool const is_renewed = facts.queue.type == "classic";
-    if (!target.expires || facts.consumers > 0 ||
-        (is_renewed && (!is_delay_queue(target) || target.expires > target.message_ttl))) {
-        return std::nullopt;
-    }
-    return Difference{.impact = Impact::loss,
-                      .key = "expires",
-                      .text =
-                          fmt::format("it has no consumers, and is deleted with its messages {} after its last use, {}",
-                                      base::format_duration(base::milliseconds(*target.expires)),
-                                      is_renewed ? "before they have expired" : "which rmqha cannot renew"),
-                      .remedy = is_renewed ? "" : "Start its consumers first."};
-}
-
 std::optional<Difference> length_difference(QueueFacts const& facts, std::optional<std::uint64_t> messages)
 {
     auto const& target = behavior_of(facts);
@@ -160,6 +142,23 @@ std::optional<std::string> cycle_queue(Comparison const& queues, std::string con
 }
 
 } // namespace
+
+std::optional<Difference> expiry_difference(QueueFacts const& facts)
+{
+    auto const& target = behavior_of(facts);
+    bool const is_renewed = facts.queue.type == "classic";
+    if (!target.expires || facts.consumers > 0 ||
+        (is_renewed && (!is_delay_queue(target) || target.expires > target.message_ttl))) {
+        return std::nullopt;
+    }
+    return Difference{.impact = Impact::loss,
+                      .key = "expires",
+                      .text =
+                          fmt::format("it has no consumers, and is deleted with its messages {} after its last use, {}",
+                                      base::format_duration(base::milliseconds(*target.expires)),
+                                      is_renewed ? "before they have expired" : "which rmqha cannot renew"),
+                      .remedy = is_renewed ? "" : "Start its consumers first."};
+}
 
 std::vector<Difference> target_differences(Comparison const& queues, std::optional<std::uint64_t> messages)
 {

@@ -25,6 +25,10 @@ struct Comparison {
     bool same_vhost = false;
 };
 
+/// What is lost when a target with x-expires is deleted, where an ExpiryGuard is not enough. Its behavior must be
+/// known.
+std::optional<topology::Difference> expiry_difference(QueueFacts const& facts);
+
 /// For so many messages; nothing: any number.
 std::vector<topology::Difference> target_differences(Comparison const& queues, std::optional<std::uint64_t> messages);
 
