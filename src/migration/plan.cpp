@@ -75,6 +75,7 @@ private:
             if (auto const found = m_facts.messages.find(name); found != m_facts.messages.end()) {
                 one.messages = found->second;
             }
+            one.expires = m_source.behavior(queue).expires.has_value();
             if (queue.type != "classic") {
                 one.verdict = Verdict::done;
                 continue;

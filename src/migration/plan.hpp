@@ -24,6 +24,7 @@ struct QueueVerdict {
     std::vector<Reason> reasons{}; ///< the gravest first
     Spare spare{};                 ///< for a replacement in place
     bool follows = false; ///< it stays classic, but its clients have declared it in the target: its messages go there
+    bool expires = false; ///< the broker deletes it when it is not used
 
     /// Whether it is a classic queue that need not stay one.
     bool is_candidate() const { return verdict != Verdict::done && verdict != Verdict::stays_classic; }

@@ -6,6 +6,7 @@
 #include "migration/in_place.hpp"
 #include "output/console.hpp"
 #include "procedure/lock.hpp"
+#include "transfer/expiry_guard.hpp"
 
 #include <fmt/format.h>
 
@@ -38,6 +39,16 @@ QueueVerdict const& verdict_on(Plan const& plan, std::string const& queue)
     static QueueVerdict const k_none{};
     auto const found = std::ranges::find(plan.queues, queue, &QueueVerdict::name);
     return found == plan.queues.end() ? k_none : *found;
+}
+
+/// Their consumers have been stopped, and they may have to wait long for their turn.
+void keep_alive(transfer::ExpiryGuard& expiry, Plan const& plan, std::vector<std::string> const& queues)
+{
+    for (auto const& queue : queues) {
+        if (verdict_on(plan, queue).expires) {
+            expiry.keep(queue);
+        }
+    }
 }
 
 } // namespace
@@ -122,6 +133,8 @@ bool Run::replace(Plan const& plan, std::vector<std::string> const& queues)
     BrokerVhost vhost(m_source, m_mover);
     Note const note = [this](std::string const& text) { m_source.console.note(text); };
     bool complete = true;
+    transfer::ExpiryGuard expiry(m_source);
+    keep_alive(expiry, plan, queues);
     vhost.declare(plan.declarations);
     for (auto const& queue : queues) {
         auto progress = Progress::complete;
@@ -194,6 +207,8 @@ bool Run::drain(Direction const& direction, std::vector<std::string> const& queu
 
 bool Run::move(session::Session& target, Plan const& plan, std::vector<std::string> const& queues)
 {
+    transfer::ExpiryGuard expiry(m_source);
+    keep_alive(expiry, plan, queues);
     return drain({m_source, target, plan, "move", "messages moved"}, queues);
 }
 

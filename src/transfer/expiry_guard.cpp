@@ -22,15 +22,19 @@ ExpiryGuard::~ExpiryGuard()
         renew();
     } catch (base::Error const& error) {
         m_session.console.warn(
-            fmt::format("the x-expires of the target was not renewed, so it may be deleted soon: {}", error.what()));
+            fmt::format("x-expires was not renewed, so a queue may be deleted soon: {}", error.what()));
     }
 }
 
 void ExpiryGuard::keep(std::string const& queue, std::optional<topology::QueueBehavior> const& behavior)
 {
-    if (!behavior || !behavior->expires) {
-        return;
+    if (behavior && behavior->expires) {
+        keep(queue);
     }
+}
+
+void ExpiryGuard::keep(std::string const& queue)
+{
     std::scoped_lock const lock(m_mutex);
     m_queues.insert(queue);
     if (!m_renewing) {

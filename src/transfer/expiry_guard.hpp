@@ -20,6 +20,7 @@ public:
     ExpiryGuard& operator=(ExpiryGuard const&) = delete;
     ~ExpiryGuard();
 
+    void keep(std::string const& queue);
     /// Ignores a queue that is not known to expire.
     void keep(std::string const& queue, std::optional<topology::QueueBehavior> const& behavior);
 
