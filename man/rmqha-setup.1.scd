@@ -84,11 +84,12 @@ exits with 1. For a shovel that is slow to stop, it waits up to 3 minutes. It as
 the messages in flight.
 
 The link of a federated exchange, and a shovel from an exchange, have a queue of their own at the source, and *delete it
-with its messages when they stop*. They also stop when their parameter or the exchange's policy is changed or deleted,
-and federation links when the cluster's name is set.
+with its messages when they stop*. They also stop when their parameter or vhost is changed or deleted, or a policy or
+operator policy of the exchange. The broker even restarts the links of *other vhosts*: those to an upstream whose name is
+set anywhere, and all of them when an upstream set or the cluster's name is set.
 So *restart*, *set*, *delete*, *apply* and *rmqha policy* ask first, unless they see that the queue is empty. They can
 only count it if the source is this cluster. An upstream with _resource-cleanup-mode=never_ keeps its queue, and so does
-a shovel with a _src-queue_.
+a shovel with a _src-queue_. A queue that is kept refuses a link whose _expires_ or _message-ttl_ has changed.
 
 ## plan
 

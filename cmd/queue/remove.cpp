@@ -7,6 +7,7 @@
 #include "base/units.hpp"
 #include "dump/saver.hpp"
 #include "dump/saving.hpp"
+#include "flow/link_backlog.hpp"
 #include "output/json.hpp"
 #include "output/or_null.hpp"
 #include "output/table.hpp"
@@ -70,6 +71,8 @@ Consequences consequences_of(Context& context, std::vector<Doomed> const& chosen
         session::Management api(context, k_remove_time);
         api.allow(context, k_topology_time);
         auto found = topology::differences_by_deleting(topology::get_topology(api, chosen.front().queue.vhost), names);
+        std::ranges::move(flow::link_losses(context, api, chosen.front().queue.vhost, {.queues = {names.begin(), names.end()}}),
+                          std::back_inserter(found));
         auto obstacles = topology::unaccepted_unknowns(found, options.accepted.keys());
         return {.differences = std::move(found), .obstacles = std::move(obstacles)};
     } catch (base::Error const& error) { // queues have to be deleted on a cluster in trouble, too

@@ -56,7 +56,8 @@ public:
             }
         }
         add(shovel, exchange, count(source, [&](std::string const& queue) { return queues.contains(queue); }),
-            "A shovel keeps its messages if it has a src-queue, which you bind to the exchange.");
+            "Wait until that queue is empty. A shovel keeps its messages if it has a src-queue, which you bind to the "
+            "exchange.");
     }
 
     void stop_federation(StoppedLinks const& stopped)
@@ -79,6 +80,24 @@ public:
                     (value_of(*listed) == nullptr && !stopped.upstreams.empty() && settings_of(link).empty())) {
                     stop_link(link, exchange.name);
                 }
+            }
+        }
+    }
+
+    /// A shovel goes on delivering to a queue that is gone, and the broker confirms what it cannot route.
+    void delete_queues(std::set<std::string> const& queues)
+    {
+        auto const listed = read_shovels(m_api.get(k_shovels_path), m_addresses);
+        for (auto const& shovel : value_of(listed) != nullptr ? *value_of(listed) : std::vector<Link>{}) {
+            if (shovel.target && shovel.target->first == m_vhost && queues.contains(shovel.target->second) &&
+                !is_unconnected(shovel)) {
+                m_found.push_back(
+                    {.impact = topology::Impact::loss,
+                     .object = {Kind::queue, shovel.target->second},
+                     .key = "links",
+                     .text = owner_label(shovel) + " delivers to it, and would go on to drop all its messages",
+                     .remedy = "Delete the shovel first, or give it another destination.",
+                     .vhost = m_vhost});
             }
         }
     }
@@ -132,7 +151,8 @@ private:
         add(link, exchange,
             count(local_vhost(settings, "uri", m_addresses),
                   [&](std::string const& queue) { return queue.starts_with(prefix); }),
-            "An upstream keeps its queue if it has resource-cleanup-mode=never; set that while the queue is empty.");
+            "Wait until that queue is empty. Once the upstream has resource-cleanup-mode=never, its links keep their "
+            "queues.");
     }
 
     /// Of all queues that may be the link's. Not known if there is none.
@@ -178,6 +198,9 @@ std::vector<Difference> link_losses(session::Session& session, session::Manageme
     }
     if (stopped.all_federation || !stopped.upstreams.empty() || !stopped.exchanges.empty()) {
         backlogs.stop_federation(stopped);
+    }
+    if (!stopped.queues.empty()) {
+        backlogs.delete_queues(stopped.queues);
     }
     return backlogs.take();
 }

@@ -16,9 +16,10 @@ namespace rmqha::flow {
 /// What a change restarts or stops in one vhost.
 struct StoppedLinks {
     std::set<std::string> shovels{};
-    std::set<std::string> upstreams{}; ///< and sets of them
+    std::set<std::string> upstreams{};
     std::set<std::string> exchanges{}; ///< that are deleted, or whose policy changes
-    bool all_federation = false;       ///< as when the cluster's name is set, even to the one that it has
+    std::set<std::string> queues{};    ///< that are deleted
+    bool all_federation = false;
 };
 
 /// The federation link of an exchange, and a shovel from an exchange, have a queue of their own at their source, and

@@ -143,7 +143,8 @@ private:
     {
         bool const missing =
             m_source.behavior(exchange).alternate_exchange && !m_now.behavior(exchange).alternate_exchange;
-        auto const* const policy = missing ? first_of(m_source.policies().best(exchange)) : nullptr;
+        auto const* const policy =
+            missing ? first_of(m_source.policies().best(exchange, management::PolicyKind::policy)) : nullptr;
         return policy != nullptr && policy->definition.contains(k_alternate) ? policy : nullptr;
     }
 
@@ -264,7 +265,8 @@ private:
     {
         std::map<std::string, std::pair<Policy const*, std::vector<std::string>>> groups;
         for (auto const* const exchange : exchanges) {
-            if (auto const* const policy = missing_for(*exchange); policy != nullptr && m_now.best(*exchange).empty()) {
+            if (auto const* const policy = missing_for(*exchange);
+                policy != nullptr && m_now.best(*exchange, management::PolicyKind::policy).empty()) {
                 groups[policy->name].first = policy;
                 groups[policy->name].second.push_back(exchange->name);
             }

@@ -67,28 +67,43 @@ std::set<std::string> vhosts_to_inspect(SetupComparison const& compared, std::ve
     return vhosts;
 }
 
-/// By vhost: the links that the broker stops, for good or to start them again.
+/// By vhost: the links that the broker stops, for good or to start them again. It restarts those to an upstream in
+/// all vhosts that have one of that name, and all of them when any set changes. Source: notify() in
+/// rabbit_federation_parameters.erl, and adjust() in rabbit_federation_link_sup.erl.
 std::map<std::string, flow::StoppedLinks> stopped_links(SetupComparison const& compared, ClusterState const& actual)
 {
     std::map<std::string, flow::StoppedLinks> stopped;
-    auto const stop = [&](Identity const& id) {
-        if (id.kind == Kind::parameter && id.names.front() == "shovel") {
+    auto const federated = federated_vhosts(actual);
+    auto const stop = [&](Identity const& id, bool is_new, bool is_deleted) {
+        auto const component = id.kind == Kind::parameter ? id.names.front() : "";
+        bool const is_upstream = component == "federation-upstream";
+        bool const stops_all = component == "federation-upstream-set" ||
+                               (id.kind == Kind::global_parameter && id.names.front() == "cluster_name" && !is_deleted);
+        for (auto const& vhost : stops_all || is_upstream ? federated : std::set<std::string>{}) {
+            stopped[vhost].all_federation |= stops_all;
+            if (is_upstream && (!is_deleted || vhost == id.vhost)) {
+                stopped[vhost].upstreams.insert(id.names.back());
+            }
+        }
+        if (component == "shovel" && !is_new) {
             stopped[id.vhost].shovels.insert(id.names.back());
-        } else if (id.kind == Kind::parameter && id.names.front().starts_with("federation-upstream")) {
-            stopped[id.vhost].upstreams.insert(id.names.back());
+        } else if (id.kind == Kind::exchange && is_deleted && federated.contains(id.vhost)) {
+            stopped[id.vhost].exchanges.insert(id.names.front());
         }
     };
-    auto const federated = federated_vhosts(actual);
     for (auto const& change : compared.plan.changes) {
         auto const& id = subject(change);
-        if (id.kind == Kind::global_parameter && id.names.front() == "cluster_name" && !is_deletion(change)) {
-            for (auto const& vhost : federated) {
-                stopped[vhost].all_federation = true;
+        stop(id, change.action == Action::make, is_deletion(change));
+        if (id.kind == Kind::queue && change.action == Action::remove) {
+            stopped[id.vhost].queues.insert(id.names.front());
+        }
+        if (id.kind != Kind::vhost || !is_deletion(change)) {
+            continue;
+        }
+        for (auto const& object : actual.setup.objects) {
+            if (object.id.kind == Kind::parameter && object.id.vhost == id.vhost) {
+                stop(object.id, false, true);
             }
-        } else if (id.kind != Kind::exchange && change.action != Action::make) {
-            stop(id);
-        } else if (is_deletion(change) && federated.contains(id.vhost)) {
-            stopped[id.vhost].exchanges.insert(id.names.front());
         }
     }
     if (!compared.policies.changes.empty()) {

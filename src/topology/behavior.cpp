@@ -47,9 +47,7 @@ int quorum_priorities(std::string const& version)
 
 std::vector<Policy> exchange_policies(std::vector<Policy> policies)
 {
-    std::erase_if(policies, [](Policy const& one) {
-        return one.kind != PolicyKind::policy || (one.apply_to != "all" && one.apply_to != "exchanges");
-    });
+    std::erase_if(policies, [](Policy const& one) { return one.apply_to != "all" && one.apply_to != "exchanges"; });
     for (auto& one : policies) {
         one.apply_to = "all";
     }
@@ -164,12 +162,12 @@ std::vector<Policy const*> Policies::candidates(Queue const& queue, PolicyKind k
     return all;
 }
 
-std::vector<Policy const*> Policies::best(Exchange const& exchange) const
+std::vector<Policy const*> Policies::best(Exchange const& exchange, PolicyKind kind) const
 {
     std::vector<Policy const*> originals;
     auto const& all = m_evaluator.policies();
     for (auto const* const one :
-         m_exchange_evaluator.best(subject({.name = exchange.name, .type = "exchange"}), PolicyKind::policy)) {
+         m_exchange_evaluator.best(subject({.name = exchange.name, .type = "exchange"}), kind)) {
         originals.push_back(&*std::ranges::find_if(all, [&](Policy const& original) {
             return original.kind == one->kind && original.vhost == one->vhost && original.name == one->name;
         }));

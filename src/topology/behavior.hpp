@@ -73,7 +73,7 @@ public:
     policy::Effective effective(Queue const& queue) const;
     /// The policies that may be in force: one, unless they are tied.
     std::vector<management::Policy const*> best(Queue const& queue, management::PolicyKind kind) const;
-    std::vector<management::Policy const*> best(Exchange const& exchange) const;
+    std::vector<management::Policy const*> best(Exchange const& exchange, management::PolicyKind kind) const;
     /// All that apply to the queue, outranked or not.
     std::vector<management::Policy const*> candidates(Queue const& queue, management::PolicyKind kind) const;
     policy::Rules const& rules() const noexcept { return m_evaluator.rules(); }

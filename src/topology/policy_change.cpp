@@ -223,9 +223,11 @@ std::set<std::string> relinked_exchanges(Topology const& topology, std::vector<p
     };
     std::set<std::string> names;
     for (auto const& exchange : topology.exchanges) {
-        if (before.behavior(exchange).federation &&
-            !std::ranges::equal(before.best(exchange), after.best(exchange), is_same)) {
-            names.insert(exchange.name);
+        for (auto const kind : {management::PolicyKind::policy, management::PolicyKind::operator_policy}) {
+            if (before.behavior(exchange).federation &&
+                !std::ranges::equal(before.best(exchange, kind), after.best(exchange, kind), is_same)) {
+                names.insert(exchange.name);
+            }
         }
     }
     return names;
