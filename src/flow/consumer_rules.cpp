@@ -217,6 +217,15 @@ private:
     std::string poison_remedy() const
     {
         auto const& [vhost, name] = m_queue.key;
+        if (topology::owner_of({.name = name}) == topology::Owner::federation ||
+            std::ranges::any_of(m_queue.consumers, [&](Consumer const& one) {
+                auto const connection = m_evidence.facts.connections.find(one.connection);
+                return connection != m_evidence.facts.connections.end() && link_of(connection->second);
+            })) {
+            return "make room in the queues that its shovel or link delivers to, which refuse the messages; do not "
+                   "stop "
+                   "the shovel or link, as that can delete this queue";
+        }
         QueueKey const parked{vhost, name + ".parked"};
         return fmt::format("stop its consumers, and set the message at the head aside: {}; {}",
                            queue_command("declare", parked),

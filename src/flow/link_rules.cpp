@@ -59,9 +59,13 @@ Problem upstream_problem(std::vector<Link const*> const& links)
             .evidence = fmt::format("the link of {} {}{}", title_of(*first.federated),
                                     missing ? "is missing, though a policy federates it" : status_text(first), more),
             .remedy = missing ? "define the upstream that the policy names, or correct the policy: " + list
-                              : "check that the upstream's URI can be reached and accepts its login; the link "
-                                "reconnects by itself: " +
-                                    list};
+                      : first.error.find("inequivalent arg") != std::string::npos
+                          ? "its queue at the upstream was declared with other settings: undo the last change of the "
+                            "upstream, and let the link empty that queue: " +
+                                list
+                          : "check that the upstream's URI can be reached and accepts its login; the link "
+                            "reconnects by itself: " +
+                                list};
 }
 
 /// This cluster is the upstream: the link runs elsewhere, and shows here only as the consumer of its queue.
