@@ -173,7 +173,7 @@ std::string loss_line(policy::Loss const& loss)
     }
     return loss.key == "expires"
                ? fmt::format("note: {} has messages, and will be deleted after {} without use\n", queue, time)
-               : fmt::format("note: {} keeps its messages, and will drop new ones after {}\n", queue, time);
+               : fmt::format("note: {} keeps its messages, and new ones will expire after {}\n", queue, time);
 }
 
 std::string losses_lines(std::vector<policy::Loss> const& losses)

@@ -105,6 +105,15 @@ private:
         if (!before.dead_letter_exchange || !after.dead_letter_exchange) {
             return;
         }
+        if (before.dead_letter_routing_key && !after.dead_letter_routing_key && !dead_end_of(m_before, queue)) {
+            if (auto const end = dead_end_of(m_after, *next)) { // an open key would seem to go anywhere
+                m_found.push_back({.impact = Impact::loss,
+                                   .object = object,
+                                   .key = "dead-letters",
+                                   .text = "dead letters keep their own key, and go to " + end->target});
+                return;
+            }
+        }
         // The default exchange routes no message whose key is open.
         auto const letters = before.dead_letter_exchange->empty()
                                  ? dead_letters_of(m_before, queue)
