@@ -126,6 +126,7 @@ struct Wait {
     bool delays = false;           ///< it is known to be used for that
     std::string dead_letters_of{}; ///< a queue with consumers that dead-letters into it
     std::string dead_end{};        ///< of a delay queue: see policy::DeadEnd::target
+    bool expires_too_soon = false; ///< see the function of that name
 };
 
 /// What one collection saw. Only the queues that need a closer look are in it, with their channels.

@@ -115,6 +115,14 @@ void add_limit_problems(Evidence const& evidence, std::vector<Problem>& out)
                  .remedy = "create or bind the target, or correct dead-letter-exchange and "
                            "dead-letter-routing-key; to see which policy sets them: rmqha policy lint --vhost " +
                            base::shell_word(key.first)});
+        } else if (wait.expires_too_soon) {
+            out.push_back({.code = k_messages_dropped,
+                           .queue = key,
+                           .evidence = fmt::format("its {} can be deleted with the queue, which has no consumers, and "
+                                                   "whose expires is not longer than its message-ttl",
+                                                   base::counted(evidence.facts.unconsumed.at(key), "message")),
+                           .remedy = "raise expires, or keep the policy that sets it off this queue: " +
+                                     queue_command("status", key)});
         }
     }
     auto const add = [&](std::optional<Problem> problem) {

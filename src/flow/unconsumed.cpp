@@ -81,6 +81,7 @@ void add_routes(Cluster const& cluster, std::string const& vhost, Ask const& ask
             continue;
         }
         auto const behavior = model.behavior(*queue);
+        wait.expires_too_soon = expires_too_soon(behavior);
         auto const targets = dead_letter_queues(model, *queue);
         for (auto const& source : sources.of(queue->name)) {
             if (consumed.contains(source)) {

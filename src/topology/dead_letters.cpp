@@ -11,6 +11,11 @@ bool is_delay_queue(QueueBehavior const& behavior)
     return behavior.message_ttl && behavior.dead_letter_exchange;
 }
 
+bool expires_too_soon(QueueBehavior const& behavior)
+{
+    return is_delay_queue(behavior) && behavior.expires && behavior.expires <= behavior.message_ttl;
+}
+
 bool is_expiring_delay_queue(Queue const& queue)
 {
     auto const& arguments = queue.arguments;

@@ -16,6 +16,9 @@ namespace rmqha::topology {
 /// Whether all its messages expire into another exchange, so that it needs no consumer.
 bool is_delay_queue(QueueBehavior const& behavior);
 
+/// Whether it is a delay queue that, without use, is deleted before its newest message has expired.
+bool expires_too_soon(QueueBehavior const& behavior);
+
 /// Whether its arguments make it a delay queue that only lives while clients keep declaring it.
 bool is_expiring_delay_queue(Queue const& queue);
 

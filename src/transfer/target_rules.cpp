@@ -147,8 +147,7 @@ std::optional<Difference> expiry_difference(QueueFacts const& facts)
 {
     auto const& target = behavior_of(facts);
     bool const is_renewed = facts.queue.type == "classic";
-    if (!target.expires || facts.consumers > 0 ||
-        (is_renewed && (!is_delay_queue(target) || target.expires > target.message_ttl))) {
+    if (!target.expires || facts.consumers > 0 || (is_renewed && !expires_too_soon(target))) {
         return std::nullopt;
     }
     return Difference{.impact = Impact::loss,
