@@ -178,12 +178,13 @@ The queue holds 10,000 messages or 256 MiB, and then drops the oldest, so publis
 happens, or the connection is lost, rmqha says so, and exits with 3.
 
 Without *--binding-key*, it shows every message. For a direct exchange, it shows those that match a binding which
-existed at its start. For one with an alternate exchange, it shows those that match its bindings, which it reads again
+existed at its start. For one with bindings and an alternate exchange, it shows those that match its bindings, which it reads again
 every second.
 
 A message that only the temporary queue matches counts as routed. It is not returned to a publisher that has set
 _mandatory_, and rmqha warns of this. Nor does it go to an alternate exchange. That can happen whenever another binding
-is removed, so rmqha asks before it watches an exchange that has one.
+is removed, so rmqha asks before it watches an exchange that has one. It also asks before it takes the unroutable dead
+letters that a queue with _dead-letter-strategy at-least-once_ would keep.
 
 The default exchange cannot be watched. Nor can types such as _x-consistent-hash_, which would give the temporary queue
 a share of the messages instead of copies.

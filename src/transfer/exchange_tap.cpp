@@ -47,6 +47,14 @@ bool is_routed_anyway(std::string const& type, topology::Binding const& existing
             (existing.routing_key == "#" || (is_literal && topology::topic_matches(existing.routing_key, key))));
 }
 
+bool gets_held_dead_letters(topology::Model const& model, std::string const& exchange)
+{
+    return std::ranges::any_of(model.topology().queues, [&](topology::Queue const& queue) {
+        auto const behavior = model.behavior(queue);
+        return behavior.at_least_once && behavior.dead_letter_exchange == exchange;
+    });
+}
+
 /// Without those of taps.
 std::vector<topology::Binding const*> lasting_bindings(topology::Model const& model, std::string const& exchange)
 {
@@ -137,6 +145,9 @@ TapPlan plan_tap(topology::Model const& model, std::string const& exchange, std:
         plan.risk =
             fmt::format(R"({}messages that only this command matches will not reach the alternate exchange "{}")",
                         takes_unroutable ? "" : "if other bindings are removed, ", *alternate);
+    } else if (takes_unroutable && gets_held_dead_letters(model, exchange)) {
+        plan.risk =
+            "dead letters that a quorum queue keeps because no queue takes them will be shown, and then dropped";
     } else if (found->auto_delete && existing.empty()) {
         plan.risk = "the exchange is auto-delete, and will be deleted when this command ends";
     } else if (takes_unroutable) {
