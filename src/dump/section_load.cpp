@@ -139,19 +139,11 @@ void SectionLoad::find_differences()
 {
     auto& found = m_report.transfer.differences;
     found = transfer::target_differences(comparison(), m_report.transfer.remaining);
-    if (m_origin.queue.name == m_target.queue.name && m_origin.behavior && is_delay_queue(*m_origin.behavior) &&
-        m_target.behavior && !m_target.behavior->message_ttl && m_target.consumers == 0) {
-        found.push_back({.impact = topology::Impact::loss,
-                         .object = m_target.object(),
-                         .key = "delay-queue",
-                         .text = "the dump is of a delay queue, but this queue has no message TTL: its messages would "
-                                 "never leave it",
-                         .remedy = "Delete it, and run this command again to see how to declare it.",
-                         .vhost = m_target.vhost});
-    }
     for (auto& one : found) { // the remedies of a move
         if (one.key == "max-length" && !one.remedy.empty()) {
             one.remedy = "Raise the limit, or load the messages into another queue.";
+        } else if (one.key == "delay-queue") {
+            one.remedy = "Delete it, and run this command again to see how to declare it.";
         } else if (one.key == transfer::k_unknown_target) {
             one.remedy = "If it has no consumers, rmqha checks at the end that it has grown as it should.";
         }

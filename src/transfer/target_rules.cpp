@@ -68,6 +68,20 @@ std::optional<Difference> ttl_difference(Comparison const& queues)
                : std::nullopt;
 }
 
+/// Under another name, a queue without a TTL is where delayed messages are parked.
+std::optional<Difference> delay_difference(Comparison const& queues)
+{
+    if (queues.source.queue.name != queues.target.queue.name || !is_delay_queue(behavior_of(queues.source)) ||
+        behavior_of(queues.target).message_ttl || queues.target.consumers > 0) {
+        return std::nullopt;
+    }
+    return Difference{
+        .impact = Impact::loss,
+        .key = "delay-queue",
+        .text = "the messages come from a delay queue, but this queue has no message TTL: they would never leave it",
+        .remedy = "Give it the message TTL and dead-letter exchange of the source."};
+}
+
 std::optional<Difference> length_difference(QueueFacts const& facts, std::optional<std::uint64_t> messages)
 {
     auto const& target = behavior_of(facts);
@@ -163,8 +177,8 @@ std::vector<Difference> target_differences(Comparison const& queues, std::option
 {
     std::vector<Difference> found;
     if (queues.target.behavior) {
-        for (auto const& one :
-             {length_difference(queues.target, messages), ttl_difference(queues), expiry_difference(queues.target)}) {
+        for (auto const& one : {length_difference(queues.target, messages), ttl_difference(queues),
+                                expiry_difference(queues.target), delay_difference(queues)}) {
             if (one) {
                 found.push_back(*one);
             }
