@@ -78,7 +78,7 @@ queue through the management API.
 	@help. Not for streams.
 
 *--dead-letter-exchange* _NAME_
-	@help. '' is the default exchange.
+	@help.
 
 *--dead-letter-routing-key* _KEY_
 	@help.

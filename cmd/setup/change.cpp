@@ -191,9 +191,9 @@ base::ExitCode restart_object(Context& context, ObjectOptions const& options)
     std::string page;
     auto list = nlohmann::ordered_json::array();
     for (auto const& link : links) {
-        page += output::escaped(fmt::format("{}: {}, now {}{}{}", link_label(link),
-                                            context.dry_run() ? "would be restarted" : "restarted", state_word(link),
-                                            link.error.empty() ? "" : ": ", link.error)) +
+        page += output::escaped(fmt::format("{}: {} {}{}{}", link_label(link),
+                                            context.dry_run() ? "would be restarted; it is" : "restarted, now",
+                                            state_word(link), link.error.empty() ? "" : ": ", link.error)) +
                 "\n";
         list.push_back({{"object", link_label(link)}, {"state", state_word(link)}, {"error", link.error}});
     }

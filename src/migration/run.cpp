@@ -187,8 +187,8 @@ bool Run::drain(Direction const& direction, std::vector<std::string> const& queu
     }
     auto const waiting = vhost.still_to_arrive(queues); // first: what expires meanwhile is then counted below
     if (!waiting.empty()) {
-        m_source.console.warn(fmt::format(R"({} in vhost "{}" will still arrive in the queues there: run the same )"
-                                          "command again when they have",
+        m_source.console.warn(fmt::format(R"({} in vhost "{}" will still arrive in the abandoned queues: run the same )"
+                                          "command again after their delay",
                                           waiting_text(waiting), direction.from.settings().vhost));
     }
     auto const moved = m_source.clock.now();

@@ -166,10 +166,15 @@ private:
             add_policy_unknowns(object, before.unknown, after.unknown);
         }
         if (before.federation != after.federation) {
-            m_found.push_back({.object = object,
-                               .key = "federation",
-                               .text = after.federation ? fmt::format("it is federated from \"{}\"", *after.federation)
-                                                        : "it is no longer federated"});
+            m_found.push_back(
+                {.object = object,
+                 .key = "federation",
+                 .text = after.federation ? fmt::format("it is federated from \"{}\"", *after.federation)
+                                          : "it is no longer federated",
+                 .remedy =
+                     after.federation
+                         ? ""
+                         : "What waits in the queue of its link will not arrive here: let the link empty it first."});
         }
         if (before.alternate_exchange) {
             compare_unroutable(object, *before.alternate_exchange, after.alternate_exchange);
