@@ -1,6 +1,6 @@
 """Random topologies in the manner of real applications.
 
-No outcome may depend on timing. So a TTL is either short, in a queue that nobody consumes from, or an hour; a limit
+No outcome may depend on timing. So a TTL is either of seconds, in a queue that nobody consumes from, or an hour; a limit
 that drops messages is out of reach of the traffic, even if all of it is doubled; and no queue with a limit receives
 dead letters.
 """
@@ -8,9 +8,10 @@ import re
 
 from lab import wire
 from lab.names import names_for
-from lab.topology import Binding, Exchange, Flow, Policy, Queue, Topology
+from lab.topology import Binding, Exchange, Flow, Policy, Queue, Topology, Upstream
 
 SHORT_TTL = 2000
+LONG_TTL = 8000  # its messages still wait when a command begins
 HOUR = 3600000
 MIRRORED = {"ha-mode": "all", "ha-sync-mode": "automatic"}
 
@@ -125,6 +126,46 @@ def scheduler(b):
     b.flow("mail.later", "send", "mail.wait", properties={"expiration": str(SHORT_TTL)})
 
 
+def symfony(b):
+    """The delay queue exists only while it is used."""
+    by_name = b.chance(0.5)
+    b.exchange("messages", "fanout")
+    b.queue("messages", unusual=by_name)
+    b.bind("messages", "messages")
+    arguments = {"x-message-ttl": LONG_TTL, "x-expires": LONG_TTL + 2000, "x-dead-letter-exchange": "" if by_name else "messages",
+                 "x-dead-letter-routing-key": "messages" if by_name else ""}
+    b.queue("delay_messages", "delay", arguments=arguments, unusual=True, on_demand="messages")
+    b.flow("messages", "", "messages", {"type": "Job"})
+    b.flow("amq.direct", "delay_messages", "delay_messages", {"type": "Job"}, backlog=8, live=10)
+
+
+def rascal(b):
+    """Jobs keep their key on the way through one delay queue, or two in a row."""
+    b.exchange("service", "topic")
+    b.exchange("delay", "topic")
+    b.queue("jobs")
+    b.bind("service", "jobs", "job.*")
+    b.queue("later", "delay", arguments={"x-message-ttl": LONG_TTL, "x-dead-letter-exchange": "service"})
+    if b.chance(0.3):
+        b.topology.queues[-1].arguments["x-dead-letter-exchange"] = "delay.end"
+        b.exchange("delay.end", "topic")
+        b.queue("soon", "delay", arguments={"x-message-ttl": SHORT_TTL, "x-dead-letter-exchange": "service"})
+        b.bind("delay.end", "soon", "job.*")
+    b.bind("delay", "later", "#")
+    b.flow("service", "job.now", "jobs")
+    b.flow("delay", "job.later", "later")
+
+
+def federation(b):
+    b.exchange("far.news", "fanout")
+    b.exchange("news", "fanout")
+    b.queue("news.inbox")
+    b.bind("news", "news.inbox")
+    b.policy("news", "^news$", {"federation-upstream-set": "all"}, 5, "exchanges")
+    b.topology.upstreams.append(Upstream("far.news", "news"))
+    b.flow("far.news", "", "news.inbox", via=("news",))
+
+
 def masstransit(b):
     """An exchange for each type of message, bound to one for each endpoint."""
     b.exchange("Shop:Submitted", "fanout")
@@ -221,13 +262,14 @@ def awkward(b):
     b.flow(name, name, name)
 
 
-def random_topology(random, cluster):
+def random_topology(random, cluster, needed=()):
+    """`needed`: functions of this file whose queues it must have."""
     b = Builder(random, cluster)
-    kinds = [celery, spring, scheduler, masstransit, openstack, mqtt, ingest, payments]
+    kinds = [celery, spring, scheduler, symfony, rascal, masstransit, openstack, mqtt, ingest, payments]
     chosen = random.sample(kinds, random.choice((1, 2, 2)))
     if b.chance(0.08) and "x-consistent-hash" in cluster.exchange_types:
         chosen[-1] = shards
-    for application in chosen + [awkward] * b.chance(0.5):
+    for application in dict.fromkeys([*needed, *chosen] + [awkward] * b.chance(0.5)):
         application(b)
     if b.mirrors:
         b.policy("ha-all", "^(?!amq\\.)", MIRRORED, 0, random.choice(("all", "queues")))

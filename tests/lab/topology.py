@@ -27,6 +27,8 @@ class Queue:
     settings: dict = field(default_factory=dict)  # those in force, from arguments or policies, without "x-"
     auto_delete: bool = False
     unusual: bool = False  # rmqha has a good reason to refuse a migration or a move
+    # Of a delay queue that expires soon, the queue that it feeds. Publishers declare it for each message, bound to amq.direct.
+    on_demand: str = ""
 
     @property
     def type(self):
@@ -68,12 +70,20 @@ class Flow:
 
 
 @dataclass
+class Upstream:
+    """A federation upstream in the same vhost. A policy links `downstream` to `exchange`."""
+    exchange: str
+    downstream: str
+
+
+@dataclass
 class Topology:
     exchanges: list = field(default_factory=list)
     queues: list = field(default_factory=list)
     bindings: list = field(default_factory=list)
     policies: list = field(default_factory=list)
     flows: list = field(default_factory=list)
+    upstreams: list = field(default_factory=list)
 
     def queue(self, name):
         return next((queue for queue in self.queues if queue.name == name), None)
@@ -85,4 +95,4 @@ class Topology:
         return replace(self, policies=[one for one in policies if one.definition])
 
     def lines(self):
-        return [repr(one) for one in self.exchanges + self.queues + self.bindings + self.policies + self.flows]
+        return [repr(one) for one in self.exchanges + self.queues + self.bindings + self.policies + self.flows + self.upstreams]

@@ -5,6 +5,7 @@ import time
 import urllib.error
 import urllib.parse
 import urllib.request
+import zlib
 
 import pika
 
@@ -212,13 +213,21 @@ class Vhost:
             self.client.channel.exchange_declare(exchange.name, exchange.type, durable=True,
                                                  auto_delete=exchange.auto_delete, arguments=exchange.arguments)
         for queue in topology.queues:
-            self.add_queue(queue)
+            if not queue.on_demand:
+                self.add_queue(queue)
         for one in topology.bindings:
             if one.to_exchange:
                 self.client.channel.exchange_bind(one.destination, one.source, one.key, one.arguments)
             else:
                 name = self.server_names.get(one.destination, one.destination)
                 self.client.channel.queue_bind(name, one.source, one.key, one.arguments)
+        for one in topology.upstreams:
+            self.cluster.api("PUT", f"parameters/federation-upstream/{self.path}/{self.upstream_name(one)}",
+                             {"value": {"uri": f"amqp:///{self.path}", "exchange": one.exchange}})
+
+    def upstream_name(self, upstream):
+        """No other vhost has it: setting an upstream restarts the links of all its namesakes."""
+        return f"{upstream.exchange}-{zlib.crc32(self.name.encode())}"
 
     def add_queue(self, queue):
         if queue.role == "subscriber":

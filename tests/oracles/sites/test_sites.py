@@ -72,6 +72,8 @@ def test_seed(pair, trims, seed, cleanup):
     topology = random_topology(dice, east)
     # Once mirroring is gone, this policy makes the applications' queues drop messages, as the plan says.
     topology.policies = [policy for policy in topology.policies if not policy.name.endswith("outranked")]
+    topology.flows = [flow for flow in topology.flows if not getattr(topology.queue(flow.queue), "on_demand", False)]
+    topology.queues = [queue for queue in topology.queues if not queue.on_demand]  # these publishers declare nothing
     vhost.build(topology)
     ends = final_queues(vhost, topology)
     vhost.client.close()

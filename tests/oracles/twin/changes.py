@@ -17,11 +17,11 @@ def nothing(trial):
         time.sleep(trial.random.uniform(0.1, 3))  # as long as a command might take
 
 
-def _change(trial, words, wishes=(), kill_after=None):
+def change(trial, words, wishes=(), kill_after=None):
     """`wishes`: the differences that the command line itself asks for."""
     trial.fill()
     with trial.in_use(trial.topology.queues, worker=0.1):
-        result = trial.user.change(words, kill_after=kill_after)
+        result = trial.user.change(words, kill_after=kill_after, waits_for_question=not kill_after)
         if result.status == KILLED:
             result = trial.user.change(words)
     if result.status != REFUSED or trial.user.has_killed:
@@ -29,15 +29,19 @@ def _change(trial, words, wishes=(), kill_after=None):
     return result
 
 
+def _declared_queues(trial):
+    return [queue for queue in trial.topology.queues if queue.role not in ("session", "subscriber") and not queue.on_demand]
+
+
 def _declared_queue(trial):
-    return trial.random.choice([queue for queue in trial.topology.queues if queue.role not in ("session", "subscriber")])
+    return trial.random.choice(_declared_queues(trial))
 
 
 def policy(trial):
     policies = trial.topology.policies
     if policies and trial.chance(0.45):
         trial.kind, one = "policy delete", trial.random.choice(policies)
-        _change(trial, trial.here("policy", "delete", one.name) + ["--operator"] * one.operator)
+        change(trial, trial.here("policy", "delete", one.name) + ["--operator"] * one.operator)
         return
     trial.kind = "policy set"
     pattern = trial.random.choice(("^" + re.escape(_declared_queue(trial).name), "."))
@@ -45,19 +49,19 @@ def policy(trial):
                                       [f"expires={HOUR}"],
                                       [f"expires={HOUR}"], ["dead-letter-exchange=nowhere"]))
     operator = len(definition) == 1 and not definition[0].startswith("dead") and trial.chance(0.3)
-    _change(trial, trial.here("policy", "set", "new", pattern, *definition, "--priority", "99") + ["--operator"] * operator)
+    change(trial, trial.here("policy", "set", "new", pattern, *definition, "--priority", "99") + ["--operator"] * operator)
 
 
 def delete(trial):
     trial.kind, queue = "queue delete", _declared_queue(trial)
-    _change(trial, trial.here("queue", "delete", queue.name), {("deleted", queue.name)})
+    change(trial, trial.here("queue", "delete", queue.name), {("deleted", queue.name)})
 
 
 def _definitions_file(trial, edit):
     """What the applications declare, as an operator would keep it in a file; `edit` changes it first."""
     vhost = trial.source
     document = vhost.cluster.api("GET", f"definitions/{vhost.path}")
-    ours = {queue.name for queue in trial.topology.queues if queue.role not in ("session", "subscriber")}
+    ours = {queue.name for queue in _declared_queues(trial)}
     lists = {
         "exchanges": document["exchanges"],
         "queues": [one for one in document["queues"] if one["name"] in ours],
@@ -85,8 +89,8 @@ def prune(trial):
                                  if (one["destination_type"], one["destination"]) != ("queue", queue)]
 
     with SingleVhost(trial.source) as cluster:
-        _change(trial, [*cluster, "setup", "apply", _definitions_file(trial, edit), "--prune"],
-                {("deleted", queue)} if what == "queue" else ())
+        change(trial, [*cluster, "setup", "apply", _definitions_file(trial, edit), "--prune"],
+               {("deleted", queue)} if what == "queue" else ())
 
 
 def replace(trial):
@@ -108,7 +112,7 @@ def replace(trial):
     wishes = {("replaced", name)} if kind == "queues" and limit > 0 else ()
     kill_after = (0, trial.random.uniform(0.05, 0.4)) if trial.chance(0.2) else None
     with SingleVhost(trial.source) as cluster:
-        _change(trial, [*cluster, "setup", "apply", _definitions_file(trial, edit), "--replace"], wishes, kill_after)
+        change(trial, [*cluster, "setup", "apply", _definitions_file(trial, edit), "--replace"], wishes, kill_after)
 
 
 def restore(trial):
@@ -126,7 +130,7 @@ def restore(trial):
         if trial.user.must([*old, "setup", "backup", "--dir", trial.directory]).status != 0:
             return
         words = [*new, "setup", "restore", os.path.join(trial.directory, *os.listdir(trial.directory))] + ["--quorum"] * quorum
-        result = _change(trial, words, kill_after=(0, trial.random.uniform(0.1, 0.6)) if trial.chance(0.2) else None)
+        result = change(trial, words, kill_after=(0, trial.random.uniform(0.1, 0.6)) if trial.chance(0.2) else None)
     if result.status == 0:
         target.permit()
         trial.switch_to(target, may_lack=("subscriber", "session"))

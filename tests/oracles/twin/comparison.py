@@ -7,7 +7,7 @@ from lab.witness import CONFIRMED, REFUSED
 _DEAD_LETTERING = ("dead-letters", "dead-letter-exchange", "dead-letter-routing-key")
 _DISCARDING = ("message-ttl", "max-length")
 _BY_PROBE = {"overflow": ("overflow",), "requeued": ("delivery-limit",)}
-_ROUTING = ("route", "alternate-exchange", "auto-delete", "x-consistent-hash")
+_ROUTING = ("route", "links", "alternate-exchange", "auto-delete", "x-consistent-hash")
 
 
 @dataclass
@@ -27,9 +27,11 @@ class Expectation:
     """What the commands that ran were meant to do."""
     named: set = field(default_factory=set)  # like Difference.causes; "deleted" and "replaced" are the user's own wish
     passing: tuple = ()  # keys that can only be about the time of the command, and allow nothing in a probe
+    unasked: bool = False  # a plan does not excuse the loss of messages that were on their way: only a question does
     duplicates: bool = False
     ordered: bool = True
     emptied: dict = field(default_factory=dict)  # places that no backlog may be left in -> deliveries until then
+    abandoned: bool = False  # nobody reads these places any more, so no delayed message may arrive there either
     copy: tuple = None  # the place that gets copies
     copied: bool = False  # all of the backlog
     held: set = field(default_factory=set)  # numbers of the messages that a worker had, and that rmqha could not take
@@ -115,6 +117,8 @@ def _of_message(message, expected, got, expectation):
         if not got:
             yield Difference("lost", f"{_title(message)} was confirmed, and is nowhere", causes)
         return
+    if expectation.unasked and not got and message.phase in ("backlog", "rejected"):
+        causes = {cause for cause in causes if cause[0] in _DISCARDING}  # newer messages may have pushed it out
     if expectation.returned:
         expected = _as_returned(expected, got, expectation)
     absent = expectation.absent.get(message.vhost, set())
@@ -170,8 +174,9 @@ def differences(traffic, expectation):
         yield from _of_message(message, expected, got, expectation)
         for one in got:
             was_there = (message.phase == "backlog" and not one.deaths or message.phase == "rejected" and expectation.returned)
+            was_due = expectation.abandoned and message.phase in ("backlog", "rejected") and one.has_expired
             stayed = one.position > expectation.emptied.get(one.place, one.position)
-            if was_there and stayed and message.number not in expectation.held:
+            if (was_there or was_due) and stayed and message.number not in expectation.held:
                 yield Difference("left behind", f'{_title(message)} is still in "{one.place[1]}" of {one.place[0]}')
     for one in subject.deliveries[-1]:
         yield Difference("body", f'"{one.queue}" delivered {one.body!r}, which nobody sent')

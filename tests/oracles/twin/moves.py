@@ -4,6 +4,7 @@ import re
 import shlex
 from dataclasses import replace
 
+from lab import links
 from lab.wait import wait_until
 from oracles.twin.comparison import Difference
 from oracles.twin.user import INCOMPLETE, KILLED, REFUSED
@@ -57,15 +58,15 @@ def _target_queue(trial, queue):
     return (vhost, target.name), [target.name, *words]
 
 
-def _transfer(trial, verb):
+def transfer(trial, verb, queue=None):
     roles = ("work", "dead", "alternate") + ("delay",) * (verb == "move")
-    queue = trial.random.choice([one for one in trial.topology.queues if one.role in roles])
+    queue = queue or trial.random.choice([one for one in trial.topology.queues if one.role in roles])
     trial.kind, trial.ordinary, trial.touched = verb, not queue.unusual, [queue]
     target, target_words = _target_queue(trial, queue)
     words = trial.here("queue", verb, queue.name, *target_words)
     partly, kill = trial.chance(0.2), trial.chance(0.2)
-    words += ["-c", "3"] * partly + ["--rate", "10"] * kill + ["--verify"] * (queue.role != "delay"
-                                                                              and trial.chance(0.3))
+    words += ["-c", "3"] * partly + (["--rate", "1"] if queue.on_demand else ["--rate", "10"] * kill)
+    words += ["--verify"] * (queue.role != "delay" and trial.chance(0.3))
     trial.expectation.copy = target if verb == "copy" else None
     trial.fill()
     with trial.in_use([queue], worker=0.25, most=25):  # both go on until the source is idle
@@ -81,11 +82,11 @@ def _transfer(trial, verb):
 
 
 def move(trial):
-    _transfer(trial, "move")
+    transfer(trial, "move")
 
 
 def copy(trial):
-    _transfer(trial, "copy")
+    transfer(trial, "copy")
 
 
 def inspect(trial):
@@ -132,13 +133,14 @@ def move_to_origin(trial, command="move --to-origin"):
         trial.expectation.emptied[trial.source, dead.name] = trial.subject.count
 
 
-def _choose(trial, cluster):
+def _choose(trial, cluster, only=None):
     """The queues that are to become quorum queues, and the command line."""
     queues = [queue for queue in trial.topology.queues
-              if queue.type == "classic" and not queue.auto_delete and queue.role not in ("session", "subscriber")]
+              if queue.type == "classic" and not (queue.auto_delete or queue.on_demand)
+              and queue.role not in ("session", "subscriber")]
     choice = ["--all"]
-    if trial.chance(0.5 if trial.kind.endswith("place") else 0.15):
-        queues = [trial.random.choice(queues)]
+    if only or trial.chance(0.5 if trial.kind.endswith("place") else 0.15):
+        queues = [only or trial.random.choice(queues)]
         choice = [queues[0].name]
     trial.ordinary = not any(queue.unusual for queue in queues) and (choice == ["--all"] or trial.kind.endswith("place"))
     trial.touched = trial.topology.queues if choice == ["--all"] else queues
@@ -173,7 +175,10 @@ def _migrate(trial, queues, words, target):
     result = _finish(trial, words, result, "--plan", [(home, one.name) for one in queues if "max-length" in one.settings])
     if result.status != 0:
         return False
-    types = target.queue_types()
+    trial.expectation.abandoned = target is not trial.source
+    if rollback and trial.expectation.abandoned:
+        trial.expectation.emptied.update({(target, queue.name): trial.subject.count for queue in queues})
+    types = {name: kind for name, kind in target.queue_types().items() if not name.startswith(links.PREFIX)}
     for name, kind in types.items():
         queue = trial.topology.queue(trial.subject.logical(name))
         if name.endswith(".rmqha") or not queue:
@@ -218,10 +223,10 @@ def migrate_in_place(trial):
         _migrate(trial, queues, words, trial.source)
 
 
-def migrate_elsewhere(trial):
+def migrate_elsewhere(trial, only=None):
     trial.kind = "migrate --to-context" if trial.options.target else "migrate --to-vhost"
     target, target_words = _second_vhost(trial, trial.random.choice((None, None, "classic", "quorum")))
-    queues, words = _choose(trial, target.cluster)
+    queues, words = _choose(trial, target.cluster, only)
     words += target_words
     trial.fill()
     if trial.chance(0.7):

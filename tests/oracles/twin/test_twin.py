@@ -2,26 +2,33 @@
 
 Each seed builds a random topology twice, gives both twins the same traffic, and runs a random command on one.
 Afterwards both must deliver the same messages and accept the same declares, unless rmqha refused, or named that very
-difference; comparison.py says what each key allows. The moment of a kill, and what is in flight then, varies from run
-to run.
+difference; comparison.py says what each key allows. They are compared when the delays have run out, and the links have
+passed on their backlog. The moment of a kill, and what is in flight then, varies from run to run.
 """
 import contextlib
 import functools
 import multiprocessing
+import random
 from types import SimpleNamespace
 
 import pytest
 
 from lab.cluster import Cluster, series
+from lab.random_topology import federation, rascal, symfony
 from lab.witness import QUORUM, Vhost
-from oracles.twin import changes, moves
+from oracles.twin import changes, moves, waiting
 from oracles.twin.trial import Trial
 
-UPGRADE = {moves.migrate_elsewhere: 10, moves.move: 3, moves.copy: 2, changes.restore: 4}
+UPGRADE = {moves.migrate_elsewhere: 10, moves.move: 3, moves.copy: 2, changes.restore: 4, waiting.migrate_past_delay: 2}
 IN_PLACE = {moves.migrate_in_place: 10, moves.migrate_elsewhere: 4, moves.move: 3, moves.copy: 2,
             moves.move_to_origin: 2,
             changes.policy: 3, changes.delete: 1, changes.prune: 2, changes.replace: 2,
-            moves.inspect: 1, moves.retry: 2, moves.dump_and_load: 2}
+            moves.inspect: 1, moves.retry: 2, moves.dump_and_load: 2,
+            waiting.cut_route: 3, waiting.restart_link: 3, waiting.move_slowly: 3, waiting.migrate_past_delay: 3}
+# One of these joins the topology. A link cannot follow to another vhost.
+NEEDS = {waiting.cut_route: [rascal], waiting.restart_link: [federation], waiting.move_slowly: [symfony],
+         waiting.migrate_past_delay: [rascal, symfony],
+         **dict.fromkeys((changes.policy, changes.delete, moves.migrate_in_place), [federation, None, None])}
 SCENARIOS = {scenario.__name__: scenario for scenario in (*UPGRADE, *IN_PLACE, changes.nothing)}
 SEEDS_AT_ONCE = 6
 MOST_REFUSED, ENOUGH_FOR_A_SHARE = 0.2, 10  # of the ordinary cases
@@ -44,10 +51,11 @@ def is_relaxed(cluster):
 
 
 def run_seed(options, seed):
-    trial = Trial(options, seed)
+    chance = random.Random(f"scenario {options.mode} {seed}")
     weights = UPGRADE if options.target else IN_PLACE
-    drawn = trial.random.choices(list(weights), list(weights.values()))[0]
-    return trial.run(SCENARIOS[options.scenario] if options.scenario else drawn)
+    scenario = SCENARIOS[options.scenario] if options.scenario else chance.choices(list(weights), list(weights.values()))[0]
+    needed = chance.choice(NEEDS.get(scenario, [None]))
+    return Trial(options, seed, [needed] if needed else []).run(scenario)
 
 
 @pytest.fixture(scope="module")
@@ -56,7 +64,7 @@ def cluster_of(program, pytestconfig):
     with contextlib.ExitStack() as stack:
         @functools.cache
         def start(version):
-            cluster = Cluster.up(program, f"twin-{version}", version, nodes=3)
+            cluster = Cluster.up(program, f"twin-{version}", version, nodes=3, plugins=["rabbitmq_federation_management"])
             cluster.relaxed = is_relaxed(cluster if pytestconfig.option.keep else stack.enter_context(cluster))
             return cluster
         yield start

@@ -4,12 +4,13 @@ import threading
 from collections import Counter, defaultdict
 from dataclasses import dataclass
 
-from lab import wire
+from lab import links, wire
 from lab.background import Background
 from lab.topology import Flow
 from lab.witness import Client
 
-_BROKER_HEADERS = ("header x-first-death-", "header x-last-death-", "header x-delivery-count", "header x-acquired-count")
+_BROKER_HEADERS = ("header x-first-death-", "header x-last-death-", "header x-delivery-count", "header x-acquired-count",
+                   "header x-received-from")
 
 
 @dataclass
@@ -39,6 +40,10 @@ class Delivery:
     body: bytes
     position: int
 
+    @property
+    def has_expired(self):
+        return bool(self.deaths) and self.deaths[0][1] == "expired"
+
 
 class Twin:
     """One of the two. The subject can spread over several vhosts."""
@@ -57,7 +62,7 @@ class Twin:
         return self.aliases.get(name) or named.get(name, name)
 
     def places(self):
-        return [(vhost, name) for vhost in self.vhosts for name in vhost.queue_types()]
+        return [(vhost, name) for vhost in self.vhosts for name in vhost.queue_types() if not name.startswith(links.PREFIX)]
 
     def record(self, place, method, properties, body):
         fields = {name: value for name, value in properties.fields().items() if not name.startswith(_BROKER_HEADERS)}
@@ -95,7 +100,14 @@ class Traffic:
     def send(self, flow, phase, client_of=lambda vhost: vhost.client):
         message = Message(next(self._numbers), flow, phase, {}, self.subject.home)
         for twin, vhost in ((self.control, self.control.home), (self.subject, message.vhost)):
-            message.outcomes[twin.name] = client_of(vhost).publish(flow.exchange, flow.key, message.body, flow.properties)
+            client, queue = client_of(vhost), twin.topology.queue(flow.queue)
+            on_demand = queue and queue.on_demand
+            if on_demand:
+                client.declare(queue.name, queue.arguments)
+                client.channel.queue_bind(queue.name, "amq.direct", queue.name)
+            message.outcomes[twin.name] = client.publish(flow.exchange, flow.key, message.body, flow.properties)
+            if on_demand:
+                client.ready(queue.name)  # so it outlives the message, however long publishing has taken
         self.messages.append(message)
         return message
 

@@ -4,9 +4,10 @@ import tempfile
 import threading
 import time
 import traceback
-from contextlib import contextmanager
+from contextlib import closing, contextmanager
 from dataclasses import dataclass
 
+from lab import links
 from lab.names import names_for
 from lab.random_topology import random_topology
 from lab.wait import DEADLINE, poll
@@ -31,10 +32,10 @@ class Report:
 
 
 class Trial:
-    def __init__(self, options, seed):
+    def __init__(self, options, seed, needed=()):
         self.options, self.seed = options, seed
         self.random = random.Random(f"{options.mode} {seed}")
-        self.topology = random_topology(self.random, options.source)
+        self.topology = random_topology(self.random, options.source, needed)
         self.vhosts, self.found, self.lines = [], [], self.topology.lines()
         self.control = Twin("control", self.vhost("control"), self.topology)
         self.subject = Twin("subject", self.vhost("subject"), self.topology)
@@ -62,7 +63,9 @@ class Trial:
         return ["--context", self.source.cluster.context, "--vhost", self.source.name, *words]
 
     def definitions(self):
-        return set().union(*(vhost.definitions() for vhost in self.subject.vhosts))
+        """Without the queues that come and go by themselves."""
+        return {line for vhost in self.subject.vhosts for line in vhost.definitions()
+                if not any(queue.on_demand and queue.name in line for queue in self.topology.queues)}
 
     def require_unchanged(self, before, what):
         # The broker may still be at work on the last request of a command that was killed.
@@ -116,7 +119,7 @@ class Trial:
         """The applications go on there. Queues with these roles are theirs to declare, if they have not come along."""
         present = vhost.queue_types()
         self.expectation.absent[vhost] = {queue.name for queue in self.topology.queues
-                                          if queue.name not in present and queue.role in may_lack}
+                                          if (queue.on_demand or queue.name) not in present and queue.role in may_lack}
         self.subject.home = vhost
 
     def _expires(self, twin, name):
@@ -160,7 +163,10 @@ class Trial:
                 for twin in self.traffic.twins:
                     twin.home.create(default_queue_type)
                     twin.home.build(self.topology)
-                scenario(self)
+                    links.wait_for_links(twin.home, self.topology)
+                with closing(links.hold_back(self.source)):
+                    scenario(self)
+            links.wait_for_links(self.source, self.topology)
             known = self.settle()
             probed = probe(self.traffic, self.touched, self.random)
             self.found += self.settle(known) + probed

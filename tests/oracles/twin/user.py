@@ -9,7 +9,7 @@ from lab.program import Process
 from lab.wait import poll
 from oracles.twin.comparison import Difference
 
-REFUSED, INCOMPLETE, UNAVAILABLE, KILLED = 1, 3, 69, -9
+REFUSED, INCOMPLETE, ASKED, UNAVAILABLE, KILLED = 1, 3, 64, 69, -9
 TIMEOUT = 240  # seconds, for one command
 
 
@@ -78,19 +78,30 @@ class User:
             self.trial.found.append(Difference("failed", f"exit {result.status}: {result.err.strip()}"))
         return result
 
-    def change(self, words, preview="--dry-run", kill_after=None):
-        """Previews a command, and runs it until it is not refused, or the operator gives up. Returns the result."""
+    def change(self, words, preview="--dry-run", kill_after=None, waits_for_question=False):
+        """Previews a command, and runs it until it is not refused, or the operator gives up. Returns the result.
+
+        `waits_for_question`: gives --yes only after a question, and does not always agree."""
         trial = self.trial
         before = trial.definitions()
         self._preview(words, preview)
         trial.require_unchanged(before, "the preview")
-        while (result := self.run([*words, *self.options, "--yes"], kill_after)).status == REFUSED:
+        yes = [] if waits_for_question else ["--yes"]
+        while (result := self.run([*words, *self.options, *yes], kill_after)).status in (REFUSED, ASKED):
             trial.require_unchanged(before, "a refusal")
-            if result.with_worker:
+            if result.status == ASKED:
+                if yes or "--yes" not in result.err:
+                    break
+                if self.random.random() < 0.15:
+                    result.status = REFUSED
+                    return result
+                yes = ["--yes"]
+            elif result.with_worker:
                 trial.dismiss_worker()
             elif not self._overcome(result):
                 return result
             self._preview(words, preview)
+        trial.expectation.unasked = not yes
         for key, name in self._named:
             trial.expectation.name(key, trial.subject.logical(name))
         if result.status not in (0, INCOMPLETE, KILLED):
