@@ -69,6 +69,42 @@ def migrate_elsewhere(trial):
     _switch(trial)
     trial.do(line, *options)
     assert trial.new.queue_types()[trial.application.queue] == "quorum"
+    return line, options
+
+
+def migrate_and_roll_back(trial):
+    line, options = migrate_elsewhere(trial)
+    application = trial.application
+    application.give(3)
+    trial.stop()
+    trial.do(f"{line} --rollback", *options)
+    application.switch_to(trial.vhost)
+    application.options["quorum"] = False
+    trial.new.delete()
+
+
+def set_limits(trial):
+    """They are out of reach, so nothing is asked."""
+    trial.vhost.rmqha(f"policy set limits ^{trial.application.queue}$ max-length=1000 max-length-bytes=10MB --priority 1")
+
+
+def cut_routes(trial):
+    """The operator agrees to nothing, and takes the policy back once it has met the jobs that wait."""
+    said = trial.vhost.rmqha("policy set dead . dead-letter-exchange=amq.fanout dead-letter-routing-key=dead --apply-to queues "
+                             "--priority 1", exits=(0, 64))
+    if said.code == 0:
+        trial.wait_for_delays()
+        trial.vhost.rmqha("policy delete dead --yes")
+
+
+def export_and_prune(trial):
+    file = trial.folder / "setup.toml"
+    with SingleVhost(trial.vhost) as cluster:
+        rmqha = trial.vhost.cluster.program.using(*cluster)
+        trial.wait_for_delays()
+        rmqha("setup export", file, "--only-vhost", trial.vhost.name)
+        trial.application.give(3)
+        rmqha("setup apply --prune", file)
 
 
 def backup_and_restore(trial):

@@ -23,8 +23,9 @@ from oracles.applications.trial import Trial
 
 APPLICATIONS = [(Celery, {}), (Celery, {"topic": True}), (OsloMessaging, {}), (Symfony, {}), (Rascal, {}), (Mqtt, {})]
 IN_PLACE = [scenarios.move_and_back, scenarios.retry, scenarios.save_and_load, scenarios.migrate_in_place,
-            scenarios.migrate_elsewhere, scenarios.backup_and_restore]
-UPGRADE = [scenarios.migrate_elsewhere, scenarios.migrate_elsewhere, scenarios.move_over, scenarios.backup_and_restore]
+            scenarios.migrate_elsewhere, scenarios.migrate_and_roll_back, scenarios.backup_and_restore, scenarios.set_limits,
+            scenarios.cut_routes, scenarios.export_and_prune]
+UPGRADE = [scenarios.migrate_elsewhere, scenarios.migrate_and_roll_back, scenarios.move_over, scenarios.backup_and_restore]
 SEEDS_AT_ONCE = 4
 
 
@@ -59,7 +60,7 @@ def run_trial(source, target, name, choose):
 
 def draw(is_upgrade, chance):
     scenario = chance.choice(UPGRADE if is_upgrade else IN_PLACE)
-    sessions_stay = scenario in (scenarios.migrate_elsewhere, scenarios.move_over, scenarios.backup_and_restore)
+    sessions_stay = scenario in UPGRADE
     return chance.choice(APPLICATIONS[:-1] if sessions_stay else APPLICATIONS), scenario
 
 

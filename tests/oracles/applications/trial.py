@@ -42,6 +42,12 @@ class Trial:
         wait_until("the worker is gone", lambda: not vhost.client.channel.queue_declare(
             self.application.queue, passive=True).method.consumer_count)
 
+    def wait_for_delays(self):
+        for vhost in (self.vhost, self.new):
+            for queue in vhost.cluster.api("GET", f"queues/{vhost.path}?disable_stats=true"):
+                if "x-message-ttl" in queue["arguments"] and "x-dead-letter-exchange" in queue["arguments"]:
+                    wait_until("its messages have expired", lambda at=vhost, name=queue["name"]: not at.client.ready(name))
+
     def read(self, said, options, acceptable=ACCEPTABLE):
         """Follows the advice. Returns whether there was any."""
         before = list(options), dict(self.application.options)
@@ -51,6 +57,8 @@ class Trial:
             options += ["--delivery-limit", "unlimited"]
         if re.search("--resume|--restart", said) and "--resume" not in options:
             options.append("--resume")
+        if "after their delay" in said.flat:
+            self.wait_for_delays()
         if feeder := re.search('dead letters of "([^"]+)" reach it through the default exchange', said.flat):
             wait_until("no message can expire there", lambda: not self.vhost.client.ready(feeder[1]))
             acceptable = (*acceptable, "dead-letters")
