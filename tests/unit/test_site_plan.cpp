@@ -167,6 +167,7 @@ TEST_CASE("coverage is proved by traffic, and probes prove nothing", "[site]")
     auto const verdict = [](Counters queues, Counters exchanges) {
         auto east = site_with("east", k_bound_queue);
         east.vhosts.at("/").traffic = {.queues = std::move(queues), .exchanges = std::move(exchanges)};
+        east.vhosts.at("/").readings["q"] = {};
         auto const queue = site::coverage_of(east, {.vhosts = {"/"}}).at(0);
         return fmt::format("{} {}", site::verdict_on(queue.is_covered(), queue.gap, queue.proof), queue.bypassed);
     };
@@ -178,6 +179,32 @@ TEST_CASE("coverage is proved by traffic, and probes prove nothing", "[site]")
           "partly 3");
     CHECK(verdict({{"q", grown(0, 3)}, {buffer, grown(1, 4)}},
                   {{"rmqha.site.from-1.q", grown(1, 4)}, {"", grown(0, 3)}}) == "no 3");
+}
+
+TEST_CASE("a queue is proved only if it holds nothing from before its proof", "[site]")
+{
+    using Counter = site::Traffic::Counter;
+    auto const counter = [](std::uint64_t before, std::uint64_t first, std::uint64_t now) {
+        return Counter{now, {{15'000, before}, {30'000, first}, {45'000, now}, {60'000, now}}};
+    };
+    auto const verdict = [&](Counter queue, Counter buffer, site::Reading const& held, Counter by_name = {}) {
+        auto east = site_with("east", k_bound_queue);
+        east.vhosts.at("/").traffic = {
+            .queues = {{"q", std::move(queue)}, {site::buffer_queue(0, "q", "west"), std::move(buffer)}},
+            .exchanges = {{"amq.direct", counter(0, 900, 990)}, {"", std::move(by_name)}}};
+        east.vhosts.at("/").readings["q"] = held;
+        auto const seen = site::coverage_of(east, {.vhosts = {"/"}}).at(0);
+        return fmt::format("{} {}", site::verdict_on(seen.is_covered(), seen.gap, seen.proof), seen.doubtful);
+    };
+    auto const linked = counter(0, 100, 120);
+    CHECK(verdict(linked, linked, {.total = 120}) == "yes 0");
+    CHECK(verdict(linked, linked, {.total = 121}) == "unproved 0"); // one was not counted
+    auto const older = counter(7, 107, 127);
+    CHECK(verdict(older, linked, {.total = 20}) == "yes 0");
+    CHECK(verdict(older, linked, {.total = 21}) == "unproved 0");
+    CHECK(verdict(older, linked, {.unacknowledged = 1, .total = 1}) == "unproved 0");
+    CHECK(verdict(counter(507, 607, 627), counter(500, 600, 620), {.unacknowledged = 1, .total = 1}) == "yes 0");
+    CHECK(verdict(counter(0, 130, 150), linked, {.total = 50}, counter(0, 30, 30)) == "unproved 30");
 }
 
 TEST_CASE("messages that were seen without a copy are at risk, however many old copies there are", "[site]")

@@ -97,14 +97,18 @@ class Pair:
     def spawn(self, command, *words, back=False, **options):
         return self.rmqha.start("site " + command, *words, *self._roles(back), **options)
 
-    def set_up(self, *words):
-        """Accepts what the newer version does differently. Returns the plan."""
+    def setup_words(self, *words):
+        """They accept what the newer version does differently."""
         words = ["--vhosts", f"^{VHOST}$", *words]
         if self.line:
             words += ["--standby-uri", f"amqp://{line.FAR}:{self.west.port}"]
         for difference in self.json("plan", *words, exits=(0, 1, 3))["definitions"]["differences"]:
             words += ["--accept", difference["key"]]
-        return self.json("setup --yes", *words)
+        return words
+
+    def set_up(self, *words):
+        """Returns the plan."""
+        return self.json("setup --yes", *self.setup_words(*words))
 
     def status(self, *words):
         return self.json("status", *words, exits=(0, 1, 2, 3))

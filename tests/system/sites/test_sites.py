@@ -1,4 +1,5 @@
 """`rmqha site` on two clusters, with pika as the witness."""
+import random
 import re
 import signal
 import time
@@ -6,9 +7,10 @@ import time
 import pika
 import pytest
 
-from lab import wire
+from lab import links, wire
 from lab.applications import Celery, Proton
 from lab.program import Process
+from lab.random_topology import Builder, federation
 from lab.topology import Flow
 from lab.wait import wait_until
 from lab.witness import ALL_PERMISSIONS, Vhost, quoted
@@ -96,6 +98,19 @@ class TestSetup:
         scene.publish("neue Bestellungen/ü", range(5))
         scene.await_copies(scene.west, **{"neue Bestellungen/ü": 5})
         assert scene.findings() == {"SITE-NOT-TRIMMED"}
+
+    def test_naming_a_cluster_is_asked_about_while_its_own_link_has_a_backlog(self, scene):
+        east, builder = scene.east, Builder(random.Random(1), scene.east)
+        scene.cleanup.callback(east.api, "PUT", "cluster-name", east.api("GET", "cluster-name"))
+        east.api("DELETE", "global-parameters/cluster_name")
+        federation(builder)
+        vhost = scene.running(Vhost(east, "linked"))
+        vhost.build(builder.topology)
+        links.wait_for_links(vhost, builder.topology)
+        scene.cleanup.callback(links.hold_back(vhost).close)
+        vhost.client.publish("far.news", "", b"", {})
+        assert "with up to 1 message" in scene.site("plan --vhosts", f"^{VHOST}$", exits=(1, 3)).flat
+        assert "drop the messages that wait" in scene.site("setup", *scene.setup_words(), exits=64).flat
 
     def test_a_cluster_with_clients_does_not_become_the_standby(self, scene):
         scene.west.api("PUT", f"vhosts/{VHOST}", {})
@@ -212,15 +227,45 @@ class TestCoverage:
         scene.set_up()
         scene.publish("mail", range(100))
         assert len(scene.numbers(scene.east, "mail")) == 100
-        scene.await_copies(scene.west, mail=100)
-        wait_until("the broker has sampled the link twice", lambda: [  # in its first sample, other traffic can hide them
-            queue for queue in scene.east.api("GET", f"queues/{VHOST}?msg_rates_age=300&msg_rates_incr=15")
-            if " -> " in queue["name"] and sum(one["sample"] >= 100 for one in queue.get("message_stats", {}).get(
-                "publish_details", {}).get("samples", [])) > 2])
         scene.publish("mail", range(30), exchange="")
+        scene.await_copies(scene.west, mail=100)
         wait_until("status has counted them", lambda: scene.status()["at_risk"] == 30)
         assert "SITE-DEFAULT-EXCHANGE" in scene.findings()
         assert scene.status("--accept", "default-exchange")["at_risk"] == 30
+
+    def test_other_traffic_of_the_exchange_does_not_hide_them_in_the_first_sample(self, scene):
+        scene.set_up()
+        scene.publish("orders", range(50))
+        scene.publish("mail", range(100))
+        assert len(scene.numbers(scene.east, "mail")) == 100
+        scene.publish("mail", range(30), exchange="")
+        scene.await_copies(scene.west, mail=100, orders=50)
+        wait_until("status has counted them", lambda: scene.status()["at_risk"] == 30)
+        wait_until("the other queue is proved", lambda: self.row(scene.status(), "orders")["coverage"] == "yes")
+        assert self.row(scene.status(), "mail")["coverage"] == "partly"
+
+    def test_a_backlog_from_before_the_link_is_not_called_covered(self, scene):
+        scene.publish("mail", range(7))
+        wait_until("the broker has counted them", lambda: scene.east.api("GET", f"queues/{VHOST}/mail").get("message_stats"))
+        assert self.row(scene.set_up(), "mail")["coverage"] == "partly"
+        with scene.east.connect_application() as connection:
+            assert connection.channel().basic_get("mail")[2] == b"0"
+            scene.publish("mail", range(7, 30))
+            assert len(scene.numbers(scene.east, "mail")) == 29
+            scene.await_copies(scene.west, mail=23)
+            assert self.row(scene.status(), "mail")["coverage"] == "unproved"
+        assert scene.numbers(scene.east, "mail") == [0]
+        wait_until("it is proved", lambda: self.row(scene.status(), "mail")["coverage"] == "yes")
+
+    def test_a_local_shovel_that_delivers_to_the_queue_is_named(self, scene):
+        if scene.east.version < (4, 2):
+            pytest.skip("local shovels need RabbitMQ 4.2")
+        scene.east.ctl("rabbitmq-plugins", "enable", "rabbitmq_shovel")
+        scene.east.api("PUT", f"parameters/shovel/{VHOST}/in", {"value": {
+            "src-protocol": "local", "src-uri": f"amqp:///{VHOST}", "src-queue": "orders",
+            "dest-protocol": "local", "dest-uri": f"amqp:///{VHOST}", "dest-queue": "mail"}})
+        row = self.row(scene.set_up(), "mail")
+        assert (row["coverage"], row["note"]) == ("partly", 'shovel "in" delivers to it directly')
 
     def test_what_rmqha_moves_is_copied(self, scene):
         scene.set_up()
