@@ -234,3 +234,15 @@ TEST_CASE("a cause stands for the backlog that it explains, which is then neithe
     CHECK(health::state_of(health::chosen_checks({"backlog"}).front(), findings) == health::Severity::critical);
     CHECK(health::judge(state, findings, options).gone.empty());
 }
+
+TEST_CASE("a link whose kept queue has other arguments is not said to reconnect by itself")
+{
+    WatchedQueue watched;
+    watched.facts.links = {{.kind = flow::Link::Kind::federation,
+                            .state = flow::Link::State::down,
+                            .error = "PRECONDITION_FAILED - inequivalent arg 'x-expires'",
+                            .federated = topology::Object{topology::Kind::exchange, "events"}}};
+    auto const problems = watched.after(1s);
+    REQUIRE(problems.size() == 1);
+    CHECK_THAT(problems.front().remedy, Catch::Contains("undo the last change of the upstream"));
+}

@@ -48,9 +48,25 @@ class TestGate:
         cuts = ("policy set p ^minute dead-letter-routing-key=dead", "setup delete binding amq.topic", "queue delete jobs")
         for line in cuts:
             assert 'drop 3 messages of queue "hour"' in vhost.rmqha(line, exits=64).flat
+            assert 'would drop 3 messages of queue "hour"' in vhost.rmqha(line, "--dry-run").flat
         assert vhost.cluster.api("GET", f"policies/{vhost.path}") == []
         vhost.client.channel.queue_purge("hour")
         assert "are dropped" in vhost.rmqha(cuts[0]).flat
+
+    def test_a_policy_that_loses_its_dead_letter_key_is_asked_about(self, vhost):
+        fill(vhost, "jobs", 0)
+        vhost.client.channel.queue_bind("jobs", "amq.direct", "job")
+        line = "policy set p ^later dead-letter-exchange=amq.direct"
+        vhost.rmqha(line, "dead-letter-routing-key=job")
+        fill(vhost, "later", 3, {"x-message-ttl": HOUR})
+        assert 'drop 3 messages of queue "later"' in vhost.rmqha(line, exits=64).flat
+
+    def test_a_tap_does_not_take_the_dead_letters_that_a_queue_keeps(self, cluster, vhost):
+        if cluster.version < (3, 10):
+            pytest.skip("at-least-once dead-lettering needs RabbitMQ 3.10")
+        fill(vhost, "safe", 0, QUORUM | {"x-dead-letter-exchange": "amq.topic", "x-overflow": "reject-publish",
+                                         "x-dead-letter-strategy": "at-least-once"})
+        assert "a quorum queue keeps" in vhost.rmqha("consume --exchange amq.topic", exits=64).flat
 
     def test_a_byte_limit_above_what_has_just_arrived_is_not_asked_about(self, vhost):
         fill(vhost, "jobs", 3)
@@ -69,16 +85,27 @@ class TestGate:
                         {"value": {"uri": uri(other), "prefetch-count": 1}})
             vhost.rmqha("policy set f ^amq.fanout federation-upstream=link --apply-to exchanges")
             lines.append("policy set f ^amq.fanout federation-upstream=link --apply-to exchanges --priority 1")
+            lines += ["setup set global-parameter cluster_name value=renamed", "policy set cap . max-length=1000 --operator",
+                      f"setup set upstream link uri=amqp:// --vhost {other.name}",
+                      """setup set parameter s component=federation-upstream-set 'value=[{"upstream": "u"}]'"""]
         else:
             cluster.api("PUT", f"parameters/shovel/{vhost.path}/link", {"value": {
                 "src-uri": uri(other), "src-exchange": "amq.fanout", "src-exchange-key": "", "dest-uri": uri(vhost),
                 "dest-queue": "work", "src-prefetch-count": 1}})
+        lines.append(f"setup delete vhost {vhost.name}")
         wait_until("it runs", lambda: vhost.rmqha.json(f"setup list {kind}s")["objects"][0]["state"] == "running"
                    and cluster.api("GET", f"exchanges/{other.path}/amq.fanout/bindings/source"))
         for number in range(20):
             other.client.publish("amq.fanout", "", b"link %d" % number, {})
         for line in lines:
-            assert "deletes its queue at the source, with up to" in vhost.rmqha(line, exits=64).flat
+            rmqha = cluster.rmqha if "vhost" in line else vhost.rmqha
+            assert "deletes its queue at the source, with up to" in rmqha(line, exits=64).flat
+        for line in ("queue delete work", "setup delete queue work") * (kind == "shovel"):
+            assert "would go on to drop all its messages" in vhost.rmqha(line, exits=64).flat
+        remedy = wait_until("the loop is reported", lambda: [
+            one["remedy"] for one in other.rmqha.json("monitor check flow", exits=ANY)["findings"]
+            if one["code"] == "QUEUE-POISON" and one.get("vhost") == other.name])[0]
+        assert "make room" in remedy
         arrived = set()
         wait_until("all arrive", lambda: arrived.update(one[2] for one in take_all(vhost.client.channel, "work"))
                    or len(arrived) == 21)
@@ -99,6 +126,33 @@ class TestTransfers:
         fill(vhost, "parked", 1, {"x-expires": HOUR})
         fill(vhost, "target", 0, QUORUM | {"x-expires": HOUR})
         assert "cannot renew" in vhost.rmqha("queue move parked target", exits=1).flat
+
+    def test_an_origin_that_expires_is_kept_alive_or_objected_to(self, vhost):
+        fill(vhost, "dead", 0)
+        to_dead = {"x-dead-letter-exchange": "", "x-dead-letter-routing-key": "dead"}
+
+        def die(queue, count, arguments):
+            fill(vhost, queue, count, to_dead | arguments)
+            for _ in range(count):
+                vhost.client.channel.basic_reject(vhost.client.channel.basic_get(queue)[0].delivery_tag, requeue=False)
+            wait_until("they are dead", lambda: vhost.client.ready("dead") == count)
+
+        die("classic", 14, {"x-expires": 10_000})
+        vhost.rmqha("queue retry dead --rate 1")
+        assert vhost.client.ready("classic") == 14
+        die("quorum", 1, QUORUM | {"x-expires": HOUR})
+        said = vhost.rmqha("queue retry dead", exits=3).flat
+        assert "cannot renew" in said and "--accept expires" in said
+        vhost.client.subscribe("quorum", 1)
+        vhost.rmqha("queue retry dead")
+
+    def test_a_queue_that_expires_lives_until_its_turn_in_a_migration(self, vhost):
+        for number in range(20):  # empty ones come first
+            fill(vhost, f"empty{number}", 0)
+        fill(vhost, "last", 1, {"x-expires": 10_000})
+        said = vhost.rmqha("queue migrate --all --in-place --delivery-limit unlimited --yes",
+                           "--accept", "declare,x-expires,default-exchange")
+        assert "last: replaced by a quorum queue" in said
 
     def test_the_hint_of_load_declares_the_delay_queue_as_it_was(self, vhost, tmp_path):
         fill(vhost, "jobs", 0)
@@ -151,6 +205,11 @@ class TestTransfers:
         fill(vhost, "later", 3, TO_JOBS | {"x-message-ttl": HOUR})
         assert '3 messages of queue "later"' in vhost.rmqha("queue move jobs --to-vhost", other.name).flat
 
+    def test_delayed_jobs_are_not_moved_into_a_namesake_without_a_delay(self, vhost, other):
+        fill(vhost, "later", 3, TO_JOBS | {"x-message-ttl": HOUR})
+        fill(other, "later", 0)
+        assert "--accept delay-queue" in vhost.rmqha("queue move later --to-vhost", other.name, exits=1).flat
+
     def test_a_migration_is_not_done_while_delayed_jobs_wait_on_the_abandoned_side(self, vhost, other):
         fill(vhost, "jobs", 3)
         line = f"queue migrate jobs --to-vhost {other.name} --delivery-limit unlimited --yes"
@@ -182,6 +241,12 @@ class TestVerdicts:
         assert findings(vhost, "later") == {}
         assert "delay queue" in vhost.rmqha("queue why later")
 
+    def test_a_delay_queue_that_expires_before_its_messages(self, vhost):
+        fill(vhost, "jobs", 0)
+        fill(vhost, "later", 3, TO_JOBS | {"x-message-ttl": 2 * HOUR, "x-expires": HOUR})
+        wait_until("check reports it", lambda: list(findings(vhost, "later")) == ["MESSAGES-DROPPED"])
+        wait_until("why says so", lambda: "deleted with the queue" in vhost.rmqha("queue why later", exits=ANY).flat)
+
     def test_a_worker_that_polls_is_a_consumer(self, vhost):
         def works_unblamed():
             vhost.client.channel.basic_ack(vhost.client.channel.basic_get("jobs")[0].delivery_tag)
@@ -205,6 +270,19 @@ class TestVerdicts:
         hint = re.search("rmqha (consume .*)", vhost.rmqha.json("queue why later")["next"])[1]
         assert vhost.cluster.rmqha(hint).out == f"{HOUR}\n"
         wait_until("it is a dead-letter queue", lambda: "queue retry" in findings(vhost, "dead")["QUEUE-NO-CONSUMER"]["remedy"])
+
+
+def test_a_tap_warns_when_it_cannot_follow_the_bindings(cluster, vhost, tmp_path):
+    vhost.client.channel.exchange_declare("shop", "fanout", arguments={"alternate-exchange": "amq.fanout"})
+    fill(vhost, "jobs", 0)
+    vhost.client.channel.queue_bind("jobs", "shop")
+    cluster.add_user("watcher", "secret", vhost.name, tags="management")
+    (tmp_path / "password").write_text("secret")
+    tap = vhost.rmqha.start("consume --exchange shop --yes --user watcher --password-file", tmp_path / "password")
+    assert tap.prints("watching exchange")
+    cluster.add_user("watcher", "secret", vhost.name)
+    wait_until("it warns", lambda: vhost.client.publish("shop", "", b"", {}) and "cannot read the exchange's bindings" in tap.err)
+    tap.terminate()
 
 
 def test_temporary_queues_are_neither_exported_nor_pruned(vhost, tmp_path):
