@@ -489,7 +489,7 @@ possible steps:
 *grow*
 	Quorum queues and streams get a member on this node if they have fewer than they were declared with, or an even
 	number that was not declared. Those with a single member and no declared size grow only if the node has lost its
-	data.
+	data, or with *--cluster*.
 
 *readmit*
 	Nodes that were given up have joined again without their old data, and are taken off the record (see *--lost*).

@@ -90,7 +90,8 @@ become critical at the second level.
 	The queue would be unavailable after the loss of one more node.
 
 *QUEUE-UNDER-REPLICATED* (replicas)
-	The queue has fewer replicas than configured, or than *--replicas*.
+	The queue has fewer replicas than configured, or than *--replicas*. A quorum queue without a group size of its own wants
+	three, as far as the cluster has nodes.
 
 *MIRROR-UNSYNCED* (replicas)
 	A mirror is not synchronised; critical after *--mirror-sync-delay-max*.

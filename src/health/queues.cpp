@@ -65,13 +65,18 @@ private:
     std::optional<policy::Evaluator> m_evaluator; ///< where a policy is about quorum queues' size
 };
 
-/// Copies the queue's policy or arguments ask for, as far as the cluster has nodes for them.
+/// Copies the queue's policy or arguments ask for, as far as the cluster has nodes for them. A quorum queue that asks
+/// for no number wants the broker's default.
 std::optional<int> wanted_replicas(management::Queue const& queue, WantedCopies const& policies, int members)
 {
     auto const of_policy = queue.type == "classic"  ? policies.of_mirrored(queue, members)
                            : queue.type == "quorum" ? policies.of_quorum(queue)
                                                     : std::nullopt;
-    auto const wanted = std::max<std::optional<int>>(queue.group_size, of_policy);
+    constexpr int k_default_group_size = 3;
+    auto wanted = std::max<std::optional<int>>(queue.group_size, of_policy);
+    if (!wanted && queue.type == "quorum") {
+        wanted = k_default_group_size;
+    }
     return wanted ? std::optional(std::min(*wanted, members)) : std::nullopt;
 }
 

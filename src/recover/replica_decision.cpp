@@ -281,7 +281,11 @@ std::optional<Decision> step_for_replicas(Facts const& facts, Wanted const& want
     std::erase_if(nodes, [&](std::string const& node) { return !wanted.node.empty() && node != wanted.node; });
     std::stable_partition(nodes.begin(), nodes.end(),
                           [&](std::string const& node) { return has_lost_data(node, facts, tried); });
-    return step_for_groups(facts, nodes, tried);
+    auto growing = tried;
+    if (wanted.node.empty()) { // two members are worse than one, so only all nodes together complete any queue
+        growing.renewed.insert(nodes.begin(), nodes.end());
+    }
+    return step_for_groups(facts, nodes, growing);
 }
 
 } // namespace rmqha::recover

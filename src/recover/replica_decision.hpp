@@ -10,7 +10,8 @@
 namespace rmqha::recover {
 
 /// For a cluster whose members all serve: restores members that do not run, and adds those that are missing on the
-/// wanted nodes. Nothing: no member is missing.
+/// wanted nodes. For the whole cluster, a single member that was not declared is too few. Nothing: no member is
+/// missing.
 std::optional<Decision> step_for_replicas(Facts const& facts, Wanted const& wanted, Tried const& tried);
 
 /// The same without adding any: restores members that do not run, and waits until each group works.

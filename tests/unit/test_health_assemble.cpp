@@ -648,12 +648,12 @@ TEST_CASE("copies that a policy asks for of quorum queues count, though the list
     policy.vhost = "/";
     policy.name = "three";
     policy.pattern = "^ord";
-    policy.definition = {{"target-group-size", "3"}};
-    policy.copies = 3;
+    policy.definition = {{"target-group-size", "2"}};
+    policy.copies = 2;
     answers.cluster.policies = std::vector{policy};
     auto const snapshot = assemble(answers);
-    CHECK((*snapshot.queues)[0].wanted_replicas == 3);
-    CHECK_FALSE((*snapshot.queues)[1].wanted_replicas);
+    CHECK((*snapshot.queues)[0].wanted_replicas == 2);
+    CHECK((*snapshot.queues)[1].wanted_replicas == 3); // the broker's default
 }
 
 TEST_CASE("recorded partition: each side believes in itself, and both findings say so")

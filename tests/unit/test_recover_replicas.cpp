@@ -93,6 +93,9 @@ TEST_CASE("only queues that lack a member are grown, whatever their names", "[re
     auto facts = well_cluster();
     auto& groups = facts.census->groups;
     groups.push_back(group_on(ReplicaGroup::Kind::quorum, {k_a}, "always alone"));
+    next_is<recover::Done>(facts, {.node = k_b}); // two members are worse than one
+    CHECK(next_is<recover::Step>(facts).code == "grow");
+    groups.back().declared_size = 1;
     groups.push_back(group_on(ReplicaGroup::Kind::quorum, {k_a, k_c}, "declared so"));
     groups.back().declared_size = 2;
     next_is<recover::Done>(facts);
