@@ -312,7 +312,8 @@ Adds missing members to quorum queues and streams, and removes those on nodes th
 members before it removes any, one at a time, and waits until each new member has caught up. A member has caught up when
 it is a voter and has all entries that were committed when it came online. Up to RabbitMQ 3.13.6, or while another
 member's node is down, progress is not reported, so rmqha only waits until the member is online. If the command is
-interrupted, run it again to continue. If one queue fails, the command continues with the next.
+interrupted, run it again to continue. If one queue fails, the command continues with the others. It works on up to 100
+queues at once, as long as they hold no more than 256 MiB together; a larger queue, and each stream, is copied by itself.
 
 A member on a node that is merely down is not removed, and still counts as a member. A node that was reset and has not
 rejoined counts as having left the cluster. Nodes in maintenance get no new members (RabbitMQ 3.13 and later). A queue

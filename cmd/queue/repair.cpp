@@ -142,17 +142,14 @@ base::ExitCode repair(Context& context, RepairOptions const& options)
         repairer.before_tools([&] { require_own_nodes(context, *runner); });
         std::size_t done = 0;
         try {
-            for (auto const& job : jobs) {
-                if (!job.repair.steps.empty()) {
-                    bool const repaired = repairer.apply(job);
-                    if (repaired) {
-                        tell(context, job.listed.queue, "repaired", job.repair);
-                    }
-                    done += repaired ? 1U : 0U;
-                    // One that is short of nodes or zones is counted already.
-                    not_done += !repaired && job.repair.short_of == 0 && !depends_on_zone(job) ? 1U : 0U;
+            repairer.apply(jobs, [&](queues::RepairJob const& job, bool repaired) {
+                if (repaired) {
+                    tell(context, job.listed.queue, "repaired", job.repair);
                 }
-            }
+                done += repaired ? 1U : 0U;
+                // One that is short of nodes or zones is counted already.
+                not_done += !repaired && job.repair.short_of == 0 && !depends_on_zone(job) ? 1U : 0U;
+            });
         } catch (...) {
             console.clear_progress();
             console.note(fmt::format("{} of {} queues are done; run the same command again for the rest", done, to_do));

@@ -73,7 +73,7 @@ std::optional<base::Error> MemberChanger::take(management::Queue const& queue, R
     // With a reason it is the operator's ban on changes over the API, which is no reason to go another way.
     bool const absent = response != nullptr && (response->status == k_not_found ||
                                                 (response->status == k_not_allowed && response->body.empty()));
-    if (step.spreads && problem->reason.find("cluster_change_not_permitted") != std::string::npos) {
+    if (problem->reason.find("cluster_change_not_permitted") != std::string::npos) {
         return base::Error(base::ExitCode::unavailable, problem->reason); // the step before is not committed yet
     }
     if (!absent) {

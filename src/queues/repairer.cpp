@@ -3,98 +3,50 @@
 #include "base/shell.hpp"
 #include "base/stop.hpp"
 #include "base/units.hpp"
+#include "management/fields.hpp"
 #include "output/console.hpp"
 #include "queues/members.hpp"
 #include "queues/move_guard.hpp"
 #include "queues/raft.hpp"
 
 #include <fmt/format.h>
+#include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <deque>
 #include <optional>
 
 namespace rmqha::queues {
 namespace {
 
 constexpr base::milliseconds k_repair_time = std::chrono::minutes(10); ///< when no --deadline says otherwise
-constexpr auto k_repair_pause = std::chrono::milliseconds(500);        ///< between two polls
+constexpr auto k_repair_pause = std::chrono::milliseconds(100);        ///< after a round in which no queue got on
+constexpr std::size_t k_most_queues_at_once = 100;
+constexpr std::uint64_t k_most_bytes_at_once = std::uint64_t{256} << 20U; ///< unless one queue has more
 
-/// Between two polls. Throws when the deadline has come.
-void pause_repair(session::Session& session, session::Management const& api, management::Queue const& queue,
-                  RepairStep const& step)
+/// Whether the queue's members are as the step wants them; one added is online. The statistics take seconds to say so.
+bool has_members_of(session::Management& api, management::Queue const& queue, RepairStep const& step)
 {
-    if (session.clock.now() >= api.deadline()) {
-        throw base::Error(
-            base::ExitCode::timeout,
-            fmt::format("{}: the deadline passed before it could {}", health::queue_label(queue), step_text(step)),
-            "Run the same command again to continue, or allow more time with --deadline.");
-    }
-    session.clock.sleep_until(session.clock.now() + k_repair_pause, session.stop);
-}
-
-/// Waits until the queue's members are as the step wants them; one added is online.
-void await_step(session::Session& session, session::Management& api, management::Queue const& queue,
-                RepairStep const& step)
-{
-    bool const adding = step.kind == RepairStep::Kind::add;
     auto const contains = [&](std::vector<std::string> const& list) {
         return std::ranges::find(list, step.node) != list.end();
     };
-    for (;;) {
-        auto const now = api.get(path_of(queue), management::read_queue, health::queue_label(queue));
-        if (adding ? contains(now.members) && now.online && contains(*now.online) : !contains(now.members)) {
-            return;
-        }
-        pause_repair(session, api, queue, step);
-    }
+    auto const now = api.get(path_of(queue), management::read_queue, health::queue_label(queue));
+    return step.kind == RepairStep::Kind::add ? contains(now.members) && now.online && contains(*now.online)
+                                              : !contains(now.members);
 }
 
-/// Waits until the member that the step added has a vote, and all that was committed when this began.
-void await_log(session::Session& session, session::Management& api, management::Queue const& queue,
-               RepairStep const& step)
+/// What a new member has to copy. A stream, and a queue whose size is not known, count as large.
+std::uint64_t bytes_to_copy(session::Management& api, management::Queue const& queue)
 {
-    std::optional<std::uint64_t> goal;
-    for (;;) {
-        auto const raft = raft_of(api, queue);
-        if (!goal) {
-            goal = committed(raft);
-        }
-        if (goal && has_caught_up(raft, step.node, *goal)) {
-            return;
-        }
-        if (auto const lag = lag_of(raft, step.node)) {
-            session.console.progress(fmt::format("{}: {}: {} log entries to go", health::queue_label(queue),
-                                                 step_text(step), base::format_count(*lag)));
-        }
-        pause_repair(session, api, queue, step);
+    constexpr std::uint64_t k_entry_bytes = 200; // of a message in the log, besides its body
+    if (queue.type == "stream" || !queue.messages) {
+        return k_most_bytes_at_once;
     }
-}
-
-/// Waits until the stream's replicas are as the step wants them; one added has all that the writer had when this began.
-/// The management API reports neither offsets nor, for minutes on RabbitMQ 3.10, that a replica is gone.
-void await_stream(session::Session& session, session::Management const& api, MemberChanger& changer,
-                  management::Queue const& stream, RepairStep const& step)
-{
-    std::optional<std::int64_t> goal;
-    for (;;) {
-        auto const replicas = changer.replicas_of(stream);
-        auto const writer = std::ranges::find_if(replicas, [](auto const& one) { return one.writes && one.offset; });
-        auto const changed = std::ranges::find(replicas, step.node, &StreamReplica::node);
-        if (writer != replicas.end() && step.kind == RepairStep::Kind::remove && changed == replicas.end()) {
-            return;
-        }
-        if (writer != replicas.end() && step.kind == RepairStep::Kind::add && changed != replicas.end() &&
-            changed->offset) {
-            goal = goal.value_or(*writer->offset);
-            if (*changed->offset >= *goal) {
-                return;
-            }
-            session.console.progress(
-                fmt::format("{}: {}: {} messages to go", health::queue_label(stream), step_text(step),
-                            base::format_count(static_cast<std::uint64_t>(*goal - *changed->offset))));
-        }
-        pause_repair(session, api, stream, step);
+    if (*queue.messages == 0) {
+        return 0;
     }
+    auto const bytes = management::number(api.find_json(path_of(queue), health::queue_label(queue)), "message_bytes");
+    return bytes ? *bytes + *queue.messages * k_entry_bytes : k_most_bytes_at_once;
 }
 
 /// A queue that was just declared, or changed, takes no other change until all its members know; a stream gets no
@@ -190,69 +142,118 @@ Repairer::Repairer(session::Session& session, runner::Runner& runner)
 {
 }
 
-bool Repairer::take_steps(RepairJob const& job)
+/// A job that has begun.
+struct Repairer::Work {
+    enum class State { waits, got_on, repaired, failed };
+
+    RepairJob const* job;
+    std::uint64_t bytes = 0;
+    std::set<std::string> members{};
+    std::size_t steps_done = 0;
+    bool is_taken = false; ///< the next step, which has yet to take effect
+    bool reports_raft = false;
+    std::optional<std::int64_t> goal{}; ///< the log entry or offset that the new member must reach
+    std::string rest{};                 ///< ": 3 log entries to go"
+    State state = State::got_on;
+
+    management::Queue const& queue() const { return job->listed.queue; }
+    RepairStep const& step() const { return job->repair.steps.at(steps_done); }
+};
+
+void Repairer::take_step(Work& work)
 {
-    auto const& queue = job.listed.queue;
-    std::set<std::string> members(queue.members.begin(), queue.members.end());
-    auto const progress = [&] {
-        return queue.type == "stream" ? progress_of(m_changer.replicas_of(queue)) : progress_of(raft_of(m_api, queue));
-    };
-    for (auto const& step : job.repair.steps) {
-        m_session.stop.throw_if_requested();
-        m_session.console.progress(fmt::format("{}: {}", health::queue_label(queue), step_text(step)));
-        auto const take = [&] {
-            if (step.spreads) {
-                await_members_in_sync(
-                    m_session,
-                    {.subject = health::queue_label(queue), .members = members, .deadline = m_api.deadline()},
-                    progress);
-            }
-            return m_changer.take(queue, step);
-        };
-        bool const reports_raft = !raft_of(m_api, queue).empty(); // then also of a member that is added
-        auto problem = take();
-        while (problem && is_yet_to_settle(*problem)) {
-            pause_repair(m_session, m_api, queue, step);
-            problem = take();
+    auto const& queue = work.queue();
+    auto const& step = work.step();
+    if (step.spreads) {
+        await_members_in_sync(
+            m_session, {.subject = health::queue_label(queue), .members = work.members, .deadline = m_api.deadline()},
+            [&] {
+                return queue.type == "stream" ? progress_of(m_changer.replicas_of(queue))
+                                              : progress_of(raft_of(m_api, queue));
+            });
+    }
+    work.reports_raft = work.reports_raft || !raft_of(m_api, queue).empty(); // then also of a member that is added
+    auto const problem = m_changer.take(queue, step);
+    if (problem && is_yet_to_settle(*problem)) {
+        work.state = Work::State::waits;
+    } else if (problem) {
+        std::string commands;
+        for (auto const& each : work.job->repair.steps) {
+            commands += "\n" + base::shell_line(command_of(queue, each));
         }
-        if (problem) {
-            m_session.console.clear_progress();
-            std::string commands;
-            for (auto const& each : job.repair.steps) {
-                commands += "\n" + base::shell_line(command_of(queue, each));
-            }
-            m_session.console.error(
-                fmt::format("{}: {}", health::queue_label(queue), problem->what()),
-                fmt::format("RabbitMQ {} only with its own tools. Run this on one of its nodes, and wait after each "
-                            "command:{}",
-                            queue.type == "stream" ? "can change the replicas of a stream"
-                                                   : "before 3.13 can change members",
-                            commands));
-            return false;
-        }
-        m_changed = true;
+        throw base::Error(
+            base::ExitCode::no, fmt::format("{}: {}", health::queue_label(queue), problem->what()),
+            fmt::format(
+                "RabbitMQ {} only with its own tools. Run this on one of its nodes, and wait after each command:{}",
+                queue.type == "stream" ? "can change the replicas of a stream" : "before 3.13 can change members",
+                commands));
+    } else {
+        m_changed = work.is_taken = true;
+        work.goal.reset();
         if (step.kind == RepairStep::Kind::add) {
-            members.insert(step.node);
+            work.members.insert(step.node);
         } else {
-            members.erase(step.node);
-        }
-        if (queue.type == "stream") {
-            await_stream(m_session, m_api, m_changer, queue, step);
-            continue;
-        }
-        await_step(m_session, m_api, queue, step);
-        if (reports_raft && step.kind == RepairStep::Kind::add) {
-            await_log(m_session, m_api, queue, step);
+            work.members.erase(step.node);
         }
     }
-    m_session.console.clear_progress();
-    return true;
 }
 
-bool Repairer::apply(RepairJob const& job)
+/// A member that was added has a vote, and all that was committed when it was first looked at.
+bool Repairer::has_taken_effect(Work& work)
+{
+    auto const& step = work.step();
+    if (work.queue().type == "stream") {
+        return has_taken_effect_on_stream(work);
+    }
+    if (!work.reports_raft || step.kind == RepairStep::Kind::remove) {
+        return has_members_of(m_api, work.queue(), step);
+    }
+    auto const raft = raft_of(m_api, work.queue());
+    if (auto const entry = committed(raft); entry && !work.goal) {
+        work.goal = static_cast<std::int64_t>(*entry);
+    }
+    if (auto const lag = lag_of(raft, step.node)) {
+        work.rest = fmt::format(": {} log entries to go", base::format_count(*lag));
+    }
+    if (raft.empty()) { // throws if the queue is gone
+        has_members_of(m_api, work.queue(), step);
+    }
+    return work.goal && has_caught_up(raft, step.node, static_cast<std::uint64_t>(*work.goal));
+}
+
+/// The management API reports neither offsets nor, for minutes on RabbitMQ 3.10, that a replica is gone.
+bool Repairer::has_taken_effect_on_stream(Work& work)
+{
+    auto const replicas = m_changer.replicas_of(work.queue());
+    auto const writer = std::ranges::find_if(replicas, [](auto const& one) { return one.writes && one.offset; });
+    auto const changed = std::ranges::find(replicas, work.step().node, &StreamReplica::node);
+    if (writer == replicas.end() || work.step().kind == RepairStep::Kind::remove) {
+        return writer != replicas.end() && changed == replicas.end();
+    }
+    if (changed == replicas.end() || !changed->offset) {
+        return false;
+    }
+    work.goal = work.goal.value_or(*writer->offset);
+    auto const rest = std::max<std::int64_t>(*work.goal - *changed->offset, 0);
+    work.rest = fmt::format(": {} messages to go", base::format_count(static_cast<std::uint64_t>(rest)));
+    return rest == 0;
+}
+
+void Repairer::advance(Work& work)
 {
     try {
-        return take_steps(job);
+        work.state = Work::State::got_on;
+        if (!work.is_taken) {
+            take_step(work);
+        } else if (!has_taken_effect(work)) {
+            work.state = Work::State::waits;
+        } else if (work.steps_done + 1 == work.job->repair.steps.size()) {
+            work.state = Work::State::repaired;
+        } else {
+            ++work.steps_done;
+            work.is_taken = false;
+            work.rest.clear();
+        }
     } catch (base::Error const& error) {
         if (error.code() == base::ExitCode::denied || m_session.clock.now() >= m_api.deadline()) {
             throw;
@@ -260,18 +261,67 @@ bool Repairer::apply(RepairJob const& job)
         m_api.get(management::path::k_whoami, management::read_whoami, "user"); // throws when no node answers
         m_session.console.clear_progress();
         m_session.console.error(error.what(), error.hint());
-        return false;
+        work.state = Work::State::failed;
     }
+}
+
+void Repairer::apply(std::vector<RepairJob> const& jobs, Ended const& ended)
+{
+    std::deque<Work> waiting;
+    for (auto const& job : jobs) {
+        if (auto const& members = job.listed.queue.members; !job.repair.steps.empty()) {
+            waiting.push_back({.job = &job,
+                               .bytes = bytes_to_copy(m_api, job.listed.queue),
+                               .members = {members.begin(), members.end()}});
+        }
+    }
+    auto const all = waiting.size();
+    std::vector<Work> begun;
+    std::uint64_t bytes = 0;
+    for (std::size_t done = 0; done < all;) {
+        while (!waiting.empty() && begun.size() < k_most_queues_at_once &&
+               (begun.empty() || bytes + waiting.front().bytes <= k_most_bytes_at_once)) {
+            bytes += begun.emplace_back(std::move(waiting.front())).bytes;
+            waiting.pop_front();
+        }
+        for (auto& work : begun) {
+            m_session.stop.throw_if_requested();
+            m_session.console.progress(fmt::format("{} of {} done; {}: {}{}", base::format_count(done),
+                                                   base::counted(all, "queue"), health::queue_label(work.queue()),
+                                                   step_text(work.step()), work.rest));
+            advance(work);
+            if (work.state >= Work::State::repaired) {
+                m_session.console.clear_progress();
+                ended(*work.job, work.state == Work::State::repaired);
+                bytes -= work.bytes;
+                ++done;
+            }
+        }
+        if (std::ranges::all_of(begun, [](Work const& work) { return work.state == Work::State::waits; })) {
+            pause(begun.front());
+        }
+        std::erase_if(begun, [](Work const& work) { return work.state >= Work::State::repaired; });
+    }
+}
+
+void Repairer::pause(Work const& work)
+{
+    if (m_session.clock.now() >= m_api.deadline()) {
+        throw base::Error(base::ExitCode::timeout,
+                          fmt::format("{}: the deadline passed before it could {}", health::queue_label(work.queue()),
+                                      step_text(work.step())),
+                          "Run the same command again to continue, or allow more time with --deadline.");
+    }
+    m_session.clock.sleep_until(m_session.clock.now() + k_repair_pause, m_session.stop);
 }
 
 std::size_t add_replicas_on(session::Session& session, runner::Runner& runner, View const& view,
                             std::string const& node)
 {
-    Repairer repairer(session, runner);
     std::size_t failed = 0;
-    for (auto const& job : plan_replicas_on(view, node)) {
-        failed += repairer.apply(job) ? 0U : 1U;
-    }
+    Repairer(session, runner).apply(plan_replicas_on(view, node), [&](RepairJob const& /*job*/, bool repaired) {
+        failed += repaired ? 0U : 1U;
+    });
     return failed;
 }
 

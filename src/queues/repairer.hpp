@@ -38,7 +38,8 @@ RepairPlan plan_repairs(session::Session& session, Choice const& choice, RepairG
 /// The node is in the cluster, or about to join it.
 std::vector<RepairJob> plan_replicas_on(View const& view, std::string const& node);
 
-/// Applies repairs step by step, and waits until each new member has caught up. Not thread-safe.
+/// Works on many queues at once, as far as the data to be copied allows. Each takes its steps one by one, and waits
+/// until a new member has caught up. Not thread-safe.
 class Repairer {
 public:
     /// Both must outlive it.
@@ -47,15 +48,23 @@ public:
     /// See MemberChanger::before_tools().
     void before_tools(std::function<void()> check) { m_changer.before_tools(std::move(check)); }
 
-    /// Returns whether all steps were taken. A problem of this queue alone is reported on the console. Throws Error for
-    /// what affects other queues too: access denied, the deadline, no node reachable.
-    bool apply(RepairJob const& job);
+    using Ended = std::function<void(RepairJob const& job, bool repaired)>;
+    /// Calls `ended` for each job that has steps. A problem of one queue alone is reported on the console. Throws Error
+    /// for what affects other queues too: access denied, the deadline, no node reachable.
+    void apply(std::vector<RepairJob> const& jobs, Ended const& ended);
     /// Whether any step of any job was taken.
     bool changed() const noexcept { return m_changed; }
 
 private:
-    /// Returns false when the remaining steps must be taken by hand.
-    bool take_steps(RepairJob const& job);
+    struct Work;
+
+    /// Takes its next step, or looks whether that has taken effect.
+    void advance(Work& work);
+    void take_step(Work& work);
+    bool has_taken_effect(Work& work);
+    bool has_taken_effect_on_stream(Work& work);
+    /// Throws when the deadline has come.
+    void pause(Work const& work);
 
     session::Session& m_session;
     session::Management m_api;
