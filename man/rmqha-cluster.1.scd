@@ -287,11 +287,14 @@ For each node, the command
   lost its disk can find its cluster again (your own rabbitmq.conf is not changed),
 . enables the plugins, and the systemd unit, so that the node starts when its host boots,
 . joins the node to the first node, or to the cluster that some of the nodes already form, with the same checks as
-  *join*.
+  *join*,
+. gives quorum queues and streams of all vhosts the members that they lack, as *rmqha failover recover --cluster* does. A plan does
+  not show this step.
 
 Each node is restarted after it is configured and before it joins; if the node has queues, the command asks first. The
 first node keeps its data, and the others lose theirs: see *--discard-data*. Nodes that are already members are never
-restarted: new settings take effect at their next start, for example by *rolling-restart*. The first node can take two
+restarted, nor is a first node with data that others are to join. After *rmqha failover recover --lost*, the survivor is the first
+node wherever the file names it. Such nodes keep their Erlang cookie, and new settings take effect at their next start, for example by *rolling-restart*. The first node can take two
 minutes to start, because it looks for peers that do not have the cookie yet.
 
 If the file names the nodes, the command finally adds a context with the cluster's name to your configuration file. If

@@ -52,7 +52,7 @@ std::string given_up_note(std::vector<std::string> const& names)
     return names.empty() ? ""
                          : fmt::format("Given up: {}\nNever start these with their old data: disable their services, "
                                        "or wipe their disks.\nTo bring one back empty: rmqha failover recover NODE\nTo "
-                                       "add a new node: rmqha cluster join\n\n",
+                                       "get back to full strength, name the survivors and the new hosts in the\ncluster's file: rmqha cluster form FILE\n\n",
                                        fmt::join(names, ", "));
 }
 

@@ -25,6 +25,14 @@ bool is_alone(Node const& node)
     return node.members.size() < 2;
 }
 
+/// A first member that is by itself, and has data: the others are to join a node in service.
+bool is_in_service(FormFacts const& facts, Blueprint const& cluster, Node const& node)
+{
+    auto const holdings = facts.holdings.find(node.name);
+    return cluster.nodes.size() > 1 && node.serves && node.name == first_member(facts, cluster).name &&
+           (!node.gave_up.empty() || (holdings != facts.holdings.end() && !to_text(holdings->second).empty()));
+}
+
 /// The cookie that the node should have; `of` tells where from.
 struct Cookie {
     std::string of;
@@ -37,7 +45,8 @@ Cookie cookie_for_all(FormFacts const& facts, Blueprint const& cluster, std::str
     auto const& first = first_member(facts, cluster);
     bool const same =
         std::ranges::all_of(facts.nodes.nodes, [&](Node const& node) { return node.cookie == first.cookie; });
-    bool const settled = same || !is_alone(first) || tried.contains("configure", first.name);
+    bool const settled =
+        same || !is_alone(first) || is_in_service(facts, cluster, first) || tried.contains("configure", first.name);
     return settled ? Cookie{first.name, first.cookie} : Cookie{procedure::k_new_cookie, new_cookie};
 }
 
@@ -62,7 +71,7 @@ std::optional<Step> settings_step(FormFacts const& facts, Blueprint const& clust
     auto const wanted = settings_text(cluster, facts.versions.at(node.name));
     auto const found = facts.settings.find(node.name);
     bool const is_set = found != facts.settings.end() && found->second == wanted;
-    if (!is_alone(node)) {
+    if (!is_alone(node) || is_in_service(facts, cluster, node)) {
         Step step{.code = "settings", .node = node.name, .reason = "its settings differ", .loss = {}, .commands = {}};
         add_file(step.commands, node, wanted);
         return is_set ? std::nullopt : std::optional(step);
@@ -200,10 +209,12 @@ void expect_joined(FormFacts& facts, std::string const& joiner, std::string cons
 
 Node const& first_member(FormFacts const& facts, Blueprint const& cluster)
 {
-    for (auto const& name : cluster.nodes) {
-        auto const& node = facts.nodes.node(name);
-        if (node.serves && !is_alone(node)) {
-            return node;
+    for (bool const is_survivor : {true, false}) {
+        for (auto const& name : cluster.nodes) {
+            auto const& node = facts.nodes.node(name);
+            if (node.serves && (is_survivor ? !node.gave_up.empty() : !is_alone(node))) {
+                return node;
+            }
         }
     }
     return facts.nodes.node(cluster.nodes.front());
@@ -228,6 +239,11 @@ Decision prepare_step(FormFacts const& facts, Blueprint const& cluster, std::str
     for (auto const& node : facts.nodes.nodes) {
         if (!node.unreached.empty()) {
             return Stuck{node.name, node.unreached, "Bring its host back, or let rmqha log in there, and try again."};
+        }
+        auto const& first = first_member(facts, cluster);
+        if (contains(first.gave_up, node.name) && !contains(first.members, node.name) && !is_alone(node)) {
+            return Stuck{node.name, "it was given up, and still has its old data",
+                         "To bring it back empty: rmqha failover recover --cluster"};
         }
         // Erlang makes a cookie when there is none. That first boot must end before the node is stopped again.
         bool const started = tried.contains("start", node.name);

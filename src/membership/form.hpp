@@ -23,7 +23,8 @@ struct FormFacts {
     std::map<std::string, base::Told<bool>> restarted{};   ///< since the settings changed; see add_restarts()
 };
 
-/// The node that the others join: the first member of a larger cluster, else the first of all. Pure.
+/// The node that the others join: one that has survived a rescue, else the first member of a larger cluster, else the
+/// first of all. Pure.
 recover::Node const& first_member(FormFacts const& facts, Blueprint const& cluster);
 
 /// What undoes a half-done join (half_join_step). The cluster takes no change until then, so this goes first, and needs
@@ -31,8 +32,9 @@ recover::Node const& first_member(FormFacts const& facts, Blueprint const& clust
 std::optional<procedure::Step> urgent_step(FormFacts const& facts, Blueprint const& cluster);
 
 /// What to do next before nodes can join: "configure" a node that is by itself, which restarts it; write the "settings"
-/// of a member, enable "plugins" and "enable" its service, which restarts none; start what does not run. They share one
-/// Erlang cookie then: that of a cluster that exists, or of all of them, else `new_cookie`. Pure.
+/// of a member or of a node in service, enable "plugins" and "enable" its service, which restarts none; start what does
+/// not run. They share one Erlang cookie then: that of a cluster that exists, or of all of them, else `new_cookie`.
+/// Pure.
 procedure::Decision prepare_step(FormFacts const& facts, Blueprint const& cluster, std::string const& new_cookie,
                                  recover::Tried const& tried);
 

@@ -5,6 +5,7 @@
 #include "base/random.hpp"
 #include "membership/host_file.hpp"
 #include "recover/erlang.hpp"
+#include "recover/replica_decision.hpp"
 #include "runner/tool.hpp"
 
 #include <algorithm>
@@ -147,7 +148,8 @@ public:
         }
         auto const joiner = next_joiner(m_facts, m_cluster);
         if (joiner.empty()) {
-            return final_step(m_facts, m_cluster);
+            decision = final_step(m_facts, m_cluster);
+            return std::holds_alternative<procedure::Done>(decision) ? complete_replicas() : decision;
         }
         m_joining.emplace(joiner, first_member(m_facts, m_cluster).name, m_wanted, m_world);
         return next();
@@ -175,6 +177,18 @@ public:
     }
 
 private:
+    procedure::Decision complete_replicas()
+    {
+        if (m_cluster.nodes.size() < 2) {
+            return procedure::Done{};
+        }
+        auto& facts = m_facts.nodes;
+        m_lookout.add_census(facts, m_cluster.nodes, recover::CensusDepth::states);
+        return m_lookout.decide(
+            facts, [&] { return recover::step_for_replicas(facts, {}, m_lookout.tried()).value_or(procedure::Done{}); },
+            {});
+    }
+
     procedure::Decision prepare()
     {
         if (m_busy.empty()) {

@@ -17,6 +17,8 @@ using recover::Node;
 using Words = std::vector<std::string>;
 
 constexpr auto k_write_time = std::chrono::seconds(30); // without a majority a change of metadata gets no answer
+constexpr auto* k_form_remedy =
+    "To give a new installation the cluster's cookie, plugins and settings, and join it: rmqha cluster form FILE";
 
 /// "27" of "27.3.4".
 std::string erlang_release(std::string const& version)
@@ -82,10 +84,12 @@ std::optional<Stuck> unlike_flags(Node const& joiner, Node const& peer)
                         fmt::join(more, " "))};
     }
     if (auto const unknown = flags_beyond(peer, joiner, false); !unknown.empty()) {
-        return Stuck{
-            joiner.name,
-            fmt::format("it does not know feature flags that the cluster uses: {}", fmt::join(unknown, ", ")),
-            fmt::format("Install RabbitMQ {} on it, with the cluster's plugins enabled, and try again.", peer.version)};
+        return Stuck{joiner.name,
+                     fmt::format("it does not know feature flags that the cluster uses: {}", fmt::join(unknown, ", ")),
+                     joiner.version == peer.version
+                         ? "Enable the cluster's plugins on it, and try again. " + std::string(k_form_remedy)
+                         : fmt::format("Install RabbitMQ {} on it, with the cluster's plugins enabled, and try again.",
+                                       peer.version)};
     }
     return std::nullopt;
 }
@@ -96,8 +100,8 @@ std::optional<Stuck> unlike_cookies(Node const& joiner, Node const& peer)
         return std::nullopt; // when one is not known, `reached` tells
     }
     return Stuck{joiner.name, fmt::format("its Erlang cookie differs from that of {}", peer.name),
-                 fmt::format("Copy {} of {} to {} of {}, restart {}, and try again.", peer.places.cookie, peer.name,
-                             joiner.places.cookie, joiner.name, joiner.name)};
+                 fmt::format("Copy {} of {} to {} of {}, restart {}, and try again. {}", peer.places.cookie, peer.name,
+                             joiner.places.cookie, joiner.name, joiner.name, k_form_remedy)};
 }
 
 /// What keeps the node out whatever is given up.

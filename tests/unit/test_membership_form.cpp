@@ -176,12 +176,26 @@ TEST_CASE("members of a cluster are not restarted for new settings", "[members]"
     }
 }
 
+TEST_CASE("new hosts join a lone survivor, wherever the file names it, and it is not restarted", "[members]")
+{
+    auto facts = fresh_hosts();
+    facts.nodes.node(k_b).gave_up = {"rabbit@lost"};
+    facts.plugins[k_b] = {"rabbitmq_management"};
+    auto steps = planned(facts);
+    std::ranges::sort(steps);
+    CHECK(steps == Lines{"configure rabbit@a", "configure rabbit@c", "join rabbit@a", "join rabbit@c",
+                         "plugins rabbit@a", "plugins rabbit@c", "settings rabbit@b"});
+}
+
 TEST_CASE("what nodes hold is not lost without a word", "[members]")
 {
     auto facts = fresh_hosts();
     facts.holdings[k_a].queues = facts.holdings[k_b].queues = {"orders"};
-    auto const first = std::get<Step>(membership::prepare_step(facts, k_blueprint, "NEW", {}));
-    CHECK_THAT(first.loss, Contains("its client connections")); // its data stays, as it is the first
+    CHECK(planned(facts).front() == "settings rabbit@a"); // it goes on serving, as it is the first
+    auto alone = k_blueprint;
+    alone.nodes = {k_a};
+    CHECK_THAT(std::get<Step>(membership::prepare_step(facts, alone, "NEW", {})).loss,
+               Contains("its client connections"));
     CHECK_THAT(planned(facts).back(), Contains("stuck rabbit@b: it would lose its data: 1 queue (orders)"));
     CHECK(planned(facts, {.discard_data = true}).back() == "join rabbit@c");
 }
