@@ -382,7 +382,8 @@ settings take effect at a node's next start: use *rolling-restart*. Nodes in con
 
 *tls check* connects to every TLS listener that the cluster reports, for AMQP, streams, MQTT, the management
 API and others, and checks its certificate: whether it has expired or soon will, matches the host name, and is
-signed by the right CA. It also names members without a TLS listener (exit code 1), and those that report no listener
+signed by the right CA. "good" means that a handshake succeeded, or got as far as the request for a client certificate.
+If the certificate keeps rmqha from the management API, it checks the ports of the context. It also names members without a TLS listener (exit code 1), and those that report no listener
 because they are down (exit code 3).
 
 *-o*, *--output* _DIR_

@@ -65,7 +65,7 @@ Shows which nodes have failed and how, since when, and what to do. A node is in 
 
 *refusing*
 	The node refuses logins that other nodes accept, so no client can connect: its metadata store has stopped, or does
-	not answer.
+	not answer. Or clients reject the certificate of one of its TLS listeners.
 
 *app_stopped*
 	RabbitMQ is stopped but Erlang is running: after _rabbitmqctl stop_app_, in a minority that has paused

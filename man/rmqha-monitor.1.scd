@@ -75,7 +75,14 @@ become critical at the second level.
 	Critical: the node does not listen on the configured port.
 
 *CERTIFICATE-EXPIRES* (certificates)
-	The certificate of AMQP or the management API expires soon.
+	The certificate of a TLS listener expires soon, or has expired. *check* and *status* shake hands with all TLS listeners
+	of the configured nodes, also if the context uses the plain ports. Those behind a tunnel or a port mapping are listed as
+	not checked. *serve* and *watch* see only the certificates of their own connections.
+
+*CERTIFICATE-REJECTED* (certificates)
+	Critical: no handshake succeeds, as with a key that does not belong to the certificate; or the certificate is for
+	another name than the node's host or *--server-name*, or does not lead to a trusted CA. Name and CA are checked if the
+	context uses TLS, or has a _cacert_ beside _tls = false_.
 
 *VHOST-DOWN* (vhosts)
 	Critical: the vhost is down on a node, and its queues there are unavailable.

@@ -142,6 +142,12 @@ groups:
         annotations:
           summary: "A node of {{ $labels.cluster }} does not listen on the expected port"
           description: Run "rmqha monitor status"; it names the port.
+      - alert: RabbitmqCertificateRejected
+        expr: rmqha_findings{code="CERTIFICATE-REJECTED",severity="CRITICAL"} > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "Clients reject the TLS certificate of a node of {{ $labels.cluster }}"
+          description: Run "rmqha cluster tls check"; it names the listener and the remedy.
       - alert: RabbitmqCertificateExpires
         expr: rmqha_node_certificate_days_left < 30
         labels: {severity: warning}

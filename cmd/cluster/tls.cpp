@@ -2,18 +2,22 @@
 #include "cmd/cli/runner.hpp"
 #include "cmd/cluster/commands.hpp"
 #include "cmd/cluster/deployment.hpp"
+#include "cmd/page/parts.hpp"
 
+#include "base/certificate_remedies.hpp"
 #include "base/error.hpp"
 #include "base/file.hpp"
 #include "base/shell.hpp"
 #include "base/units.hpp"
 #include "deploy/certificates_conf.hpp"
 #include "deploy/names.hpp"
-#include "deploy/served_certificate.hpp"
+#include "health/certificates.hpp"
+#include "health/snapshots.hpp"
 #include "local/certificates.hpp"
 #include "management/users.hpp"
 #include "output/json.hpp"
 #include "output/table.hpp"
+#include "output/text.hpp"
 #include "session/management.hpp"
 
 #include <fmt/format.h>
@@ -30,7 +34,7 @@ namespace {
 
 using base::Error;
 using base::ExitCode;
-using deploy::TlsListener;
+using health::is_secured;
 namespace fs = std::filesystem;
 using namespace std::chrono_literals;
 
@@ -159,11 +163,6 @@ std::string host_of_node(config::Settings const& settings, std::vector<std::stri
                                 : node.substr(node.find('@') + 1);
 }
 
-bool is_secured(std::string const& protocol)
-{
-    return protocol.ends_with("/ssl") || protocol.starts_with("https");
-}
-
 /// The members for which no certificate can be checked.
 struct UncheckedNodes {
     std::vector<std::string> without_tls;
@@ -195,53 +194,59 @@ UncheckedNodes unchecked_nodes(Context& context, session::Management& api,
     return unchecked;
 }
 
-std::vector<TlsListener> secured_listeners(Context& context, std::vector<management::Listener> const& listeners)
+struct CheckedListener {
+    std::string node;
+    health::TlsListener listener;
+    std::vector<std::string> problems{};
+    std::string remedy{};
+
+    amqp::ServedCertificate served() const { return listener.served.value_or(amqp::ServedCertificate{}); }
+};
+
+std::vector<CheckedListener> secured_listeners(Context& context, std::vector<management::Listener> const& listeners)
 {
     auto const& settings = context.settings();
     auto const names = known_names(context);
-    std::vector<TlsListener> secured;
+    std::vector<CheckedListener> secured;
     for (auto const& listener : listeners) {
         if (is_secured(listener.protocol)) {
             auto const host = host_of_node(settings, names, listener.node);
-            secured.push_back({.node = listener.node,
-                               .protocol = listener.protocol,
-                               .host = host,
-                               .port = listener.port,
-                               .server_name = settings.tls.server_name.empty() ? host : settings.tls.server_name});
+            auto const& name = settings.tls.server_name.empty() ? host : settings.tls.server_name;
+            secured.push_back({listener.node, {listener.protocol, {host, listener.port, name}}});
         }
     }
-    std::ranges::stable_sort(secured, {}, &TlsListener::node);
+    std::ranges::stable_sort(secured, {}, &CheckedListener::node);
     return secured;
 }
 
-struct CheckedListener {
-    TlsListener listener;
-    deploy::ServedCertificate served;
-    std::vector<std::string> problems;
-    bool known = true; ///< it could be asked
-};
-
-CheckedListener checked(Context& context, TlsListener const& listener, TlsCheckOptions const& options)
+void check_all(Context& context, std::vector<CheckedListener>& all, TlsCheckOptions const& options)
 {
-    CheckedListener result{.listener = listener, .served = {}, .problems = {}};
-    auto const deadline = context.clock.now() + 10s;
-    try {
-        auto const connected = base::run(deploy::connect_command(listener, options.authority), deadline, context.stop);
-        auto const certificate = deploy::certificate_in(connected.output);
-        if (!certificate) {
-            throw Error(ExitCode::unavailable, "no certificate received");
-        }
-        auto const shown = base::run(deploy::show_command(*certificate, listener.server_name), deadline, context.stop);
-        result.served = deploy::served_certificate(connected.output, shown.output);
-        result.problems = deploy::problems_of(result.served, context.clock.wall(), options.days);
-    } catch (Error const& error) {
-        result.known = false;
-        result.problems = {fmt::format("not known: {}", error.what())};
+    std::vector<health::TlsListener*> listeners;
+    for (auto& one : all) {
+        one.listener.question.authorities =
+            options.authority.empty() ? context.settings().tls.cacert : options.authority;
+        listeners.push_back(&one.listener);
     }
-    return result;
+    health::meet(listeners, context.clock.now() + 10s, context.stop);
+    auto const now = context.clock.wall();
+    for (auto& one : all) {
+        for (auto const& fault : faults_of(one.listener, now)) {
+            one.problems.push_back(fault.text);
+            one.remedy = one.remedy.empty() ? fault.remedy : one.remedy;
+        }
+        if (auto const end = one.served().expires; !one.listener.served) {
+            one.problems.push_back("not known: " + one.listener.why_unknown);
+        } else if (end > now && *end <= now + std::chrono::days(options.days)) {
+            one.problems.push_back(fmt::format("expires in {} days", (*end - now) / std::chrono::days(1)));
+            one.remedy = one.remedy.empty() ? base::k_renew_certificate : one.remedy;
+        }
+        one.remedy = one.remedy.empty()
+                         ? ""
+                         : base::as_typed(health::with_reload(one.remedy, one.node), health::reach_of(context));
+    }
 }
 
-std::string expiry_text(deploy::ServedCertificate const& served)
+std::string expiry_text(amqp::ServedCertificate const& served)
 {
     return served.expires ? base::format_time(*served.expires).substr(0, 10) : "-";
 }
@@ -254,13 +259,14 @@ void show_checked(Context& context, std::vector<CheckedListener> const& all, Unc
                                       {"nodes_not_checked", unchecked.silent}});
         for (auto const& one : all) {
             json["listeners"].push_back(
-                {{"node", one.listener.node},
+                {{"node", one.node},
                  {"protocol", one.listener.protocol},
-                 {"port", one.listener.port},
-                 {"subject", one.served.subject},
+                 {"port", one.listener.question.port},
+                 {"subject", one.served().subject},
                  {"expires",
-                  one.served.expires ? nlohmann::ordered_json(base::format_time(*one.served.expires)) : nullptr},
-                 {"problems", one.problems}});
+                  one.served().expires ? nlohmann::ordered_json(base::format_time(*one.served().expires)) : nullptr},
+                 {"problems", one.problems},
+                 {"remedy", one.remedy}});
         }
         answer_json(context, json);
         return;
@@ -269,12 +275,12 @@ void show_checked(Context& context, std::vector<CheckedListener> const& all, Unc
         {{"NODE", output::Align::left, true}, {"LISTENER"}, {"EXPIRES"}, {.heading = "CERTIFICATE", .wraps = true}});
     for (auto const& one : all) {
         auto const text = one.problems.empty() ? std::string("good") : fmt::format("{}", fmt::join(one.problems, "; "));
-        auto const style = one.problems.empty() ? output::Style::good
-                           : one.known          ? output::Style::bad
-                                                : output::Style::warning;
-        table.add({one.listener.node,
-                   fmt::format("{}:{}", one.listener.protocol, one.listener.port),
-                   expiry_text(one.served),
+        auto const style = one.problems.empty()  ? output::Style::good
+                           : one.listener.served ? output::Style::bad
+                                                 : output::Style::warning;
+        table.add({one.node,
+                   fmt::format("{}:{}", one.listener.protocol, one.listener.question.port),
+                   expiry_text(one.served()),
                    {text, style}});
     }
     for (auto const& node : unchecked.without_tls) {
@@ -283,28 +289,52 @@ void show_checked(Context& context, std::vector<CheckedListener> const& all, Unc
     for (auto const& node : unchecked.silent) {
         table.add({node, "-", "-", {"not known: the node reports no listener", output::Style::warning}});
     }
-    context.console.answer(table.render(context.console.layout()));
+    auto const layout = context.console.layout();
+    context.console.answer(table.render(layout));
+    std::set<std::string> said;
+    for (auto const& one : all) {
+        if (!one.remedy.empty() && said.insert(one.remedy).second) {
+            context.console.answer(wrapped("→ next: " + output::escaped(one.remedy), layout.width, 2) + "\n");
+        }
+    }
+}
+
+/// Without the management API, whose own certificate may be what keeps rmqha out, the ports of the context are left.
+ExitCode check_own_listeners(Context& context, TlsCheckOptions const& options, Error const& refusal)
+{
+    std::vector<CheckedListener> all;
+    for (auto const& node : context.settings().nodes) {
+        for (auto const& listener : health::own_listeners(node, context.settings().tls)) {
+            all.push_back({node.name.empty() ? config::label(node) : node.name, listener});
+        }
+    }
+    check_all(context, all, options);
+    if (std::ranges::all_of(all, &std::string::empty, &CheckedListener::remedy)) {
+        throw Error(refusal);
+    }
+    context.console.warn("the management API cannot be asked for further listeners");
+    show_checked(context, all, {});
+    return ExitCode::no;
 }
 
 ExitCode check_tls(Context& context, TlsCheckOptions const& options)
 {
-    auto given = options;
-    if (given.authority.empty()) {
-        given.authority = context.settings().tls.cacert;
-    }
     session::Management api(context, 10s);
-    auto const listeners = api.get(management::path::k_listeners, management::read_listeners, "listeners");
-    auto const unchecked = unchecked_nodes(context, api, listeners);
-    std::vector<CheckedListener> all;
-    for (auto const& listener : secured_listeners(context, listeners)) {
-        all.push_back(checked(context, listener, given));
+    std::vector<management::Listener> listeners;
+    try {
+        listeners = api.get(management::path::k_listeners, management::read_listeners, "listeners");
+    } catch (Error const& error) {
+        return check_own_listeners(context, options, error);
     }
+    auto const unchecked = unchecked_nodes(context, api, listeners);
+    auto all = secured_listeners(context, listeners);
+    check_all(context, all, options);
     if (all.empty()) {
         throw Error(ExitCode::no, "no node has a listener with TLS", "To set it up: rmqha cluster tls init HOST...");
     }
     show_checked(context, all, unchecked);
-    bool const bad = std::ranges::any_of(all, [](auto const& one) { return one.known && !one.problems.empty(); });
-    bool const open = std::ranges::any_of(all, [](auto const& one) { return !one.known; });
+    bool const bad = std::ranges::any_of(all, [](auto const& one) { return !one.remedy.empty(); });
+    bool const open = std::ranges::any_of(all, [](auto const& one) { return !one.listener.served; });
     return bad || !unchecked.without_tls.empty() ? ExitCode::no
            : open || !unchecked.silent.empty()   ? ExitCode::partial
                                                  : ExitCode::ok;

@@ -47,7 +47,7 @@ void record_changes(Context& context, DetectReport const& report)
 
 ExitCode detect(Context& context, DetectOptions const& options)
 {
-    auto const snapshot = health::take_snapshot(context, {.queues = false});
+    auto const snapshot = health::take_snapshot(context, {.queues = false, .certificates = true});
     if (snapshot.tunnel_failure) { // nothing was seen
         fail_unless_reached(snapshot);
     }

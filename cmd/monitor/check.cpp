@@ -63,6 +63,13 @@ base::milliseconds time_to_judge(Context& context, CheckOptions const& options)
     return std::chrono::duration_cast<base::milliseconds>(std::max(all, base::Duration::zero()) / k_share);
 }
 
+bool wants_certificates(Report const& report)
+{
+    return std::ranges::any_of(health::codes_of(report.checks), [](auto const& code) {
+        return code.starts_with("CERTIFICATE-") || code == health::k_score_low;
+    });
+}
+
 std::optional<health::ClientLimits> clients_asked(Report const& report)
 {
     auto const codes = health::codes_of(report.checks);
@@ -94,7 +101,8 @@ std::vector<health::Finding> ask(Context& context, CheckOptions const& options, 
                                         .end_to_end = health::codes_of(report.checks).contains("END-TO-END"),
                                         .names = before.names,
                                         .flow = health::needs_flow(report.checks) ? std::optional(flow) : std::nullopt,
-                                        .names_causes = true});
+                                        .names_causes = true,
+                                        .certificates = wants_certificates(report)});
     snapshot.unsynced_since = health::unsynced_since(before);
     if (auto const why = why_not_reached(snapshot)) {
         return {unreached(*why, snapshot, options.unreachable_as, report.checks)};

@@ -63,7 +63,8 @@ Status status_of(Context& context, StatusOptions const& options)
                                                       .clients = options.rules.defaults.clients,
                                                       .end_to_end = options.rules.end_to_end,
                                                       .flow = options.no_queues ? std::nullopt : std::optional(flow),
-                                                      .names_causes = true});
+                                                      .names_causes = true,
+                                                      .certificates = true});
     fail_unless_reached(status.snapshot);
 
     status.context = settings.context;

@@ -1,6 +1,8 @@
 #include "amqp/failure.hpp"
+#include "amqp/tls_session.hpp"
 #include "amqp/transport.hpp"
 #include "base/address.hpp"
+#include "base/certificate_remedies.hpp"
 #include "base/stop.hpp"
 
 #include <netinet/tcp.h>
@@ -15,82 +17,6 @@
 namespace rmqha::amqp {
 
 namespace {
-
-struct FreeContext {
-    void operator()(SSL_CTX* context) const noexcept { SSL_CTX_free(context); }
-};
-struct FreeSession {
-    void operator()(SSL* session) const noexcept { SSL_free(session); }
-};
-using Context = std::unique_ptr<SSL_CTX, FreeContext>;
-using Session = std::unique_ptr<SSL, FreeSession>;
-
-std::string openssl_reason()
-{
-    auto const error = ERR_peek_last_error();
-    char const* const text = ERR_reason_error_string(error);
-    return text != nullptr ? text : "unknown TLS error";
-}
-
-[[noreturn]] void bad_file(char const* what, std::string const& path)
-{
-    auto const first = ERR_peek_error(); // the system's word where there is one: OpenSSL's last is "system lib" then
-    auto const reason =
-        ERR_SYSTEM_ERROR(first) ? std::generic_category().message(ERR_GET_REASON(first)) : openssl_reason();
-    throw base::Error(base::ExitCode::config, fmt::format("cannot use {} \"{}\": {}", what, path, reason),
-                      "The file must exist, be readable and hold PEM.");
-}
-
-/// Instead of OpenSSL's, which asks on the terminal, for each connection anew and beyond every deadline.
-int no_passphrase(char* /*buffer*/, int /*size*/, int /*writing*/, void* was_asked)
-{
-    *static_cast<bool*>(was_asked) = true;
-    return -1;
-}
-
-void use_key(SSL_CTX* context, std::string const& key, std::string const& cert)
-{
-    bool encrypted = false;
-    SSL_CTX_set_default_passwd_cb(context, no_passphrase);
-    SSL_CTX_set_default_passwd_cb_userdata(context, &encrypted);
-    if (SSL_CTX_use_PrivateKey_file(context, key.c_str(), SSL_FILETYPE_PEM) != 1) {
-        if (encrypted) {
-            throw base::Error(base::ExitCode::config, fmt::format("cannot use the client key \"{}\": encrypted", key),
-                              "Use a key without a passphrase: openssl pkey -in KEY -out PLAIN_KEY");
-        }
-        if (ERR_GET_REASON(ERR_peek_last_error()) == X509_R_KEY_VALUES_MISMATCH) {
-            throw base::Error(
-                base::ExitCode::config,
-                fmt::format("cannot use the client key \"{}\": it does not belong to the certificate \"{}\"", key,
-                            cert),
-                "Give the key that belongs to the certificate.");
-        }
-        bad_file("the client key", key);
-    }
-    SSL_CTX_set_default_passwd_cb_userdata(context, nullptr);
-}
-
-Context make_context(base::TlsOptions const& options)
-{
-    ERR_clear_error();
-    Context context(SSL_CTX_new(TLS_client_method()));
-    SSL_CTX_set_min_proto_version(context.get(), TLS1_2_VERSION);
-    SSL_CTX_set_mode(context.get(), SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);
-    SSL_CTX_set_verify(context.get(), options.insecure ? SSL_VERIFY_NONE : SSL_VERIFY_PEER, nullptr);
-    if (options.cacert.empty()) {
-        SSL_CTX_set_default_verify_paths(context.get());
-    } else if (SSL_CTX_load_verify_locations(context.get(), options.cacert.c_str(), nullptr) != 1) {
-        bad_file("the CA certificate", options.cacert);
-    }
-    if (!options.cert.empty() && SSL_CTX_use_certificate_chain_file(context.get(), options.cert.c_str()) != 1) {
-        bad_file("the client certificate", options.cert);
-    }
-    auto const& key = options.key.empty() ? options.cert : options.key;
-    if (!key.empty()) {
-        use_key(context.get(), key, options.cert);
-    }
-    return context;
-}
 
 void expect_peer(SSL* session, std::string const& host, base::TlsOptions const& options)
 {
@@ -117,12 +43,12 @@ Failure not_verified(SSL* session, long verified, std::string const& name)
     case X509_V_ERR_HOSTNAME_MISMATCH:
     case X509_V_ERR_IP_ADDRESS_MISMATCH:
         return {FailureKind::tls, fmt::format("the server's certificate is not for \"{}\"", name), 0,
-                "Connect with a name in the certificate, or give that name with --server-name."};
+                fmt::format("Connect with a name in the certificate, or give that name with --server-name; or {}.", base::k_match_name)};
     case X509_V_ERR_CERT_HAS_EXPIRED:
         if (own_has_expired(session)) {
-            return {FailureKind::tls, k_certificate_expired, 0, "Renew the certificate on the node."};
+            return {FailureKind::tls, k_certificate_expired, 0, fmt::format("To let clients in again, {}.", base::k_renew_certificate)};
         }
-        return {FailureKind::tls, "the CA certificate of the server has expired", 0,
+        return {FailureKind::tls, "the server's CA certificate has expired", 0,
                 "Give the new CA certificate with --cacert; the node may need a new certificate too."};
     case X509_V_ERR_CERT_NOT_YET_VALID:
         return {FailureKind::tls, "the server's certificate is not valid yet", 0,
@@ -130,7 +56,7 @@ Failure not_verified(SSL* session, long verified, std::string const& name)
     default:
         return {FailureKind::tls,
                 fmt::format("the server's certificate is not trusted: {}", X509_verify_cert_error_string(verified)), 0,
-                "Give its CA certificate with --cacert."};
+                fmt::format("Give its CA certificate with --cacert. If other clients fail too, {}.", base::k_complete_chain)};
     }
 }
 
@@ -158,6 +84,10 @@ Failure handshake_failure(SSL* session, std::string const& host, base::TlsOption
         return {FailureKind::tls, fmt::format("the server refused the TLS handshake: {}", openssl_reason()), 0,
                 "The server may require a valid client certificate that it trusts (--cert, --key)."};
     }
+    if (code == SSL_R_BAD_SIGNATURE || code == SSL_R_WRONG_SIGNATURE_TYPE) {
+        return {FailureKind::tls, "the server's key does not belong to its certificate", 0,
+                fmt::format("To let clients in again, {}.", base::k_match_key)};
+    }
     if (code == SSL_R_TLSV1_ALERT_PROTOCOL_VERSION || code == SSL_R_UNSUPPORTED_PROTOCOL) {
         return {FailureKind::tls, "the server supports neither TLS 1.2 nor 1.3", 0,
                 "Allow one of them on the node (ssl_options.versions)."};
@@ -167,7 +97,7 @@ Failure handshake_failure(SSL* session, std::string const& host, base::TlsOption
 
 class TlsTransport final : public Transport {
 public:
-    TlsTransport(base::Fd fd, Context context)
+    TlsTransport(base::Fd fd, TlsContext context)
         : m_tcp(make_tcp_transport(std::move(fd))), m_context(std::move(context)), m_session(SSL_new(m_context.get()))
     {
         SSL_set_fd(m_session.get(), m_tcp->fd());
@@ -258,8 +188,8 @@ private:
     }
 
     std::unique_ptr<Transport> m_tcp;
-    Context m_context;
-    Session m_session;
+    TlsContext m_context;
+    TlsSession m_session;
     short m_wanted = 0;
 };
 
@@ -269,17 +199,10 @@ std::unique_ptr<Transport> make_tls_transport(base::Fd connected, std::string co
                                               base::TlsOptions const& options, base::TimePoint deadline,
                                               base::Stop const& stop)
 {
-    auto transport = std::make_unique<TlsTransport>(std::move(connected), make_context(options));
+    auto transport = std::make_unique<TlsTransport>(std::move(connected), make_tls_context(options));
     expect_peer(transport->session(), host, options);
     while (!transport->shake_hands(host, options)) {
-        stop.throw_if_requested();
-        if (std::chrono::steady_clock::now() >= deadline) {
-            throw Failure(FailureKind::timed_out, "connected, but no answer to the TLS handshake in time");
-        }
-        pollfd waiting[2] = {
-            {.fd = transport->fd(), .events = static_cast<short>(POLLIN | transport->wanted_events()), .revents = 0},
-            {.fd = stop.fd(), .events = POLLIN, .revents = 0}};
-        ::poll(waiting, 2, base::poll_timeout(deadline));
+        await_handshake(transport->fd(), transport->wanted_events() != 0, deadline, stop);
     }
     return transport;
 }

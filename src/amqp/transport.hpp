@@ -53,6 +53,8 @@ void greet_any(std::vector<SocketAddress> addresses, Greet const& greet, base::T
 
 std::unique_ptr<Transport> make_tcp_transport(base::Fd connected);
 
+/// How the reason of a Failure(tls) begins if a TLS server has answered.
+inline constexpr char const* k_of_tls_server = "the server";
 /// Reason of the Failure(tls) when it is the server's own certificate that has expired.
 inline constexpr char const* k_certificate_expired = "the server's certificate has expired";
 

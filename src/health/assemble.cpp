@@ -72,7 +72,7 @@ void judge_state(Node& node, Hearsay const& peers)
         node.management.answered() || node.metrics.answered() || node.management.outcome == Asked::Outcome::denied;
     // Who refuses a login is alive; that we may not in is told apart (gaps.cpp).
     bool const answers_amqp = node.amqp.answered() || node.amqp.outcome == Asked::Outcome::denied;
-    if (answers_amqp || answers_http || peers.says_running()) {
+    if (answers_amqp || answers_http || peers.says_running() || (node.amqp.by_tls_server && !peers.says_stopped())) {
         if (peers.drained()) {
             node.state = NodeState::draining;
         } else if (answers_amqp) {

@@ -124,7 +124,7 @@ std::vector<Check> const& checks()
         {"views", {"VIEWS-DISAGREE"}},
         {"alarms", {"ALARM-MEMORY", "ALARM-DISK"}},
         {"listeners", {"LISTENER-MISSING"}},
-        {"certificates", {"CERTIFICATE-EXPIRES"}},
+        {"certificates", {"CERTIFICATE-EXPIRES", "CERTIFICATE-REJECTED"}},
         {"vhosts", {"VHOST-DOWN"}},
         {"queues", {"QUEUE-DOWN", "QUEUE-CRITICAL"}},
         {"replicas",

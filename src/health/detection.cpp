@@ -173,6 +173,14 @@ public:
             judge_partitioned(found);
             return found;
         }
+        auto const certificate = std::ranges::find_if(
+            m_findings, [&](Finding const& one) { return one.object == node.object() && turns_clients_away(one); });
+        if (certificate != m_findings.end()) {
+            found.condition = Condition::refusing;
+            found.why = "it runs, but clients cannot use TLS: " + certificate->evidence;
+            found.remedy = certificate->remedy;
+            return found;
+        }
         if (found.condition == Condition::draining) {
             found.why = "in maintenance mode: accepts no client connections";
         }
@@ -225,7 +233,7 @@ private:
 bool gives_no_sign(Node const& node)
 {
     bool const lost = node.amqp.outcome == Asked::Outcome::timed_out || node.amqp.outcome == Asked::Outcome::failed;
-    return !node.answers() &&
+    return !node.answers() && !node.amqp.by_tls_server &&
            (node.state == NodeState::unreachable || (lost && node.management.outcome != Asked::Outcome::refused));
 }
 
@@ -276,7 +284,8 @@ std::vector<Gap> unknown_of(Snapshot const& snapshot)
                          [](Gap const& gap) { return gap.code == k_metadata_no_majority; });
     for (Node const& node : snapshot.nodes) {
         if (node.state == NodeState::unreachable) {
-            unknown.push_back({"NODE-UNREACHABLE", node.object(), "only its peers report it as running", {}});
+            auto const why = node.amqp.by_tls_server ? node.amqp.reason : "only its peers report it as running";
+            unknown.push_back({"NODE-UNREACHABLE", node.object(), why, {}});
         } else if (node.state == NodeState::running && !node.view && some_told) {
             unknown.push_back(
                 {"VIEWS-DISAGREE", node.object(), "does not report which peers it sees: " + node.management.reason, {}});

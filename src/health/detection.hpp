@@ -15,7 +15,7 @@ enum class Condition {
     draining,    ///< in maintenance mode: it runs, and takes no clients
     unreachable, ///< its peers see it running, and this host cannot log in
     partitioned, ///< it runs, and so does a peer, and one of them does not see the other
-    refusing,    ///< it refuses the login that other nodes take
+    refusing,    ///< it refuses the login that other nodes take, or clients reject its certificate
     app_stopped, ///< Erlang runs there, RabbitMQ does not: stop_app, pause_minority, or it is still starting
     silent,      ///< takes connections and says nothing: stopped, or overloaded beyond use
     down,

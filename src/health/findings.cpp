@@ -1,7 +1,9 @@
 #include "health/findings.hpp"
 
 #include "base/broker_tool.hpp"
+#include "base/certificate_remedies.hpp"
 #include "base/units.hpp"
+#include "health/certificates.hpp"
 #include "health/flow_findings.hpp"
 #include "usage/causes.hpp"
 
@@ -9,6 +11,7 @@
 
 #include <algorithm>
 #include <array>
+#include <climits>
 #include <cstdlib>
 #include <map>
 
@@ -48,6 +51,7 @@ public:
         listener();
         end_to_end();
         certificate();
+        rejected_certificates();
         vhosts();
         alarms();
         pressure();
@@ -89,7 +93,9 @@ private:
             break;
         case NodeState::unreachable:
             add("NODE-UNREACHABLE", Severity::warning, m_node.why,
-                m_node.address.empty() ? "add it with --node" : "rmqha connect --node " + shell_word(m_node.address),
+                m_node.amqp.by_tls_server ? m_node.amqp.hint
+                : m_node.address.empty()  ? "add it with --node"
+                                          : "rmqha connect --node " + shell_word(m_node.address),
                 own_cause());
             break;
         case NodeState::draining:
@@ -143,30 +149,78 @@ private:
         }
     }
 
-    /// The two ways in may show different certificates; the one that ends first counts.
+    static std::string name_of(TlsListener const& listener)
+    {
+        auto const& protocol = listener.protocol;
+        return protocol == "amqp/ssl"           ? "AMQP"
+               : protocol == "https"            ? "the management API"
+               : protocol == "https/prometheus" ? "Prometheus"
+                                                : protocol;
+    }
+
+    /// "A, B and C"
+    static std::string listed(std::set<std::string> const& names)
+    {
+        auto const last = std::prev(names.end());
+        return names.size() == 1 ? *last : fmt::format("{} and {}", fmt::join(names.begin(), last, ", "), *last);
+    }
+
+    void rejected_certificates()
+    {
+        std::map<std::pair<std::string, std::string>, std::set<std::string>> listeners; // by fault and remedy
+        for (auto const& listener : m_node.tls_listeners) {
+            for (auto const& fault : faults_of(listener, m_snapshot.taken)) {
+                if (!fault.is_expiry) {
+                    listeners[{fault.text, fault.remedy}].insert(name_of(listener));
+                }
+            }
+        }
+        if (!listeners.empty()) {
+            auto const& [fault, names] = *listeners.begin();
+            add(k_certificate_rejected, Severity::critical,
+                fmt::format("certificate for {} {}", listed(names), fault.first),
+                with_reload(fault.second, m_node.label()), "certificate " + m_node.label());
+        }
+    }
+
+    /// The listeners may show different certificates; the one that ends first counts.
     void certificate()
     {
-        auto const& amqp = m_node.amqp_certificate_days;
-        auto const& management = m_node.management_certificate_days;
-        if (!amqp && !management) {
+        std::map<std::string, int> left; // days, by listener
+        for (auto const& [name, days] : {std::pair{"AMQP", m_node.amqp_certificate_days},
+                                         std::pair{"the management API", m_node.management_certificate_days}}) {
+            if (days) {
+                left[name] = *days;
+            }
+        }
+        for (auto const& listener : m_node.tls_listeners) {
+            if (listener.served && listener.served->expires) {
+                auto const days = std::chrono::floor<std::chrono::days>(*listener.served->expires - m_snapshot.taken);
+                auto& least = left.try_emplace(name_of(listener), INT_MAX).first->second;
+                least = std::min(least, static_cast<int>(days.count()));
+            }
+        }
+        if (left.empty()) {
             return;
         }
-        bool const by_amqp = amqp && (!management || *amqp <= *management);
-        int const days = by_amqp ? *amqp : *management;
+        int const days = std::ranges::min_element(left, {}, [](auto const& one) { return one.second; })->second;
         auto const& levels = m_rules.certificate_days_min;
         if (days > levels.warning) {
             return;
         }
         bool const critical = days <= levels.critical.value_or(INT64_MIN);
         auto const limit = critical ? *levels.critical : levels.warning;
-        bool const same = amqp && management && std::abs(*amqp - *management) <= 1; // asked a moment apart
-        auto const* const where = same ? "AMQP and the management API" : by_amqp ? "AMQP" : "the management API";
+        std::set<std::string> where;
+        for (auto const& [name, its_days] : left) {
+            if (its_days <= days + 1) { // asked a moment apart
+                where.insert(name);
+            }
+        }
         auto const when = days < 0 ? std::string("has expired") : fmt::format("expires in {} days", days);
         Finding& finding =
             add("CERTIFICATE-EXPIRES", critical ? Severity::critical : Severity::warning,
-                fmt::format("certificate for {} {} (certificate_days_min {})", where, when, limit),
-                fmt::format("renew the certificate, then reload it: rabbitmqctl -n {} eval 'ssl:clear_pem_cache().'",
-                            m_node.label()),
+                fmt::format("certificate for {} {} (certificate_days_min {})", listed(where), when, limit),
+                with_reload(base::k_renew_certificate, m_node.label()),
                 "certificate " + m_node.label());
         finding.value = days;
         finding.limit = static_cast<double>(limit);
@@ -298,6 +352,12 @@ private:
 };
 
 } // namespace
+
+bool turns_clients_away(Finding const& finding)
+{
+    return finding.severity == Severity::critical &&
+           (finding.code == k_certificate_rejected || (finding.code == k_certificate_expires && finding.value < 0.0));
+}
 
 std::optional<double> disk_usage_of(Node const& node)
 {

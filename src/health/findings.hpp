@@ -93,6 +93,9 @@ void add_backlog_findings(Queue const& queue, Snapshot const& snapshot, flow::Th
 /// A thousand or more queues with like names and no consumers. Appends.
 void add_leak_findings(std::vector<Queue> const& queues, flow::Thresholds const& thresholds, std::vector<Finding>& out);
 
+/// Whether it is about a certificate that clients reject now.
+bool turns_clients_away(Finding const& finding);
+
 /// The limit of the disk alarm as a percentage of the node's free space; nothing when it reported none.
 std::optional<double> disk_usage_of(Node const& node);
 

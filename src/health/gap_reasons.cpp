@@ -2,6 +2,7 @@
 
 #include "base/broker_tool.hpp"
 #include "base/units.hpp"
+#include "health/certificates.hpp"
 #include "health/members.hpp"
 
 #include <fmt/format.h>
@@ -55,6 +56,9 @@ std::string remedy_for(Problem const* problem, Answers const& answers)
     }
     if (problem->cause == Problem::Cause::tunnel) {
         return problem->hint;
+    }
+    if (problem->kind == Problem::Kind::unreachable && blames_certificate(problem->reason)) {
+        return "rmqha cluster tls check";
     }
     switch (problem->kind) {
     case Problem::Kind::permission:

@@ -209,6 +209,7 @@ std::vector<std::string> from_the_same_question(std::string const& code)
     static std::map<std::string, std::vector<std::string>> const k_codes{
         {"MEMORY-HIGH", {"DISK-LOW", "FDS-HIGH", "SOCKETS-HIGH"}},
         {"ALARM-MEMORY", {"ALARM-DISK"}},
+        {"CERTIFICATE-EXPIRES", {"CERTIFICATE-REJECTED"}},
         {"QUEUE-DOWN",
          {"QUEUE-CRITICAL", "QUEUE-UNDER-REPLICATED", "MIRROR-UNSYNCED", "QUEUE-BACKLOG", "QUEUE-NO-CONSUMER",
           "LEADERS-SKEWED", "REPLICA-LAGGING", k_stream_one_replica, k_coordinator_missing, k_dead_letters}},

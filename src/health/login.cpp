@@ -27,6 +27,7 @@ Asked asked_of_failure(amqp::Failure const& failure, amqp::Timings const& timing
     default:
         asked.outcome = Asked::Outcome::failed;
         asked.hint = failure.hint();
+        asked.by_tls_server = failure.kind() == amqp::FailureKind::tls && asked.reason.starts_with(amqp::k_of_tls_server);
     }
     return asked;
 }

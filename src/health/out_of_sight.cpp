@@ -71,7 +71,7 @@ bool OutOfSight::contains(std::string const& code, Object const& object) const
     if (code == "REPLICA-LAGGING") {
         return in(m_unlagged);
     }
-    return (code == "DISK-LOW" || code == "CERTIFICATE-EXPIRES") && in(m_nodes);
+    return (code == "DISK-LOW" || code.starts_with("CERTIFICATE-")) && in(m_nodes);
 }
 
 bool all_counted(Snapshot const& snapshot)

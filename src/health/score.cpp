@@ -38,6 +38,7 @@ int points_of(std::string_view code)
         {"VHOST-DOWN", 20},
         {"SOCKETS-HIGH", 5},
         {"CERTIFICATE-EXPIRES", 5},
+        {"CERTIFICATE-REJECTED", 15},
         {"FEATURE-FLAGS-OFF", 2},
         {"REPLICA-LAGGING", 3},
         {"END-TO-END", 15},

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "amqp/served_certificate.hpp"
 #include "base/clock.hpp"
 #include "base/error.hpp"
 #include "base/remedy.hpp"
@@ -43,6 +44,7 @@ struct Asked {
     base::Duration took{};
     std::string hint{}; ///< what to do about it, where more is known than that nobody answers
     base::ExitCode code = base::ExitCode::unavailable; ///< of a command that ends because every node fails like this
+    bool by_tls_server = false; ///< it failed at a certificate or key, so the node runs
 
     bool answered() const noexcept { return outcome == Outcome::answered; }
 };
@@ -66,6 +68,13 @@ struct View {
     std::set<std::string> running; ///< itself too
     std::string source;            ///< "management" or "metrics"
     std::set<std::string> members{}; ///< running or not; only the management API reports them
+};
+
+struct TlsListener {
+    std::string protocol; ///< as the broker calls it: "amqp/ssl", "https"
+    amqp::CertificateQuestion question;
+    std::optional<amqp::ServedCertificate> served{};
+    std::string why_unknown{};
 };
 
 struct Node {
@@ -109,6 +118,7 @@ struct Node {
     base::Told<int> management_certificate_days;
     std::string configured_zone{}; ///< this and the next are sources of zones::layout_of(); empty: none
     std::string tagged_zone{};
+    std::vector<TlsListener> tls_listeners{}; ///< only if they were asked for
 
     bool up() const noexcept { return state != NodeState::silent && state != NodeState::down; }
     /// Something there said something, if only that we may not ask.

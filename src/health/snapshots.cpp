@@ -5,9 +5,11 @@
 #include "base/units.hpp"
 #include "config/configuration.hpp"
 #include "health/asker.hpp"
+#include "health/certificates.hpp"
 #include "health/findings.hpp"
 #include "health/members.hpp"
 #include "health/unreached.hpp"
+#include "management/users.hpp"
 #include "output/console.hpp"
 #include "session/connection.hpp"
 #include "session/network.hpp"
@@ -94,7 +96,8 @@ Snapshots::Snapshots(session::Session& session, SnapshotOptions const& options)
       m_stop(options.stop == nullptr ? session.stop : *options.stop),
       m_collecting(collect_options(session, options)),
       m_transport(session.network.make_transport()),
-      m_names(options.names)
+      m_names(options.names),
+      m_certificates(options.certificates)
 {
     if (options.flow) {
         m_flow.emplace(*options.flow);
@@ -104,6 +107,16 @@ Snapshots::Snapshots(session::Session& session, SnapshotOptions const& options)
     }
 }
 
+void Snapshots::add_certificates(Snapshot& snapshot, Answers const& nodes)
+{
+    constexpr auto k_handshake_time = std::chrono::seconds(2); // a firewall may drop what goes to other ports
+    auto const listed = management::read_listeners(
+        Asker(nodes, m_collecting, *m_transport, m_stop).ask({management::path::k_listeners}).front());
+    auto const now = m_session.clock.now();
+    auto const time = std::min<base::Duration>(k_handshake_time, (m_collecting.deadline - now) / 3);
+    add_tls_listeners(snapshot, listed, m_session.settings(), now + time, m_stop);
+}
+
 Snapshot Snapshots::take(base::TimePoint deadline)
 {
     base::TimePoint const start = m_session.clock.now();
@@ -111,10 +124,13 @@ Snapshot Snapshots::take(base::TimePoint deadline)
     auto const taken = m_session.clock.wall();
     auto answers = collect(m_collecting, *m_transport, m_stop);
     recall_names(answers, m_names);
-    auto const for_flow = m_memory_max ? std::optional(FlowAnswers(answers)) : std::nullopt;
+    auto const for_flow = m_memory_max || m_certificates ? std::optional(FlowAnswers(answers)) : std::nullopt;
     m_collecting.deadline += answers.added;
     auto snapshot = assemble(std::move(answers));
     snapshot.taken = taken;
+    if (m_certificates && !for_flow->has_hanging_node && !snapshot.tunnel_failure) {
+        add_certificates(snapshot, for_flow->nodes);
+    }
     if (m_flow) {
         snapshot.flow = m_flow->examine(snapshot, *for_flow, m_collecting, *m_transport, m_stop);
     }

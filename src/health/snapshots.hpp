@@ -29,6 +29,7 @@ struct SnapshotOptions {
     std::optional<FlowOptions> flow{};                              ///< check whether messages flow; needs `queues`
     std::optional<management::QueueKey> only_queue{}; ///< see CollectOptions
     bool names_causes = false; ///< of a shortage of memory or descriptors; `flow` implies it
+    bool certificates = false; ///< shake hands with the TLS listeners
 };
 
 /// Kept back from a command's deadline for judging and showing what came.
@@ -51,6 +52,8 @@ public:
     Snapshot take(base::TimePoint deadline);
 
 private:
+    void add_certificates(Snapshot& snapshot, Answers const& nodes);
+
     session::Session& m_session;
     base::Stop const& m_stop;
     CollectOptions m_collecting;
@@ -58,6 +61,7 @@ private:
     std::map<std::string, std::string> m_names; ///< by address
     std::optional<FlowObserver> m_flow;
     std::optional<config::Levels> m_memory_max; ///< from which on its causes are asked for
+    bool m_certificates;
 };
 
 /// One picture, a little before the command's deadline. Throws as Snapshots does.

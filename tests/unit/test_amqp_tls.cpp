@@ -153,7 +153,7 @@ TEST_CASE("an authority that has expired is told from the server's own certifica
     authority.write(world.cacert);
     Certificate const signed_before({.name = "node", .alternative = "DNS:node.example", .by = &authority});
     auto const failure = world.refuses(signed_before, {.cacert = world.cacert});
-    CHECK(failure.what() == std::string("the CA certificate of the server has expired"));
+    CHECK(failure.what() == std::string("the server's CA certificate has expired"));
 }
 
 TEST_CASE("a certificate of tomorrow points to a wrong clock")

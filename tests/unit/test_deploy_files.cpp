@@ -2,7 +2,6 @@
 #include "base/units.hpp"
 #include "deploy/broker_conf.hpp"
 #include "deploy/deploy.hpp"
-#include "deploy/served_certificate.hpp"
 #include "deploy/template.hpp"
 #include "support/catch.hpp"
 
@@ -185,25 +184,6 @@ TEST_CASE("hosts with dots need long node names")
     auto const files = deploy::files_for_systemd(cluster_of({"a.example.com"}), {});
     CHECK_THAT(text_of(files, "rabbitmq-env.conf"), Contains("USE_LONGNAME=true"));
     CHECK_THAT(text_of(files, "install"), Contains("install -m 644 rabbitmq-env.conf"));
-}
-
-TEST_CASE("a served certificate: expired, soon expired, for another name, from an unknown authority")
-{
-    using namespace std::chrono_literals;
-    auto const now = *base::parse_time("2026-12-21T07:00:00Z");
-    std::string const good = "subject=CN=a\nnotAfter=2027-12-24 07:03:52Z\nHostname a does match certificate\n";
-    auto const served = deploy::served_certificate("x\n    Verify return code: 0 (ok)\n", good);
-    CHECK(served.subject == "CN=a");
-    CHECK(deploy::problems_of(served, now, 30).empty());
-    CHECK(deploy::problems_of(served, now, 400) == std::vector<std::string>{"expires in 368 days"});
-    CHECK(deploy::problems_of(served, now + 24h * 400, 30).front() == "has expired");
-    auto const bad =
-        deploy::served_certificate("Verify return code: 18 (self-signed certificate)\n",
-                                   "notAfter=2027-12-24 07:03:52Z\nHostname b does NOT match certificate\n");
-    CHECK(deploy::problems_of(bad, now, 30) ==
-          std::vector<std::string>{"is for other host names", "is not trusted: self-signed certificate"});
-    CHECK(deploy::problems_of(deploy::served_certificate("", ""), now, 30).size() ==
-          3); // nothing known is nothing good
 }
 
 TEST_CASE("haproxy.cfg: the example's servers become the cluster's")

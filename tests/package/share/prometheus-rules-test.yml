@@ -159,6 +159,7 @@ tests:
       - {series: 'rmqha_up{cluster="a"}', values: 1x400}
       - {series: 'rmqha_last_run_timestamp_seconds{cluster="a"}', values: 0+60x400}
       - {series: 'rmqha_findings{cluster="a",code="SOCKETS-HIGH",severity="WARNING"}', values: 2x400}
+      - {series: 'rmqha_findings{cluster="a",code="CERTIFICATE-REJECTED",severity="CRITICAL"}', values: 1x400}
       - {series: 'rmqha_findings{cluster="a",code="LISTENER-MISSING",severity="CRITICAL"}', values: 1x400}
       - {series: 'rmqha_findings{cluster="a",code="VIEWS-DISAGREE",severity="CRITICAL"}', values: 1x400}
       - {series: 'rmqha_findings{cluster="a",code="PARTITION",severity="CRITICAL"}', values: 2x400}
@@ -188,6 +189,7 @@ tests:
         exp_samples:
           - {labels: '{alertname="RabbitmqSocketsHigh"}', value: 1}
           - {labels: '{alertname="RabbitmqListenerMissing"}', value: 1}
+          - {labels: '{alertname="RabbitmqCertificateRejected"}', value: 1}
           - {labels: '{alertname="RabbitmqPartition"}', value: 2}
           - {labels: '{alertname="RabbitmqVhostDown"}', value: 1}
           - {labels: '{alertname="RabbitmqMetadataNoMajority"}', value: 1}

@@ -1,0 +1,79 @@
+#include "amqp/served_certificate.hpp"
+
+#include "amqp/failure.hpp"
+#include "amqp/tls_session.hpp"
+#include "amqp/transport.hpp"
+#include "base/address.hpp"
+#include "base/stop.hpp"
+
+#include <openssl/err.h>
+#include <openssl/x509v3.h>
+
+#include <ctime>
+
+namespace rmqha::amqp {
+namespace {
+
+std::string subject_of(X509 const* certificate)
+{
+    std::unique_ptr<BIO, decltype(&BIO_free)> const text(BIO_new(BIO_s_mem()), BIO_free);
+    X509_NAME_print_ex(text.get(), X509_get_subject_name(certificate), 0, XN_FLAG_RFC2253);
+    char* data = nullptr;
+    auto const size = BIO_ctrl(text.get(), BIO_CTRL_INFO, 0, &data);
+    return {data, static_cast<std::size_t>(size)};
+}
+
+ServedCertificate certificate_of(SSL* session, std::string const& name)
+{
+    auto* const certificate = SSL_get0_peer_certificate(session);
+    std::tm end{};
+    if (certificate == nullptr || ASN1_TIME_to_tm(X509_get0_notAfter(certificate), &end) != 1) {
+        return {};
+    }
+    auto const verified = SSL_get_verify_result(session);
+    return {.subject = subject_of(certificate),
+            .expires = std::chrono::system_clock::from_time_t(timegm(&end)),
+            .matches = (base::ip_version(name) != 0
+                            ? X509_check_ip_asc(certificate, name.c_str(), 0)
+                            : X509_check_host(certificate, name.c_str(), name.size(), 0, nullptr)) == 1,
+            .not_trusted = verified == X509_V_OK ? "" : X509_verify_cert_error_string(verified)};
+}
+
+} // namespace
+
+ServedCertificate served_certificate(CertificateQuestion const& question, base::TimePoint deadline,
+                                     base::Stop const& stop)
+{
+    auto const context = question.authorities ? make_tls_context({.cacert = *question.authorities, .insecure = true})
+                                              : TlsContext(SSL_CTX_new(TLS_client_method()));
+    // Suspends the handshake. The broker would log an error for a client without a certificate.
+    SSL_CTX_set_client_cert_cb(context.get(), [](SSL*, X509**, EVP_PKEY**) { return -1; });
+    auto const fd = connect_any(resolve(question.host, question.port, deadline, stop), deadline, stop);
+    TlsSession const session(SSL_new(context.get()));
+    SSL_set_fd(session.get(), fd.get());
+    if (base::ip_version(question.server_name) == 0) {
+        SSL_set_tlsext_host_name(session.get(), question.server_name.c_str());
+    }
+    for (;;) {
+        ERR_clear_error();
+        auto const state = SSL_get_error(session.get(), SSL_connect(session.get()));
+        if (state == SSL_ERROR_WANT_READ || state == SSL_ERROR_WANT_WRITE) {
+            await_handshake(fd.get(), state == SSL_ERROR_WANT_WRITE, deadline, stop);
+            continue;
+        }
+        auto const reason = ERR_GET_REASON(ERR_peek_last_error());
+        auto const text = openssl_reason();
+        auto served = certificate_of(session.get(), question.server_name);
+        if (state == SSL_ERROR_NONE) {
+            SSL_shutdown(session.get());
+        } else if (state != SSL_ERROR_WANT_X509_LOOKUP) {
+            if (!served.expires && reason < SSL_AD_REASON_OFFSET) { // not even an alert
+                throw Failure(FailureKind::tls, "no certificate received");
+            }
+            served.failure = text;
+        }
+        return served;
+    }
+}
+
+} // namespace rmqha::amqp

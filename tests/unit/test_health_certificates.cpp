@@ -1,0 +1,26 @@
+#include "health/certificates.hpp"
+#include "support/catch.hpp"
+
+using namespace rmqha;
+using namespace std::chrono_literals;
+
+TEST_CASE("a served certificate: expired, for another name, from an unknown authority, with another key")
+{
+    auto const now = std::chrono::system_clock::time_point(1000h);
+    auto const faults = [&](amqp::ServedCertificate const& served, bool verifies = true) {
+        health::TlsListener const listener{
+            "amqp/ssl", {.host = "a", .authorities = verifies ? std::optional<std::string>("") : std::nullopt}, served};
+        std::string texts;
+        for (auto const& fault : health::faults_of(listener, now)) {
+            texts += fault.text + ";";
+        }
+        return texts;
+    };
+    CHECK(faults({.expires = now + 1s, .matches = true}).empty());
+    CHECK(faults({.expires = now, .matches = true, .not_trusted = "certificate has expired"}) == "has expired;");
+    amqp::ServedCertificate const foreign{.expires = now + 1s, .not_trusted = "self-signed certificate"};
+    CHECK(faults(foreign) == "is for other host names;is not trusted: self-signed certificate;");
+    CHECK(faults(foreign, false).empty());
+    CHECK_THAT(faults({.expires = now + 1s, .matches = true, .failure = "bad signature"}, false),
+               Catch::Contains("its key"));
+}
