@@ -448,7 +448,8 @@ A cluster has recovered when its nodes see each other, and it can spare a node a
 streams, the stream coordinator and the metadata store have their members, and these take part. *recover* waits for
 members that are catching up. It then checks the cluster as *rmqha monitor check* does, if it can log in. A member that
 stays missing, or a critical finding about nodes, partitions, alarms, listeners, vhosts or a queue that is down, is
-reported after a minute, and the exit code is 1.
+reported after a minute, and the exit code is 1. So is a certificate that clients reject, and a login of the context
+that the nodes refuse. Other findings are shown as warnings; the cluster then "needs no recovery", but is not called healthy.
 
 Name all nodes of the cluster, in the context or by *--node*. If another member is still down at the end, or a memory
 or disk alarm blocks publishers, the command reports the problem and exits with 1. With *--cluster*, it also does so

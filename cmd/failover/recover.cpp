@@ -41,8 +41,13 @@ std::string question_of(procedure::Step const& step)
                                   : fmt::format("{} {}, and lose {}", step.code, step.node, step.loss);
 }
 
-ExitCode answer(Context& context, RecoveryReport report)
+ExitCode answer(Context& context, RecoveryReport report, std::vector<std::string> const& doubts)
 {
+    constexpr std::size_t k_most_doubts = 3;
+    for (std::size_t i = 0; !report.stuck && i < std::min(doubts.size(), k_most_doubts); ++i) {
+        context.console.warn(doubts[i]);
+    }
+    report.has_doubts = !doubts.empty();
     report.given_up = recover::given_up_nodes(report.facts);
     add_context_option(context, report.stuck);
     answer(context, output::escaped_lines(recovery_page(report)), recovery_json(report));
@@ -94,14 +99,15 @@ struct RecoverRequest {
     recover::Wanted wanted;
     std::string what; ///< see RecoveryReport
     bool backup = true;
+    std::vector<std::string> doubts{}; ///< see recover::make_health_check()
 };
 
-ExitCode bring_back(Context& context, RecoverRequest const& request, procedure::World const& world)
+ExitCode bring_back(Context& context, RecoverRequest& request, procedure::World const& world)
 {
-    auto const health = recover::make_health_check(context);
+    auto const health = recover::make_health_check(context, request.doubts);
     if (!world.dry_run) {
         auto const outcome = recover::recover(request.nodes, request.wanted, world, health);
-        return answer(context, report_of(outcome, request.what, world.runner));
+        return answer(context, report_of(outcome, request.what, world.runner), request.doubts);
     }
     auto const facts = recover::look_ahead(request.nodes, world);
     auto const tried = recover::unfinished(*world.journal, context.clock.wall());
@@ -110,10 +116,10 @@ ExitCode bring_back(Context& context, RecoverRequest const& request, procedure::
     if (report.entries.empty() && report.waits.empty() && !report.stuck) {
         report.stuck = health(facts);
     }
-    return answer(context, report);
+    return answer(context, report, request.doubts);
 }
 
-ExitCode give_up(Context& context, RecoverRequest const& request, procedure::World const& world)
+ExitCode give_up(Context& context, RecoverRequest& request, procedure::World const& world)
 {
     recover::RescueOptions const options{
         .lost = request.wanted.lost, .backup = request.backup, .seen = request.wanted.seen};
@@ -127,7 +133,7 @@ ExitCode give_up(Context& context, RecoverRequest const& request, procedure::Wor
                               .plan = forecast.plan,
                               .complete = forecast.complete};
         add_decisions(report, forecast.decisions, world.runner);
-        return answer(context, report);
+        return answer(context, report, request.doubts);
     }
     auto const announce = [&](recover::RescuePlan const& plan) {
         auto const page = rescue_plan_page(plan);
@@ -139,10 +145,11 @@ ExitCode give_up(Context& context, RecoverRequest const& request, procedure::Wor
             context.console.note("without the lost nodes:\n" + page);
         }
     };
-    auto const outcome = recover::rescue(request.nodes, options, world, announce, recover::make_health_check(context));
+    auto const outcome =
+        recover::rescue(request.nodes, options, world, announce, recover::make_health_check(context, request.doubts));
     auto report = report_of(outcome, request.what, world.runner);
     report.plan = outcome.plan;
-    return answer(context, report);
+    return answer(context, report, request.doubts);
 }
 
 ExitCode recover_nodes(Context& context, RecoverOptions const& options)

@@ -108,7 +108,9 @@ std::string recovery_page(RecoveryReport const& report)
         return text + "What each queue loses is known only when the survivors are running; rmqha then asks again.\n";
     }
     text += report.dry_run && !report.entries.empty() ? "" : given_up_note(report.given_up);
-    auto const* const end = report.entries.empty() && report.waits.empty() ? "is healthy: nothing to do"
+    auto const* const nothing = report.has_doubts ? "needs no recovery: nothing to do, but see rmqha monitor check"
+                                                  : "is healthy: nothing to do";
+    auto const* const end = report.entries.empty() && report.waits.empty() ? nothing
                             : report.dry_run                               ? "would be healthy after this"
                                                                            : "has recovered";
     return text + fmt::format("{} {}\n", report.what, end);

@@ -27,6 +27,7 @@ struct RecoveryReport {
     std::vector<std::string> given_up{}; ///< nodes that the cluster is without
     bool complete = true;                ///< of a dry run: false if more steps follow that are not known yet
     std::vector<recover::ReplicaGroup> emptied{}; ///< see recover::Outcome
+    bool has_doubts = false; ///< `monitor check` has findings that no recovery mends, or could not be run
 };
 
 /// A line for each queue that --lost costs something, and their number for those that lose nothing.

@@ -12,6 +12,19 @@
 #include <set>
 
 namespace rmqha::recover {
+namespace {
+
+/// Why a login that the user has chosen gets in nowhere. The default one is not meant for a cluster on other hosts.
+std::optional<std::string> refused_login(session::Session& session, health::Snapshot const& snapshot)
+{
+    auto const why = health::why_not_reached(snapshot);
+    bool const is_refused =
+        why && (why->code() == base::ExitCode::denied ||
+                std::ranges::any_of(snapshot.nodes, [](auto const& one) { return one.amqp.by_tls_server; }));
+    return is_refused && session.credentials().user != "guest" ? std::optional<std::string>(why->what()) : std::nullopt;
+}
+
+} // namespace
 
 std::optional<Stuck> objection_among(std::vector<health::Finding> const& findings, Facts const& facts)
 {
@@ -26,6 +39,10 @@ std::optional<Stuck> objection_among(std::vector<health::Finding> const& finding
     };
     for (auto const& finding : findings) {
         bool const of_node = finding.object.node() == finding.object.text();
+        if (turns_clients_away(finding)) {
+            return Stuck{finding.object.node(), "it runs, but clients cannot use TLS: " + finding.evidence,
+                         finding.remedy};
+        }
         if (finding.severity == health::Severity::critical && codes.contains(finding.code) &&
             (!of_node || is_member(finding.object.node()))) {
             return Stuck{of_node ? finding.object.node() : facts.serving().front()->name,
@@ -36,18 +53,35 @@ std::optional<Stuck> objection_among(std::vector<health::Finding> const& finding
     return std::nullopt;
 }
 
-HealthCheck make_health_check(session::Session& session)
+HealthCheck make_health_check(session::Session& session, std::vector<std::string>& doubts)
 {
-    return [&session](Facts const& facts) -> std::optional<Stuck> {
+    return [&session, &doubts](Facts const& facts) -> std::optional<Stuck> {
         constexpr auto k_snapshot_time = std::chrono::seconds(10);
+        doubts.clear();
         try {
+            auto const rules = health::rules_of(session.settings());
             auto const snapshot =
-                health::Snapshots(session, {.traffic = false}).take(session.clock.now() + k_snapshot_time);
-            health::fail_unless_reached(snapshot);
-            return objection_among(health::findings_of(snapshot, health::rules_of(session.settings())), facts);
+                health::Snapshots(session, {.traffic = false,
+                                            .flow = health::FlowOptions{.thresholds = rules.thresholds},
+                                            .certificates = true})
+                    .take(session.clock.now() + k_snapshot_time);
+            auto const findings = health::findings_of(snapshot, rules);
+            if (std::ranges::none_of(findings, health::turns_clients_away)) {
+                if (auto const refusal = refused_login(session, snapshot)) {
+                    return Stuck{facts.serving().front()->name, "it runs, but rmqha cannot log in: " + *refusal,
+                                 "Correct the login of the context, or see why it is refused: rmqha failover diagnose"};
+                }
+                health::fail_unless_reached(snapshot);
+            }
+            for (auto const& finding : findings) {
+                if (finding.severity >= health::Severity::unknown) {
+                    doubts.push_back(fmt::format("{} {}: {}", finding.code, finding.object.text(), finding.evidence));
+                }
+            }
+            return objection_among(findings, facts);
         } catch (base::Error const& error) {
-            session.console.warn(fmt::format(
-                "alarms, listeners and vhosts were not checked, only nodes and replicas: {}", error.what()));
+            doubts = {fmt::format("alarms, listeners and vhosts were not checked, only nodes and replicas: {}",
+                                  error.what())};
             return std::nullopt;
         }
     };

@@ -19,7 +19,8 @@ namespace rmqha::recover {
 std::optional<Stuck> objection_among(std::vector<health::Finding> const& findings, Facts const& facts);
 
 /// Looks for those as `monitor check` does. Where the brokers cannot be asked from here, as without a password, it
-/// warns and has none: a recovery needs only their hosts. `session` must outlive it.
-HealthCheck make_health_check(session::Session& session);
+/// has none: a recovery needs only their hosts. It leaves in `doubts` what else keeps the cluster from being called
+/// healthy. Both must outlive it.
+HealthCheck make_health_check(session::Session& session, std::vector<std::string>& doubts);
 
 } // namespace rmqha::recover
