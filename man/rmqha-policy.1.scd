@@ -203,7 +203,7 @@ Finds likely mistakes in policies. *rmqha monitor audit* reports the same.
 	A key has no effect on the matching queues.
 
 *POLICY-SHADOWED*
-	The policy applies to none of the queues it matches.
+	The policy applies to none of the queues it matches, or federates none of the exchanges.
 
 *POLICY-NO-QUEUE*
 	The policy matches no queue.

@@ -51,7 +51,7 @@ std::optional<policy::Targets> get_targets(Context& context, session::Management
                                            std::vector<policy::PolicyQueue> const& queues,
                                            std::vector<policy::Policy> const& policies)
 {
-    if (!policy::have_dead_letters(queues, policies)) {
+    if (!policy::need_targets(queues, policies)) {
         return std::nullopt;
     }
     auto const exchanges = api.get(policy::k_exchanges);

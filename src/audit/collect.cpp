@@ -194,7 +194,7 @@ Facts collect(health::CollectOptions options, http::Transport& transport, base::
     facts.transient_bindings = transient_bindings_of(asker);
     auto const* const queues = value_of(facts.queues);
     auto const* const policies = value_of(facts.policies);
-    if (queues != nullptr && policies != nullptr && policy::have_dead_letters(*queues, *policies)) {
+    if (queues != nullptr && policies != nullptr && policy::need_targets(*queues, *policies)) {
         auto const targets = asker.ask({policy::k_exchanges, policy::k_bindings});
         facts.targets = topology::read_targets(targets[0], targets[1], *queues,
                                                {.version = facts.version, .vhost = {}, .policies = *policies});

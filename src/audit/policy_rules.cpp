@@ -213,7 +213,7 @@ Findings policy_lint(Facts const& facts)
                                                    "POLICY-AT-LEAST-ONCE", "POLICY-DELIVERY-LIMIT"};
     policy::Evaluator const evaluator(*value_of(facts.policies), policy::rules_of(facts.version));
     Findings findings;
-    for (auto const& found : policy::lint(evaluator, *value_of(facts.queues))) {
+    for (auto const& found : policy::lint(evaluator, *value_of(facts.queues), value_of(facts.targets))) {
         if (!k_elsewhere.contains(found.code)) {
             management::Policy policy{.vhost = found.vhost, .name = found.policy};
             policy.kind = found.kind;

@@ -382,11 +382,36 @@ private:
                 expect(vhost, {topology::Kind::exchange, exchange.name}, m_behaviors.in(vhost).behavior(exchange));
             }
         }
+        add_outranked_links();
         for (auto const* const queue : m_cluster.queues) {
             // One that is down or just declared has no length, and no link either.
             if (federated.contains(queue->vhost) && queue->messages && !queue->exclusive && queue->type != "stream" &&
                 !queue->arguments.contains("x-internal-purpose")) {
                 expect(queue->vhost, {topology::Kind::queue, queue->name}, m_behaviors.queue_of(*queue).behavior);
+            }
+        }
+    }
+
+    void add_outranked_links()
+    {
+        std::map<std::string, std::vector<topology::Exchange>> exchanges; // by vhost
+        for (auto const& one : m_facts.exchanges) {
+            exchanges[one.vhost].push_back(one.definition);
+        }
+        for (auto const& vhost : m_behaviors.federated_vhosts()) {
+            for (auto const& one : outranked_federations(m_behaviors.in(vhost), exchanges[vhost])) {
+                auto const feeds_queue = [&](Link const& link) { // the policy may be meant for queues
+                    return link.vhost == vhost && link.federated && link.federated->kind == topology::Kind::queue;
+                };
+                if (std::ranges::none_of(m_facts.links, feeds_queue)) {
+                    m_facts.links.push_back(
+                        {.kind = Link::Kind::federation,
+                         .vhost = vhost,
+                         .name = one.upstream,
+                         .state = Link::State::missing,
+                         .error = fmt::format(R"(policy "{}" is outranked by "{}")", one.policy, one.winner),
+                         .federated = topology::Object{topology::Kind::exchange, one.exchange}});
+                }
             }
         }
     }

@@ -52,20 +52,28 @@ Problem upstream_problem(std::vector<Link const*> const& links)
     auto const list =
         fmt::format("rmqha setup list {} --vhost {}", first.kind == Link::Kind::shovel ? "shovels" : "upstreams",
                     base::shell_word(first.vhost));
-    bool const missing = first.state == Link::State::missing;
+    auto state = status_text(first);
+    auto remedy =
+        "check that the upstream's URI can be reached and accepts its login; the link reconnects by itself: " + list;
+    if (first.state == Link::State::missing && !first.error.empty()) {
+        state = "is missing: " + first.error;
+        remedy = "raise the priority of the federation policy, or apply the other one to queues only: rmqha policy "
+                 "list --vhost " +
+                 base::shell_word(first.vhost);
+    } else if (first.state == Link::State::missing) {
+        state = "is missing, though a policy federates it";
+        remedy = "define the upstream that the policy names, or correct the policy: " + list;
+    } else if (first.error.find("inequivalent arg") != std::string::npos) {
+        remedy =
+            "its queue at the upstream was declared with other settings: undo the last change of the upstream, and let "
+            "the link empty that queue: " +
+            list;
+    }
     return {.code = k_link_down,
             .critical = true,
             .subject = owner_label(first),
-            .evidence = fmt::format("the link of {} {}{}", title_of(*first.federated),
-                                    missing ? "is missing, though a policy federates it" : status_text(first), more),
-            .remedy = missing ? "define the upstream that the policy names, or correct the policy: " + list
-                      : first.error.find("inequivalent arg") != std::string::npos
-                          ? "its queue at the upstream was declared with other settings: undo the last change of the "
-                            "upstream, and let the link empty that queue: " +
-                                list
-                          : "check that the upstream's URI can be reached and accepts its login; the link "
-                            "reconnects by itself: " +
-                                list};
+            .evidence = fmt::format("the link of {} {}{}", title_of(*first.federated), state, more),
+            .remedy = remedy};
 }
 
 /// This cluster is the upstream: the link runs elsewhere, and shows here only as the consumer of its queue.

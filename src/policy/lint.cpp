@@ -226,6 +226,13 @@ std::vector<LintFinding> lint(Evaluator const& evaluator, std::vector<PolicyQueu
         } catch (base::Error const& error) {
             linter.add(policy, "POLICY-PATTERN", error.what(), "Simplify its pattern.");
         }
+        if (targets != nullptr && policy.kind == PolicyKind::policy && sights[&policy].won == 0 &&
+            targets->outranked.contains({policy.vhost, policy.name})) {
+            auto const& outranked = targets->outranked.at({policy.vhost, policy.name});
+            linter.add(policy, "POLICY-SHADOWED",
+                       fmt::format(R"(federates no exchange; at "{}" it is outranked by {})", outranked.exchange, outranked.winner),
+                       "Give it a higher priority, or apply the other policy to queues only.");
+        }
         auto const problems = problems_of(policy.definition, {.kind = policy.kind, .allow_unknown = true});
         if (!problems.empty()) {
             linter.add(policy, "POLICY-INVALID", fmt::format("{}", fmt::join(problems, "; ")),

@@ -4,13 +4,15 @@
 
 namespace rmqha::policy {
 
-bool have_dead_letters(std::vector<management::PolicyQueue> const& queues,
-                       std::vector<management::Policy> const& policies)
+bool need_targets(std::vector<management::PolicyQueue> const& queues, std::vector<management::Policy> const& policies)
 {
     return std::ranges::any_of(queues,
                                [](auto const& queue) { return queue.arguments.contains("x-dead-letter-exchange"); }) ||
-           std::ranges::any_of(policies,
-                               [](auto const& policy) { return policy.definition.contains("dead-letter-exchange"); });
+           std::ranges::any_of(policies, [](auto const& policy) {
+               return std::ranges::any_of(policy.definition, [](auto const& entry) {
+                   return entry.first == "dead-letter-exchange" || entry.first.starts_with("federation-upstream");
+               });
+           });
 }
 
 } // namespace rmqha::policy

@@ -15,18 +15,26 @@ struct DeadEnd {
     std::string target; ///< `exchange "dlx", which has no bindings`
 };
 
-/// Where dead letters go: see topology::read_targets().
+/// A federation policy that loses at an exchange.
+struct Outranked {
+    std::string policy;
+    std::string upstream;
+    std::string exchange;
+    std::string winner;
+};
+
+/// What exchanges and bindings show: see topology::read_targets().
 struct Targets {
-    std::map<std::pair<std::string, std::string>, DeadEnd> dead_ends{}; ///< by vhost and queue
+    std::map<std::pair<std::string, std::string>, DeadEnd> dead_ends{};   ///< by vhost and queue
+    std::map<std::pair<std::string, std::string>, Outranked> outranked{}; ///< by vhost and policy
 };
 
 /// What to ask, for all vhosts together.
-inline constexpr char const* k_exchanges = "/api/exchanges?columns=vhost,name,type,arguments";
+inline constexpr char const* k_exchanges = "/api/exchanges?columns=vhost,name,type,internal,arguments";
 inline constexpr char const* k_bindings =
     "/api/bindings?columns=vhost,source,destination,destination_type,routing_key,arguments";
 
-/// Whether any of these queues may have a dead-letter exchange: if not, there is no need to ask.
-bool have_dead_letters(std::vector<management::PolicyQueue> const& queues,
-                       std::vector<management::Policy> const& policies);
+/// Whether any of these queues may have a dead-letter exchange, or a policy federates: if not, there is no need to ask.
+bool need_targets(std::vector<management::PolicyQueue> const& queues, std::vector<management::Policy> const& policies);
 
 } // namespace rmqha::policy

@@ -9,6 +9,8 @@
 #include <algorithm>
 #include <array>
 #include <limits>
+#include <map>
+#include <set>
 
 namespace rmqha::topology {
 
@@ -173,6 +175,46 @@ std::vector<Policy const*> Policies::best(Exchange const& exchange, PolicyKind k
         }));
     }
     return originals;
+}
+
+std::vector<Policy const*> Policies::candidates(Exchange const& exchange) const
+{
+    std::vector<Policy const*> all;
+    m_exchange_evaluator.for_each_candidate(subject({.name = exchange.name, .type = "exchange"}), PolicyKind::policy,
+                                            [&](Policy const& one) {
+                                                all.push_back(&one);
+                                                return true;
+                                            });
+    return all;
+}
+
+std::vector<policy::Outranked> outranked_federations(Policies const& policies, std::vector<Exchange> const& exchanges)
+{
+    std::map<std::string, policy::Outranked> outranked; // by policy
+    std::set<std::string> winners;
+    for (auto const& exchange : exchanges) {
+        if (exchange.name.empty() || exchange.internal) {
+            continue;
+        }
+        auto const best = policies.best(exchange, PolicyKind::policy);
+        for (auto const* const one : best) {
+            winners.insert(one->name);
+        }
+        for (auto const* const one : policies.candidates(exchange)) {
+            if (auto const upstream = federation_in(one->definition);
+                upstream && !federation_in(best.front()->definition)) {
+                outranked.try_emplace(one->name,
+                                      policy::Outranked{one->name, *upstream, exchange.name, best.front()->name});
+            }
+        }
+    }
+    std::vector<policy::Outranked> found;
+    for (auto const& [name, one] : outranked) {
+        if (!winners.contains(name)) {
+            found.push_back(one);
+        }
+    }
+    return found;
 }
 
 QueueBehavior Policies::behavior(management::PolicyQueue const& queue, Arguments const& definition) const

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "policy/effective.hpp"
+#include "policy/targets.hpp"
 #include "topology/topology.hpp"
 
 #include <cstdint>
@@ -76,6 +77,7 @@ public:
     std::vector<management::Policy const*> best(Exchange const& exchange, management::PolicyKind kind) const;
     /// All that apply to the queue, outranked or not.
     std::vector<management::Policy const*> candidates(Queue const& queue, management::PolicyKind kind) const;
+    std::vector<management::Policy const*> candidates(Exchange const& exchange) const;
     policy::Rules const& rules() const noexcept { return m_evaluator.rules(); }
 
 private:
@@ -89,5 +91,8 @@ private:
     bool m_quorum_counts_properties;
     std::vector<Unknown> m_unreadable; ///< patterns that could match anything
 };
+
+/// The policies that would federate some of these exchanges, and are in force at none. Pure.
+std::vector<policy::Outranked> outranked_federations(Policies const& policies, std::vector<Exchange> const& exchanges);
 
 } // namespace rmqha::topology

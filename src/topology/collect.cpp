@@ -164,6 +164,9 @@ management::Answer<policy::Targets> read_targets(http::Result const& exchanges, 
                 targets.dead_ends[{name, queue.name}] = *end;
             }
         }
+        for (auto const& one : outranked_federations(model.policies(), model.topology().exchanges)) {
+            targets.outranked[{name, one.policy}] = one;
+        }
     }
     return targets;
 }
