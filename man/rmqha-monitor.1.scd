@@ -164,6 +164,9 @@ become critical at the second level.
 	The queue is at its max-length or max-length-bytes, and rejects or drops messages. Critical: it rejects what is
 	being published, and nothing is consumed.
 
+*CONSUMER-PREFETCH* (flow)
+	One consumer without a prefetch limit holds all messages, and needs more than two minutes for them, while others are idle.
+
 *QUEUE-POISON* (flow)
 	A consumer keeps requeueing the same messages. Critical: the messages behind them are not consumed.
 

@@ -284,7 +284,7 @@ groups:
   - name: rmqha-flow
     rules:
       - alert: RabbitmqMessagesStuck
-        expr: rmqha_flow_problem{code=~"CONSUMER-STUCK|QUEUE-POISON|QUEUE-FULL"}
+        expr: rmqha_flow_problem{code=~"CONSUMER-STUCK|CONSUMER-PREFETCH|QUEUE-POISON|QUEUE-FULL"}
         for: 2m
         labels: {severity: critical}
         annotations:

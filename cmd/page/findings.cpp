@@ -46,6 +46,7 @@ std::string in_short(Finding const& finding)
         {"QUEUE-NO-CONSUMER", "no consumer"},
         {"QUEUE-DEAD-LETTERS", "dead letters"},
         {"CONSUMER-STUCK", "stuck consumer"},
+        {"CONSUMER-PREFETCH", "one consumer holds all"},
         {"QUEUE-FULL", "full"},
         {"QUEUE-POISON", "poison message"},
         {"QUEUE-FILLS-DISK", "fills the disk"},

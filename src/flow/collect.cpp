@@ -26,7 +26,8 @@ constexpr std::size_t k_most_named_connections = 50;
 
 std::vector<std::string> statistics_codes()
 {
-    return {k_consumer_stuck, k_queue_poison, k_messages_unroutable, k_link_stalled, k_message_old, k_queue_disk};
+    return {k_consumer_stuck, k_consumer_prefetch, k_queue_poison, k_messages_unroutable,
+            k_link_stalled,   k_message_old,       k_queue_disk};
 }
 
 /// One collection, in rounds of requests: each round depends on the answers before it.

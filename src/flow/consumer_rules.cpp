@@ -76,6 +76,40 @@ public:
         return problem;
     }
 
+    /// One consumer has taken the whole backlog, and will need minutes for it, while others get nothing.
+    std::optional<Problem> hoarding() const
+    {
+        constexpr double k_long_seconds = 120;
+        std::vector<Consumer const*> holders;
+        std::uint64_t idle = 0;
+        for (auto const& consumer : m_queue.consumers) {
+            auto const* const channel = channel_of(consumer, m_evidence.facts);
+            if (channel != nullptr && consumer.active && channel->unacknowledged == 0U &&
+                channel->traffic.delivered.recent == 0) {
+                ++idle;
+            } else if (consumer.active) {
+                holders.push_back(&consumer);
+            }
+        }
+        auto const rate = m_queue.traffic.consumed().rate;
+        if (idle == 0 || holders.size() != 1 || holders.front()->prefetch > 0 || !holders.front()->acknowledges ||
+            holders.front()->may_hold_scheduled || m_queue.ready > 0 || rate == 0 ||
+            static_cast<double>(m_queue.unacknowledged) < rate * k_long_seconds) {
+            return std::nullopt;
+        }
+        std::vector<std::string> const connections{holders.front()->connection};
+        return Problem{.code = k_consumer_prefetch,
+                       .queue = m_queue.key,
+                       .evidence =
+                           fmt::format("{} has no prefetch limit, and holds all {}, while {} idle",
+                                       connections_text(connections, m_evidence.facts),
+                                       base::counted(m_queue.unacknowledged, "message"),
+                                       idle == 1 ? "another consumer is" : fmt::format("{} other consumers are", idle)),
+                       .remedy = "give the consumers a prefetch limit (basic.qos), and restart them",
+                       .connections = connections,
+                       .symptoms = {"QUEUE-BACKLOG"}};
+    }
+
     /// From RabbitMQ 4.3 on, a single active consumer that has timed out stays subscribed. The broker may also call one
     /// "waiting" that gets messages, so none may hold any, or have got any lately.
     std::optional<Problem> inactive() const
@@ -280,7 +314,7 @@ void add_consumer_problems(Evidence const& evidence, std::vector<Problem>& out)
     };
     for (auto const& [key, queue] : evidence.facts.queues) {
         ConsumerRules const rules(queue, evidence);
-        if (!add(rules.poison()) && !add(rules.inactive()) &&
+        if (!add(rules.poison()) && !add(rules.inactive()) && !add(rules.hoarding()) &&
             !add(rules.stuck([](Consumer const&) { return false; }))) {
             undecided.push_back(&queue);
         }

@@ -136,7 +136,7 @@ std::vector<Check> const& checks()
         {"backlog", {"QUEUE-BACKLOG", "QUEUE-DEAD-LETTERS"}},
         {"consumers", {"QUEUE-NO-CONSUMER", "QUEUE-LEAK"}},
         {"flow",
-         {"CONSUMER-STUCK", "QUEUE-FULL", "QUEUE-POISON", "MESSAGE-OLD", "MESSAGES-UNROUTABLE", "MESSAGES-DROPPED",
+         {"CONSUMER-STUCK", "CONSUMER-PREFETCH", "QUEUE-FULL", "QUEUE-POISON", "MESSAGE-OLD", "MESSAGES-UNROUTABLE", "MESSAGES-DROPPED",
           "STREAM-LAG", "QUEUE-FILLS-DISK"}},
         {"links", {"LINK-DOWN", "LINK-STALLED"}},
         {"logins", {"LOGINS-FAILING"}},

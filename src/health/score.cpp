@@ -51,6 +51,7 @@ int points_of(std::string_view code)
         {k_client_redeliveries, 3},
         {k_client_unroutable, 2},
         {flow::k_consumer_stuck, 5},
+        {flow::k_consumer_prefetch, 3},
         {flow::k_queue_full, 5},
         {flow::k_queue_poison, 5},
         {flow::k_queue_disk, 5},

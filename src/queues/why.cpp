@@ -31,6 +31,7 @@ std::optional<Stage> stage_of(health::Finding const& finding)
                                                        {"QUEUE-NO-CONSUMER", Stage::consumers},
                                                        {flow::k_messages_dropped, Stage::limits},
                                                        {flow::k_consumer_stuck, Stage::consumers},
+                                                       {flow::k_consumer_prefetch, Stage::consumers},
                                                        {flow::k_queue_poison, Stage::consumers},
                                                        {flow::k_stream_lag, Stage::consumers},
                                                        {flow::k_link_down, Stage::links},
