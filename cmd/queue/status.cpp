@@ -3,6 +3,7 @@
 #include "cmd/page/parts.hpp"
 #include "cmd/page/parts_json.hpp"
 #include "cmd/queue/commands.hpp"
+#include "queues/harms.hpp"
 #include "queues/members.hpp"
 #include "queues/raft.hpp"
 #include "session/connection.hpp"
@@ -261,8 +262,9 @@ base::ExitCode status(Context& context, StatusOptions const& options)
     std::vector<Shown> all;
     if (options.wait.empty()) {
         view = view_with_flow(context, options);
-        auto const chosen = asked_queues(context, view, options.choice);
+        auto chosen = asked_queues(context, view, options.choice);
         require_some(context, chosen);
+        queues::add_harms(context, chosen);
         all = with_copies(context, chosen, view.running, context.deadline(k_status_time + options.observe));
     } else {
         all = await_whole(context, options, view);

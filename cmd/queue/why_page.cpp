@@ -92,6 +92,9 @@ WhyLines limit_lines(QueuePath const& path)
     if (behavior.message_ttl) {
         parts.push_back("message-ttl " + base::format_duration(base::milliseconds(*behavior.message_ttl)));
     }
+    if (behavior.expires) {
+        parts.push_back("expires " + base::format_duration(base::milliseconds(*behavior.expires)));
+    }
     if (behavior.delivery_limit) {
         parts.push_back(fmt::format("delivery-limit {}", *behavior.delivery_limit));
     }
@@ -206,8 +209,9 @@ std::string verdict_text(Explanation const& explanation, output::Layout layout)
 {
     auto const stage = explanation.stage ? to_string(*explanation.stage) : "";
     auto const [title, style] =
-        explanation.verdict == Explanation::Verdict::flowing ? std::pair(std::string("OK"), output::Style::good)
-        : explanation.verdict == Explanation::Verdict::idle  ? std::pair(std::string("Idle"), output::Style::good)
+        explanation.is_at_risk ? std::pair(std::string("At risk"), output::Style::warning)
+        : explanation.verdict == Explanation::Verdict::flowing ? std::pair(std::string("OK"), output::Style::good)
+        : explanation.verdict == Explanation::Verdict::idle    ? std::pair(std::string("Idle"), output::Style::good)
         : explanation.verdict == Explanation::Verdict::stopped
             ? std::pair(fmt::format("{} at the {}", explanation.partly ? "Partly stops" : "Stops", stage),
                         output::Style::bad)

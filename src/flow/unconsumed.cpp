@@ -89,7 +89,7 @@ void add_routes(Cluster const& cluster, std::string const& vhost, Ask const& ask
                 wait.dead_letters_of = source;
             }
         }
-        if (auto const end = dead_end_of(model, *queue); end && is_delay_queue(behavior) && !behavior.at_least_once) {
+        if (auto const end = is_delay_queue(behavior) || wait.delays ? last_dead_end_of(model, *queue) : std::nullopt) {
             wait.dead_end = end->target;
         }
     }

@@ -6,6 +6,7 @@
 #include "flow/phrases.hpp"
 #include "health/snapshots.hpp"
 #include "queues/choice.hpp"
+#include "queues/harms.hpp"
 #include "session/management.hpp"
 #include "topology/collect.hpp"
 #include "topology/dead_letters.hpp"
@@ -311,9 +312,12 @@ QueuePath get_queue_path(session::Session& session, std::string const& name, con
                                                                                 .with_publishers = true},
                                                     .only_queue = only_queue(session, choice)});
     health::Rules const rules{.thresholds = thresholds};
-    auto const findings = health::findings_of(snapshot, rules);
+    auto findings = health::findings_of(snapshot, rules);
     auto const report = snapshot.flow;
     auto const listed = chosen_queues(session, view_of(std::move(snapshot), rules), choice).front().queue;
+    std::vector<Listed> audited{{listed, {}}};
+    add_harms(session, audited);
+    findings.insert(findings.end(), audited.front().findings.begin(), audited.front().findings.end());
 
     flow::QueueKey const key{listed.vhost, listed.name};
     auto const examined = report->facts.queues.find(key);
@@ -344,6 +348,14 @@ Explanation explanation_of(QueuePath const& path)
 {
     auto explanation = verdict_of(path);
     add_outlook(explanation, path.queue);
+    auto const own = health::Object::of_queue(path.queue.key.first, path.queue.key.second);
+    auto const risk = std::ranges::find(path.findings, own, &health::Finding::object);
+    if (risk != path.findings.end() &&
+        (explanation.verdict == Verdict::flowing || explanation.verdict == Verdict::idle)) {
+        explanation.is_at_risk = true;
+        explanation.reason += fmt::format("; but {}: {}", risk->code, risk->evidence);
+        explanation.next = risk->code == "QUEUE-BACKLOG" ? "add consumers, or raise queue_backlog_max" : risk->remedy;
+    }
     return explanation;
 }
 

@@ -46,6 +46,7 @@ struct Explanation {
     Verdict verdict = Verdict::flowing;
     std::optional<Stage> stage{}; ///< where they stop, or may
     bool partly = false;          ///< other messages are consumed
+    bool is_at_risk = false;      ///< they flow or none come, but the queue has a finding
     std::string reason{};
     std::string next{};
     std::optional<base::Duration> empty_in{}; ///< at the rate of the last 20 s

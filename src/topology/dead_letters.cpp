@@ -100,6 +100,29 @@ std::optional<policy::DeadEnd> dead_end_of(Model const& model, Queue const& queu
                                                 key ? fmt::format(R"( "{}")", *key) : "s")};
 }
 
+std::optional<policy::DeadEnd> last_dead_end_of(Model const& model, Queue const& queue)
+{
+    std::set<std::string> seen;
+    for (auto const* current = &queue; seen.insert(current->name).second;) {
+        auto const behavior = model.behavior(*current);
+        if (behavior.at_least_once || (current != &queue && !is_delay_queue(behavior))) {
+            break;
+        }
+        if (auto end = dead_end_of(model, *current)) {
+            end->target = current == &queue
+                              ? end->target
+                              : fmt::format(R"(queue "{}", and from there to {})", current->name, end->target);
+            return end;
+        }
+        auto const next = dead_letter_queues(model, *current);
+        if (next.size() != 1) {
+            break;
+        }
+        current = model.queue(*next.begin());
+    }
+    return std::nullopt;
+}
+
 std::optional<std::string> first_reached(Model const& model, QueueBehavior const& queue, std::string const& key,
                                          std::set<std::string> const& wanted)
 {

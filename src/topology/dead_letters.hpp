@@ -35,6 +35,9 @@ std::set<std::string> dead_letter_queues(Model const& model, Queue const& queue)
 /// Nothing unless the queue has a dead-letter exchange, and it is certain that its dead letters reach no queue.
 std::optional<policy::DeadEnd> dead_end_of(Model const& model, Queue const& queue);
 
+/// The same for messages that expire in it, and go on through delay queues alone.
+std::optional<policy::DeadEnd> last_dead_end_of(Model const& model, Queue const& queue);
+
 /// The first of `wanted` that a message with this key reaches as it expires in `queue`, and in the delay queues after
 /// that one.
 std::optional<std::string> first_reached(Model const& model, QueueBehavior const& queue, std::string const& key,
