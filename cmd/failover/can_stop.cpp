@@ -151,6 +151,9 @@ ExitCode can_stop(Context& context, CanStopOptions const& options)
             *make_runner(context), *facts.snapshot.running.begin(), context.deadline(k_can_stop_time), context.stop);
         judge(report, facts, layout, options);
     }
+    for (auto& one : report.answers) {
+        health::make_typed(one.objections, report.reach);
+    }
     report.took = context.clock.now() - start;
     auto& console = context.console;
     console.answer(context.wants_table() ? can_stop_page(report, console.layout())
