@@ -53,21 +53,22 @@ bool take_refusal(Message const& message, Event& event)
            event.detail.find("acknowledgement on channel") == std::string::npos;
 }
 
-/// "{tls_alert,{unknown_ca,"..."}} error during handshake for protocol 'amqp/ssl' and peer 10.0.0.5:4711"
+/// "TLS server: In state certify at ssl_handshake.erl:2138 generated SERVER ALERT: Fatal - Unknown CA"
+bool take_tls_notice(Message const& message, Event& event)
+{
+    auto const alert = between(message.line, "Fatal - ", "\n");
+    event.detail = "TLS handshake failed: " + std::string(alert.substr(0, alert.find_first_of("\\\""))) +
+                   (message.line.find("CLIENT ALERT") != std::string_view::npos ? ", says the client" : "");
+    return true;
+}
+
+/// "{tls_alert,{unknown_ca,"NOTICE"}} error during handshake for protocol 'amqp/ssl' and peer 10.0.0.5:4711"
 bool take_tls_alert(Message const& message, Event& event)
 {
     auto const peer = between(message.from, " and peer ", "\n");
     event.host = peer.substr(0, peer.rfind(':'));
     event.detail = "TLS handshake failed: " + std::string(between(message.line, "{tls_alert,{", ","));
-    return true;
-}
-
-/// "TLS server: In state certify at ssl_handshake.erl:2138 generated SERVER ALERT: Fatal - Unknown CA"
-bool take_tls_notice(Message const& message, Event& event)
-{
-    event.detail = "TLS handshake failed: " + std::string(between(message.line, "Fatal - ", "\n")) +
-                   (message.line.find("CLIENT ALERT") != std::string_view::npos ? ", says the client" : "");
-    return true;
+    return message.line.find("Fatal - ") == std::string_view::npos || take_tls_notice(message, event);
 }
 
 /// "{bad_header,<<22,3,1,2,0,1,0,1>>}" is the beginning of a TLS handshake.

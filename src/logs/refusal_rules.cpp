@@ -1,4 +1,5 @@
 // Why the broker refuses clients.
+#include "base/certificate_remedies.hpp"
 #include "logs/cause_rules.hpp"
 
 #include <fmt/format.h>
@@ -15,6 +16,7 @@ struct Reason {
     std::array<std::string_view, 3> marks; ///< any of them is in the broker's text
     std::string_view summary;
     std::string_view remedy;
+    Certainty certainty = Certainty::certain; ///< only where the broker's text allows no other reading
 };
 
 /// The first that fits counts; the last fits all.
@@ -61,13 +63,34 @@ constexpr std::array k_reasons{
     Reason{{"unexpected_message", "Unexpected Message"},
            "clients speak plain AMQP to a TLS port",
            "use amqps:// in these clients, or point them at the plain port, usually 5672"},
+    Reason{{"Certificate Expired, says the client"},
+           "clients reject the broker's TLS certificate: it has expired",
+           base::k_renew_certificate},
+    Reason{{"Unknown CA, says the client"},
+           "clients reject the broker's TLS certificate: it leads to no CA that they trust",
+           base::k_complete_chain},
+    Reason{{"Decrypt Error, says the client"},
+           "clients reject the broker's TLS certificate: its key does not belong to it",
+           base::k_match_key,
+           Certainty::probable},
+    // OpenSSL sends this alert for a wrong name, and Go for any fault.
+    Reason{{"Bad Certificate, says the client"},
+           "clients reject the broker's TLS certificate: it is for other host names",
+           base::k_match_name,
+           Certainty::probable},
+    // With TLS 1.3 the broker cannot read the client's alert.
     Reason{{"bad_record_mac", "Bad Record MAC", "says the client"},
-           "clients reject the broker's TLS certificate",
-           "give them the CA that signed it, and connect by a name that it has: rmqha cluster tls check"},
+           "clients reject the broker's TLS certificate, and the log does not say why",
+           "see what they object to: rmqha cluster tls check",
+           Certainty::probable},
+    Reason{{"Certificate required"},
+           "clients have no TLS certificate, and the broker requires one",
+           "give them one that ssl_options.cacertfile trusts, or set ssl_options.fail_if_no_peer_cert = false"},
     Reason{
         {"TLS handshake"},
         "TLS handshakes fail: the broker does not trust the client's certificate, or they share no version or cipher",
-        "check the client's certificate against ssl_options.cacertfile, and its TLS versions: rmqha cluster tls check"},
+        "check the client's certificate against ssl_options.cacertfile, and its TLS versions: rmqha cluster tls check",
+        Certainty::probable},
     Reason{{""},
            "the broker closes channels or connections of clients with an error",
            "correct what the error names in these clients"},
@@ -108,6 +131,7 @@ std::string clients_text(Repeat const& refusal)
 Cause cause_of_refusals(Case const& the_case, std::vector<Repeat const*> const& refusals, Reason const& reason)
 {
     Cause cause{.code = "CLIENTS-REFUSED",
+                .certainty = reason.certainty,
                 .first = refusals.front()->first,
                 .last = refusals.front()->last,
                 .remedy = std::string(reason.remedy)};

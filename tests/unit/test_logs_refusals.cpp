@@ -1,3 +1,4 @@
+#include "base/certificate_remedies.hpp"
 #include "logs/cause.hpp"
 #include "support/catch.hpp"
 #include "support/log_samples.hpp"
@@ -56,6 +57,8 @@ TEST_CASE("each reason for which the broker refuses clients has its own summary"
         {"TLS client detected on non-TLS AMQP port.", "speak TLS to a port that does not"},
         {"{tls_alert,{unexpected_message" + peer, "plain AMQP to a TLS port"},
         {"{tls_alert,{bad_record_mac" + peer, "reject the broker's TLS certificate"},
+        {"TLS server: In state wait_cert generated SERVER ALERT: Fatal - Certificate required",
+         "have no TLS certificate"},
         {"{tls_alert,{unknown_ca" + peer, "does not trust the client's certificate"},
         {"operation tx.commit" + failed + "channel is not transactional", "closes channels or connections"}};
     for (auto const& [line, summary] : cases) {
@@ -64,6 +67,29 @@ TEST_CASE("each reason for which the broker refuses clients has its own summary"
         REQUIRE(causes.size() == 1);
         CHECK(causes.front().code == "CLIENTS-REFUSED");
         CHECK_THAT(causes.front().summary, Catch::Contains(summary));
+    }
+}
+
+TEST_CASE("a TLS alert of the client is about the broker's certificate, and certain only if it has one reading")
+{
+    using logs::Certainty;
+    std::vector<std::tuple<std::string, std::string, Certainty>> const cases{
+        {"Certificate Expired", base::k_renew_certificate, Certainty::certain},
+        {"Unknown CA", base::k_complete_chain, Certainty::certain},
+        {"Decrypt Error", base::k_match_key, Certainty::probable},
+        {"Bad Certificate", base::k_match_name, Certainty::probable}};
+    for (auto const& [alert, remedy, certainty] : cases) {
+        auto const notice = "TLS server: In state certify received CLIENT ALERT: Fatal - " + alert;
+        auto const error = R"({tls_alert,{some_atom,")" + notice +
+                           R"(\n"}} error during handshake for protocol 'amqp/ssl' and peer 10.0.0.5:4711)";
+        for (auto const& line : {notice, error}) {
+            INFO(line);
+            auto const causes = refused_with(line).diagnose().causes;
+            REQUIRE(causes.size() == 1);
+            CHECK_THAT(causes.front().summary, Catch::StartsWith("clients reject the broker's TLS certificate"));
+            CHECK(causes.front().remedy == remedy);
+            CHECK(causes.front().certainty == certainty);
+        }
     }
 }
 
