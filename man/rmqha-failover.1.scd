@@ -743,7 +743,7 @@ The causes have these codes:
 
 *CLIENTS-VANISH*, *HANDSHAKES-UNFINISHED*, *LOGINS-REFUSED*
 	At least ten times, clients dropped their connections without closing them, did not finish the handshake, or were
-	refused at login.
+	refused at login, by any protocol.
 
 *CLIENTS-REFUSED*
 	The broker closed channels or connections with an error, or TLS handshakes failed. There is one cause for each reason,

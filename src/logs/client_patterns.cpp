@@ -88,12 +88,41 @@ bool take_line(Message const& message, Event& event)
     return true;
 }
 
-/// "HTTP access denied: user 'ops' - invalid credentials", or "... - Not management user".
-bool take_http_denial(Message const& message, Event& event)
+/// "HTTP access denied: user 'ops' - invalid credentials", or "... - Not management user"; MQTT and STOMP are alike.
+bool take_denial(Message const& message, Event& event)
 {
-    bool const is_login = message.line.find("invalid credentials") != std::string_view::npos;
+    bool const is_login = message.line.find("invalid credentials") != std::string_view::npos ||
+                          message.line.ends_with("authentication failed");
     event.kind = is_login ? Kind::login_refused : Kind::client_refused;
     return is_login ? take_login(message, event) : take_line(message, event);
+}
+
+/// "{'v1_0.error',{symbol,<<"amqp:not-found">>},{utf8,<<"no queue 'q' in vhost '/'">>},undefined}", over many lines.
+bool take_amqp10_error(Message const& message, Event& event)
+{
+    auto const text = between(between(message.from, "{utf8,", "\">>"), "<<\"", "\">>");
+    if (text.find("login refused: ") != std::string_view::npos) {
+        event.kind = Kind::login_refused;
+        return take_login({.line = text, .head = message.head, .rest = {}, .from = text}, event);
+    }
+    bool const is_missing = message.from.find("amqp:not-found") != std::string_view::npos;
+    event.detail = (is_missing ? "AMQP 1.0 not_found: " : "") + first_words(text.empty() ? message.from : text);
+    event.host = client_address(message.head);
+    event.user = between(text, "user '", "'");
+    return true;
+}
+
+/// STOMP logs the error frame after a refused login, whose reason has a line of its own.
+bool take_stomp_error(Message const& message, Event& event)
+{
+    event.detail = "STOMP: " + first_words(between(message.from, "Detail: ", "Server private"));
+    return message.from.find("Access refused for user") == std::string_view::npos;
+}
+
+/// The line before it has the reason.
+bool take_nothing(Message const& /*message*/, Event& /*event*/)
+{
+    return false;
 }
 
 constexpr std::array k_client_patterns{
@@ -103,8 +132,17 @@ constexpr std::array k_client_patterns{
     Pattern{"TLS server: In state ", "Fatal - ", Kind::client_refused, take_tls_notice},
     Pattern{"TLS client detected on non-TLS", "", Kind::client_refused, take_wrong_protocol},
     Pattern{"{bad_header,", "", Kind::client_refused, take_wrong_protocol},
-    Pattern{"MQTT connection failed: ", "", Kind::client_refused, take_line},
-    Pattern{"HTTP access denied: ", "", Kind::login_refused, take_http_denial},
+    Pattern{"MQTT connection failed: ", "", Kind::client_refused, take_denial},
+    Pattern{"Rejected MQTT connection ", "Reason Code 134", Kind::login_refused, take_nothing},
+    Pattern{"STOMP login failed for ", "", Kind::login_refused, take_denial},
+    Pattern{"STOMP error frame sent:", "", Kind::client_refused, take_stomp_error},
+    Pattern{"HTTP access denied: ", "", Kind::login_refused, take_denial},
+    Pattern{"user '", "' - invalid credentials", Kind::login_refused, take_login}, // of the stream protocol
+    Pattern{"{handshake_error,waiting_", "", Kind::client_refused, take_amqp10_error},
+    Pattern{"{handshake_error,starting,", "", Kind::client_refused, take_amqp10_error}, // up to 3.13
+    Pattern{"Error on AMQP 1.0 connection ", "", Kind::client_refused, take_amqp10_error},
+    Pattern{"Closing session for connection ", "", Kind::client_refused, take_amqp10_error},
+    Pattern{"refusing link ", "", Kind::client_refused, take_amqp10_error},
     Pattern{"client unexpectedly closed TCP connection", "", Kind::client_vanished, take_client},
     Pattern{"missed heartbeats from client", "", Kind::heartbeat_missed, take_client},
     Pattern{"{handshake_timeout,", "", Kind::handshake_timeout, take_client},

@@ -54,7 +54,7 @@ constexpr std::array k_reasons{
     Reason{{"not_found: no queue", "not_found: no exchange"},
            "clients use a queue or exchange that does not exist",
            "declare it before these clients start, or correct their name and vhost"},
-    Reason{{" not found"},
+    Reason{{" not found", "' does not exist"},
            "clients ask for a vhost that does not exist",
            "create it, or correct their URI: the default vhost is written %2F"},
     Reason{{"without TLS"},

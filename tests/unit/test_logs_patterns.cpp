@@ -235,6 +235,22 @@ std::vector<Sample> const k_samples{
      "Channel error on connection <0.1.0> (10.0.0.5:4711 -> 10.0.0.1:5672, vhost: '/', user: 'shop'), channel 1:\n"
      "operation basic.consume caused a channel exception not_found: no queue 'q' in vhost '/'",
      Kind::client_refused, "", "basic.consume not_found: no queue 'q' in vhost '/'"},
+    {"error", "MQTT connection failed: access refused for user 'till':user 'till' - invalid credentials",
+     Kind::login_refused, "user \"till\"",
+     "MQTT connection failed: access refused for user 'till':user 'till' - invalid credentials"},
+    {"warning", "STOMP login failed for user 'till': authentication failed", Kind::login_refused, "user \"till\"",
+     "STOMP login failed for user 'till': authentication failed"},
+    {"warning", "user 'till' - invalid credentials", Kind::login_refused, "user \"till\"",
+     "user 'till' - invalid credentials"},
+    {"error",
+     "closing AMQP connection <0.1.0> (10.0.0.5:4711 -> 10.0.0.1:5672, duration: '6s'):\n"
+     "{handshake_error,waiting_sasl_init,\n  {'v1_0.error',{symbol,<<\"amqp:unauthorized-access\">>},\n"
+     "    {utf8,<<\"PLAIN login refused: user 'till' - invalid credentials\">>},\n    undefined}}",
+     Kind::login_refused, "user \"till\"", "PLAIN login refused: user 'till' - invalid credentials"},
+    {"warning",
+     "refusing link 'one': {'v1_0.error',\n  {symbol,\n   <<\"amqp:not-found\">>},\n  {utf8,\n"
+     "   <<\"no queue 'q' in vhost '/'\">>},\n  undefined}",
+     Kind::client_refused, "", "AMQP 1.0 not_found: no queue 'q' in vhost '/'"},
     {"error", "Cookie file /var/lib/rabbitmq/.erlang.cookie must be accessible by owner only", Kind::cookie_exposed,
      "/var/lib/rabbitmq/.erlang.cookie", ""},
     {"warning",
