@@ -32,6 +32,11 @@ std::string shape_of(std::string_view text, Names names)
 
 } // namespace
 
+std::string without_names(std::string_view text)
+{
+    return shape_of(text, Names::dropped);
+}
+
 Repeat& Repeats::group_of(Event const& event)
 {
     auto& groups = m_groups[event.kind];
@@ -46,7 +51,7 @@ Repeat& Repeats::group_of(Event const& event)
     if (auto* const exact = place(shape_of(event.detail, Names::kept), event.detail, k_most_groups)) {
         return *exact;
     }
-    auto const rough = shape_of(event.detail, Names::dropped);
+    auto const rough = without_names(event.detail);
     auto* const alike = place(rough, rough, 2 * k_most_groups);
     return alike != nullptr ? *alike : *place("", "(various others)", SIZE_MAX);
 }

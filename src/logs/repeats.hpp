@@ -22,6 +22,9 @@ struct Repeat {
     std::map<Client, std::uint64_t> clients{}; ///< the first twenty
 };
 
+/// What texts have in common that differ only in numbers and quoted names: "no queue '…' in vhost '…'".
+std::string without_names(std::string_view text);
+
 /// Groups events whose details differ only in numbers outside quotes. However many different ones come, it keeps a few
 /// hundred groups: beyond that it ignores quoted names too, and in the end the text. Not thread-safe.
 class Repeats {

@@ -1,5 +1,7 @@
 #include "logs/timeline.hpp"
 
+#include "logs/repeats.hpp"
+
 #include <algorithm>
 
 namespace rmqha::logs {
@@ -26,6 +28,10 @@ void join(Episode& to, Episode const& other)
     to.first = std::min(to.first, other.first);
     to.last = std::max(to.last, other.last);
     to.times += other.times;
+    if (to.kind == Kind::client_refused && to.detail != other.detail) {
+        auto const shared = without_names(to.detail);
+        to.detail = shared == without_names(other.detail) ? shared : "various reasons";
+    }
     for (auto const& object : other.objects) {
         add_object(to, object);
     }
@@ -63,7 +69,8 @@ void Timeline::put(Episode episode)
         episode.objects.insert(episode.objects.begin(), episode.subject);
         episode.subject.clear();
     }
-    Key key(episode.kind, episode.node, episode.subject);
+    bool const by_reason = m_by_subject && episode.kind == Kind::client_refused;
+    Key key(episode.kind, episode.node, by_reason ? without_names(episode.detail) : episode.subject);
     auto const known = m_latest.find(key);
     if (known != m_latest.end()) {
         auto& latest = m_episodes[known->second];

@@ -41,6 +41,21 @@ TEST_CASE("like events that follow each other closely are one row")
     CHECK(timeline.gap() == std::chrono::minutes(1));
 }
 
+TEST_CASE("refusals share a row only if they are alike, and it then names no single object")
+{
+    Timeline timeline;
+    for (auto const* const reason : {"no queue 'a'", "vhost shop not found", "no queue 'b'", "vhost shop not found"}) {
+        auto event = at(1, Kind::client_refused);
+        event.detail = reason;
+        timeline.add(event);
+    }
+    auto const rows = timeline.episodes();
+    REQUIRE(rows.size() == 2);
+    CHECK(rows[0].detail == "no queue '…'");
+    CHECK(rows[1].detail == "vhost shop not found");
+    CHECK(rows[1].times == 2);
+}
+
 TEST_CASE("of many objects a row names the first twenty")
 {
     Timeline timeline;
