@@ -34,6 +34,13 @@ bool take_early(Message const& /*message*/, Event& event)
     return true;
 }
 
+/// The first line of some releases of 3.8; in others it follows the line that tells of the boot.
+bool take_lager(Message const& message, Event& event)
+{
+    event.subject = "lager";
+    return take_early(message, event);
+}
+
 /// What follows "BOOT FAILED" and a line of "===".
 bool take_reason(Message const& message, Event& event)
 {
@@ -192,6 +199,7 @@ constexpr std::array k_life_patterns{
     Pattern{"Using the old format config file: ", "", Kind::boot, take_early},
     Pattern{"Logging: configured log handlers are now ACTIVE", "", Kind::boot},
     Pattern{"Lager installed handler error_logger_lager_h into error_logger", "", Kind::boot}, // 3.8
+    Pattern{"Log file opened with Lager", "", Kind::boot, take_lager},
     Pattern{"ra: starting system coordination", "", Kind::raft_start},
     Pattern{" Starting RabbitMQ ", "", Kind::start, take_version},
     Pattern{"Starting RabbitMQ ", "", Kind::start, take_version},

@@ -77,6 +77,9 @@ std::optional<Event> Lives::see(Event const& event)
 /// A node first writes to its output and then opens its log, which may be another: only that tells what it said last.
 std::optional<Event> Lives::boot(Life& life, Event const& event)
 {
+    if (!event.subject.empty() && life.state == State::boots && event.time < life.booted + k_long_boot) {
+        return std::nullopt; // the same boot
+    }
     bool const goes_on = life.state == State::boots && life.early && event.time < life.booted + k_long_boot;
     if (!goes_on) {
         life.booted = event.time;

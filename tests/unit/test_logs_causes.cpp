@@ -444,3 +444,16 @@ TEST_CASE("a cookie file that others may read is named with its remedy")
     CHECK(cause.code == "COOKIE-PERMISSIONS");
     CHECK_THAT(cause.remedy, Catch::StartsWith("chmod 400 /var/lib/rabbitmq/.erlang.cookie"));
 }
+
+TEST_CASE("the first start of a node that logs with Lager is no death")
+{
+    auto const* const installed = "Lager installed handler error_logger_lager_h into error_logger";
+    for (auto const* const first : {installed, "Log file opened with Lager"}) {
+        Logs logs;
+        logs.add("a@h", 1, first).add("a@h", 2, "Log file opened with Lager").add("a@h", 3, "WAL: recovering []");
+        logs.add("a@h", 4, " Starting RabbitMQ 3.8.2 on Erlang 22.2.7").add("a@h", 5, "Server startup complete");
+        CHECK(logs.diagnose().causes.empty());
+        logs.add("a@h", 100, "Log file opened with Lager").add("a@h", 104, " Starting RabbitMQ 3.8.2 on Erlang 22.2.7");
+        CHECK(logs.add("a@h", 105, "Server startup complete").diagnose().causes.at(0).code == "NODE-DIED");
+    }
+}
