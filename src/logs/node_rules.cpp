@@ -147,8 +147,8 @@ Causes node_lost(Case const& the_case)
             ticked = ticked || loss->reasons.contains("net_tick_timeout");
         }
         auto const& logs = the_case.facts.logs;
-        bool const has_log =
-            std::any_of(logs.begin(), logs.end(), [&node = node](LogReport const& log) { return log.node == node; });
+        bool const has_log = std::ranges::any_of(
+            logs, [&node = node](LogReport const& log) { return log.node == node && !log.problem; });
         cause.summary =
             fmt::format("{} was lost, {}: {}", node, times_text(losses.size()),
                         !connection ? "RabbitMQ stopped, but Erlang kept running (stop_app, or the application crashed)"

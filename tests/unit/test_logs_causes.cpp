@@ -239,6 +239,7 @@ TEST_CASE("a node whose log ends when it was lost died or hangs; one without a l
     CHECK(alone.certainty == Certainty::possible);
     CHECK_THAT(alone.summary, Catch::Contains("its process ended, or the connection was cut"));
     CHECK_THAT(alone.remedy, Catch::Contains("with the log of b@h as well"));
+    CHECK(cause_of(Logs(logs).raw("b@h", "no log of RabbitMQ\n")).remedy == alone.remedy);
     logs.add("b@h", 99, "node a@h up");
     CHECK(cause_of(logs).code == "NODE-SILENT");
     CHECK_THAT(cause_of(Logs().add("a@h", 1, "node b@h down: net_tick_timeout")).summary,
