@@ -682,7 +682,7 @@ The causes have these codes:
 	Others may access the node's cookie file, so Erlang does not start.
 
 *BOOT-FAILED*
-	A node could not start for another reason.
+	A node could not start for another reason. A setting that it does not accept is named.
 
 *BOOT-UNFINISHED*
 	A node began to start RabbitMQ a minute ago or more, and has not finished.

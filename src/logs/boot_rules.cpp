@@ -406,6 +406,14 @@ Causes boot_failed(Case const& the_case)
         cause.remedy = fmt::format(
             "check its log around {}; the likeliest cause is a recent change of settings, plugins or release",
             moment_text(episodes.back()->last));
+        auto settings = the_case.of({Kind::setting_refused});
+        std::erase_if(settings, [&, &last = *episodes.back()](Episode const* one) {
+            return one->node != last.node || one->last < last.last - k_same_boot;
+        });
+        if (!settings.empty()) {
+            cause.summary = fmt::format("{} does not start with the setting {}", node, listed(subjects(settings)));
+            cause.remedy = "correct or remove that in its rabbitmq.conf, then: rmqha failover recover " + node;
+        }
         add_outcome(the_case, cause, node);
         causes.push_back(std::move(cause));
     }

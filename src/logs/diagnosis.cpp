@@ -61,7 +61,9 @@ Diagnosis diagnose(std::vector<LogInput> const& inputs, DiagnoseOptions const& o
         if (auto const death = event->kind == Kind::other_error ? std::nullopt : lives.see(*event)) {
             put(*death);
         }
-        put(*event);
+        if (event->kind != Kind::no_default_user || lives.may_be_new(event->node)) { // it says so at each restart
+            put(*event);
+        }
         if (auto const downgrade = downgrades.see(*event)) {
             put(*downgrade);
         }

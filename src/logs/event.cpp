@@ -57,6 +57,8 @@ constexpr std::array k_rows{
     Row{Kind::flag_missing,
         {"feature-flag-missing", critical, object},
         "cannot start: feature flag {0} was not enabled before the upgrade"},
+    Row{Kind::setting_refused, {"setting-refused", critical, object}, "cannot start with the setting {0}"},
+    Row{Kind::no_default_user, {"no-default-user", info, nothing}, "creates no default user"},
     Row{Kind::database_new, {"database-new", info, nothing}, "starts with an empty database"},
     Row{Kind::renamed, {"renamed", info, node}, "is now called {0}, was {1}"},
     Row{Kind::cluster_disagrees,

@@ -48,6 +48,8 @@ enum class Kind {
     boot_unfinished,   ///< it has started RabbitMQ, and does not serve a minute later
     cookie_exposed,    ///< others may read its Erlang cookie, so Erlang does not start
     flag_missing,      ///< a feature flag that this release requires was not enabled before the upgrade
+    setting_refused,   ///< its rabbitmq.conf has a key that this release does not know, or a wrong value
+    no_default_user,   ///< it may have begun without data, and has created no user
     database_new,      ///< it begins without any data
     renamed,           ///< it calls itself otherwise than before
     cluster_disagrees, ///< it thinks it is a member, the others do not

@@ -189,6 +189,15 @@ bool take_cookie_file(Message const& message, Event& event)
     return true;
 }
 
+/// "  - Conf file attempted to set unknown variable: KEY", "  - Error transforming datatype for: KEY",
+/// "  - KEY invalid, file does not exist"
+bool take_setting(Message const& message, Event& event)
+{
+    auto const until_key = message.line.substr(0, message.line.find(" invalid, "));
+    event.subject = until_key.substr(until_key.rfind(' ') + 1);
+    return true;
+}
+
 constexpr std::array k_life_patterns{
     Pattern{" node           : ", "@", Kind::identity, take_own_name},
     Pattern{"node           : ", "@", Kind::identity, take_own_name}, // where lines are joined
@@ -215,6 +224,8 @@ constexpr std::array k_life_patterns{
     Pattern{"Feature flags: `", "required feature flag not enabled", Kind::flag_missing, take_flag},
     Pattern{"Node database directory at ", " is empty", Kind::database_new},
     Pattern{"DB: virgin node", "", Kind::database_new}, // from 3.13 on
+    Pattern{"Will not seed default virtual host and user", "", Kind::no_default_user},
+    Pattern{"  - ", " invalid, ", Kind::setting_refused, take_setting},
     Pattern{"BOOT FAILED", "", Kind::boot_failed, take_reason},
     Pattern{"Error during startup:", "", Kind::boot_failed, take_startup_error},
     Pattern{"Exception during startup:", "", Kind::boot_failed, take_startup_error},
@@ -229,6 +240,8 @@ constexpr std::array k_life_patterns{
     Pattern{"", "thinks it's clustered with node", Kind::cluster_disagrees, take_disagreement},
     Pattern{"", "timeout_waiting_for_leader", Kind::peers_timeout, take_store_timeout},
     Pattern{"", "must be accessible by owner only", Kind::cookie_exposed, take_cookie_file},
+    Pattern{"", "attempted to set unknown variable: ", Kind::setting_refused, take_setting},
+    Pattern{"", "Error transforming datatype for: ", Kind::setting_refused, take_setting},
     Pattern{"", "eaddrinuse", Kind::port_taken, take_port},
     Pattern{"", "not_a_dets_file", Kind::database_corrupt, take_corrupt},
     Pattern{"", "unknown_wal_file_format", Kind::database_corrupt, take_corrupt},

@@ -26,6 +26,7 @@ std::optional<Event> Lives::see(Event const& event)
     auto const was = life.state;
     bool const goes_back = event.time < life.latest; // several logs may have been put together
     life.latest = event.time;
+    life.is_empty = event.kind == Kind::database_new || (life.is_empty && event.kind != Kind::ready);
     if (event.kind == Kind::start) {
         life.starting = event.time;
     } else if (std::ranges::count(k_ends_of_start, event.kind) > 0) {
@@ -119,6 +120,12 @@ std::vector<Event> Lives::end(Time last, std::optional<Time> now) const
         }
     }
     return events;
+}
+
+bool Lives::may_be_new(std::size_t node) const
+{
+    auto const life = m_nodes.find(node);
+    return life == m_nodes.end() || life->second.is_empty || !life->second.farewell;
 }
 
 bool Lives::logs_elsewhere(std::size_t node) const

@@ -23,6 +23,8 @@ public:
     std::vector<Event> end(Time last, std::optional<Time> now = std::nullopt) const;
     /// At the end: the node has opened a log that is not among those that were read; these have its output alone.
     bool logs_elsewhere(std::size_t node) const;
+    /// The node's latest boot began with an empty database, or its log shows nothing before that boot.
+    bool may_be_new(std::size_t node) const;
 
 private:
     enum class State { unknown, boots, runs, stopped };
@@ -32,6 +34,7 @@ private:
         bool early = false;           ///< it boots, and has not been seen to open its log
         bool raft_started = false;    ///< in this boot
         std::optional<Time> starting; ///< since when it starts RabbitMQ, unless it has said what became of that
+        bool is_empty = false;        ///< its database was, in this boot
         bool logged = false;          ///< it said more since: its log was rotated after that
         bool unended = false;         ///< it had not stopped before that
         std::optional<Time> farewell; ///< its last message before that

@@ -178,6 +178,13 @@ Causes logins_refused(Case const& the_case)
          "logins were refused: wrong password, deleted user, or guest from another host",
          "check which client still uses an old password, and whether users were imported or a node was reset"});
     cause.code = "LOGINS-REFUSED";
+    if (auto const unseeded = the_case.of({Kind::no_default_user});
+        !unseeded.empty() && unseeded.front()->first <= cause.first) {
+        cause.evidence.push_back(evidence_of(the_case, *unseeded.front()));
+        cause.remedy = "a new node that imports definitions has only the users in them, and no default user: add "
+                       "the user there. Otherwise " +
+                       cause.remedy;
+    }
     return {cause};
 }
 

@@ -41,6 +41,7 @@ struct Node {
     /// Why its own tools tell nothing of it; empty: they do, or were not asked.
     std::string no_answer;
     std::string no_log;     ///< why its log cannot be read; empty: it can
+    std::string output{};   ///< the end of the file that last_words are from, with the times of its lines
     std::string last_words; ///< of what it said outside its log, when that is kept and it does not run
     std::string cookie;     ///< a secret; empty: could not be read
     /// Nodes that ran when it last saw its cluster change, itself included. Those are the ones that may have stopped

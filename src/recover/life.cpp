@@ -14,7 +14,7 @@ using logs::Kind;
 constexpr std::array k_troubles{Kind::disk_full,  Kind::database_corrupt, Kind::cluster_disagrees,
                                 Kind::port_taken, Kind::name_taken,       Kind::name_unknown,
                                 Kind::files_out,  Kind::files_short,      Kind::cookie_exposed,
-                                Kind::peers_timeout, Kind::boot_failed};
+                                Kind::setting_refused, Kind::peers_timeout, Kind::boot_failed};
 
 void add(Life& life, logs::Event const& event)
 {

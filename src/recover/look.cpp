@@ -6,6 +6,7 @@
 #include "base/units.hpp"
 #include "logs/words.hpp"
 #include "recover/given_up.hpp"
+#include "runner/startup_output.hpp"
 #include "runner/tool.hpp"
 
 #include <fmt/chrono.h>
@@ -25,7 +26,6 @@ using runner::ProcessState;
 /// A node that boots says little; one that is refused by its peers adds a kilobyte a second.
 constexpr std::uint64_t k_log_size = 1024 * 1024;
 constexpr std::uint64_t k_small_file = 64 * 1024;
-constexpr std::uint64_t k_last_words = 2048;
 
 /// Why the broker's tools tell nothing of a node. Empty when they do: RabbitMQ does not run in it, or not yet.
 std::string silence_of(base::Finished const& finished)
@@ -109,8 +109,12 @@ private:
     {
         try {
             auto const& output = m_node.places.output;
-            m_node.last_words =
-                output.empty() ? m_runner.startup_output(m_node.name, m_deadline, m_stop) : read(output, k_last_words);
+            if (output.empty()) {
+                m_node.last_words = m_runner.startup_output(m_node.name, m_deadline, m_stop);
+            } else {
+                m_node.output = runner::last_run_in(read(output, runner::k_output_size));
+                m_node.last_words = runner::last_words_in(m_node.output);
+            }
         } catch (base::Error const&) { // they only add to the reason
         }
     }

@@ -41,6 +41,8 @@ std::string remedy_of(Node const& node)
         return "Make its host name resolve on that host (/etc/hosts, DNS), and try again.";
     case Kind::cookie_exposed:
         return fmt::format("Run chmod 400 {} there, and try again.", node.life.trouble->subject);
+    case Kind::setting_refused:
+        return "Correct or remove that in its rabbitmq.conf, and try again.";
     case Kind::files_short:
     case Kind::files_out:
         return is_on_host(node) ? "Raise its limit of open files (LimitNOFILE in its systemd unit), and try again."
@@ -301,7 +303,7 @@ Decision step_for_process(Facts const& facts, Node const& node, Tried const& tri
         return Stuck{node.name, "exited during startup: " + node.no_log,
                      "Let rmqha read the log with --runner-sudo or --runner-log-folder, and try again."};
     }
-    auto const said = life_of(node.last_words); // what kept it from beginning a log
+    auto const said = life_of(node.output.empty() ? node.last_words : node.output); // what kept it from beginning a log
     return Stuck{node.name,
                  said.trouble ? trouble_text(*said.trouble) : std::string("exited before it wrote to its log"),
                  !node.last_words.empty() ? "Its last output:\n" + node.last_words

@@ -13,7 +13,6 @@ namespace {
 
 using OutputLines = std::vector<std::string>;
 
-constexpr std::uint64_t k_output_size = 32768; // a crash report alone has some kilobytes
 constexpr std::ptrdiff_t k_excerpt_lines = 12;
 
 OutputLines split_output(std::string const& text)
@@ -77,6 +76,22 @@ std::string boot_failure_in(std::string const& output)
     return fmt::format("{}", fmt::join(excerpt, "\n"));
 }
 
+std::string last_run_in(std::string const& output)
+{
+    auto lines = split_output(output);
+    std::erase_if(lines, [](std::string const& line) { return line.starts_with("[os_mon]"); }); // they end last
+    auto const last = std::find_if(lines.rbegin(), lines.rend(), [](auto const& line) { return !line.empty(); });
+    auto const earlier = std::find_if(last == lines.rend() ? last : std::next(last), lines.rend(),
+                                      [](auto const& line) { return line.starts_with("Crash dump is being written"); });
+    return fmt::format("{}\n", fmt::join(earlier.base(), lines.end(), "\n"));
+}
+
+std::string last_words_in(std::string const& output)
+{
+    auto const failure = boot_failure_in(output);
+    return failure.empty() ? final_lines(output) : failure;
+}
+
 std::string read_startup_output(HostAccess const& access, config::RunnerSettings const& settings,
                                 std::string const& node, base::TimePoint deadline, base::Stop const& stop)
 {
@@ -103,8 +118,7 @@ std::string read_startup_output(HostAccess const& access, config::RunnerSettings
     if (text.empty()) {
         text = output_of({"journalctl", "-q", "-u", settings.service, "--since=-10min", "-n", "200", "-o", "cat"});
     }
-    auto const failure = boot_failure_in(text);
-    return failure.empty() ? final_lines(text) : failure;
+    return last_words_in(text);
 }
 
 } // namespace rmqha::runner

@@ -458,3 +458,29 @@ TEST_CASE("the first start of a node that logs with Lager is no death")
         CHECK(logs.add("a@h", 105, "Server startup complete").diagnose().causes.at(0).code == "NODE-DIED");
     }
 }
+
+TEST_CASE("a failed boot names the setting that stopped it")
+{
+    auto const cause = cause_of(Logs()
+                                    .add("a@h", 1, "  - Conf file attempted to set unknown variable: a.b", "error")
+                                    .add("a@h", 1.1, "  - c.file invalid, file does not exist", "error")
+                                    .add("a@h", 2, "Error during startup: {error,failed_to_prepare}", "error"));
+    CHECK(cause.code == "BOOT-FAILED");
+    CHECK(cause.summary == "a@h does not start with the setting a.b, c.file");
+}
+
+TEST_CASE("refused logins are put down to imported definitions after a first start, but not after a restart")
+{
+    for (bool const restarts : {false, true}) {
+        Logs logs;
+        if (restarts) {
+            logs.add("a@h", 1, "Successfully stopped RabbitMQ and its dependencies");
+        }
+        logs.add("a@h", 2, " Starting RabbitMQ 4.2.5 on Erlang 27");
+        logs.add("a@h", 3, "Will not seed default virtual host and user: have definitions to load...");
+        for (int second = 10; second < 20; ++second) {
+            logs.add("a@h", second, "PLAIN login refused: user 'admin' - invalid credentials", "error");
+        }
+        CHECK((logs.diagnose().causes.back().remedy.find("definitions") == std::string::npos) == restarts);
+    }
+}

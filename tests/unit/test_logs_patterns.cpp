@@ -251,6 +251,9 @@ std::vector<Sample> const k_samples{
      "refusing link 'one': {'v1_0.error',\n  {symbol,\n   <<\"amqp:not-found\">>},\n  {utf8,\n"
      "   <<\"no queue 'q' in vhost '/'\">>},\n  undefined}",
      Kind::client_refused, "", "AMQP 1.0 not_found: no queue 'q' in vhost '/'"},
+    {"error", "  - Conf file attempted to set unknown variable: a.b", Kind::setting_refused, "a.b", ""},
+    {"error", "  - Error transforming datatype for: heartbeat", Kind::setting_refused, "heartbeat", ""},
+    {"info", "Will not seed default virtual host and user: have definitions to load...", Kind::no_default_user, "", ""},
     {"error", "Cookie file /var/lib/rabbitmq/.erlang.cookie must be accessible by owner only", Kind::cookie_exposed,
      "/var/lib/rabbitmq/.erlang.cookie", ""},
     {"warning",
@@ -382,7 +385,7 @@ TEST_CASE("words of errors are found wherever they stand, as a plain search find
             }
         }
     }
-    REQUIRE(words.size() == 14);
+    REQUIRE(words.size() == 16);
     std::mt19937 random(11); // NOLINT(cert-msc51-cpp): the same texts each time
     std::string const letters = "emfilnospcadru_tw'";
     std::size_t hits = 0;
@@ -422,7 +425,7 @@ TEST_CASE("patterns are long enough to be searched for")
             count += pattern.start.empty() ? 1U : 0U;
         }
     }
-    CHECK(count == 14); // all are known to the test above
+    CHECK(count == 16); // all are known to the test above
 }
 
 TEST_CASE("recorded logs tell what was done to their nodes")
