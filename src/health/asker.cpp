@@ -1,6 +1,7 @@
 #include "health/asker.hpp"
 
 #include "management/batches.hpp"
+#include "management/problem.hpp"
 
 #include <algorithm>
 #include <functional>
@@ -68,6 +69,11 @@ Asker::Asker(Answers const& answers, CollectOptions const& options, http::Transp
 std::vector<http::Result> Asker::ask(std::vector<std::string> const& paths)
 {
     std::vector<http::Result> results(paths.size(), not_asked(!m_nodes.empty(), m_nobody));
+    for (std::size_t i = 0; who() != nullptr && i < paths.size(); ++i) {
+        if (auto denial = management::denial_of(*who(), paths[i])) {
+            results[i] = std::move(*denial);
+        }
+    }
     for (std::size_t place = 0; place < m_nodes.size(); ++place) {
         auto const now = std::chrono::steady_clock::now();
         if (now >= m_options.deadline) {

@@ -2,6 +2,7 @@
 
 #include "base/error.hpp"
 #include "management/answer.hpp"
+#include "management/problem.hpp"
 
 #include <fmt/format.h>
 
@@ -113,6 +114,8 @@ config::Node const& Client::choose(base::TimePoint deadline)
             }
             auto const* const fault = std::get_if<http::Fault>(&results.front());
             if (fault == nullptr) {
+                auto const user = read_whoami(results.front());
+                m_user = value_of(user) != nullptr ? *value_of(user) : Whoami{};
                 m_chosen = i;
                 return m_nodes[i];
             }
@@ -190,6 +193,10 @@ http::Result Client::perform(Make const& make, Repeat repeat, base::TimePoint de
 http::Result Client::get(std::string const& path, base::TimePoint deadline)
 {
     refuse_lost_names(path);
+    m_asked = management_label(m_chosen ? m_nodes[*m_chosen] : choose(deadline));
+    if (auto denial = denial_of(m_user, path)) {
+        return std::move(*denial);
+    }
     return perform([&](config::Node const& node) { return management::get(node, m_access, path); }, Repeat::when_lost,
                    deadline);
 }

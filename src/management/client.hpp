@@ -2,6 +2,7 @@
 
 #include "http/transport.hpp"
 #include "management/request.hpp"
+#include "management/types.hpp"
 
 #include <optional>
 #include <string>
@@ -51,6 +52,7 @@ private:
     World m_world;
     std::optional<std::size_t> m_chosen;
     std::string m_asked;
+    Whoami m_user;
 };
 
 } // namespace rmqha::management

@@ -5,6 +5,9 @@
 #include <fmt/core.h>
 #include <nlohmann/json.hpp>
 
+#include <algorithm>
+#include <array>
+
 namespace rmqha::management {
 namespace {
 
@@ -90,6 +93,28 @@ std::optional<Problem> problem_in(http::Result const& result, int also_fine)
     std::string const reason = text_of(body, "reason");
     return Problem{Problem::Kind::failed, reason.empty() ? fmt::format("HTTP status {}", response.status) : reason,
                    cause_in(reason)};
+}
+
+std::optional<http::Response> denial_of(Whoami const& user, std::string_view path)
+{
+    constexpr std::array k_of_administrators{"/api/definitions", "/api/users", "/api/permissions",
+                                             "/api/topic-permissions"};
+    constexpr std::array k_of_policymakers{"/api/parameters", "/api/global-parameters"};
+    auto const has = [&](char const* tag) { return std::ranges::count(user.tags, tag) > 0; };
+    auto const is_asked = [&](char const* start) { return path.starts_with(start); };
+    auto const denial = [](char const* reason) {
+        return http::Response{401, fmt::format(R"({{"error":"not_authorised","reason":"{}"}})", reason)};
+    };
+    if (user.tags.empty() || has("administrator")) { // a user without tags gets no answer to whoami
+        return std::nullopt;
+    }
+    if (std::ranges::any_of(k_of_administrators, is_asked)) {
+        return denial("Not administrator user");
+    }
+    if (!has("policymaker") && std::ranges::any_of(k_of_policymakers, is_asked)) {
+        return denial("User not authorised to access object");
+    }
+    return std::nullopt;
 }
 
 } // namespace rmqha::management

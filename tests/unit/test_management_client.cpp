@@ -263,3 +263,16 @@ TEST_CASE("a wrong password is an answer too")
     auto client = nodes.client();
     CHECK(status_of(client.get("/api/policies", nodes.clock.now() + 10s)) == 401);
 }
+
+TEST_CASE("what the user's tags forbid is denied without a request, which the broker would log")
+{
+    for (auto const& [tag, path, status] :
+         {std::tuple("monitoring", "/api/users", 401), std::tuple("monitoring", "/api/parameters/shovel", 401),
+          std::tuple("policymaker", "/api/parameters/shovel", 200), std::tuple("administrator", "/api/users", 200)}) {
+        CAPTURE(tag, path);
+        Nodes nodes;
+        nodes.transport.answer("http://a:1/api/whoami", 200, R"({"name":"ops","tags":")" + std::string(tag) + "\"}");
+        nodes.transport.answer("http://a:1" + std::string(path), 200, "[]");
+        CHECK(status_of(nodes.client().get(path, nodes.clock.now() + 10s)) == status);
+    }
+}
