@@ -147,11 +147,21 @@ int running_in(std::string const& body)
 std::vector<int> running_seen_by(LocalCluster const& cluster, http::Transport& transport, base::TimePoint deadline,
                                  base::Stop const& stop)
 {
-    auto const results = transport.perform(to_each_node(cluster, "nodes?columns=name,running"), deadline, stop);
-    std::vector<int> seen;
-    for (auto const& result : results) {
+    // With Khepri, a node that is asked for the others before its boot has ended logs a crash.
+    auto const services = transport.perform(to_each_node(cluster, "health/checks/is-in-service"), deadline, stop);
+    auto requests = to_each_node(cluster, "nodes?columns=name,running");
+    std::vector<http::Request> of_booted;
+    std::vector<std::size_t> places;
+    for (std::size_t i = 0; i < services.size(); ++i) {
+        if (auto const* const answer = std::get_if<http::Response>(&services[i]); answer && answer->status != 503) {
+            of_booted.push_back(std::move(requests[i]));
+            places.push_back(i);
+        }
+    }
+    std::vector<int> seen(services.size(), -1);
+    for (auto place = places.begin(); auto const& result : transport.perform(of_booted, deadline, stop)) {
         auto const* const body = body_of(result);
-        seen.push_back(body != nullptr ? running_in(*body) : -1);
+        seen[*place++] = body != nullptr ? running_in(*body) : -1;
     }
     return seen;
 }
