@@ -517,7 +517,8 @@ transient queues by default; rmqha goes by RabbitMQ's own builds.
 The codes of its findings:
 
 *UPGRADE-VERSION*
-	A node's version is not known, or this rmqha does not know the release.
+	A node's version is not known, or this rmqha does not know the release. A warning for a target of 4.3.0 to 4.3.3,
+	where older quorum queues can stop taking snapshots.
 
 *UPGRADE-BACK*
 	A node already runs a newer release than the target.
@@ -538,7 +539,7 @@ The codes of its findings:
 	The cluster runs on the Khepri of 3.13, which no later release can read.
 
 *UPGRADE-SETTING*
-	The new release does not start with a setting.
+	The new release does not start with a setting. A warning if it ignores one, as 4.3 does _raft.wal_max_size_bytes_.
 
 *UPGRADE-FILE*
 	A file that the nodes read at boot could not be checked.
@@ -556,7 +557,7 @@ The codes of its findings:
 	A queue has an argument that the new release refuses.
 
 *UPGRADE-TRANSIENT-QUEUE*
-	A queue is transient but not exclusive.
+	A queue is transient but not exclusive. Those of STOMP subscribers do not count: the plugin makes them exclusive.
 
 *UPGRADE-DEPRECATED*
 	Another deprecated feature is in use.

@@ -2,6 +2,7 @@
 #include "base/shell.hpp"
 #include "maintenance/upgrade_rules.hpp"
 #include "policy/effective.hpp"
+#include "topology/topology.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -64,11 +65,13 @@ std::string command_without(Policy const& policy, std::vector<std::string> const
 struct RefusedPolicies {
     Seen policies;
     std::string command;
+    std::string vhost;
 
     void add(Policy const& policy, std::vector<std::string> const& keys)
     {
         if (policies.empty()) {
             command = command_without(policy, keys);
+            vhost = policy.vhost;
         }
         policies.add(audit::policy_label(policy));
     }
@@ -110,7 +113,9 @@ void add_policies(Crossing const& step, std::vector<Policy> const& policies, Fin
         out.push_back(mirroring.policies.finding(
             "UPGRADE-MIRRORS", Severity::critical,
             "classic queues are no longer mirrored: each would be left with one replica",
-            mirroring.remedy("move these queues to quorum queues (rmqha queue migrate --plan), then end mirroring")));
+            mirroring.remedy(fmt::format("move these queues to quorum queues (rmqha queue migrate --plan --all --vhost "
+                                         "{}), then end mirroring",
+                                         base::shell_word(mirroring.vhost)))));
     }
     if (!idle.policies.empty()) {
         out.push_back(idle.policies.finding(
@@ -122,6 +127,12 @@ void add_policies(Crossing const& step, std::vector<Policy> const& policies, Fin
                                              fmt::format("{} does not know the key {}", step.name(), key),
                                              found.remedy("remove it")));
     }
+}
+
+/// The plugin declares it, and makes it exclusive where that is demanded.
+bool is_stomp_subscription(PolicyQueue const& queue)
+{
+    return topology::owner_of({.name = queue.name}) == topology::Owner::stomp;
 }
 
 /// A way to declare a classic queue that the new release refuses.
@@ -139,7 +150,7 @@ std::vector<RefusedDeclaration> refused_declarations(PolicyQueue const& queue, C
     if (queue.type != "classic") {
         return refused;
     }
-    if (transient && queue.durable != true && !queue.exclusive) {
+    if (transient && queue.durable != true && !queue.exclusive && !is_stomp_subscription(queue)) {
         refused.push_back({"UPGRADE-TRANSIENT-QUEUE", "as transient but not exclusive",
                            "declare it as durable or exclusive, " + permitted_by(k_transient_queues)});
     }
@@ -221,10 +232,12 @@ void add_features_in_use(Crossing const& step, Findings& out)
         }
         return;
     }
-    bool const names_queues = std::ranges::count(out, "UPGRADE-TRANSIENT-QUEUE", &audit::Finding::code) > 0;
+    auto const* const queues = value_of(step.facts.queues);
+    bool const is_explained = std::ranges::count(out, "UPGRADE-TRANSIENT-QUEUE", &audit::Finding::code) > 0 ||
+                              (queues != nullptr && std::ranges::any_of(*queues, is_stomp_subscription));
     for (auto const& feature : *used) {
         if (!step.denies_here(feature) || feature == "classic_queue_mirroring" || feature == "global_qos" ||
-            (feature == k_transient_queues && names_queues)) {
+            (feature == k_transient_queues && is_explained)) {
             continue;
         }
         bool const removed = step.after.has(release::Item::removed, feature);

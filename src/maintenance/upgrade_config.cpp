@@ -89,6 +89,18 @@ std::optional<audit::Finding> objection_to_file(Setting const& setting, NodeConf
                          "remove that line, or correct the path or the file");
 }
 
+/// The key that takes the place of one that is still accepted, but no longer read (rabbit_ra_systems.erl); else empty.
+std::string successor_of(std::string const& key, Crossing const& step)
+{
+    constexpr std::string_view k_raft = "raft.";
+    if (!key.starts_with(k_raft) || key == "raft.segment_max_entries" || key == "raft.snapshot_chunk_size" ||
+        !step.changes(release::Feature::quorum_queue_wal_settings)) {
+        return {};
+    }
+    auto const successor = "quorum_queue." + key.substr(k_raft.size());
+    return step.after.knows_setting(successor) ? successor : std::string();
+}
+
 /// Nothing when the setting is known to work, or belongs to another step.
 std::optional<audit::Finding> objection_to(Setting const& setting, NodeConfig const& config, Crossing const& step)
 {
@@ -131,6 +143,12 @@ std::optional<audit::Finding> objection_to(Setting const& setting, NodeConfig co
     if (line == "reverse_dns_lookups = true" && step.changes(release::Feature::loopback_by_peer_host) &&
         config.value_of("loopback_users") != "none") {
         return refused(line, "refuses guest and other loopback users with that, even on localhost", {});
+    }
+    if (auto const successor = successor_of(setting.key, step);
+        !successor.empty() && config.value_of(successor).empty()) {
+        return about_cluster(k_setting_code, Severity::warning,
+                             fmt::format("{} has {}, which {} ignores", setting.file, setting.key, step.name()),
+                             fmt::format("with the new version, write instead: {} = {}", successor, value));
     }
     if (auto const patch = step.to.patch ? 0 : first_patch_with(step, setting.key); patch > 0) {
         auto const first = to_string(release::Version{step.to.series, patch});

@@ -55,6 +55,11 @@ void add_changed_defaults(Crossing const& step, audit::Findings& out)
     if (step.changes(release::Feature::small_default_message_size)) {
         add_new_message_size(step, out);
     }
+    if (step.to.series == release::Series{4, 3} && step.to.patch && *step.to.patch < 4) { // release notes of 4.3.4
+        out.push_back(about_cluster("UPGRADE-VERSION", health::Severity::warning,
+                                    "before 4.3.4, quorum queues that date from 3.13 can stop taking snapshots",
+                                    "upgrade to 4.3.4 or later"));
+    }
 }
 
 } // namespace rmqha::maintenance

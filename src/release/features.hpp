@@ -35,6 +35,7 @@ enum class Feature {
     quorum_counts_properties,    ///< towards max-length-bytes
     quorum_log_compaction,       ///< one unsettled message no longer keeps the rest of the log on disk
     wal_keeps_consumed,          ///< the write-ahead log keeps consumed messages in memory until it is full
+    quorum_queue_wal_settings,   ///< the log is set by quorum_queue.wal_*, and raft.wal_* is ignored
     delayed_retries,             ///< quorum queues can withhold messages that were given back
     uncounted_nacks,             ///< basic.nack does not count towards a delivery limit
     ignores_published_x_death,   ///< the x-death header of a published message does not count towards a cycle

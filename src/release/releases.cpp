@@ -112,6 +112,7 @@ std::vector<Release> table_of_releases()
                   {Feature::quorum_counts_properties},
                   {Feature::quorum_log_compaction},
                   {Feature::delayed_retries},
+                  {Feature::quorum_queue_wal_settings},
                   {Feature::uncounted_nacks},
                   {Feature::strict_classic_arguments},
                   {Feature::consumer_timeout_argument},

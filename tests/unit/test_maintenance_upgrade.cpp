@@ -321,6 +321,28 @@ TEST_CASE("transient shared queues keep a cluster from 4.3 unless every node per
     queue.exclusive = true;
     facts.queues = std::vector{queue};
     CHECK(upgrade_of(facts, version("4.3")).verdict == Verdict::yes);
+
+    queue.exclusive = false;
+    queue.name = "stomp-subscription-x";
+    facts.queues = std::vector{queue};
+    facts.deprecated_in_use = std::vector<std::string>{"transient_nonexcl_queues"};
+    CHECK(upgrade_of(facts, version("4.3")).verdict == Verdict::yes);
+}
+
+TEST_CASE("what 4.3 ignores, and its patches that take no snapshots, are warned of", "[maintenance]")
+{
+    auto facts = upgrade_facts("4.2.5", {4, 3});
+    facts.configs = std::vector{config_in("rabbitmq.conf", "raft.segment_max_entries = 9\nraft.data_dir = /x")};
+    auto const quiet = upgrade_of(facts, version("4.3.4")).steps.at(0).findings;
+    CHECK(std::ranges::count(quiet, "UPGRADE-SETTING", &audit::Finding::code) == 0);
+    CHECK(std::ranges::count(quiet, "UPGRADE-VERSION", &audit::Finding::code) == 0);
+    CHECK(finding(upgrade_of(facts, version("4.3.3")).steps.at(0).findings, "UPGRADE-VERSION").remedy ==
+          "upgrade to 4.3.4 or later");
+    facts.configs = std::vector{config_in("rabbitmq.conf", "raft.wal_max_size_bytes = 32000000")};
+    auto const upgrade = upgrade_of(facts, version("4.3"));
+    CHECK(upgrade.verdict == Verdict::yes);
+    CHECK_THAT(finding(upgrade.steps.at(0).findings, "UPGRADE-SETTING").remedy,
+               Catch::EndsWith("quorum_queue.wal_max_size_bytes = 32000000"));
 }
 
 TEST_CASE("clients with small frames are named before 4.1 locks them out", "[maintenance]")
