@@ -78,7 +78,7 @@ The same for a container, or for all brokers of a Compose project, with *docker*
 ports; otherwise at the container's own address, with a warning. If the Docker context uses ssh, so does rmqha.
 
 The login is that of *rmqha cluster init compose*, or that in the container's variables RABBITMQ_DEFAULT_USER and
-RABBITMQ_DEFAULT_PASS (Bitnami: RABBITMQ_USERNAME and RABBITMQ_PASSWORD), where the password stays. Otherwise it is guest.
+RABBITMQ_DEFAULT_PASS (Bitnami: first RABBITMQ_USERNAME and RABBITMQ_PASSWORD), where the password stays. Otherwise it is guest.
 
 *--as* _NAME_
 	@help.

@@ -165,8 +165,12 @@ config::Values container_login(Container const& container, std::string const& co
     if (auto const conf = container.source_of("/run/secrets/administrator"); !conf.empty()) {
         return {{"user", {"admin"}}, {"password_file", {(conf.parent_path() / "password").string()}}};
     }
-    std::string const password = container.is_bitnami() ? "RABBITMQ_PASSWORD" : "RABBITMQ_DEFAULT_PASS";
-    auto const user = container.variable(container.is_bitnami() ? "RABBITMQ_USERNAME" : "RABBITMQ_DEFAULT_USER");
+    // Bitnami's image reads the usual variables when its own are not set.
+    auto const variable = [&](std::string const& bitnami, std::string const& usual) {
+        return container.is_bitnami() && !container.variable(bitnami).empty() ? bitnami : usual;
+    };
+    auto const password = variable("RABBITMQ_PASSWORD", "RABBITMQ_DEFAULT_PASS");
+    auto const user = container.variable(variable("RABBITMQ_USERNAME", "RABBITMQ_DEFAULT_USER"));
     if (container.variable(password).empty()) {
         if (user.empty() && container.is_bitnami()) {
             return {{"user", {"user"}}};

@@ -57,6 +57,21 @@ TEST_CASE("Bitnami's cluster is found by the name of its release")
     CHECK(cluster.access.contains("runner.home"));
 }
 
+TEST_CASE("Bitnami's image has the usual variables for its login, unless its own are set")
+{
+    auto const login = [](std::string const& more) {
+        auto const container =
+            R"([{"Name":"/mq","State":{"Running":true},"HostConfig":{"NetworkMode":"host"},)"
+            R"("Config":{"Hostname":"mq","Env":[)" +
+            more + R"("BITNAMI_APP_NAME=rabbitmq","RABBITMQ_DEFAULT_USER=ann","RABBITMQ_DEFAULT_PASS=x"]}}])";
+        return discovery::find_in_docker({}, tool_with({{"context", "[{}]"}, {"ps", "1\n"}, {"container", container}}))
+            .login;
+    };
+    CHECK(login("").at("user").front() == "ann");
+    CHECK_THAT(login("").at("password_command").front(), Catch::Contains("RABBITMQ_DEFAULT_PASS"));
+    CHECK(login(R"("RABBITMQ_USERNAME=bob",)").at("user").front() == "bob");
+}
+
 TEST_CASE("of several clusters none is guessed, and a secret that may not be read is a warning")
 {
     CHECK(test::error_of([] { pods_called(""); }).hint() == "Name one: orders -n shop, mail-rabbitmq -n office.");
