@@ -69,6 +69,7 @@ public:
         ask_for_channels();
         ask_for_exchanges();
         ask_for_logs();
+        ask_for_shovel_plugin();
         send();
         add_missing_links();
         m_facts.waits = examine_waits(m_cluster, m_thresholds, m_request, m_behaviors, m_ask);
@@ -137,6 +138,21 @@ private:
         }
     }
 
+    /// Without its management plugin, shovels run unseen by a user who may not read their definitions.
+    void ask_for_shovel_plugin()
+    {
+        if (m_may_hide_shovels) {
+            request(k_plugins_path, [this](auto const& result) {
+                if (has_shovel_plugin(result)) {
+                    m_gaps.push_back({Gap::Kind::unsupported,
+                                      {k_link_down},
+                                      "shovels not known: their plugin runs without its management plugin",
+                                      "rabbitmq-plugins enable rabbitmq_shovel_management"});
+                }
+            });
+        }
+    }
+
     void ask_for_links()
     {
         request(k_shovel_parameters_path, [this](auto const& result) {
@@ -147,6 +163,7 @@ private:
         request(k_shovels_path, [this](auto const& result) {
             auto const answer = read_shovels(result, m_cluster.addresses);
             if (is_gone(answer) && m_defined_shovels.empty()) {
+                m_may_hide_shovels = !m_facts.has_shovel_definitions;
                 return; // most clusters have neither shovels nor their plugin
             }
             if (auto const* const running = value(answer, {k_link_down}, "shovels", "rabbitmq_shovel_management")) {
@@ -457,6 +474,7 @@ private:
     std::vector<Gap> m_gaps;
     std::vector<QueueKey> m_order; ///< of the queues asked for, the most urgent first
     std::vector<Link> m_defined_shovels;
+    bool m_may_hide_shovels = false;
     bool m_knows_federation = false;
     std::vector<std::string> m_paths; ///< of the next round
     std::vector<Take> m_takers;

@@ -139,6 +139,15 @@ management::Answer<std::vector<Link>> read_shovel_parameters(http::Result const&
     });
 }
 
+bool has_shovel_plugin(http::Result const& result)
+{
+    auto const nodes = management::named_list_of<int>(result, [](nlohmann::json const& node) {
+        auto const plugins = management::texts(node, "enabled_plugins");
+        return plugins ? static_cast<int>(std::ranges::count(*plugins, "rabbitmq_shovel")) : 0;
+    });
+    return value_of(nodes) != nullptr && std::ranges::count(*value_of(nodes), 1) > 0;
+}
+
 void add_defined_shovels(std::vector<Link>& shovels, std::vector<Link> const& defined)
 {
     for (auto const& one : defined) {

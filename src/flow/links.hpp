@@ -14,6 +14,10 @@ inline constexpr char const* k_shovels_path = "/api/shovels";
 inline constexpr char const* k_federation_links_path = "/api/federation-links";
 /// Needs the tag policymaker or administrator.
 inline constexpr char const* k_shovel_parameters_path = "/api/parameters/shovel";
+inline constexpr char const* k_plugins_path = "/api/nodes?columns=name,enabled_plugins";
+
+/// Reads k_plugins_path: whether some node is known to have rabbitmq_shovel enabled.
+bool has_shovel_plugin(http::Result const& result);
 
 /// "host:port" of this cluster's AMQP listeners. An end of a shovel is local if its URI has one of them, or no host.
 using Addresses = std::set<std::string>;

@@ -96,6 +96,23 @@ TEST_CASE("a single run asks about no queue that is merely busy, and says what i
     CHECK_THAT(cluster.report.gaps[0].reason, Catch::Contains("250 queues"));
 }
 
+TEST_CASE("shovels that run without their management plugin are a gap for a user who may not read them")
+{
+    for (std::string const plugin : {"rabbitmq_shovel", "rabbitmq_mqtt"}) {
+        auto const report = flow::examine({}, {}, flow::Thresholds({}), {}, [&](auto const& paths) {
+            std::vector<http::Result> results;
+            for (std::string const& path : paths) {
+                results.push_back(path.starts_with("/api/nodes")
+                                      ? response_of(R"([{"name":"a@h","enabled_plugins":[")" + plugin + "\"]}]")
+                                      : response_of("{}", path.starts_with("/api/parameters") ? 401 : 404));
+            }
+            return results;
+        });
+        CHECK(std::ranges::count(report.gaps, "rabbitmq-plugins enable rabbitmq_shovel_management",
+                                 &flow::Gap::remedy) == (plugin == "rabbitmq_shovel" ? 1 : 0));
+    }
+}
+
 TEST_CASE("with a history, queues take turns until each has been examined")
 {
     BusyCluster cluster(250);
