@@ -294,6 +294,8 @@ private:
             for (auto& reason : one.reasons) {
                 if (reason.acceptable && topology::is_accepted(reason.key, m_options.accepted)) {
                     reason.verdict = Verdict::ready;
+                    reason.remedy = reason.setting.empty() ? reason.remedy : ""; // it would lead to a restart
+                    reason.setting.clear();
                 }
                 one.verdict = std::max(one.verdict, reason.verdict);
             }

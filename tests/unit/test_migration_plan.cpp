@@ -205,6 +205,9 @@ TEST_CASE("a queue is only ready when both forms of its old declare are accepted
     CHECK(scene.judged() == "ready");
     scene.facts.relaxed = false;
     CHECK_THAT(scene.verdict().reasons.front().text, Catch::Contains("with x-queue-type classic"));
+    CHECK(scene.verdict().reasons.front().setting == migration::k_relaxed_setting);
+    scene.options.accepted = {"declare"};
+    CHECK(scene.verdict().reasons.front().setting.empty());
 }
 
 TEST_CASE("consumers that a quorum queue would not serve as before have to change", "[migration]")
