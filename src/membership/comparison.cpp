@@ -106,7 +106,8 @@ std::vector<Comparison> settings_of(Blueprint const& cluster, FormFacts const& f
     auto declared = by_key(settings_text(cluster, facts.versions.at(node.name)));
     auto found = by_key(facts.settings.contains(node.name) ? facts.settings.at(node.name) : "");
     for (auto const& setting : found) {
-        declared.try_emplace(setting.first, k_not_set);
+        // `cluster form` wrote this one for a release with Mnesia; later ones ignore it.
+        declared.try_emplace(setting.first, setting.first == "cluster_partition_handling" ? setting.second : k_not_set);
     }
     for (auto const& [key, value] : declared) {
         auto const& there = found.try_emplace(key, k_not_set).first->second;

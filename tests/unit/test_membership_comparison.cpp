@@ -72,6 +72,14 @@ TEST_CASE("what differs from a cluster's file is shown with its nodes, but no pa
     }
 }
 
+TEST_CASE("a cluster still matches its file after an upgrade to a release without partition handling", "[members]")
+{
+    auto facts = hosts_with(declared_cluster());
+    auto const before = compared(declared_cluster(), facts);
+    facts.versions = {{k_a, "4.3.5"}, {k_b, "4.3.5"}, {k_c, "4.3.5"}};
+    CHECK(compared(declared_cluster(), facts) == before);
+}
+
 TEST_CASE("a password in a URI is compared with a cluster's file, but not shown", "[members]")
 {
     auto cluster = declared_cluster();
