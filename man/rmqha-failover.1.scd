@@ -176,8 +176,8 @@ queues, the metadata store and the remaining nodes would all stay available. Ala
 	and the output says so.
 
 *--environment* _FILE_
-	@help. This output contains the partition handling, which the management API does not report. Clusters created by
-	*rmqha cluster up* do not need it: rmqha queries their nodes directly.
+	@help. This output contains the partition handling, which the management API does not report. It is not needed for
+	clusters of *rmqha cluster up*, or if the context has runner settings: rmqha then asks a node.
 
 *--limit* _N_
 	@help.

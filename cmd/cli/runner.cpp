@@ -111,6 +111,14 @@ bool runs_local_cluster(session::Session& context)
            context.settings().runner.kind == config::RunnerSettings::Kind::automatic;
 }
 
+bool has_runner(session::Session& context)
+{
+    auto const& runner = context.settings().runner;
+    auto const kind = context.configuration().text("runner.kind");
+    return runs_local_cluster(context) || runner.kind != config::RunnerSettings::Kind::automatic || kind == "docker" ||
+           kind == "kubectl" || !runner.user.empty() || !runner.ssh_config.empty() || runner.sudo;
+}
+
 bool runs_in_pods(session::Session& context)
 {
     return context.configuration().text("runner.kind") == "kubectl";

@@ -21,6 +21,8 @@ std::unique_ptr<runner::Runner> make_runner(session::Session& context, std::vect
 
 /// Whether make_runner() leads to a cluster that `rmqha cluster up` made: one that may be broken without being asked.
 bool runs_local_cluster(session::Session& context);
+/// Whether the context says how the nodes' hosts are reached.
+bool has_runner(session::Session& context);
 /// Whether it leads to pods of Kubernetes.
 bool runs_in_pods(session::Session& context);
 

@@ -145,10 +145,11 @@ ExitCode can_stop(Context& context, CanStopOptions const& options)
                          .reach = health::reach_of(context)};
     auto const layout = options.zones.empty() ? zones::Layout{} : zone_locator(context)(facts.snapshot);
     judge(report, facts, layout, options);
-    if (!facts.partition_handling && !facts.snapshot.running.empty() && runs_local_cluster(context) &&
+    if (!facts.partition_handling && !facts.snapshot.running.empty() && has_runner(context) &&
         depends_on_partition_handling(report.survival, report.answers)) {
         facts.partition_handling = maintenance::ask_for_partition_handling(
-            *make_runner(context), *facts.snapshot.running.begin(), context.deadline(k_can_stop_time), context.stop);
+            *make_runner(context, known_nodes(context).names), *facts.snapshot.running.begin(),
+            context.deadline(k_can_stop_time), context.stop);
         judge(report, facts, layout, options);
     }
     for (auto& one : report.answers) {
