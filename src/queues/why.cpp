@@ -9,6 +9,7 @@
 #include "queues/harms.hpp"
 #include "session/management.hpp"
 #include "topology/collect.hpp"
+#include "topology/counter.hpp"
 #include "topology/dead_letters.hpp"
 
 #include <fmt/format.h>
@@ -236,6 +237,12 @@ Explanation verdict_of(QueuePath const& path)
         return {.reason = arrived > 0 ? fmt::format("messages flow: {} in the last minute", base::format_count(arrived))
                                       : "messages arrive"};
     }
+    if (path.fresh > 0) {
+        return {.verdict = Verdict::unknown,
+                .reason = fmt::format("it holds {}, which its statistics do not show yet",
+                                      base::counted(path.fresh, "message")),
+                .next = "ask again in ten seconds"};
+    }
     return why_empty(path);
 }
 
@@ -327,6 +334,13 @@ QueuePath get_queue_path(session::Session& session, std::string const& name, con
                    .limits = flow::Thresholds(thresholds).of(key.first, key.second)};
     session::Management api(session, session.clock.now() + k_why_time);
     path.bindings = api.get(management::path_of(listed) + "/bindings", topology::read_bindings, "bindings");
+    if (auto& queue = path.queue;
+        queue.is_counted && queue.type != "stream" && queue.ready + queue.unacknowledged == 0) {
+        auto const tags = api.get(management::path::k_whoami, management::read_whoami, "user").tags;
+        bool const declares = std::ranges::count(tags, "administrator") > 0 && !queue.behavior.expires;
+        path.fresh =
+            topology::Counter(session).count(key.first, key.second, {.declares = declares}).total.lower_bound();
+    }
     for (auto const& finding : findings) {
         if (finding.severity >= health::Severity::warning && is_about(finding, path)) {
             path.findings.push_back(finding);

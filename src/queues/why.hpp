@@ -23,6 +23,7 @@ struct QueuePath {
     std::vector<health::Finding> findings{}; ///< about it, its links and the publishers of its vhost; the worst first
     std::vector<health::Finding> gaps{};
     flow::Limits limits{};
+    std::uint64_t fresh = 0; ///< messages that were counted just now in a queue whose statistics say that it is empty
 
     /// The shovels and federation links that empty or feed it.
     std::vector<flow::Link const*> links() const;

@@ -83,7 +83,7 @@ QueueCount Counter::complete(std::string const& queue, CountEvidence evidence, C
 {
     evidence.probe = options.probes ? CountEvidence::Probe::missing : CountEvidence::Probe::not_wanted;
     try {
-        if (auto const state = m_amqp.find_queue(queue)) {
+        if (auto const state = options.declares ? m_amqp.find_queue(queue) : std::nullopt) {
             evidence.declared = {state->messages, state->consumers};
         }
     } catch (base::Error const& error) { // the next tick has to do

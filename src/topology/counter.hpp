@@ -20,6 +20,8 @@ struct CountOptions {
     std::optional<base::TimePoint> since{};         ///< the moment that the count is about; nothing: now
     /// Before a deletion: believe a quorum queue that says it is empty only if basic.get finds nothing.
     bool probes = false;
+    /// A passive declaration has current figures; but it needs a permission, and renews the time of x-expires.
+    bool declares = true;
 };
 
 /// Counts the messages of queues and streams, over HTTP and AMQP. Everything that deletes or drops messages asks here.
