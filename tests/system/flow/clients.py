@@ -50,6 +50,12 @@ class Consumer(Application):
             self.connection.call_later(self.seconds or 0.1, lambda: channel.basic_reject(tag, requeue=how == "requeue"))
 
 
+class OneEachSecond(Consumer):
+    def take(self, *delivery):
+        self.seconds += 1
+        super().take(*delivery)
+
+
 class Publisher(Application):
     """Publishes with each of the keys in turn."""
 

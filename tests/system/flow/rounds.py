@@ -90,11 +90,15 @@ class Round:
                 and all("consumers" in queue for queue in queues)
                 and sum(queue["consumers"] for queue in queues) >= consumers))
 
+    def examine(self, found):
+        """For further questions, once the check has found the faults. `found` has the finding of each scene."""
+
     def play(self):
         self.await_statistics()
         findings = self.operator.findings
         for scene in self.watch(lambda scene: is_diagnosed(scene, findings(scene)), WATCHED):
             self.fail(scene, f"expected one {scene.code} that names {scene.names}")
+        self.examine({scene: findings(scene)[0] for scene in self.faults if scene not in self.failures})
         for scene in self.faults:
             if scene not in self.failures:
                 found = findings(scene)[0]
@@ -109,7 +113,7 @@ class Round:
             self.fail(scene, "the remedy did not free it")
 
 
-def play(cluster, folder, plan):
+def play(cluster, folder, plan, kind_of_round=Round):
     """`plan` has the seed and the class of each scene. Returns the seed and the text of each failure."""
     running = {}
     try:
@@ -118,7 +122,7 @@ def play(cluster, folder, plan):
             vhost.create()
             running[scene := kind(vhost, random.Random(vhost.name))] = seed
             scene.start()
-        current = Round(Operator(cluster, folder), running)
+        current = kind_of_round(Operator(cluster, folder), running)
         current.play()
     finally:
         for scene in running:

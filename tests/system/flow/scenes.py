@@ -7,7 +7,7 @@ import pika
 from lab.proxy import Proxy
 from lab.stream import StreamReader
 from lab.wait import DEADLINE, wait_until
-from system.flow.clients import PERSISTENT, Consumer, Publisher
+from system.flow.clients import PERSISTENT, Consumer, OneEachSecond, Publisher
 
 # The context of the oracle: its jobs take seconds, but for those of the queue "long".
 THRESHOLDS = """
@@ -319,6 +319,30 @@ class FederationWithoutLogin(Scene):
 class FederationWithoutUpstream(FederationWithoutLogin):
     def start(self):
         self.federate(None)
+
+
+class FederationOutranked(FederationWithoutLogin):
+    def start(self):
+        self.put("policies", "all", {"pattern": ".*", "priority": 5, "definition": {"max-length": 100000}})
+        self.federate(self.uri())
+        self.queue()
+        self.vhost.client.channel.queue_bind("q", "near", "")
+
+    def mend(self, _):
+        self.put("policies", "all", {"pattern": ".*", "priority": 5, "apply-to": "queues", "definition": {"max-length": 100000}})
+
+
+class Hoarding(Scene):
+    code, names = "CONSUMER-PREFETCH", Stuck.names
+
+    def start(self):
+        self.queue(messages=900)
+        self.culprit = self.run(OneEachSecond, "faulty", "q", prefetch=0)
+        wait_until("it holds all", lambda: self.culprit.received == 900)
+        self.run(Consumer, "worker", "q")
+
+    def mend(self, _):
+        self.culprit.stop()
 
 
 class StreamReaderBehind(Scene):
