@@ -32,6 +32,8 @@ foreach(suite applications causes everyday hosts)
     add_pytest(${suite}.main ${suite}-main system/${suite} -m main --brokers=${newest})
     add_pytest(${suite} ${suite} system/${suite} -m "not current" -k "not (main and ${newest})")
 endforeach()
+add_pytest(agreement-oracle.main agreement-oracle-main oracles/agreement -m main --brokers=${newest})
+add_pytest(agreement-oracle agreement-oracle oracles/agreement -k "not (main and ${newest})")
 
 # and none of these.
 add_pytest(current-applications current-applications system/applications -m current)

@@ -1,0 +1,81 @@
+"""Three nodes: queues that lack replicas, that the audit objects to, or whose messages do not flow."""
+import concurrent.futures
+
+import pytest
+
+from lab.cluster import Cluster
+from lab.program import ANY
+from lab.witness import QUORUM
+from oracles.agreement import observers
+from system.flow import rounds, scenes
+
+QUEUE = ["queue why q", "queue status q"]
+CLUSTER = ["monitor check", "monitor status", "failover recover --cluster --dry-run"]
+
+
+@pytest.fixture(scope="module")
+def cluster(program, version):
+    with Cluster.up(program, "agree", version, nodes=3, plugins=rounds.PLUGINS) as made:
+        yield made
+
+
+@pytest.mark.parametrize("members", [pytest.param(1, marks=pytest.mark.main), 2])
+def test_a_quorum_queue_that_has_lost_members(cluster, vhost, members):
+    assert vhost.client.declare("q", QUORUM) is None
+    leader = cluster.api("GET", f"queues/{vhost.path}/q?disable_stats=true")["node"]
+    for node in [one["name"] for one in cluster.nodes if one["name"] != leader][members - 1:]:
+        cluster.ctl("rabbitmq-queues", "delete_member", "-p", vhost.name, "q", node)
+    lines = [*QUEUE, *CLUSTER, "queue list --at-risk", f"failover can-stop {leader}"]
+    remedy = observers.finding(vhost.rmqha, "QUEUE-.*")["remedy"]
+    observers.none_calls_fine(vhost.rmqha, lines)
+    observers.type_remedy(cluster, remedy)
+    observers.await_fine(vhost.rmqha, lines)
+    assert len(cluster.api("GET", f"queues/{vhost.path}/q")["members"]) == 3
+
+
+def test_a_node_that_has_died(cluster, vhost):
+    assert vhost.client.declare("q", QUORUM) is None
+    observers.await_fine(vhost.rmqha, QUEUE)
+    since = observers.now()
+    cluster.control("kill", 3)
+    remedy = observers.finding(vhost.rmqha, "NODE-DOWN")["remedy"]
+    observers.none_calls_fine(vhost.rmqha, [*QUEUE, *CLUSTER, "failover detect", "failover can-stop 2"])
+    observers.type_remedy(cluster, remedy)
+    observers.causes(cluster.rmqha, since, "NODE-DIED")
+    observers.await_fine(vhost.rmqha, [*QUEUE, *CLUSTER, "failover detect"])
+
+
+@pytest.mark.main
+def test_dead_letters_that_go_nowhere(vhost):
+    assert vhost.client.declare("q", QUORUM | {"x-dead-letter-exchange": "missing"}) is None
+    assert 'queue "q"' in vhost.rmqha("monitor audit", exits=(1, 2)).flat
+    for answer in observers.none_calls_fine(vhost.rmqha, QUEUE).values():
+        assert '"missing"' in answer.flat
+    vhost.client.channel.exchange_declare("missing", "fanout", durable=True)
+    assert vhost.client.declare("dead", QUORUM) is None
+    vhost.client.channel.queue_bind("dead", "missing")
+    observers.await_fine(vhost.rmqha, QUEUE)
+
+
+class CrossExamination(rounds.Round):
+    """The other commands have no history. Where they cannot know, they must say so."""
+
+    def ask(self, scene, line):
+        answer = scene.cluster.program(line, f"--vhost={scene.vhost.name}", env=self.operator.environment, exits=ANY)
+        if observers.calls_fine(line, answer):
+            self.fail(scene, f"{line} calls it fine:\n{answer}")
+
+    def examine(self, found):
+        questions = [(scene, f"queue {command} {finding['queue']} --observe 25s --deadline 2m")
+                     for scene, finding in found.items() if finding.get("queue") for command in ("why", "status")]
+        for scene in found:
+            if isinstance(scene, scenes.FederationOutranked):
+                questions += [(scene, "queue why q"), (scene, "policy lint")]
+        with concurrent.futures.ThreadPoolExecutor(12) as askers:
+            list(askers.map(lambda question: self.ask(*question), questions))
+        observers.none_calls_fine(self.operator.cluster.rmqha, CLUSTER)
+
+
+def test_the_faults_of_flow(cluster, tmp_path):
+    failures = rounds.play(cluster, tmp_path, [(0, kind) for kind in scenes.FAULTS], CrossExamination)
+    assert not failures, "\n".join(text for _, text in failures)
