@@ -47,6 +47,15 @@ class Datacenter:
         self.as_operator(f"umask 077; echo {PASSWORD} >ops.password")
         return servers
 
+    def install(self, *hosts, version):
+        """As Debian's package leaves a host: a node runs, alone and without plugins."""
+        servers = [self.network.add_server(host, version) for host in hosts]
+        for server in servers:
+            server.run("systemctl enable rabbitmq-server")
+            server.start_broker()
+        for server in servers:
+            server.await_listener(5672)
+
     def hide_behind_bastion(self, servers):
         """From now on the operator has no route to them. Returns the host bastion."""
         bastion = self.network.add_host("bastion")

@@ -9,6 +9,7 @@ from lab import issuer
 from lab.datacenter import PASSWORD, Datacenter
 from lab.hosts import OPERATOR, broker_prefix
 from lab.wait import wait_until
+from system.guides.tasks import OperatorsCelery
 
 CURRENT = "4.2"
 
@@ -153,27 +154,34 @@ class Incidents(Monitoring):
             self.network.hosts[host].kill_broker()
             self.network.hosts[host].power_off()
 
-    def the_hosts_return(self):
-        for host in ("rabbit2", "rabbit3"):
-            self.network.hosts[host].boot()
+    def celery_has_tasks_waiting(self):
+        self.celery = OperatorsCelery(self, "rabbit1")
+        self.celery.start()
+        self.celery.stop()
+        self.celery.give(20, ["plain", "routed"])
+
+    def two_new_hosts_are_installed(self):
+        self.install("rabbit4", "rabbit5", version=CURRENT)
+        self.survivor = self.network.hosts["rabbit1"].run("rabbitmqctl eval 'whereis(rabbit_sup).'; pgrep -o beam.smp")
+        self.celery.start()
+        self.celery.giving.start()
+
+    def no_task_or_message_is_lost(self):
+        self.celery.giving.stop()
+        assert self.celery.unfinished() == set()
+        self.expect_messages("rabbit4", self.MESSAGES)
+        assert self.survivor == self.network.hosts["rabbit1"].run("rabbitmqctl eval 'whereis(rabbit_sup).'; pgrep -o beam.smp")
+        wait_until("Celery's queues have three members", lambda: [3, 3] == [
+            len(one["members"]) for one in self.api("rabbit1", "GET", "queues/tasks") if one["type"] == "quorum"])
 
 
 class ClusterLifecycle(Datacenter):
     def __init__(self, network, program):
         super().__init__(network, program)
-        self.install("rabbit1", "rabbit2", "rabbit3")
-
-    def install(self, *hosts):
-        """As Debian's package leaves a host: a node runs, alone and without plugins."""
-        servers = [self.network.add_server(host, CURRENT) for host in hosts]
-        for server in servers:
-            server.run("systemctl enable rabbitmq-server")
-            server.start_broker()
-        for server in servers:
-            server.await_listener(5672)
+        self.install("rabbit1", "rabbit2", "rabbit3", version=CURRENT)
 
     def rabbit4_is_installed(self):
-        self.install("rabbit4")
+        self.install("rabbit4", version=CURRENT)
 
     def no_message_is_lost(self):
         self.expect_messages("rabbit4", {"jobs": 100})
