@@ -735,7 +735,7 @@ If a migration is interrupted, run the same command again: it finds out from the
 failover history* lists the steps that were taken. A user can run one migration per vhost at a time.
 
 *Delay queues* that have _x-expires_, as those of Symfony Messenger do, stay classic. Their clients keep them alive by
-declaring them again, which does not renew the expiry of a quorum queue.
+declaring them again, which does not renew the expiry of a quorum queue. So the default queue type of a target vhost must be classic.
 
 *Policies.* A policy with a key that quorum queues do not accept, such as ha-mode, does not apply to them at all. The
 migrated queues would lose that policy's limits and dead-letter exchange, and a lower-priority policy would take over.

@@ -3,6 +3,7 @@
 #include "migration/arguments.hpp"
 #include "migration/beside.hpp"
 #include "migration/gap.hpp"
+#include "topology/dead_letters.hpp"
 
 #include <fmt/format.h>
 
@@ -56,6 +57,7 @@ public:
         sort_out_queues();
         m_facts.mode == Mode::elsewhere ? plan_elsewhere() : plan_here();
         consider_amqp10();
+        consider_delay_queues();
         name_spare_queues();
         conclude();
         put_in_order();
@@ -111,6 +113,33 @@ private:
         }
         queue.follows = m_facts.mode == Mode::elsewhere && reason.key == k_transient &&
                         std::ranges::count(m_facts.target.queues, queue.name, &topology::Queue::name) > 0;
+    }
+
+    /// Delay queues that expire stay behind, and their clients declare them anew, mostly without a type.
+    void consider_delay_queues()
+    {
+        if (m_facts.mode != Mode::elsewhere || m_facts.default_queue_type != "quorum") {
+            return;
+        }
+        std::map<std::string, std::string> fed; // with one of its delay queues
+        for (auto const& queue : m_facts.source.queues) {
+            if (queue.type == "classic" && is_expiring_delay_queue(queue)) {
+                std::ranges::for_each(dead_letter_queues(m_source, queue),
+                                      [&](auto const& name) { fed.emplace(name, queue.name); });
+            }
+        }
+        for (auto const& [name, delay] : fed) {
+            if (m_places.contains(name)) {
+                reasons(name).push_back(
+                    {.verdict = Verdict::configuration,
+                     .key = "x-expires",
+                     .text = fmt::format(R"(in the target, clients would declare its delay queue "{}" as a quorum )"
+                                         "queue, which expires with the jobs in it",
+                                         delay),
+                     .remedy = "Make classic the default queue type of that vhost: rabbitmqctl update_vhost_metadata "
+                               "VHOST --default-queue-type classic."});
+            }
+        }
     }
 
     void note_lifted_limits(std::vector<PolicySplit> const& splits)

@@ -175,6 +175,22 @@ TEST_CASE("limits that quorum queues of old brokers lack keep a queue classic", 
     CHECK(Scene("3.8.9", {{"x-overflow", R"("reject-publish")"}}).judged() == "stays-classic x-overflow");
 }
 
+TEST_CASE("a target whose default type is quorum would make quorum queues of the delay queues", "[migration]")
+{
+    for (std::string const type : {"classic", "quorum"}) {
+        Scene scene("4.2.5", {}, Mode::elsewhere);
+        scene.facts.default_queue_type = type;
+        scene.options.accepted = {"declare"};
+        scene.add({.name = "delay",
+                   .arguments = {{"x-message-ttl", "8000"},
+                                 {"x-expires", "10000"},
+                                 {"x-dead-letter-exchange", R"("work")"},
+                                 {"x-dead-letter-routing-key", R"("jobs")"}}},
+                  "amq.direct");
+        CHECK(scene.judged() == (type == "quorum" ? "configuration x-expires" : "ready"));
+    }
+}
+
 TEST_CASE("a queue that expires without use could be deleted while its consumers are switched", "[migration]")
 {
     Scene scene("4.3.6", {{"x-expires", "60000"}});

@@ -61,6 +61,7 @@ def _causes(message, deliveries, expectation):
     if passed:  # the way of a dead letter is closed while its target is replaced
         causes |= {("dead-letters", name) for name in held}
     if message.phase == "live":
+        causes |= {("expires", name) for name in held - passed - {flow.queue} if passed}  # a new delay queue before it
         causes |= {("replace", name) for name in (flow.exchange, *flow.via, *held)}
         causes |= set() if flow.exchange else {("default-exchange", flow.queue)}
     return causes
