@@ -75,7 +75,7 @@ become critical at the second level.
 	Critical: the node does not listen on the configured port.
 
 *CERTIFICATE-EXPIRES* (certificates)
-	The certificate of a TLS listener expires soon, or has expired. *check* and *status* shake hands with all TLS listeners
+	The certificate of a TLS listener, or a CA of its chain, expires soon or has expired. *check* and *status* shake hands with all TLS listeners
 	of the configured nodes, also if the context uses the plain ports. Those behind a tunnel or a port mapping are listed as
 	not checked. *serve* and *watch* see only the certificates of their own connections.
 

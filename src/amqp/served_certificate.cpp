@@ -9,6 +9,7 @@
 #include <openssl/err.h>
 #include <openssl/x509v3.h>
 
+#include <algorithm>
 #include <ctime>
 
 namespace rmqha::amqp {
@@ -23,16 +24,33 @@ std::string subject_of(X509 const* certificate)
     return {data, static_cast<std::size_t>(size)};
 }
 
+/// When the first certificate of the chain ends. A root that the server sends counts only if the chain leads to it.
+std::optional<std::chrono::system_clock::time_point> end_of_chain(SSL* session)
+{
+    bool const is_verified = SSL_get_verify_result(session) == X509_V_OK;
+    auto const* const chain = is_verified ? SSL_get0_verified_chain(session) : SSL_get_peer_cert_chain(session);
+    std::optional<std::chrono::system_clock::time_point> first;
+    for (int i = 0; i < sk_X509_num(chain); ++i) {
+        auto* const certificate = sk_X509_value(chain, i);
+        std::tm end{};
+        if ((i == 0 || is_verified || X509_self_signed(certificate, 0) != 1) &&
+            ASN1_TIME_to_tm(X509_get0_notAfter(certificate), &end) == 1) {
+            auto const time = std::chrono::system_clock::from_time_t(timegm(&end));
+            first = std::min(first.value_or(time), time);
+        }
+    }
+    return first;
+}
+
 ServedCertificate certificate_of(SSL* session, std::string const& name)
 {
     auto* const certificate = SSL_get0_peer_certificate(session);
-    std::tm end{};
-    if (certificate == nullptr || ASN1_TIME_to_tm(X509_get0_notAfter(certificate), &end) != 1) {
+    if (certificate == nullptr) {
         return {};
     }
     auto const verified = SSL_get_verify_result(session);
     return {.subject = subject_of(certificate),
-            .expires = std::chrono::system_clock::from_time_t(timegm(&end)),
+            .expires = end_of_chain(session),
             .matches = (base::ip_version(name) != 0
                             ? X509_check_ip_asc(certificate, name.c_str(), 0)
                             : X509_check_host(certificate, name.c_str(), name.size(), 0, nullptr)) == 1,

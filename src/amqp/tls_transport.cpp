@@ -49,7 +49,7 @@ Failure not_verified(SSL* session, long verified, std::string const& name)
             return {FailureKind::tls, k_certificate_expired, 0, fmt::format("To let clients in again, {}.", base::k_renew_certificate)};
         }
         return {FailureKind::tls, "the server's CA certificate has expired", 0,
-                "Give the new CA certificate with --cacert; the node may need a new certificate too."};
+                fmt::format("To let clients in again, {}. Give a new root CA with --cacert.", base::k_renew_certificate)};
     case X509_V_ERR_CERT_NOT_YET_VALID:
         return {FailureKind::tls, "the server's certificate is not valid yet", 0,
                 "Compare the clocks of this host and the node."};

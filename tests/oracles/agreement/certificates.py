@@ -19,9 +19,11 @@ class Fault(NamedTuple):
     days: int = 365
     issuer: str = "ca"
     key: str = "node-key"
+    sends_issuer: bool = False
 
 
 FAULTS = {"expired": Fault("renew the certificate", days=-1),
+          "expired intermediate": Fault("renew the certificate", issuer="old", sends_issuer=True),
           "wrong key": Fault("the key that belongs to its certificate", key="client-key"),
           "wrong name": Fault("a certificate for the name that clients use", names="subjectAltName=DNS:elsewhere"),
           "unknown authority": Fault("give clients the CA that signed", issuer="stranger"),
@@ -33,7 +35,9 @@ class Certificates:
         self.cluster, self.folder = cluster, cluster.folder / "tls"
         self.openssl("req -x509 -newkey rsa:2048 -nodes -subj /CN=stranger -keyout stranger-key.pem -out stranger.pem")
         self.openssl("genrsa -out intermediate-key.pem 2048")
-        self.sign("intermediate", "intermediate-key", Fault("", names="basicConstraints=critical,CA:true"))
+        shutil.copyfile(self.folder / "intermediate-key.pem", self.folder / "old-key.pem")
+        for name, days in (("intermediate", 365), ("old", -1)):
+            self.sign(name, f"{name}-key", Fault("", "basicConstraints=critical,CA:true", days))
         self.mend(LISTENERS)
         conf = cluster.folder / "rabbit1.conf"
         self.settings = conf.read_text()
@@ -55,6 +59,8 @@ class Certificates:
     def plant(self, fault, listeners):
         for listener in listeners:
             self.sign(listener, "node-key", fault)
+            with (self.folder / f"{listener}.pem").open("a") as chain:
+                chain.write((self.folder / f"{fault.issuer}.pem").read_text() * fault.sends_issuer)
             shutil.copyfile(self.folder / f"{fault.key}.pem", self.folder / f"{listener}-key.pem")
         self.reload()
 
