@@ -80,7 +80,7 @@ become critical at the second level.
 	not checked. *serve* and *watch* see only the certificates of their own connections.
 
 *CERTIFICATE-REJECTED* (certificates)
-	Critical: no handshake succeeds, as with a key that does not belong to the certificate; or the certificate is for
+	Critical: no handshake succeeds, as with a key that is missing, or does not belong to the certificate; or the certificate is for
 	another name than the node's host or *--server-name*, or does not lead to a trusted CA. Name and CA are checked if the
 	context uses TLS, or has a _cacert_ beside _tls = false_.
 

@@ -10,17 +10,21 @@
 #include <openssl/x509v3.h>
 
 #include <algorithm>
+#include <cerrno>
+#include <cstring>
 #include <ctime>
 
 namespace rmqha::amqp {
 namespace {
+
+constexpr auto* k_closed = "connection closed";
 
 std::string subject_of(X509 const* certificate)
 {
     std::unique_ptr<BIO, decltype(&BIO_free)> const text(BIO_new(BIO_s_mem()), BIO_free);
     X509_NAME_print_ex(text.get(), X509_get_subject_name(certificate), 0, XN_FLAG_RFC2253);
     char* data = nullptr;
-    auto const size = BIO_ctrl(text.get(), BIO_CTRL_INFO, 0, &data);
+    auto const size = BIO_ctrl(text.get(), BIO_CTRL_INFO, 0, static_cast<void*>(&data));
     return {data, static_cast<std::size_t>(size)};
 }
 
@@ -66,7 +70,15 @@ ServedCertificate served_certificate(CertificateQuestion const& question, base::
                                               : TlsContext(SSL_CTX_new(TLS_client_method()));
     // Suspends the handshake. The broker would log an error for a client without a certificate.
     SSL_CTX_set_client_cert_cb(context.get(), [](SSL*, X509**, EVP_PKEY**) { return -1; });
-    auto const fd = connect_any(resolve(question.host, question.port, deadline, stop), deadline, stop);
+    base::Fd fd;
+    try {
+        fd = connect_any(resolve(question.host, question.port, deadline, stop), deadline, stop);
+    } catch (Failure const& failure) {
+        if (std::string_view(failure.what()).ends_with(std::strerror(ECONNRESET))) { // accepted, and closed at once
+            return {.failure = k_closed};
+        }
+        throw;
+    }
     TlsSession const session(SSL_new(context.get()));
     SSL_set_fd(session.get(), fd.get());
     if (base::ip_version(question.server_name) == 0) {
@@ -85,10 +97,12 @@ ServedCertificate served_certificate(CertificateQuestion const& question, base::
         if (state == SSL_ERROR_NONE) {
             SSL_shutdown(session.get());
         } else if (state != SSL_ERROR_WANT_X509_LOOKUP) {
-            if (!served.expires && reason < SSL_AD_REASON_OFFSET) { // not even an alert
+            // A node that cannot read its files closes the connection.
+            bool const is_closed = state != SSL_ERROR_SSL || reason == SSL_R_UNEXPECTED_EOF_WHILE_READING;
+            if (!served.expires && !is_closed && reason < SSL_AD_REASON_OFFSET) { // what came was no TLS
                 throw Failure(FailureKind::tls, "no certificate received");
             }
-            served.failure = text;
+            served.failure = is_closed ? k_closed : text;
         }
         return served;
     }

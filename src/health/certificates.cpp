@@ -106,7 +106,10 @@ std::vector<CertificateFault> faults_of(TlsListener const& listener, std::chrono
         return faults;
     }
     auto const& served = *listener.served;
-    if (!served.failure.empty()) {
+    if (!served.failure.empty() && !served.expires) {
+        faults.push_back({fmt::format("is not sent ({})", served.failure),
+                          "check that its certfile and keyfile exist, and that the node can read them"});
+    } else if (!served.failure.empty()) {
         faults.push_back(
             {fmt::format("allows no handshake ({}): its key probably does not belong to it", served.failure),
              base::k_match_key});
@@ -122,7 +125,10 @@ std::vector<CertificateFault> faults_of(TlsListener const& listener, std::chrono
                                                         base::k_match_name, listener.question.server_name)});
         }
         if (!served.not_trusted.empty() && !has_expired) {
-            faults.push_back({"is not trusted: " + served.not_trusted, base::k_complete_chain});
+            faults.push_back({"is not trusted: " + served.not_trusted,
+                              served.not_trusted.ends_with("purpose")
+                                  ? "give the node a certificate with the extended key usage serverAuth"
+                                  : base::k_complete_chain});
         }
     }
     return faults;

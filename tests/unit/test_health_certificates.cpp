@@ -21,6 +21,7 @@ TEST_CASE("a served certificate: expired, for another name, from an unknown auth
     amqp::ServedCertificate const foreign{.expires = now + 1s, .not_trusted = "self-signed certificate"};
     CHECK(faults(foreign) == "is for other host names;is not trusted: self-signed certificate;");
     CHECK(faults(foreign, false).empty());
+    CHECK(faults({.failure = "connection closed"}) == "is not sent (connection closed);");
     CHECK_THAT(faults({.expires = now + 1s, .matches = true, .failure = "bad signature"}, false),
                Catch::Contains("its key"));
 }

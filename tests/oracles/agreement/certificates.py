@@ -81,7 +81,7 @@ class Certificates:
         client = ssl.create_default_context(cafile=self.folder / "ca.pem")
         client.maximum_version, client.verify_flags = version, ssl.VERIFY_DEFAULT
         port = self.port("listeners.ssl.1" if listener == "amqp" else LISTENERS[listener] + ".port")
-        with contextlib.suppress(ssl.SSLError), socket.create_connection(("127.0.0.1", port)) as plain:
+        with contextlib.suppress(ssl.SSLError, ConnectionResetError), socket.create_connection(("127.0.0.1", port)) as plain:
             client.wrap_socket(plain, server_hostname="localhost").close()
             return True
         return False

@@ -49,3 +49,18 @@ def test_a_certificate_that_clients_reject(certificates, name, listeners):
     assert all(certificates.is_accepted(one) for one in listeners)
     observers.await_fine(cluster.rmqha, READING)
     observers.await_fine(plain, READING)
+
+
+def test_a_key_file_that_is_missing(certificates):
+    plain = certificates.plain_context()
+    (certificates.folder / "amqp-key.pem").unlink()
+    try:
+        certificates.reload()
+        assert not certificates.is_accepted("amqp")
+        for rmqha, lines in ((certificates.cluster.rmqha, [*READING, RECOVER]), (plain, READING)):
+            for line, answer in observers.none_calls_fine(rmqha, lines).items():
+                assert "certfile and keyfile" in answer.flat, f"{line} has another remedy"
+    finally:
+        certificates.mend(["amqp"])
+        certificates.reload()
+    observers.await_fine(plain, READING)
