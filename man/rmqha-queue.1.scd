@@ -196,6 +196,7 @@ connection publishes to, so the busiest publishers of the vhost are shown.
 
 Before *why* or *status* call a queue fine, they run the rules of *monitor check*, and those of *monitor audit* and *policy
 lint* that are about lost or stranded messages. If messages flow despite such a finding, *why* says "At risk", and exits with 0.
+*monitor check* does not look for consumers that reject messages, nor for dead ends of queues that hold none.
 
 An empty queue that nothing is sent to is idle, which is no fault. A consumer that holds messages may be stuck, or at a long job. Without *--observe*, the answer is then "may stop". JSON
 has _verdict_ (flowing, idle, stopped, unknown), _stops\_at_, _reason_ and _next_.

@@ -57,21 +57,26 @@ bool is_about(health::Finding const& finding, QueuePath const& path)
 }
 
 /// The broker has no counter of rejected messages: they are delivered, and then neither held nor acknowledged.
-std::optional<Explanation> why_rejected(flow::Queue const& queue)
+std::optional<Explanation> why_rejected(QueuePath const& path)
 {
+    auto const& queue = path.queue;
     auto const& traffic = queue.traffic;
     if (queue.type == "stream" || traffic.delivered.rate == 0 || traffic.consumed().recent > 0 ||
         traffic.delivered.recent <= 2 * (queue.unacknowledged + traffic.redelivered.recent)) {
         return std::nullopt;
     }
-    bool const kept = queue.behavior.dead_letter_exchange.has_value();
+    auto const dead_end = std::ranges::find_if(
+        path.findings, [](health::Finding const& one) { return one.evidence.ends_with("they are lost"); });
+    bool const kept = queue.behavior.dead_letter_exchange && dead_end == path.findings.end();
     return Explanation{.verdict = Verdict::stopped,
                        .stage = Stage::consumers,
                        .reason = fmt::format("they reject every message: {} delivered and none acknowledged in the "
                                              "last minute; {}",
                                              base::format_count(traffic.delivered.recent),
                                              kept ? "the messages are dead-lettered"
-                                                  : "the queue has no dead-letter exchange, so the messages are lost"),
+                                             : dead_end != path.findings.end()
+                                                 ? dead_end->evidence
+                                                 : "the queue has no dead-letter exchange, so the messages are lost"),
                        .next = kept ? "read the consumers' logs" : "stop the consumers, and read their logs"};
 }
 
@@ -222,7 +227,7 @@ Explanation verdict_of(QueuePath const& path)
                 .reason = "the broker has no statistics of it yet",
                 .next = "ask again in ten seconds"};
     }
-    if (auto const rejected = why_rejected(queue)) {
+    if (auto const rejected = why_rejected(path)) {
         return *rejected;
     }
     auto const& traffic = queue.traffic;
@@ -233,6 +238,15 @@ Explanation verdict_of(QueuePath const& path)
         return *unread;
     }
     auto const arrived = std::max(traffic.published.recent, traffic.consumed().recent);
+    if (auto const& limits = queue.behavior; arrived > 0 && !queue.has_consumers && traffic.consumed().recent == 0 &&
+                                             !limits.dead_letter_exchange &&
+                                             (limits.message_ttl == 0 || limits.max_length == 0)) {
+        return {.verdict = Verdict::stopped,
+                .stage = Stage::limits,
+                .reason = fmt::format("it keeps no message and has no consumers: {} dropped in the last minute",
+                                      base::format_count(arrived)),
+                .next = "start its consumers, or raise its message-ttl or max-length above 0"};
+    }
     if (arrived > 0 || queue.growth > 0.0) {
         return {.reason = arrived > 0 ? fmt::format("messages flow: {} in the last minute", base::format_count(arrived))
                                       : "messages arrive"};

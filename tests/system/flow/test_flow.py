@@ -91,10 +91,16 @@ class TestCommands:
         scene.run(Consumer, "worker", "q")
         eventually(vhost, "queue why q", lambda answer: answer["verdict"] == "flowing")
 
-    def test_why_does_not_call_rejected_messages_consumed(self, scene, vhost):
-        scene.queue(kind="classic")
+    def test_why_does_not_call_dropped_messages_flowing(self, scene, vhost):
+        scene.queue(kind="classic", message_ttl=0)
+        scene.run(Publisher, "sender", "", ["q"], 10)
+        eventually(vhost, "queue why q", lambda answer: (answer["verdict"], answer["stops_at"]) == ("stopped", "limits"))
+
+    @pytest.mark.parametrize("arguments", [{}, {"dead_letter_exchange": "", "dead_letter_routing_key": "typo"}])
+    def test_why_does_not_call_rejected_messages_consumed(self, scene, vhost, arguments):
+        scene.queue(kind="classic", **arguments)
         scene.run(Publisher, "sender", "", ["q"], 10)
         scene.run(Consumer, "worker", "q", "reject")
         answer = eventually(vhost, "queue why q", lambda answer: answer["stops_at"] == "consumers"
                             and answer["verdict"] == "stopped")
-        assert "the messages are lost" in answer["reason"]
+        assert " are lost" in answer["reason"]
