@@ -73,6 +73,28 @@ bool has_raft_status(session::Session& session, View const& view)
     return response == nullptr || response->status / 100 != 4 || !response->body.empty();
 }
 
+/// A member that an interrupted run has just added takes seconds to be listed as online.
+View settled_view(session::Session& session, Choice const& choice, RepairGoal const& goal)
+{
+    constexpr auto k_settling_time = std::chrono::seconds(12);
+    for (auto const until = session.clock.now() + k_settling_time;;) {
+        auto view = read_view(session, k_repair_time, is_replicated, goal.locate);
+        auto const has_joiner = [&](Listed const& one) {
+            auto const& online = one.queue.online;
+            return online && std::ranges::any_of(one.queue.members, [&](std::string const& node) {
+                       return view.running.contains(node) && !view.drained.contains(node) &&
+                              std::ranges::count(*online, node) == 0;
+                   });
+        };
+        if (session.clock.now() >= until || std::ranges::none_of(chosen_queues(session, view, choice), has_joiner)) {
+            return view;
+        }
+        session.console.progress("waiting for members that are not online yet");
+        session.clock.sleep_until(session.clock.now() + std::chrono::seconds(2), session.stop);
+        session.console.clear_progress();
+    }
+}
+
 } // namespace
 
 std::string step_text(RepairStep const& step)
@@ -82,7 +104,7 @@ std::string step_text(RepairStep const& step)
 
 RepairPlan plan_repairs(session::Session& session, Choice const& choice, RepairGoal const& goal)
 {
-    auto const view = read_view(session, k_repair_time, is_replicated, goal.locate);
+    auto const view = settled_view(session, choice, goal);
     RepairWorld world{.running = view.running,
                       .members = members_of(view),
                       .target = goal.target,
@@ -155,6 +177,8 @@ struct Repairer::Work {
     std::optional<std::int64_t> goal{}; ///< the log entry or offset that the new member must reach
     std::string rest{};                 ///< ": 3 log entries to go"
     State state = State::got_on;
+    int server_errors = 0;
+    base::TimePoint not_before{};
 
     management::Queue const& queue() const { return job->listed.queue; }
     RepairStep const& step() const { return job->repair.steps.at(steps_done); }
@@ -241,6 +265,11 @@ bool Repairer::has_taken_effect_on_stream(Work& work)
 
 void Repairer::advance(Work& work)
 {
+    constexpr int k_most_server_errors = 2;
+    if (m_session.clock.now() < work.not_before) {
+        work.state = Work::State::waits;
+        return;
+    }
     try {
         work.state = Work::State::got_on;
         if (!work.is_taken) {
@@ -257,6 +286,13 @@ void Repairer::advance(Work& work)
     } catch (base::Error const& error) {
         if (error.code() == base::ExitCode::denied || m_session.clock.now() >= m_api.deadline()) {
             throw;
+        }
+        // The broker may still be at work on the same request of a run that was interrupted.
+        if (std::string_view(error.what()).ends_with("HTTP status 500") &&
+            work.server_errors++ < k_most_server_errors) {
+            work.not_before = m_session.clock.now() + std::chrono::seconds(2);
+            work.state = Work::State::waits;
+            return;
         }
         m_api.get(management::path::k_whoami, management::read_whoami, "user"); // throws when no node answers
         m_session.console.clear_progress();

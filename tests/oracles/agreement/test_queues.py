@@ -5,6 +5,7 @@ import pytest
 
 from lab.cluster import Cluster
 from lab.program import ANY
+from lab.wait import wait_until
 from lab.witness import QUORUM
 from oracles.agreement import observers
 from system.flow import rounds, scenes
@@ -31,6 +32,21 @@ def test_a_quorum_queue_that_has_lost_members(cluster, vhost, members):
     observers.type_remedy(cluster, remedy)
     observers.await_fine(vhost.rmqha, lines)
     assert len(cluster.api("GET", f"queues/{vhost.path}/q")["members"]) == 3
+
+
+def test_a_repair_that_is_interrupted_is_finished_by_the_next(cluster, vhost):
+    def members():
+        return [len(one["members"]) for one in cluster.api("GET", f"queues/{vhost.path}") if "members" in one]
+
+    for number in range(30):
+        assert vhost.client.declare(f"q{number}", QUORUM | {"x-quorum-initial-group-size": 1}) is None
+    wait_until("the queues are listed", lambda: members() == [1] * 30)
+    log = next((cluster.folder / "log").glob("rabbit2*.log"))
+    first = vhost.rmqha.start("queue repair --all --target 3 --yes")
+    wait_until("a member is added", lambda: f"'q1' in vhost '{vhost.name}'" in log.read_text())
+    first.kill()
+    vhost.rmqha("queue repair --all --target 3 --yes")
+    wait_until("all have three members", lambda: members() == [3] * 30)
 
 
 def test_a_node_that_has_died(cluster, vhost):
