@@ -105,7 +105,9 @@ std::vector<health::Finding> ask(Context& context, CheckOptions const& options, 
                                         .certificates = wants_certificates(report)});
     snapshot.unsynced_since = health::unsynced_since(before);
     if (auto const why = why_not_reached(snapshot)) {
-        return {unreached(*why, snapshot, options.unreachable_as, report.checks)};
+        std::vector findings{unreached(*why, snapshot, options.unreachable_as, report.checks)};
+        health::make_typed(findings, snapshot.reach);
+        return findings;
     }
     auto made = health::make_report(snapshot, report.checks, report.rules);
     report.score = std::move(made.score);
