@@ -55,21 +55,38 @@ Wait wait_by_statistics(Queue const& queue)
     return wait;
 }
 
-void add_routes(Cluster const& cluster, std::string const& vhost, Ask const& ask, std::map<QueueKey, Wait>& waits)
+std::vector<topology::Queue> listed_queues(Cluster const& cluster, std::string const& vhost)
+{
+    std::vector<topology::Queue> queues;
+    for (auto const* const one : cluster.queues) {
+        if (one->vhost == vhost) {
+            queues.push_back({one->name, one->type, one->durable, one->auto_delete, one->exclusive, one->arguments});
+        }
+    }
+    return queues;
+}
+
+void add_routes(Cluster const& cluster, Request const& request, std::string const& vhost, Ask const& ask,
+                std::map<QueueKey, Wait>& waits)
 {
     auto const path = [&](char const* list, char const* query = "disable_stats=true") {
         return fmt::format("/api/{}/{}?{}", list, base::percent_encoded(vhost), query);
     };
-    auto const results =
-        ask({path("queues"), path("exchanges"), path("bindings"), path("consumers", "columns=queue.name")});
-    auto const queues = topology::read_queues(results.at(0));
-    auto const exchanges = topology::read_exchanges(results.at(1));
-    auto const bindings = topology::read_bindings(results.at(2));
+    std::vector paths{path("exchanges"),
+                      path("bindings", "columns=source,destination,destination_type,routing_key,arguments"),
+                      path("consumers", "columns=queue.name")};
+    if (request.focus) { // then the others may not have been listed
+        paths.push_back(path("queues"));
+    }
+    auto const results = ask(paths);
+    auto const queues = request.focus ? topology::read_queues(results.at(3)) : listed_queues(cluster, vhost);
+    auto const exchanges = topology::read_exchanges(results.at(0));
+    auto const bindings = topology::read_bindings(results.at(1));
     if (value_of(queues) == nullptr || value_of(exchanges) == nullptr || value_of(bindings) == nullptr) {
         return;
     }
     std::set<std::string> consumed; // as far as the broker says
-    std::ignore = management::for_each_item(results.at(3), [&](nlohmann::json const& one) {
+    std::ignore = management::for_each_item(results.at(2), [&](nlohmann::json const& one) {
         consumed.insert(management::text(management::object_in(one, "queue"), "name"));
     });
     topology::Model const model(
@@ -134,7 +151,7 @@ std::map<QueueKey, Wait> examine_waits(Cluster const& cluster, Thresholds const&
         }
     }
     for (auto const& vhost : vhosts) {
-        add_routes(cluster, vhost, ask, waits);
+        add_routes(cluster, request, vhost, ask, waits);
     }
     return waits;
 }
