@@ -120,7 +120,7 @@ def test_the_first_cause_of_a_memory_alarm_is_right_and_its_remedy_ends_it(progr
 
 def test_healthy_applications_raise_no_alarm_and_a_frozen_worker_does(vhost, tmp_path, pytestconfig):
     def alarms(*more):
-        answer = vhost.rmqha.json("monitor check flow backlog consumers clients --state-file", tmp_path / "state", *more,
+        answer = vhost.rmqha.json("monitor check --state-file", tmp_path / "state", *more,
                                   exits=ANY)
         return [one["code"] for one in answer["findings"] if one["severity"] in ("WARNING", "CRITICAL")]
 
@@ -135,7 +135,8 @@ def test_healthy_applications_raise_no_alarm_and_a_frozen_worker_does(vhost, tmp
                 assert application.unfinished() == set()
             assert alarms("--observe", "15s") == []
             for queue in vhost.queue_types():
-                assert vhost.rmqha.json("queue why", queue, exits=ANY).get("verdict") != "stopped"
+                answer = vhost.rmqha.json("queue why", queue, exits=ANY) or {}
+                assert answer.get("verdict") != "stopped" and "; but " not in answer.get("reason", "")
         since = f"{int(60 * pytestconfig.option.minutes)}s"
         assert vhost.rmqha.json("failover diagnose --since", since, exits=ANY)["causes"] == []
         os.killpg(applications[0].processes["worker"].pid, signal.SIGSTOP)
