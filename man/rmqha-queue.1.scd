@@ -318,6 +318,8 @@ it is a voter and has all entries that were committed when it came online. Up to
 member's node is down, progress is not reported, so rmqha only waits until the member is online. If the command is
 interrupted, run it again to continue. If one queue fails, the command continues with the others. It works on up to 100
 queues at once, as long as they hold no more than 256 MiB together; a larger queue, and each stream, is copied by itself.
+A run that is killed can leave a Raft server that is not a member, and that keeps the broker from adding one on that
+node. The next run removes it with *rabbitmqctl*, or prints the command if it cannot reach the host.
 
 A member on a node that is merely down is not removed, and still counts as a member. A node that was reset and has not
 rejoined counts as having left the cluster. Nodes in maintenance get no new members (RabbitMQ 3.13 and later). A queue

@@ -2,9 +2,11 @@
 
 #include "base/broker_tool.hpp"
 #include "base/json.hpp"
+#include "base/shell.hpp"
 #include "health/findings.hpp"
 #include "runner/tool.hpp"
 
+#include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
 #include <utility>
@@ -59,9 +61,15 @@ std::optional<base::Error> MemberChanger::take(management::Queue const& queue, R
         return run_tool(queue, command_of(queue, step));
     }
     bool const adding = step.kind == RepairStep::Kind::add;
-    auto const written = m_api.write({.method = adding ? "POST" : "DELETE",
-                                      .path = members_path_of(queue) + (adding ? "/replicas/add" : "/replicas/delete"),
-                                      .body = base::json_text(nlohmann::json{{"node", step.node}})});
+    // The broker abandons this request when its client leaves, and may leave a stray Raft server behind.
+    if (!m_writer || m_writer->deadline() < m_api.deadline()) {
+        m_writer = std::make_unique<session::Management>(session::Management::unstoppable(
+            m_session, std::chrono::ceil<base::milliseconds>(m_api.deadline() - m_session.clock.now())));
+    }
+    auto const written =
+        m_writer->write({.method = adding ? "POST" : "DELETE",
+                         .path = members_path_of(queue) + (adding ? "/replicas/add" : "/replicas/delete"),
+                         .body = base::json_text(nlohmann::json{{"node", step.node}})});
     auto const answer = management::read_written(written);
     auto const* const problem = management::problem_of(answer);
     if (problem == nullptr) {
@@ -77,9 +85,31 @@ std::optional<base::Error> MemberChanger::take(management::Queue const& queue, R
         return base::Error(base::ExitCode::unavailable, problem->reason); // the step before is not committed yet
     }
     if (!absent) {
-        m_api.fail(*problem, health::queue_label(queue));
+        m_writer->fail(*problem, health::queue_label(queue));
     }
     return run_tool(queue, command_of(queue, step));
+}
+
+void MemberChanger::remove_stray_server(management::Queue const& queue, std::string const& node)
+{
+    std::vector<std::string> const argv{
+        "rabbitmqctl",
+        "eval",
+        "{ok, Q} = rabbit_amqqueue:lookup(rabbit_misc:r(_1, queue, _2)), {Name, _} = Leader = amqqueue:get_pid(Q), "
+        "Id = {Name, binary_to_atom(_3, utf8)}, {ok, Members, _} = ra:members(Leader), "
+        "lists:member(Id, Members) orelse ra:force_delete_server(quorum_queues, Id).",
+        "--",
+        queue.vhost,
+        queue.name,
+        node};
+    if (auto const problem = run_tool(queue, argv)) {
+        throw base::Error(
+            base::ExitCode::no,
+            fmt::format("{}: the broker fails to add a member on {}", health::queue_label(queue), node),
+            fmt::format("A run that was killed may have left a Raft server there that is not a member. rmqha could "
+                        "not remove it: {}\nRun this on one of the nodes, and then repair the queue again:\n{}",
+                        problem->what(), base::shell_line(argv)));
+    }
 }
 
 std::vector<StreamReplica> MemberChanger::replicas_of(management::Queue const& stream)

@@ -7,10 +7,9 @@
 #include "session/management.hpp"
 #include "session/session.hpp"
 
-#include "base/error.hpp"
-
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -44,6 +43,10 @@ public:
     /// says against it.
     std::optional<base::Error> take(management::Queue const& queue, RepairStep const& step);
 
+    /// Deletes the queue's Raft server on `node`, unless it is a member. While one runs there, no member can be added.
+    /// Throws Error with the command to run when the tools cannot be run.
+    void remove_stray_server(management::Queue const& queue, std::string const& node);
+
     /// Asks the tools for the queue's members: what keeps them from running shows before anything is changed.
     std::optional<base::Error> try_tools(management::Queue const& queue)
     {
@@ -59,6 +62,7 @@ private:
 
     session::Session& m_session;
     session::Management& m_api;
+    std::unique_ptr<session::Management> m_writer; ///< not stopped by a signal
     runner::Runner& m_runner;
     std::function<void()> m_check;
 };

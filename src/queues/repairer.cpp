@@ -265,7 +265,7 @@ bool Repairer::has_taken_effect_on_stream(Work& work)
 
 void Repairer::advance(Work& work)
 {
-    constexpr int k_most_server_errors = 2;
+    constexpr int k_errors_before_cleanup = 2;
     if (m_session.clock.now() < work.not_before) {
         work.state = Work::State::waits;
         return;
@@ -273,6 +273,9 @@ void Repairer::advance(Work& work)
     try {
         work.state = Work::State::got_on;
         if (!work.is_taken) {
+            if (work.server_errors == k_errors_before_cleanup && work.step().kind == RepairStep::Kind::add) {
+                m_changer.remove_stray_server(work.queue(), work.step().node);
+            }
             take_step(work);
         } else if (!has_taken_effect(work)) {
             work.state = Work::State::waits;
@@ -281,16 +284,17 @@ void Repairer::advance(Work& work)
         } else {
             ++work.steps_done;
             work.is_taken = false;
+            work.server_errors = 0;
             work.rest.clear();
         }
     } catch (base::Error const& error) {
         if (error.code() == base::ExitCode::denied || m_session.clock.now() >= m_api.deadline()) {
             throw;
         }
-        // The broker may still be at work on the same request of a run that was interrupted.
+        // A run that was killed may have added a member that the queue's record lacks; the broker mends that in 5 s.
         if (std::string_view(error.what()).ends_with("HTTP status 500") &&
-            work.server_errors++ < k_most_server_errors) {
-            work.not_before = m_session.clock.now() + std::chrono::seconds(2);
+            work.server_errors++ < k_errors_before_cleanup) {
+            work.not_before = m_session.clock.now() + std::chrono::seconds(3);
             work.state = Work::State::waits;
             return;
         }

@@ -49,6 +49,20 @@ def test_a_repair_that_is_interrupted_is_finished_by_the_next(cluster, vhost):
     wait_until("all have three members", lambda: members() == [3] * 30)
 
 
+def test_a_repair_removes_the_raft_server_that_a_killed_one_has_left(cluster, vhost):
+    def members():
+        return len(cluster.api("GET", f"queues/{vhost.path}/q").get("members", ()))
+
+    assert vhost.client.declare("q", QUORUM | {"x-quorum-initial-group-size": 1}) is None
+    wait_until("the queue is listed", lambda: members() == 1)
+    cluster.ctl("rabbitmqctl", "eval", """
+        {ok, Q} = rabbit_amqqueue:lookup(rabbit_misc:r(_1, queue, <<"q">>)), {Name, Home} = amqqueue:get_pid(Q),
+        [ok = ra:start_server(quorum_queues, Name, {Name, N}, {simple, fun erlang:max/2, 0}, [{Name, Home}])
+         || N <- rabbit_nodes:list_running(), N /= Home].""", "--", vhost.name)
+    vhost.rmqha("queue repair q --target 3 --yes")
+    wait_until("it has three members", lambda: members() == 3)
+
+
 def test_a_node_that_has_died(cluster, vhost):
     assert vhost.client.declare("q", QUORUM) is None
     observers.await_fine(vhost.rmqha, QUEUE)
