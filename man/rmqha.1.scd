@@ -141,6 +141,9 @@ you typed that option.
 *-h*, *--help*
 	@help.
 
+*--help-all*
+	Show the commands, and all options that they share. *--help* shows only the everyday ones.
+
 *--version*
 	@help.
 

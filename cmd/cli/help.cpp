@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <cctype>
 #include <memory>
 #include <sstream>
@@ -21,7 +22,6 @@ namespace {
 constexpr int k_width = 80;
 constexpr int k_name_column = 30;
 constexpr int k_command_column = 16;
-constexpr auto k_overview = CLI::AppFormatMode::Sub; ///< CLI11's mode for a part of the help
 
 // Breaks text into lines that fit; line ends in the text stay.
 std::vector<std::string> wrapped(std::string const& text, int width)
@@ -59,11 +59,11 @@ std::string capitalised(std::string text)
 }
 
 // "  name   description", the description in a column of its own, below the name when that is too long.
-std::string entry(std::string const& name, std::string const& description, int column)
+std::string entry(std::string const& name, std::string const& description, int column, bool capitalise = true)
 {
     std::string result = "  " + name;
     bool fits = output::display_width(result) + 2 <= column;
-    for (auto const& line : wrapped(capitalised(description), k_width - column)) {
+    for (auto const& line : wrapped(capitalise ? capitalised(description) : description, k_width - column)) {
         result += fits ? std::string(static_cast<std::size_t>(column - output::display_width(result)), ' ') + line
                        : "\n" + std::string(static_cast<std::size_t>(column), ' ') + line;
         fits = false;
@@ -115,20 +115,19 @@ std::string description_of(CLI::Option const& option)
 /// What a new user needs first.
 constexpr char const* k_first_steps = R"(
 Getting started:
-  rmqha connect --node rabbit1 --node rabbit2
-      connect to the cluster, and show which node was chosen
-  rmqha monitor status
-      check the health of the cluster
-  rmqha publish -r jobs "hello"
-      publish a message to the queue jobs
-  rmqha consume jobs
-      print the messages of that queue as they arrive
+  rmqha connect --node rabbit1     check that you can reach the cluster
+  rmqha monitor status             see how it is doing
+  rmqha queue list                 list its queues
 )";
 
 constexpr char const* k_further_help = R"(
-"rmqha COMMAND --help" describes a command. "rmqha --help" lists the options for
-all commands. rmqha(1) is the manual.
+"rmqha COMMAND --help" describes a command. rmqha(1) is the manual.
 )";
+
+/// The options that --help of the program itself shows.
+constexpr std::array<std::string_view, 10> k_everyday_options{"--help",    "--help-all", "--context",       "--node",
+                                                              "--vhost",   "--user",     "--password-file", "--format",
+                                                              "--dry-run", "--yes"};
 
 class Layout : public CLI::Formatter {
 public:
@@ -137,12 +136,12 @@ public:
         auto text = paragraph(app->get_description()) + "\n" + make_usage(app, std::move(name));
         text += app->get_parent() == nullptr ? k_first_steps : "";
         text += commands(*app) + arguments(*app);
-        if (mode == k_overview) {
-            return text + k_further_help;
+        if (app->get_parent() == nullptr && mode != CLI::AppFormatMode::All) {
+            return text + everyday_options(*app) + k_further_help;
         }
         add_groups(*app, text);
         if (app->get_parent() != nullptr) {
-            text += "\n" + paragraph("Common options (nodes, login, TLS, output): see \"rmqha --help\".");
+            text += "\n" + paragraph("Common options (nodes, login, TLS, output): see \"rmqha --help-all\".");
         }
         if (!app->get_footer().empty()) {
             text += "\n" + app->get_footer();
@@ -172,6 +171,17 @@ private:
                 auto const description = sub->get_description();
                 text += entry(sub->get_name(), description.substr(0, description.find('\n')), k_command_column);
             }
+        }
+        return text;
+    }
+
+    static std::string everyday_options(CLI::App const& root)
+    {
+        std::string text = "\nOptions:\n";
+        for (auto const name : k_everyday_options) {
+            auto const& option = *root.get_option(std::string(name));
+            auto const typed = name_of(option);
+            text += entry(typed.substr(0, typed.find('[')), description_of(option), k_name_column);
         }
         return text;
     }
@@ -218,9 +228,9 @@ void use_help_layout(CLI::App& app)
     app.formatter(layout);
 }
 
-std::string overview(CLI::App const& root)
+std::string help_entry(std::string const& name, std::string const& description)
 {
-    return root.help("", k_overview);
+    return entry(name, description, k_name_column, false); // it may begin with a value
 }
 
 } // namespace rmqha::cmd

@@ -1,7 +1,6 @@
 #include "cmd/cli/program.hpp"
 
 #include "cmd/cli/command.hpp"
-#include "cmd/cli/health_commands.hpp"
 #include "cmd/cli/help.hpp"
 #include "cmd/cli/misspelt_variables.hpp"
 #include "cmd/cli/options.hpp"
@@ -50,25 +49,34 @@ void build(CLI::App& root, SharedOptions& options, Behaviours& behaviours)
 {
     use_help_layout(root);
     root.set_help_flag("-h,--help", "show help; after a command, help for that command");
+    root.add_flag_callback(
+            "--help-all", [] { throw CLI::CallForAllHelp(); }, "also show the options for TLS, tunnels, tokens, timeouts and the nodes' hosts")
+        ->trigger_on_parse()
+        ->configurable(false);
     root.set_version_flag(k_version_flag, version_text(), "show the version");
     root.get_option(k_version_flag)->configurable(false);
     root.fallthrough();
     Command const program(root, behaviours);
     add_shared_options(program, options);
-    add_connect(program);
-    add_publish(program);
-    add_consume(program);
-    add_setup(program);
-    add_policy(program);
-    add_queue(program);
-    add_client(program);
-    add_monitor(program);
-    add_failover(program);
-    add_site(program);
-    add_bench(program);
-    add_cluster(program);
-    add_context(program);
-    add_completion(program);
+    auto const messages = program.under("Commands for messages, queues and clients");
+    add_publish(messages);
+    add_consume(messages);
+    add_queue(messages);
+    add_client(messages);
+    auto const definitions = program.under("Commands for users, vhosts, exchanges and policies");
+    add_setup(definitions);
+    add_policy(definitions);
+    auto const health = program.under("Commands for health and failures");
+    add_monitor(health);
+    add_failover(health);
+    auto const clusters = program.under("Commands for clusters and sites");
+    add_cluster(clusters);
+    add_site(clusters);
+    add_bench(clusters);
+    auto const access = program.under("Commands for your connection and shell");
+    add_connect(access);
+    add_context(access);
+    add_completion(access);
     // Last, as subcommands inherit it.
     root.footer("Durations: 250ms, 3s, 5m. Sizes: 64KiB, 10MB. Options can also be set by\nenvironment variables "
                 "(RMQHA_VHOST, RMQHA_PUBLISH_WINDOW) and in the\nconfiguration file. Flags override the environment, "
@@ -188,9 +196,7 @@ ExitStatus act(output::Console& console, Context& context, Behaviour const& comm
 
 ExitStatus run_program(int argc, char** argv, Environment const& environment)
 {
-    CLI::App root(
-        with_health_commands("Run highly available RabbitMQ clusters: connect, publish, consume, monitor, fail over."),
-        "rmqha");
+    CLI::App root("Run highly available RabbitMQ clusters.", "rmqha");
     SharedOptions options;
     Behaviours behaviours;
     std::optional<output::Console> console;
@@ -204,7 +210,7 @@ ExitStatus run_program(int argc, char** argv, Environment const& environment)
         bool const alone = argc <= 1;
         try {
             if (alone) {
-                text = overview(root);
+                text = root.help();
             } else {
                 parse(root, argc, argv);
             }
@@ -213,6 +219,8 @@ ExitStatus run_program(int argc, char** argv, Environment const& environment)
                 throw usage_error(root, help);
             }
             text = root.help();
+        } catch (CLI::CallForAllHelp const&) {
+            text = root.get_formatter()->make_help(&root, "rmqha", CLI::AppFormatMode::All);
         } catch (CLI::CallForVersion const& version) {
             text = std::string(version.what()) + "\n";
         } catch (CLI::ParseError const& error) {

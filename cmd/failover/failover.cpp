@@ -6,7 +6,7 @@ namespace rmqha::cmd {
 void add_failover(Command root)
 {
     auto const failover =
-        root.add_command("failover", "Detect failed nodes, route traffic around them, recover them, and test failover");
+        root.add_command("failover", "Detect failed nodes, find the cause in their logs, route traffic around them, recover them, and test failover");
     add_failover_detect(failover);
     add_failover_can_stop(failover);
     add_failover_run(failover);

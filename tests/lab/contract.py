@@ -19,7 +19,7 @@ COMMANDS = [name.split() for name in DEFINITIONS if name[0].islower() and not na
 # The global options that take no value.
 FLAGS = {"--tls", "--insecure", "--runner-sudo", "--quiet", "--verbose", "--dry-run", "--yes"}
 # These options ask for text, in any format.
-TEXT_OPTIONS = {"--help", "-h", "--version", "--emit", "--print"}
+TEXT_OPTIONS = {"--help", "--help-all", "-h", "--version", "--emit", "--print"}
 # These print a line for each message, queue or event, also with --format json.
 SEVERAL_OBJECTS = {"consume", "queue sync", "queue repair", "queue migrate", "failover run", "site run", "monitor record"}
 SPACE = re.compile(r"\s*")
