@@ -119,6 +119,13 @@ void Command::set_examples(std::vector<Example> const& examples) const
     m_app->footer(footer);
 }
 
+void Command::add_help_for(std::string const& argument, std::function<std::string(std::string const&)> help) const
+{
+    m_app->footer([option = m_app->get_option(argument), help = std::move(help)] {
+        return help(option->count() > 0 ? option->results().front() : "");
+    });
+}
+
 Option Command::added(CLI::Option* option) const
 {
     if (m_heading != nullptr) {

@@ -98,6 +98,9 @@ public:
     /// They end the command's --help.
     void set_examples(std::vector<Example> const& examples) const;
 
+    /// Text for --help that depends on the value of an argument, which is empty when none was typed.
+    void add_help_for(std::string const& argument, std::function<std::string(std::string const&)> help) const;
+
     Option add_flag(std::string const& names, bool& target, std::string const& help) const;
 
     /// Any text. The metavariable is what --help calls the value: "FILE".

@@ -1,3 +1,4 @@
+#include "cmd/cli/help.hpp"
 #include "cmd/cli/options.hpp"
 #include "cmd/cli/unused_input.hpp"
 #include "cmd/setup/applying.hpp"
@@ -202,6 +203,19 @@ base::ExitCode restart_object(Context& context, ObjectOptions const& options)
     return context.dry_run() || std::ranges::all_of(links, runs) ? base::ExitCode::ok : base::ExitCode::no;
 }
 
+std::string keys_help(std::string const& word)
+{
+    auto const* const kind = setup::find_kind(word);
+    if (kind == nullptr) {
+        return "\"rmqha setup set KIND --help\" lists the keys of that kind.\n";
+    }
+    auto text = fmt::format("Keys of {}s:\n", kind->word);
+    for (auto const& [key, help] : setup::assignable_keys(*kind)) {
+        text += help_entry(key + "=", help);
+    }
+    return text;
+}
+
 std::shared_ptr<ObjectOptions> add_object_arguments(Command command, std::string const& fields_help)
 {
     auto options = std::make_shared<ObjectOptions>();
@@ -230,6 +244,7 @@ void add_setup_change(Command setup)
          {"rmqha setup set limits shop max-connections=500", "limit the vhost shop"},
          {"rmqha setup set shovel out src-uri=amqp:// src-queue=out dest-uri=@uri.txt",
           "@FILE: for a URI with a password"}});
+    setting.add_help_for("kind", keys_help);
     setting.set_action(Effect::plans, set_object, to_set);
 
     auto const deleting = setup.add_command("delete", "Delete one object; says who is affected, and asks first");

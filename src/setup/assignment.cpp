@@ -35,6 +35,33 @@ constexpr std::array k_named_kinds{NamedKind{"user", Kind::user},
                                    NamedKind{"parameter", Kind::parameter},
                                    NamedKind{"global-parameter", Kind::global_parameter}};
 
+/// An item of a kind's table of limits, arguments or settings.
+struct UsualItem {
+    std::string_view kinds;
+    char const* key;
+    char const* help;
+};
+
+constexpr std::array k_usual_items{
+    UsualItem{"vhost limit user", "max-connections", "maximum number of connections; \"\" removes the limit"},
+    UsualItem{"vhost limit", "max-queues", "maximum number of queues"},
+    UsualItem{"user", "max-channels", "maximum number of channels"},
+    UsualItem{"exchange", "alternate-exchange", "exchange for the messages that match no binding"},
+    UsualItem{"queue", "x-dead-letter-exchange", "exchange for rejected and expired messages"},
+    UsualItem{"queue", "x-message-ttl", "time after which a message expires, such as 1h"},
+    UsualItem{"queue", "x-max-length", "maximum number of messages"},
+    UsualItem{"binding", "x-match", "all or any, for a headers exchange"},
+    UsualItem{"shovel", "src-uri", "URI of the source; amqp:// is this cluster"},
+    UsualItem{"shovel", "src-queue", "queue to take messages from; or src-exchange with src-exchange-key"},
+    UsualItem{"shovel", "dest-uri", "URI of the destination; @FILE if it has a password"},
+    UsualItem{"shovel", "dest-queue", "queue to send them to; or dest-exchange with dest-exchange-key"},
+    UsualItem{"shovel", "src-delete-after", "never, or queue-length to stop after the backlog"},
+    UsualItem{"upstream", "uri", "URI of the upstream; @FILE if it has a password"},
+    UsualItem{"upstream", "exchange", "name of the exchange there, if it differs; queue for a queue"},
+    UsualItem{"upstream", "expires", "milliseconds for which it keeps messages while the link is down"},
+    UsualItem{"shovel upstream", "ack-mode", "on-confirm (default), on-publish or no-ack"},
+};
+
 /// Whether the key can only mean an item of the kind's table.
 bool is_item_of(Member const& table, std::string const& key)
 {
@@ -66,10 +93,8 @@ Assignment parse_assignment(NamedKind const& kind, std::string const& word)
         return {&*table, key, word.substr(sign + 1)};
     }
     std::vector<std::string> keys;
-    for (auto const& one : members) {
-        if (one.name != name_key(kind.kind) && one.name != "plain_text_password" && one.name != "properties_key") {
-            keys.push_back(fmt::format("{}{}", one.name, is_table(one) ? ".NAME" : ""));
-        }
+    for (auto const& [one, help] : assignable_keys(kind)) {
+        keys.push_back(one);
     }
     throw Error(ExitCode::usage,
                 sign == std::string::npos ? "the arguments after the name must be KEY=VALUE"
@@ -106,6 +131,35 @@ std::string value_in_file(std::string const& path)
 bool is_table(Member const& member)
 {
     return member.type == Type::limits || member.type == Type::arguments || member.type == Type::any;
+}
+
+std::vector<std::pair<std::string, std::string>> assignable_keys(NamedKind const& kind)
+{
+    std::vector<std::pair<std::string, std::string>> keys;
+    for (auto const& item : k_usual_items) {
+        if (fmt::format(" {} ", item.kinds).find(fmt::format(" {} ", kind.word)) != std::string::npos) {
+            keys.emplace_back(item.key, item.help);
+        }
+    }
+    auto const items = static_cast<std::ptrdiff_t>(keys.size());
+    for (auto const& one : form_of(kind.kind).members) {
+        bool const is_fixed = one.name == name_key(kind.kind) || (one.name == "component" && !kind.component.empty());
+        if (is_fixed || kind.is_limits || one.type == Type::limits || one.name == "plain_text_password" ||
+            one.name == "properties_key") {
+            continue;
+        }
+        auto help = one.name == "password_file" ? "file whose first line is the password; - for standard input"
+                                                : std::string(one.help);
+        help += one.words.empty() || one.name == "hashing_algorithm" ? "" : fmt::format(": {}", one.words);
+        help += one.standard.empty() ? "" : fmt::format(" (default {})", one.standard);
+        if (is_table(one)) {
+            keys.emplace_back(fmt::format("{}.NAME", one.name),
+                              one.type == Type::any ? "any setting that RabbitMQ has for it" : "any argument");
+        } else {
+            keys.emplace(keys.end() - items, one.name, help);
+        }
+    }
+    return keys;
 }
 
 std::string name_key(Kind kind)

@@ -38,6 +38,9 @@ struct Assignment {
 /// a URI with one; Error(data) for a file that is missing or empty.
 std::vector<Assignment> parse_assignments(NamedKind const& kind, std::vector<std::string> const& words);
 
+/// The keys that can be assigned, each with its meaning. Of parameters and arguments, only the usual ones.
+std::vector<std::pair<std::string, std::string>> assignable_keys(NamedKind const& kind);
+
 /// The member that NAME stands for.
 std::string name_key(Kind kind);
 /// Whether its value is a table of names and values.

@@ -63,7 +63,7 @@ constexpr std::array k_queue_members{
 };
 constexpr std::array k_binding_members{
     Member{"source", Type::text, "exchange that the messages come from", "", true},
-    Member{"destination_type", Type::text, "what they go to", "\"queue\"", true, "queue|exchange"},
+    Member{"destination_type", Type::text, "type of the destination", "\"queue\"", true, "queue|exchange"},
     Member{"destination", Type::text, "name of the queue or exchange that they go to", "", true},
     Member{"routing_key", Type::text, "routing key or pattern", "\"\"", true},
     Member{"arguments", Type::arguments, "such as the headers of a headers exchange", "{}", true},
