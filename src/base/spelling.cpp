@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cctype>
 #include <numeric>
 #include <vector>
 
@@ -32,6 +33,22 @@ std::size_t edit_distance(std::string_view a, std::string_view b)
     return row.back();
 }
 
+/// Two edits turn most short words into others, and so does another first letter.
+bool is_likely_typo(std::string_view word, std::string_view meant, std::size_t edits)
+{
+    constexpr std::size_t k_long_word = 6;
+    for (auto* const one : {&word, &meant}) {
+        one->remove_prefix(std::min(one->find_first_not_of('-'), one->size()));
+    }
+    auto const length = std::max(word.size(), meant.size());
+    bool const same_start = std::ranges::equal(word.substr(0, 1), meant.substr(0, 1),
+                                               [](unsigned char a, unsigned char b) { return std::tolower(a) == std::tolower(b); });
+    if (edits == 1) {
+        return length > 2 && (same_start || length >= k_long_word || word.size() != meant.size() || std::ranges::is_permutation(word, meant));
+    }
+    return edits == 0 || length >= (same_start ? k_long_word : k_long_word + 2);
+}
+
 } // namespace
 
 std::optional<std::string> nearest_word(std::string_view word, std::span<std::string const> known)
@@ -42,12 +59,12 @@ std::optional<std::string> nearest_word(std::string_view word, std::span<std::st
     std::size_t fewest = k_most_edits + 1;
     for (auto const& candidate : known) {
         auto const edits = edit_distance(word, candidate);
-        if (edits < fewest && edits * 2 < std::max(word.size(), candidate.size())) {
+        if (edits < fewest && is_likely_typo(word, candidate, edits)) {
             fewest = edits;
             best = candidate;
         }
     }
-    if (!best && word.size() >= k_prefix) {
+    if (!best && word.size() >= k_prefix + (word.starts_with("--") ? 2 : 0)) {
         auto const found =
             std::ranges::find_if(known, [&](auto const& candidate) { return candidate.starts_with(word); });
         if (found != known.end()) {

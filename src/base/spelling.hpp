@@ -8,8 +8,8 @@
 namespace rmqha::base {
 
 /// The known word nearest to `word` by edit distance (a swap of neighbours is one edit), if it is near enough to be
-/// what was meant (at most 2 edits and fewer than half the word's letters; an exact prefix of three letters or more
-/// counts as near).
+/// what was meant: one edit, or two in a long word; an exact prefix of three letters or more counts as near. The
+/// dashes of an option do not count as letters.
 std::optional<std::string> nearest_word(std::string_view word, std::span<std::string const> known);
 
 /// " Did you mean "x"?" or nothing, ready to be appended to a hint.

@@ -40,3 +40,12 @@ TEST_CASE("the question is ready to be appended to a hint, or nothing", "[base]"
     CHECK(rmqha::base::did_you_mean("vhots", known) == " Did you mean \"vhost\"?");
     CHECK(rmqha::base::did_you_mean("user", known).empty());
 }
+
+TEST_CASE("an option that only resembles another gets no spelling hint", "[base]")
+{
+    std::vector<std::string> const known{"--tls", "--uri", "--cert", "--sort", "--argument"};
+    CHECK_FALSE(nearest_word("--tags", known));
+    CHECK_FALSE(nearest_word("--port", known));
+    CHECK(nearest_word("--arg", known) == "--argument");
+    CHECK(nearest_word("--srot", known) == "--sort");
+}
