@@ -47,7 +47,7 @@ Without *--count* and *--idle-timeout*, it runs until interrupted.
 	A message that the queue drops is kept in a file, and the exit code is 3: see *SAFETY COPIES* there.
 	The order of a quorum queue may change if you read only some of its messages, or more than 65,535.
 
-*--exchange* _NAME_
+*-e*, *--exchange* _NAME_
 	@help. See *EXCHANGES*.
 
 *--binding-key* _KEY_

@@ -138,6 +138,9 @@ means. The same goes for _KEY=_ without a value; an empty _dead-letter-exchange_
 environment variable counts as not set. A command that changes or exports more than the vhost of *--vhost* warns too, if
 you typed that option.
 
+Harmless synonyms from other tools work too, such as *ls*, *describe*, *queue create*, *--json* and *-o json*. For other
+commands of rabbitmqctl, rabbitmqadmin, kubectl and gh, and for all that delete, rmqha names its own. Use its own in scripts.
+
 *-h*, *--help*
 	@help.
 

@@ -62,7 +62,7 @@ foreach(case ${RMQHA_CLI_CASES})
     set_tests_properties(cli.${name} PROPERTIES LABELS cli TIMEOUT ${RMQHA_TEST_TIMEOUT})
 endforeach()
 
-foreach(name includes completions manual suites contract input)
+foreach(name includes completions manual suites contract input habits)
     add_test(NAME structure.${name} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/structure/${name} ${PROJECT_SOURCE_DIR} $<TARGET_FILE:rmqha>)
     set_tests_properties(structure.${name} PROPERTIES LABELS structure TIMEOUT ${RMQHA_TEST_TIMEOUT})
 endforeach()

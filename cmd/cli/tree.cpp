@@ -1,5 +1,7 @@
 #include "cmd/cli/tree.hpp"
 
+#include "cmd/cli/habits.hpp"
+
 #include "base/error.hpp"
 #include "base/file.hpp"
 
@@ -292,10 +294,10 @@ void normalise(CLI::App& root)
 void parse(CLI::App& root, int argc, char const* const* argv)
 {
     NothingRequired const for_now(root);
-    auto words = arguments_as_they_are({argv, argv + argc});
+    auto words = arguments_as_they_are(without_synonyms(root, {argv, argv + argc}));
     std::vector<char const*> pointers(words.size());
     std::ranges::transform(words, pointers.begin(), &std::string::c_str);
-    root.parse(argc, pointers.data());
+    root.parse(static_cast<int>(pointers.size()), pointers.data());
     check_command_line(root, argc, argv);
 }
 

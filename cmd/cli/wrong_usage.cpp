@@ -1,11 +1,12 @@
 // The part of tree.hpp that puts wrong usage into words.
 
+#include "cmd/cli/habits.hpp"
 #include "cmd/cli/tree.hpp"
 
 #include "base/error.hpp"
+#include "base/secrets.hpp"
 #include "base/shell.hpp"
 #include "base/spelling.hpp"
-#include "setup/selector.hpp"
 
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
@@ -63,6 +64,9 @@ Error unknown_option(CLI::App& root, std::string const& name)
                 "Use --password-file, --password-command or RMQHA_PASSWORD, or type it when asked."};
     }
     auto& command = innermost(root);
+    if (auto const hint = hint_for_option(command, name); !hint.empty()) {
+        return {ExitCode::usage, fmt::format("unknown option \"{}\"", name), hint};
+    }
     std::vector<std::string> known;
     for (auto* app = &command; app != nullptr; app = app->get_parent()) {
         for (auto const* const option : app->get_options()) {
@@ -74,21 +78,60 @@ Error unknown_option(CLI::App& root, std::string const& name)
             known.push_back("--" + option->get_lnames().front());
         }
     }
+    constexpr std::size_t k_most_listed = 20;
+    auto const spelling = base::did_you_mean(name, known);
+    std::vector<std::string> own;
+    std::ranges::transform(settable_options(command), std::back_inserter(own), [](auto* one) { return typed_name(*one); });
     return {ExitCode::usage, fmt::format("unknown option \"{}\"", name),
-            fmt::format("See \"{}\" for the options.{}", help_of(command), base::did_you_mean(name, known))};
+            spelling.empty() && !own.empty() && own.size() <= k_most_listed
+                ? fmt::format("Options: {}. See \"{}\".", fmt::join(own, ", "), help_of(command))
+                : fmt::format("See \"{}\" for the options.{}", help_of(command), spelling)};
 }
 
-Error unknown_command(CLI::App& app, std::string const& word)
+/// The commands with this name, in all groups.
+void add_namesakes(CLI::App& app, std::string const& word, std::vector<std::string>& found)
 {
+    for (auto const& name : command_names(app)) {
+        auto& sub = *app.get_subcommand(name);
+        auto const path = CLI::detail::find_and_replace(path_of(sub), ".", " ");
+        if (name == word && std::ranges::none_of(found, [&](auto const& one) { return one.starts_with(path); })) {
+            found.push_back(path);
+        }
+        add_namesakes(sub, word, found);
+    }
+}
+
+Error unknown_command(CLI::App& root, std::string const& word)
+{
+    auto& app = innermost(root);
     auto const names = command_names(app);
-    if (auto const* const kind = app.get_parent() == nullptr ? setup::find_kind(word) : nullptr;
-        kind != nullptr && kind->kind != setup::Kind::queue) {
-        return {ExitCode::usage, fmt::format("unknown command \"{}\"", word),
-                fmt::format("Use one of these:\n  rmqha setup list {0}s\n  rmqha setup set {0} NAME KEY=VALUE...\n"
-                            "  rmqha setup delete {0} NAME", kind->word)};
+    std::vector<std::string> typed;
+    std::ranges::transform(chosen_commands(root), std::back_inserter(typed), &CLI::App::get_name);
+    auto const known = typed.size();
+    for (auto const& one : root.remaining(true)) {
+        if (is_option(one)) {
+            break;
+        }
+        typed.push_back(one);
+    }
+    std::vector<std::string> commands{command_for_habit(typed)};
+    auto const spelling = base::did_you_mean(word, names);
+    if (commands.front().empty() && spelling.empty()) {
+        commands = {command_for_habit(std::span(typed).subspan(known))};
+        commands = commands.front().empty() ? commands_about(word) : commands;
+        add_namesakes(root, word, commands);
+    }
+    std::erase(commands, "");
+    for (auto const* const option : {"--context", "--node", "--uri", "--vhost"}) { // else it would reach another place
+        for (auto const& value : root.get_option(option)->results()) {
+            auto const typed_again = fmt::format(" {} {}", option, base::shell_word(base::without_secrets(as_typed(value))));
+            std::ranges::for_each(commands, [&](std::string& one) { one += typed_again; });
+        }
     }
     return {ExitCode::usage, fmt::format("unknown command \"{}\"", word),
-            fmt::format("Commands: {}.{}", fmt::join(names, ", "), base::did_you_mean(word, names))};
+            commands.empty()       ? fmt::format("Commands: {}.{}", fmt::join(names, ", "), spelling)
+            : commands.size() == 1 ? "Use: rmqha " + commands.front()
+                                   : fmt::format("Use one of these:\n  rmqha {}", fmt::join(commands, "\n  rmqha "))};
 }
 
 Error unknown_word(CLI::App& root, std::string const& word)
@@ -98,7 +141,7 @@ Error unknown_word(CLI::App& root, std::string const& word)
     }
     auto& command = innermost(root);
     if (!command_names(command).empty()) {
-        return unknown_command(command, word);
+        return unknown_command(root, word);
     }
     if (command.get_name() == "publish") {
         auto const* const body = command.get_option("body");

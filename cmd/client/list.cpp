@@ -2,6 +2,7 @@
 #include "cmd/client/commands.hpp"
 
 #include "base/connection_options.hpp"
+#include "config/configuration.hpp"
 #include "output/json.hpp"
 #include "session/management.hpp"
 #include "topology/collect.hpp"
@@ -38,6 +39,9 @@ void answer_clients(Context& context, std::vector<flow::Client> const& clients)
 
 base::ExitCode list_clients(Context& context, ClientChoiceOptions const& options)
 {
+    if (context.configuration().flags().contains("user") && !context.configuration().nodes_given()) {
+        context.console.note("--user is the login of rmqha; for the connections of one user, use --of-user");
+    }
     session::Management api(context, k_client_list_time);
     auto const tags = api.get(management::path::k_whoami, management::read_whoami, "user").tags;
     auto const choice = choice_of(context, options);

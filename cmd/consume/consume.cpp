@@ -331,7 +331,7 @@ void add_consume(Command root)
     auto const queue = sub.add_text("queue", options->consume.queue, "QUEUE", "queue or stream to read");
     auto const command = sub.add_text("command", options->command.argv, k_command_line,
                                       "run COMMAND for each message, with the body on its standard input");
-    auto const exchange = sub.add_text("--exchange", options->exchange, "NAME",
+    auto const exchange = sub.add_text("-e,--exchange", options->exchange, "NAME",
                                        "in place of QUEUE: show copies of the messages that pass this exchange").excludes(queue);
     sub.add_text("--binding-key", options->binding_keys, "KEY",
                  "with --exchange: only messages that match this key, which may be \"\"; repeat for more").needs(exchange);

@@ -1,0 +1,2 @@
+64
+--context prod queue rm jobs --vhost shop

@@ -1,0 +1,2 @@
+0
+--json get contexts

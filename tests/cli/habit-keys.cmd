@@ -1,0 +1,2 @@
+64
+setup set user ann --tags monitoring

@@ -1,0 +1,2 @@
+64
+queue list -p shop

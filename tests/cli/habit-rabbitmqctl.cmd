@@ -1,0 +1,2 @@
+64
+list_queues name messages
