@@ -331,6 +331,10 @@ for its check. *policy export*, *setup export* and *setup schema* print files in
 _/usr/share/rmqha/answers.schema.json_ is the JSON Schema of these objects. It has a definition for each command, such
 as _#/$defs/queue list_, and describes every key.
 
+A table that is wider than the terminal first loses what all its rows share. A column with one value stands once below the
+table, and node names are shortened to the part that tells them apart. Only then are names cut. Output to a pipe is never
+shortened, unless _COLUMNS_ is set.
+
 An error is text on standard error, in every format. Decide by the exit status and by the codes of findings, which are
 listed in the page of each command; the wording of messages may change.
 

@@ -26,8 +26,11 @@ using output::Align;
 
 std::string nodes_table(ConnectionsResult const& result, output::Layout layout)
 {
-    output::Table table(
-        {{"NODE"}, {"OPEN", Align::right}, {"OPENED", Align::right}, {"LOST", Align::right}, {"FAILED", Align::right}});
+    output::Table table({output::Table::nodes("NODE"),
+                         {"OPEN", Align::right},
+                         {"OPENED", Align::right},
+                         {"LOST", Align::right},
+                         {"FAILED", Align::right}});
     for (auto const& [label, node] : result.nodes) {
         table.add({label, format_count(node.open), format_count(node.opened), format_count(node.lost),
                    format_count(node.failed)});
@@ -59,7 +62,8 @@ std::string troubles_table(ConnectionsResult const& result, output::Layout layou
             rows.emplace(times, std::vector<output::Cell>{format_count(times), trouble.node, what, trouble.reason});
         }
     }
-    output::Table table({{"TIMES", Align::right}, {"NODE"}, {"WHAT"}, {.heading = "WHY", .wraps = true}});
+    output::Table table(
+        {{"TIMES", Align::right}, output::Table::nodes("NODE"), {"WHAT"}, {.heading = "WHY", .wraps = true}});
     for (auto row = rows.begin(); row != rows.end() && std::distance(rows.begin(), row) < k_most; ++row) {
         table.add(row->second);
     }

@@ -42,9 +42,9 @@ std::string clients_table(std::vector<flow::Client> const& clients, output::Layo
     bool const with_vhost =
         std::ranges::any_of(clients, [](flow::Client const& one) { return one.connection.vhost != "/"; });
     std::vector<output::Table::Column> columns{
-        {"CLIENT", Align::left, true}, {"NAME", Align::left, true}, {"USER", Align::left, true}};
+        {"CLIENT", Align::left, true}, {"NAME", Align::left, true}, output::Table::shared("USER")};
     if (with_vhost) {
-        columns.push_back({"VHOST", Align::left, true});
+        columns.push_back(output::Table::shared("VHOST"));
     }
     columns.insert(columns.end(),
                    {{"CHANNELS", Align::right}, {"UNACKED", Align::right}, {.heading = "QUEUES", .wraps = true}});

@@ -62,10 +62,10 @@ std::string members_page_of(MembersView const& view, output::Layout layout)
     auto text = fmt::format("cluster{}: {} of {} nodes running\n\n", name.empty() ? "" : fmt::format(" \"{}\"", name),
                             running, snapshot.nodes.size());
     using output::Align;
-    output::Table table({{"NODE"},
+    output::Table table({output::Table::nodes("NODE"),
                          {"STATE"},
-                         {"RABBITMQ"},
-                         {"ERLANG"},
+                         output::Table::shared("RABBITMQ"),
+                         output::Table::shared("ERLANG"),
                          {"MEMORY", Align::right},
                          {"DISK FREE", Align::right},
                          {"SEES", Align::right}});

@@ -272,7 +272,7 @@ void show_checked(Context& context, std::vector<CheckedListener> const& all, Unc
         return;
     }
     output::Table table(
-        {{"NODE", output::Align::left, true}, {"LISTENER"}, {"EXPIRES"}, {.heading = "CERTIFICATE", .wraps = true}});
+        {output::Table::nodes("NODE"), {"LISTENER"}, {"EXPIRES"}, {.heading = "CERTIFICATE", .wraps = true}});
     for (auto const& one : all) {
         auto const text = one.problems.empty() ? std::string("good") : fmt::format("{}", fmt::join(one.problems, "; "));
         auto const style = one.problems.empty()  ? output::Style::good

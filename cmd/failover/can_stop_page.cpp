@@ -80,7 +80,7 @@ std::string headline(CanStopReport const& report, output::Layout layout)
 /// What the stop does in any case.
 std::string nodes_table(StopAnswer const& answer, output::Layout layout)
 {
-    output::Table table({{"NODE", Align::left, true},
+    output::Table table({output::Table::nodes("NODE"),
                          {"STATE"},
                          {"CONNECTIONS", Align::right},
                          {"LEADS", Align::right},
@@ -177,7 +177,7 @@ std::string because_of(StopAnswer const& answer)
 
 std::string each_table(CanStopReport const& report, output::Layout layout)
 {
-    output::Table table({{"NODE", Align::left, true},
+    output::Table table({output::Table::nodes("NODE"),
                          {"STATE"},
                          {"CAN STOP"},
                          {"CONNECTIONS", Align::right},

@@ -104,7 +104,7 @@ std::string headline(DetectReport const& report, PageOptions const& options)
 
 std::string table_of(DetectReport const& report, PageOptions const& options)
 {
-    output::Table table({{"NODE", Align::left, true},
+    output::Table table({output::Table::nodes("NODE"),
                          {"STATE"},
                          {"SINCE", Align::right},
                          {"AMQP", Align::right},

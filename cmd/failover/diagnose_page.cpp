@@ -44,7 +44,7 @@ std::string timeline_text(logs::Diagnosis const& diagnosis, DiagnosePageOptions 
         return "";
     }
     output::Table table(
-        {{"TIME (UTC)"}, {"NODE", output::Align::left, true}, {"TIMES"}, {.heading = "EVENT", .wraps = true}});
+        {{"TIME (UTC)"}, output::Table::nodes("NODE"), {"TIMES"}, {.heading = "EVENT", .wraps = true}});
     std::string date;
     for (auto const& episode : rows) {
         auto const time = base::format_time(episode.first);

@@ -38,7 +38,7 @@ std::string rounds_table(DrillReport const& report, output::Layout layout)
 {
     output::Table table({{"#", Align::right},
                          {"FAULT"},
-                         {"NODE", Align::left, true},
+                         output::Table::nodes("NODE"),
                          {"DETECTED", Align::right},
                          {"DOWNTIME", Align::right},
                          {"BROKER", Align::right},

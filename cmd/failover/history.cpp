@@ -71,7 +71,7 @@ std::string table_of(std::deque<ordered_json> const& events, output::Layout layo
     output::Table table({{"TIME"},
                          {"CLUSTER", output::Align::left, true},
                          {"EVENT"},
-                         {"NODE", output::Align::left, true},
+                         output::Table::nodes("NODE"),
                          {.heading = "WHAT", .wraps = true}});
     for (auto const& event : events) {
         auto const from = text_of(event, "from");

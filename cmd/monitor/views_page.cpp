@@ -67,7 +67,7 @@ Cell belief_cell(health::Snapshot const& snapshot, Node const& teller, std::stri
 std::string matrix(health::Snapshot const& snapshot, output::Layout layout)
 {
     auto const members = members_of(snapshot);
-    std::vector<output::Table::Column> columns{{"", Align::right}, {"NODE", Align::left, true}};
+    std::vector<output::Table::Column> columns{{"", Align::right}, output::Table::nodes("NODE")};
     for (std::size_t i = 1; i <= members.size(); ++i) {
         columns.push_back({fmt::format("SEES {}", i)});
     }

@@ -129,8 +129,8 @@ std::string queues_table(Status const& status, PageOptions const& options)
         return a.second->front()->severity > b.second->front()->severity;
     });
     output::Table table({{"QUEUE AT RISK", Align::left, true},
-                         {"TYPE"},
-                         {"LEADER", Align::left, true},
+                         output::Table::shared("TYPE"),
+                         output::Table::nodes("LEADER"),
                          {"ONLINE", Align::right},
                          {"MESSAGES", Align::right},
                          {.heading = "FINDINGS", .wraps = true}});

@@ -120,9 +120,9 @@ std::string changes_text(policy::Effective const& before, policy::Effective cons
 
 std::string queues_table(std::vector<policy::QueueChange> const& changes, output::Layout const& layout)
 {
-    output::Table table({{"VHOST", output::Align::left, true},
+    output::Table table({output::Table::shared("VHOST"),
                          {"QUEUE", output::Align::left, true},
-                         {"TYPE"},
+                         output::Table::shared("TYPE"),
                          {.heading = "POLICY", .wraps = true},
                          {.heading = "CHANGES", .wraps = true}});
     constexpr std::size_t k_most_equal = 5;
@@ -227,11 +227,11 @@ std::string differences_text(Policy const& before, Policy const& after)
 
 std::string policies_page(std::vector<Policy> const& policies, output::Layout const& layout)
 {
-    output::Table table({{"VHOST", output::Align::left, true},
+    output::Table table({output::Table::shared("VHOST"),
                          {"NAME", output::Align::left, true},
-                         {"KIND"},
+                         output::Table::shared("KIND"),
                          {"PRIORITY", output::Align::right},
-                         {"APPLY TO"},
+                         output::Table::shared("APPLY TO"),
                          {.heading = "PATTERN", .wraps = true},
                          {.heading = "DEFINITION", .wraps = true}});
     for (auto const& one : policies) {

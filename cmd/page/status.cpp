@@ -35,13 +35,13 @@ std::string nodes_table(Status const& status, PageOptions const& options)
     auto const& nodes = status.snapshot.nodes;
     // A message that came through says more than a login, and there is room for one of them.
     bool const probed = std::any_of(nodes.begin(), nodes.end(), [](auto const& node) { return node.end_to_end; });
-    output::Table table({{"NODE", Align::left, true},
+    output::Table table({output::Table::nodes("NODE"),
                          {"STATE"},
                          {probed ? "PROBE" : "AMQP", Align::right},
                          {"MEMORY", Align::right},
                          {"DISK FREE", Align::right},
                          {"ALARMS"},
-                         {"VERSION"},
+                         output::Table::shared("VERSION"),
                          {"UPTIME", Align::right}});
     for (health::Node const& node : nodes) {
         table.add({node.label(), state_cell(node), outcome_text(node.end_to_end ? node.end_to_end->asked : node.amqp),

@@ -43,8 +43,12 @@ std::string zone_table(zones::Report const& report, output::Layout const& layout
 std::string zone_queue_table(zones::Survival const& survival, output::Layout const& layout)
 {
     constexpr std::size_t k_rows = 20;
-    output::Table table(
-        {{"QUEUE", output::Align::left, true}, {"VHOST"}, {"TYPE"}, {"SURVIVES"}, {"FAILS WITHOUT"}, {"UNKNOWN"}});
+    output::Table table({{"QUEUE", output::Align::left, true},
+                         output::Table::shared("VHOST"),
+                         {"TYPE"},
+                         {"SURVIVES"},
+                         {"FAILS WITHOUT"},
+                         {"UNKNOWN"}});
     std::size_t count = 0;
     for (auto const& queue : survival.queues) {
         std::map<Survives, std::vector<std::string>> names;

@@ -59,12 +59,12 @@ Cell findings_cell(Listed const& one)
 std::vector<Column> const& columns()
 {
     static std::vector<Column> const k_columns{
-        {"vhost", {"VHOST", Align::left, true}, [](auto const& one, auto const&) { return one.queue.vhost; }},
+        {"vhost", output::Table::shared("VHOST"), [](auto const& one, auto const&) { return one.queue.vhost; }},
         {"name", {"NAME", Align::left, true}, [](auto const& one, auto const&) { return one.queue.name; }},
-        {"type", {"TYPE"}, [](auto const& one, auto const&) { return one.queue.type; }},
+        {"type", output::Table::shared("TYPE"), [](auto const& one, auto const&) { return one.queue.type; }},
         {"state", {"STATE"}, [](auto const& one, auto const&) { return one.queue.state; }},
         {"leader",
-         {"LEADER", Align::left, true},
+         output::Table::nodes("LEADER"),
          [](auto const& one, auto const& view) {
              bool const dead = !one.queue.leader.empty() && !view.running.contains(one.queue.leader);
              return Cell(one.queue.leader.empty() ? "-" : one.queue.leader,

@@ -32,7 +32,7 @@ std::string table_of(output::Layout layout, Leaders const& before, std::map<std:
                      char const* heading)
 {
     output::Table table(
-        {{"NODE", output::Align::left, true}, {"LEADS", output::Align::right}, {heading, output::Align::right}});
+        {output::Table::nodes("NODE"), {"LEADS", output::Align::right}, {heading, output::Align::right}});
     for (auto const& [node, count] : before.of_node) {
         auto const then = after.find(node);
         table.add({node, base::format_count(count), base::format_count(then == after.end() ? 0 : then->second)});

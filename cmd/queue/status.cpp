@@ -73,7 +73,7 @@ std::string page(Shown const& shown, output::Layout layout)
     for (auto const& copy : shown.copies) {
         raft = raft || !copy.raft.empty();
     }
-    std::vector<output::Table::Column> columns{{"NODE", Align::left, true}, {"ROLE"}, {"STATE"}};
+    std::vector<output::Table::Column> columns{output::Table::nodes("NODE"), {"ROLE"}, {"STATE"}};
     if (raft) {
         columns.insert(columns.end(), {{"RAFT"}, {"LAG", Align::right}});
     }

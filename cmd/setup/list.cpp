@@ -61,7 +61,9 @@ std::string entries_table(std::vector<Entry> const& entries, output::Layout layo
         if (is_shown == true) {
             auto heading = keys.emplace_back(key);
             std::ranges::transform(heading, heading.begin(), [](unsigned char c) { return std::toupper(c); });
-            columns.push_back({.heading = heading, .wraps = true});
+            bool const is_text = key == "arguments" || key == "value" || key == "limits" || key == "description";
+            bool const folds = key == "vhost" || key == "type" || key == "destination_type" || key == "durable";
+            columns.push_back({.heading = heading, .shrinkable = !is_text, .wraps = true, .folds = folds});
         }
     }
     output::Table table(columns);

@@ -44,7 +44,7 @@ std::string note_with_remedy(site::QueueCoverage const& queue)
 
 std::string coverage_table(site::Plan const& plan, output::Layout layout)
 {
-    output::Table table({{.heading = "VHOST", .shrinkable = true},
+    output::Table table({output::Table::shared("VHOST"),
                          {.heading = "QUEUE", .shrinkable = true},
                          {"COVERED"},
                          {.heading = "NOTE", .wraps = true}});

@@ -44,7 +44,7 @@ std::string status_table(site::Status const& status, output::Layout layout)
 {
     constexpr std::size_t k_most_rows = 30;
     constexpr auto k_right = output::Align::right;
-    output::Table table({{.heading = "VHOST", .shrinkable = true},
+    output::Table table({output::Table::shared("VHOST"),
                          {.heading = "QUEUE", .shrinkable = true},
                          {"LINK"},
                          {"LAG", k_right},

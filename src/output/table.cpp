@@ -1,5 +1,7 @@
 #include "output/table.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <numeric>
 #include <set>
@@ -46,7 +48,7 @@ std::vector<int> fitted(std::vector<int> const& wanted, std::vector<Table::Colum
 {
     auto widths = wanted;
     narrow(widths, columns, width, false);
-    if (total(widths) > width && columns.size() > 1 && columns.back().wraps) {
+    if (total(widths) > width && columns.size() > 1 && columns.back().wraps && !columns.back().shrinkable) {
         widths.assign(wanted.begin(), wanted.end() - 1);
         narrow(widths, columns, width, false);
     }
@@ -64,7 +66,7 @@ int tail_of(std::vector<std::vector<Cell>> const& rows, std::size_t column, int 
     }
     int best = 0;
     std::size_t most = 0;
-    for (int const tail : {(width - 1) / 2, 0, width - 2}) {
+    for (int const tail : {(width - 1) / 2, 0, width * 2 / 3, width - 2}) {
         std::set<std::string> different;
         for (auto const name : names) {
             different.insert(cut(name, width, tail));
@@ -114,6 +116,14 @@ bool says_something(Cell const& cell)
     return !cell.text.empty() && cell.text != "-";
 }
 
+/// Its heading within a text.
+std::string label_of(Table::Column const& column)
+{
+    auto label = column.heading;
+    std::ranges::transform(label, label.begin(), [](unsigned char c) { return std::tolower(c); });
+    return label;
+}
+
 /// A row, in as many lines as its tallest cell takes.
 std::string lines_of(std::vector<Cell> const& cells, std::vector<Table::Column> const& columns, Grid const& grid)
 {
@@ -138,11 +148,37 @@ std::string lines_of(std::vector<Cell> const& cells, std::vector<Table::Column> 
     }
     auto const& last = cells.back();
     if (texts.size() < cells.size() && says_something(last)) {
-        for (auto const& line : wrap(last.text, std::max(k_readable, grid.width - k_indent))) {
+        for (auto const& line : wrap(label_of(columns.back()) + ": " + last.text, std::max(k_readable, grid.width - k_indent))) {
             result += std::string(k_indent, ' ') + styled(line, last.style, grid.color) + '\n';
         }
     }
     return result;
+}
+
+/// "rabbit@mq-0.mq-nodes.prod" to "mq-0", and "rabbit1@localhost" to "rabbit1", as far as the names still differ.
+void shorten_nodes(std::vector<std::vector<Cell>>& rows, std::size_t column)
+{
+    std::set<std::string> all;
+    std::set<std::string> names;
+    std::set<std::string> hosts;
+    auto const halves = [](std::string const& node) {
+        auto const at = node.find('@');
+        auto const host = node.substr(at + 1);
+        bool const is_address = host.find_first_not_of("0123456789.") == std::string::npos;
+        return std::pair(node.substr(0, at), is_address ? host : host.substr(0, host.find('.')));
+    };
+    for (auto const& row : rows) {
+        if (auto const& node = row[column].text; node.find('@') != std::string::npos && all.insert(node).second) {
+            names.insert(halves(node).first);
+            hosts.insert(halves(node).second);
+        }
+    }
+    bool const by_host = hosts.size() == all.size() && !hosts.contains("localhost");
+    for (auto& row : rows) {
+        if (auto& node = row[column].text; all.contains(node) && (by_host || names.size() == all.size())) {
+            node = by_host ? halves(node).second : halves(node).first;
+        }
+    }
 }
 
 } // namespace
@@ -161,7 +197,7 @@ void Table::add(std::vector<Cell> row)
     m_rows.push_back(std::move(row));
 }
 
-std::string Table::render(Layout layout) const
+std::vector<int> Table::wanted_widths() const
 {
     std::vector<int> wanted;
     for (std::size_t i = 0; i < m_columns.size(); ++i) {
@@ -170,6 +206,61 @@ std::string Table::render(Layout layout) const
             wanted[i] = std::max(wanted[i], display_width(row[i].text));
         }
     }
+    return wanted;
+}
+
+/// Text in the last column may take several lines, and an empty one is left out anyway.
+bool Table::is_too_wide(int width) const
+{
+    auto widths = wanted_widths();
+    if (m_columns.back().wraps && !m_columns.back().shrinkable) {
+        bool const is_empty = std::ranges::none_of(m_rows, says_something, [](auto const& row) { return row.back(); });
+        widths.back() = is_empty ? -k_gap : std::min(widths.back(), k_readable);
+    }
+    return total(widths) > width;
+}
+
+std::string Table::condense(Layout layout)
+{
+    std::string shared;
+    for (std::size_t i = 0; i < m_columns.size() && m_columns.size() > 1 && is_too_wide(layout.width);) {
+        auto const differs = [&](auto const& row) { return row[i].text != m_rows.front()[i].text; };
+        if (!m_columns[i].folds || std::ranges::any_of(m_rows, differs)) {
+            ++i;
+            continue;
+        }
+        shared += fmt::format("{} {} {}", shared.empty() ? "in every row:" : ",", label_of(m_columns[i]), m_rows.front()[i].text);
+        for (auto& row : m_rows) {
+            row.erase(row.begin() + static_cast<std::ptrdiff_t>(i));
+        }
+        m_columns.erase(m_columns.begin() + static_cast<std::ptrdiff_t>(i));
+    }
+    for (std::size_t i = 0; i < m_columns.size(); ++i) {
+        if (m_columns[i].has_nodes && is_too_wide(layout.width)) {
+            shorten_nodes(m_rows, i);
+        }
+    }
+    return shared;
+}
+
+std::string Table::render(Layout layout) const
+{
+    auto const may_give = [](Column const& one) { return one.folds || one.has_nodes; };
+    if (m_rows.empty() || std::ranges::none_of(m_columns, may_give) || !is_too_wide(layout.width)) {
+        return render_as_it_is(layout);
+    }
+    auto condensed = *this;
+    auto const shared = condensed.condense(layout);
+    auto text = condensed.render_as_it_is(layout);
+    for (auto const& line : shared.empty() ? std::vector<std::string>{} : wrap(shared, layout.width)) {
+        text += styled(line, Style::faint, layout.color) + '\n';
+    }
+    return text;
+}
+
+std::string Table::render_as_it_is(Layout layout) const
+{
+    auto const wanted = wanted_widths();
     Grid grid{
         .widths = fitted(wanted, m_columns, layout.width), .tails = {}, .width = layout.width, .color = layout.color};
     for (std::size_t i = 0; i < grid.widths.size(); ++i) {
@@ -180,8 +271,7 @@ std::string Table::render(Layout layout) const
     for (auto const& column : m_columns) {
         headings.emplace_back(column.heading, Style::faint);
     }
-    bool const below = grid.widths.size() < m_columns.size();
-    if (below && std::ranges::none_of(m_rows, says_something, [](auto const& row) { return row.back(); })) {
+    if (grid.widths.size() < m_columns.size()) { // its text below the rows has a label
         headings.back().text.clear();
     }
     auto result = lines_of(headings, m_columns, grid);

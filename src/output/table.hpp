@@ -21,16 +21,28 @@ struct Cell {
 };
 
 /// Rows under headings, columns as wide as their widest cell; two blanks between, none at a line's end. A table wider
-/// than the width asked for loses no text and no figure: first the columns that wrap get narrower; when that is not
-/// enough, the last one's text goes below its row, if it wraps; only then are names cut, none below 8 columns.
+/// than the width asked for loses no text and no figure: first what all rows have in common is left out of them; then the
+/// columns that wrap get narrower; when that is not enough, the last one's text goes below its row, if it wraps; only
+/// then are names cut, none below 8 columns.
 class Table {
 public:
     struct Column {
         std::string heading;
         Align align = Align::left;
         bool shrinkable = false; ///< for names: too long ones are cut, with a "…", so that they still differ
-        bool wraps = false;      ///< for text: what is too long goes on in further lines
+        bool wraps = false;      ///< for text: what is too long goes on in further lines; a name never below its row
+        bool folds = false;      ///< if all rows have the same value, it may stand once below the table instead
+        bool has_nodes = false;  ///< Erlang node names, which may lose their domain and the half that all share
     };
+
+    /// For a vhost, a type or the like.
+    static Column shared(std::string heading) { return {.heading = std::move(heading), .shrinkable = true, .folds = true}; }
+    /// For node names; they fold unless each row is about another node.
+    static Column nodes(std::string heading)
+    {
+        bool const folds = heading != "NODE";
+        return {.heading = std::move(heading), .shrinkable = true, .folds = folds, .has_nodes = true};
+    }
 
     explicit Table(std::vector<Column> columns);
 
@@ -41,6 +53,12 @@ public:
     std::string render(Layout layout) const;
 
 private:
+    bool is_too_wide(int width) const;
+    std::vector<int> wanted_widths() const;
+    /// Returns a sentence with the columns that it has taken out.
+    std::string condense(Layout layout);
+    std::string render_as_it_is(Layout layout) const;
+
     std::vector<Column> m_columns;
     std::vector<std::vector<Cell>> m_rows;
 };

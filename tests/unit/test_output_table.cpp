@@ -45,7 +45,7 @@ TEST_CASE("names are cut where that tells them apart", "[output]")
     };
     CHECK(shown("orders-of-europe-17", "orders-of-europe-18") == "n\norders…pe-17\norders…pe-18\n");
     CHECK(shown("rabbit@n1.example.com", "rabbit@n2.example.com") == "n\nrabbit@n1.e…\nrabbit@n2.e…\n");
-    CHECK(shown("orders-europe-a-retry", "orders-europe-b-retry") == "n\no…pe-a-retry\no…pe-b-retry\n");
+    CHECK(shown("orders-europe-a-retry", "orders-europe-b-retry") == "n\nord…-a-retry\nord…-b-retry\n");
 }
 
 TEST_CASE("text goes on below in its column, before any name is cut", "[output]")
@@ -77,17 +77,16 @@ TEST_CASE("where there is no room for the last column's text it goes below its r
     table.add({"orders.of.europe", {"the policy says fifty, and the queue three", Style::bad}});
     table.add({"invoices", "-"});
     CHECK(table.render({.width = 40}) == "name\n"
-                                         "    why\n"
                                          "orders.of.europe\n"
-                                         "    the policy says fifty, and the queue\n"
-                                         "    three\n"
+                                         "    why: the policy says fifty, and the\n"
+                                         "    queue three\n"
                                          "invoices\n");
-    CHECK_THAT(table.render({.width = 40, .color = true}), Catch::EndsWith("\n    \033[1;31mthree\033[0m\ninvoices\n"));
+    CHECK_THAT(table.render({.width = 40, .color = true}), Catch::EndsWith("\n    \033[1;31mqueue three\033[0m\ninvoices\n"));
     CHECK(table.render({.width = 1}) == "name\n"
-                                        "    why\n"
                                         "orde…ope\n"
-                                        "    the policy says fifty,\n"
-                                        "    and the queue three\n"
+                                        "    why: the policy says\n"
+                                        "    fifty, and the queue\n"
+                                        "    three\n"
                                         "invoices\n");
 }
 
@@ -165,4 +164,23 @@ TEST_CASE("a table without rows is its headings", "[output]")
     Table const table({{"name"}, {"state"}});
     CHECK(table.empty());
     CHECK(table.render({.width = 80}) == "name  state\n");
+}
+
+TEST_CASE("what all rows share leaves a table before a name is cut", "[output]")
+{
+    using rmqha::output::Table;
+    auto const render = [](std::string const& second_leader, int width) {
+        Table table({Table::shared("VHOST"), {.heading = "NAME", .shrinkable = true}, Table::nodes("LEADER")});
+        table.add({"openstack", "notifications.info", "rabbit@mq-0.mq-nodes.prod"});
+        table.add({"openstack", "conductor", second_leader});
+        return table.render({.width = width});
+    };
+    CHECK(render("rabbit@mq-1.mq-nodes.prod", 30) == "NAME                LEADER\n"
+                                                     "notifications.info  mq-0\n"
+                                                     "conductor           mq-1\n"
+                                                     "in every row: vhost openstack\n");
+    CHECK(render("rabbit@mq-0.mq-nodes.prod", 30) == "NAME\nnotifications.info\nconductor\n"
+                                                     "in every row: vhost openstack,\nleader\nrabbit@mq-0.mq-nodes.prod\n");
+    CHECK_THAT(render("rabbit@mq-0.mq-nodes.test", 45), Catch::Contains("rabbit@mq-0.mq-nodes.test"));
+    CHECK_THAT(render("rabbit@mq-0.mq-nodes.prod", 80), Catch::StartsWith("VHOST      NAME"));
 }
