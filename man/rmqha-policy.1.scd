@@ -159,7 +159,7 @@ takes over. Without a terminal it needs *--yes*.
 
 ## explain
 
-Shows the effective settings of a queue, and which policy sets them. It first lists every key with its source, and how
+Shows the effective settings of a queue, and which policy sets them. It first lists every key and argument with its source, and how
 the queue's own arguments, the operator policy and the queue's type affect that key. Then it lists every policy of the
 vhost with one of these results:
 

@@ -29,6 +29,8 @@ std::vector<std::string> set_command(policy::Policy const& policy);
 std::string policies_page(std::vector<policy::Policy> const& policies, output::Layout const& layout);
 /// Everything of one policy.
 std::string policy_page(policy::Policy const& policy);
+/// The keys in force at a queue, each with its origin.
+std::string settings_table(policy::Explanation const& explanation, output::Layout const& layout);
 /// What is in force at a queue, where from, and what became of every policy.
 std::string explanation_page(policy::Explanation const& explanation, output::Layout const& layout);
 std::string lint_page(std::vector<policy::LintFinding> const& findings);

@@ -53,26 +53,9 @@ Style fate_style(Fate fate)
     }
 }
 
-char const* origin_name(policy::KeyOrigin const& key)
-{
-    if (key.of_policy && key.of_operator_policy) {
-        return *key.of_policy == key.value ? "policy" : "operator policy";
-    }
-    return key.of_policy ? "policy" : "operator policy";
-}
-
 char const* kind_of_policy(PolicyKind kind)
 {
     return kind == PolicyKind::policy ? "policy" : "operator";
-}
-
-std::string keys_table(policy::Explanation const& explanation, output::Layout const& layout)
-{
-    output::Table table({{"KEY"}, {.heading = "VALUE", .wraps = true}, {"FROM"}, {.heading = "NOTE", .wraps = true}});
-    for (auto const& key : explanation.keys) {
-        table.add({key.key, plain_value(key.value), origin_name(key), policy::note_of(key, explanation.queue.type)});
-    }
-    return table.render(layout);
 }
 
 std::string verdicts_table(policy::Explanation const& explanation, output::Layout const& layout)
@@ -94,6 +77,19 @@ std::string verdicts_table(policy::Explanation const& explanation, output::Layou
 
 } // namespace
 
+std::string settings_table(policy::Explanation const& explanation, output::Layout const& layout)
+{
+    output::Table table({{"KEY"},
+                         {.heading = "VALUE", .wraps = true},
+                         {.heading = "FROM", .wraps = true},
+                         {.heading = "NOTE", .wraps = true}});
+    for (auto const& key : explanation.keys) {
+        table.add({key.key, plain_value(key.at_queue), policy::origin_of(key, explanation.effective),
+                   policy::note_of(key, explanation.queue.type)});
+    }
+    return table.render(layout);
+}
+
 std::string explanation_page(policy::Explanation const& explanation, output::Layout const& layout)
 {
     auto const& queue = explanation.queue;
@@ -107,7 +103,8 @@ std::string explanation_page(policy::Explanation const& explanation, output::Lay
     for (auto const& pitfall : explanation.pitfalls) {
         page += fmt::format("warning: {}\n", output::escaped(pitfall.text));
     }
-    page += explanation.keys.empty() ? "no policy applies\n" : "\n" + keys_table(explanation, layout);
+    page += explanation.effective.definition.empty() ? "no policy applies\n" : "";
+    page += explanation.keys.empty() ? "" : "\n" + settings_table(explanation, layout);
     return explanation.verdicts.empty() ? page : page + "\n" + verdicts_table(explanation, layout);
 }
 
@@ -131,7 +128,7 @@ nlohmann::ordered_json explanation_json(policy::Explanation const& explanation)
     }
     for (auto const& key : explanation.keys) {
         json["keys"].push_back({{"key", key.key},
-                                {"value", value(key.value)},
+                                {"value", key.value.empty() ? ordered_json() : value(key.value)},
                                 {"policy", value(key.of_policy)},
                                 {"operator_policy", value(key.of_operator_policy)},
                                 {"queue_argument", value(key.of_queue)},

@@ -59,7 +59,22 @@ Explanation explanation_of(Evaluator const& evaluator, PolicyQueue const& queue)
              .at_queue = value_at(queue, effective.definition, key, evaluator.rules()).value_or(value),
              .unused = unused.contains(key)});
     }
+    for (auto const& [name, value] : queue.arguments) {
+        if (name.starts_with("x-") && name != "x-queue-type" && !effective.definition.contains(name.substr(2))) {
+            explanation.keys.push_back(
+                {.key = name.substr(2), .value = "", .of_policy = {}, .of_operator_policy = {}, .of_queue = value, .at_queue = value});
+        }
+    }
     return explanation;
+}
+
+std::string origin_of(KeyOrigin const& key, Effective const& effective)
+{
+    if (key.at_queue != key.value) {
+        return key.of_queue ? "argument" : "default";
+    }
+    return key.of_policy == key.value ? fmt::format("policy {}", effective.policy)
+                                      : fmt::format("operator policy {}", effective.operator_policy);
 }
 
 std::string reason_of(Verdict const& verdict, Explanation const& explanation)
@@ -102,7 +117,10 @@ std::string note_of(KeyOrigin const& origin, std::string const& queue_type)
         notes.push_back(
             fmt::format("{} in the policy, {} in the operator policy", *origin.of_policy, *origin.of_operator_policy));
     }
-    if (origin.of_queue) {
+    if (origin.of_queue && !origin.value.empty()) {
+        if (origin.at_queue != origin.value && notes.empty()) {
+            notes.push_back(fmt::format("{} in the policy", origin.value));
+        }
         auto const* const rule = origin.precedence == Precedence::lower    ? "and the lower value applies"
                                  : origin.precedence == Precedence::policy ? "but the policy takes precedence"
                                                                            : "which takes precedence";

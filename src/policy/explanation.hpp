@@ -12,7 +12,7 @@ namespace rmqha::policy {
 /// One key in force at a queue, and where its value comes from.
 struct KeyOrigin {
     std::string key;
-    std::string value;                    ///< of the policies together, as JSON text
+    std::string value;                    ///< of the policies together, as JSON text; empty if neither has it
     std::optional<std::string> of_policy; ///< what the policy says
     std::optional<std::string> of_operator_policy;
     std::optional<std::string> of_queue;       ///< its own argument x-KEY
@@ -33,6 +33,9 @@ struct Explanation {
 };
 
 Explanation explanation_of(Evaluator const& evaluator, PolicyQueue const& queue);
+
+/// Where the value in force comes from: "argument", "policy NAME", "operator policy NAME" or "default".
+std::string origin_of(KeyOrigin const& key, Effective const& effective);
 
 /// Why a policy is or is not in force: "highest priority", "outranked by \"x\" (priority 5)", ...
 std::string reason_of(Verdict const& verdict, Explanation const& explanation);

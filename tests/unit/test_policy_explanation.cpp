@@ -51,9 +51,9 @@ TEST_CASE("an explanation names the origin of every key and the fate of every po
     CHECK(cmd::explanation_page(policy::explanation_of(evaluator, orders()), {.width = 200}) ==
           R"(quorum queue "orders" in vhost "/"
 
-KEY            VALUE  FROM             NOTE
-max-length     5      operator policy  50 in the policy, 5 in the operator policy; the queue itself was declared with 3, and the lower value applies
-queue-version  2      policy           a quorum queue ignores it
+KEY            VALUE  FROM          NOTE
+max-length     3      argument      50 in the policy, 5 in the operator policy; the queue itself was declared with 3, and the lower value applies
+queue-version  2      policy limit  a quorum queue ignores it
 
 POLICY   KIND      PRIORITY  FATE         WHY
 limit    policy           9  in force     matches, and has the highest priority
@@ -157,5 +157,6 @@ TEST_CASE("a queue without policies is explained too")
 {
     policy::Evaluator const evaluator({}, policy::rules_of("4.0.5"));
     CHECK(cmd::explanation_page(policy::explanation_of(evaluator, orders()), {}) ==
-          "quorum queue \"orders\" in vhost \"/\"\nno policy applies\n");
+          "quorum queue \"orders\" in vhost \"/\"\nno policy applies\n\n"
+          "KEY         VALUE  FROM      NOTE\nmax-length  3      argument\n");
 }
