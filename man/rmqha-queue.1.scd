@@ -151,19 +151,26 @@ _PATTERN_
 *--backlog* _N_
 	@help. The output says how many queues have an unknown message count.
 
-*--sort* _name|type|leader|messages|consumers|risk_
-	@help.
+*--sort* _COLUMN_
+	@help. The usual table then has that column too. Queues without the figure come last.
 
 *--reverse*
 	@help.
 
-*--columns* _A,B_
+*--limit* _N_
 	@help.
+
+*--columns* _A,B_
+	@help. Rates are messages per second over the last minute, _memory_ is that of the queue's process on its leader's
+	node, and _bytes_ is the size of the message bodies. These five come from the broker's statistics, which lag by some
+	seconds, and are fetched only when named. "-" means that the broker did not report the figure.
 
 ## status
 
 Shows where a queue's replicas are, whether they are healthy, and what stops its messages: see *MESSAGE FLOW* in
-*rmqha-monitor*(1).
+*rmqha-monitor*(1). It also shows its sizes and rates, the settings in force with their origin (an argument, a policy or the
+broker's default), its bindings and its consumers. Of bindings and consumers it lists the first 20, or all with *--verbose*.
+*--wait* leaves these parts out.
 
 From RabbitMQ 3.13.7 on, it also shows the state of each quorum queue member, and how many log entries the member
 still has to apply. This requires the nodes of all members to be running. It reveals members that have crashed on a

@@ -1,7 +1,8 @@
 #include "cmd/cli/options.hpp"
 #include "cmd/page/parts.hpp"
-#include "cmd/page/parts_json.hpp"
+#include "cmd/page/policy.hpp"
 #include "cmd/queue/commands.hpp"
+#include "cmd/queue/details_page.hpp"
 
 #include "base/node_name.hpp"
 #include "base/spelling.hpp"
@@ -9,6 +10,7 @@
 #include "health/finding_json.hpp"
 #include "output/json.hpp"
 #include "output/table.hpp"
+#include "session/management.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -24,26 +26,45 @@ namespace {
 using output::Align;
 using output::Cell;
 using queues::Listed;
-using queues::SortBy;
 
 struct ListOptions {
     queues::Filter filter;
     std::string pattern;
     bool all_vhosts = false;
-    SortBy sort = SortBy::name;
+    std::string sort = "name";
     bool reverse = false;
+    std::size_t limit = SIZE_MAX;
     std::vector<std::string> columns;
+};
+
+/// What a column needs besides the list of queues.
+enum class Needs { nothing, sizes, rates };
+
+struct Row {
+    Listed const& one;
+    queues::Statistics const& statistics;
+    queues::View const& view;
 };
 
 struct Column {
     std::string name;
     output::Table::Column layout;
-    std::function<Cell(Listed const&, queues::View const&)> cell;
+    std::function<Cell(Row const&)> cell;
+    std::function<std::optional<double>(Row const&)> figure{}; ///< to sort by; without one, the text counts
+    Needs needs = Needs::nothing;
 };
 
-std::string count_text(std::optional<std::uint64_t> const& count)
+/// `value` gives what the broker has reported of a row.
+template <typename Value, typename Text>
+Column figure_column(std::string name, std::string heading, Value value, Text text, Needs needs = Needs::nothing)
 {
-    return count ? base::format_count(*count) : "-";
+    return {
+        .name = std::move(name),
+        .layout = {std::move(heading), Align::right},
+        .cell = [=](Row const& row) { return Cell(value(row) ? text(*value(row)) : "-"); },
+        .figure =
+            [=](Row const& row) { return value(row) ? std::optional(static_cast<double>(*value(row))) : std::nullopt; },
+        .needs = needs};
 }
 
 Cell findings_cell(Listed const& one)
@@ -56,44 +77,75 @@ Cell findings_cell(Listed const& one)
                          : Cell(fmt::format("{}", fmt::join(words, ", ")), style_of(one.findings.front().severity));
 }
 
+/// The worst finding counts most, then whether messages are at risk, then the number of findings.
+double risk_of(Row const& row)
+{
+    auto const& findings = row.one.findings;
+    auto const worst = findings.empty() ? 0 : static_cast<int>(findings.front().severity);
+    return (worst * 2 + (row.one.at_risk() ? 1 : 0)) * 1000.0 + static_cast<double>(findings.size());
+}
+
 std::vector<Column> const& columns()
 {
+    using base::format_count;
+    using base::format_size;
+    using output::Table;
     static std::vector<Column> const k_columns{
-        {"vhost", output::Table::shared("VHOST"), [](auto const& one, auto const&) { return one.queue.vhost; }},
-        {"name", {"NAME", Align::left, true}, [](auto const& one, auto const&) { return one.queue.name; }},
-        {"type", output::Table::shared("TYPE"), [](auto const& one, auto const&) { return one.queue.type; }},
-        {"state", {"STATE"}, [](auto const& one, auto const&) { return one.queue.state; }},
-        {"leader",
-         output::Table::nodes("LEADER"),
-         [](auto const& one, auto const& view) {
-             bool const dead = !one.queue.leader.empty() && !view.running.contains(one.queue.leader);
-             return Cell(one.queue.leader.empty() ? "-" : one.queue.leader,
-                         dead ? output::Style::bad : output::Style::plain);
+        {"vhost", Table::shared("VHOST"), [](Row const& row) { return row.one.queue.vhost; }},
+        {"name", {"NAME", Align::left, true}, [](Row const& row) { return row.one.queue.name; }},
+        {"type", Table::shared("TYPE"), [](Row const& row) { return row.one.queue.type; }},
+        {"state", Table::shared("STATE"), [](Row const& row) { return row.one.queue.state; }},
+        {"leader", Table::nodes("LEADER"),
+         [](Row const& row) {
+             auto const& leader = row.one.queue.leader;
+             bool const dead = !leader.empty() && !row.view.running.contains(leader);
+             return Cell(leader.empty() ? "-" : leader, dead ? output::Style::bad : output::Style::plain);
          }},
         {"copies",
-         {"COPIES", Align::right},
-         [](auto const& one, auto const& view) { return copies_text(one.queue, view.running); }},
-        {"messages",
-         {"MESSAGES", Align::right},
-         [](auto const& one, auto const&) { return count_text(one.queue.messages); }},
-        {"ready",
-         {"READY", Align::right},
-         [](auto const& one, auto const&) { return count_text(one.queue.messages_ready); }},
-        {"consumers",
-         {"CONSUMERS", Align::right},
-         [](auto const& one, auto const&) { return count_text(one.queue.consumers); }},
-        {"policy",
-         {"POLICY", Align::left, true},
-         [](auto const& one, auto const&) { return one.queue.policy.empty() ? "-" : one.queue.policy; }},
+         {.heading = "COPIES", .align = Align::right, .folds = true},
+         [](Row const& row) { return copies_text(row.one.queue, row.view.running); }},
+        figure_column(
+            "messages", "MESSAGES", [](Row const& row) { return row.one.queue.messages; }, format_count),
+        figure_column(
+            "ready", "READY", [](Row const& row) { return row.one.queue.messages_ready; }, format_count),
+        figure_column(
+            "unacked", "UNACKED", [](Row const& row) { return row.one.queue.messages_unacknowledged; }, format_count),
+        figure_column(
+            "consumers", "CONSUMERS", [](Row const& row) { return row.one.queue.consumers; }, format_count),
+        figure_column(
+            "publish-rate", "IN/S", [](Row const& row) { return row.statistics.publish_rate; }, rate_text,
+            Needs::rates),
+        figure_column(
+            "deliver-rate", "OUT/S", [](Row const& row) { return row.statistics.deliver_rate; }, rate_text,
+            Needs::rates),
+        figure_column(
+            "ack-rate", "ACK/S", [](Row const& row) { return row.statistics.ack_rate; }, rate_text, Needs::rates),
+        figure_column(
+            "memory", "MEMORY", [](Row const& row) { return row.statistics.memory; }, format_size, Needs::sizes),
+        figure_column(
+            "bytes", "BYTES", [](Row const& row) { return row.statistics.message_bytes; }, format_size, Needs::sizes),
+        {"durable", Table::shared("DURABLE"), [](Row const& row) { return row.one.queue.durable ? "yes" : "no"; }},
+        {"policy", Table::shared("POLICY"),
+         [](Row const& row) { return row.one.queue.policy.empty() ? "-" : row.one.queue.policy; }},
+        {"arguments",
+         {.heading = "ARGUMENTS", .wraps = true},
+         [](Row const& row) { return row.one.queue.arguments.empty() ? "-" : line_of(row.one.queue.arguments); }},
         {"findings",
          {.heading = "FINDINGS", .wraps = true},
-         [](auto const& one, auto const&) { return findings_cell(one); }},
+         [](Row const& row) { return findings_cell(row.one); },
+         risk_of},
     };
     return k_columns;
 }
 
-Column const& column(std::string const& name)
+/// Also by the names that rabbitmqctl has for them.
+Column const& column(std::string name, char const* option)
 {
+    name = name == "risk"                     ? "findings"
+           : name == "rate"                   ? "publish-rate"
+           : name.ends_with("unacknowledged") ? "unacked"
+           : name.starts_with("message")      ? name.substr(name.find('_') + 1)
+                                              : name;
     std::vector<std::string> known;
     for (auto const& one : columns()) {
         if (one.name == name) {
@@ -101,32 +153,71 @@ Column const& column(std::string const& name)
         }
         known.push_back(one.name);
     }
-    throw base::Error(base::ExitCode::usage, fmt::format("--columns: no such column \"{}\"", name),
+    throw base::Error(base::ExitCode::usage, fmt::format("{}: no such column \"{}\"", option, name),
                       fmt::format("Columns: {}.", fmt::join(known, ", ")) + base::did_you_mean(name, known));
 }
 
-std::vector<Column> chosen_columns(Context& context, ListOptions const& options)
+/// The usual ones include that of --sort.
+std::vector<Column> chosen_columns(ListOptions const& options)
 {
-    if (!options.columns.empty() && !context.wants_table()) {
-        throw base::Error(base::ExitCode::usage, "--columns: JSON always contains all columns", "Omit it.");
-    }
     auto names = options.columns;
     if (names.empty()) {
         names = {"name", "type", "leader", "copies", "messages", "consumers", "findings"};
         if (options.all_vhosts) {
             names.insert(names.begin(), "vhost");
         }
+        if (auto const& sorted = column(options.sort, "--sort").name; std::ranges::count(names, sorted) == 0) {
+            names.insert(names.end() - 1, sorted);
+        }
     }
     std::vector<Column> chosen;
     for (auto const& name : names) {
-        chosen.push_back(column(name));
+        chosen.push_back(column(name, "--columns"));
     }
     return chosen;
 }
 
-nlohmann::ordered_json listed_json(Listed const& one)
+/// The queues with what was fetched of them besides.
+struct Listing {
+    queues::View view;
+    Needs fetched = Needs::nothing;
+    std::map<management::QueueKey, queues::Statistics> statistics{};
+
+    Row row_of(Listed const& one) const
+    {
+        static queues::Statistics const k_unknown;
+        auto const found = statistics.empty() ? statistics.end() : statistics.find({one.queue.vhost, one.queue.name});
+        return {one, found == statistics.end() ? k_unknown : found->second, view};
+    }
+};
+
+/// Texts rise and figures fall; what is not known comes last.
+void sort_by(Listing& listing, Column const& column, bool reverse)
 {
-    auto json = queue_json(one.queue);
+    auto& list = listing.view.queues;
+    queues::sort_by_name(list);
+    if (column.name == "name" && !reverse &&
+        std::ranges::is_sorted(list, {}, [](auto const& one) { return std::string_view(one.queue.name); })) {
+        return;
+    }
+    std::ranges::stable_sort(list, [&](Listed const& left, Listed const& right) {
+        auto const a = listing.row_of(left);
+        auto const b = listing.row_of(right);
+        if (!column.figure) {
+            return reverse ? column.cell(b).text < column.cell(a).text : column.cell(a).text < column.cell(b).text;
+        }
+        auto const first = column.figure(a);
+        auto const second = column.figure(b);
+        return reverse && first && second ? first < second : first > second;
+    });
+}
+
+nlohmann::ordered_json listed_json(Listing const& listing, Listed const& one)
+{
+    auto json = declared_queue_json(one.queue);
+    if (listing.fetched != Needs::nothing) {
+        json.update(statistics_json(listing.row_of(one).statistics));
+    }
     json["at_risk"] = one.at_risk();
     json["findings"] = nlohmann::ordered_json::array();
     for (auto const& finding : one.findings) {
@@ -135,18 +226,18 @@ nlohmann::ordered_json listed_json(Listed const& one)
     return json;
 }
 
-void answer_json(Context& context, std::vector<Listed> const& list)
+void answer_json(Context& context, Listing const& listing)
 {
     auto& console = context.console;
     if (context.format() == output::Format::ndjson) {
-        for (auto const& one : list) {
-            console.answer(output::to_text(listed_json(one), false));
+        for (auto const& one : listing.view.queues) {
+            console.answer(output::to_text(listed_json(listing, one), false));
         }
         return;
     }
     output::ListText text("queues");
-    for (auto const& one : list) {
-        console.answer(text.next(listed_json(one)));
+    for (auto const& one : listing.view.queues) {
+        console.answer(text.next(listed_json(listing, one)));
     }
     console.answer(text.end());
 }
@@ -189,7 +280,8 @@ std::string member_called(std::set<std::string> const& members, std::string cons
 
 base::ExitCode list(Context& context, ListOptions const& options)
 {
-    auto const columns = chosen_columns(context, options);
+    auto const columns = chosen_columns(options);
+    auto const& sorted = column(options.sort, "--sort");
     auto filter = options.filter;
     if (!options.pattern.empty()) {
         filter.pattern = policy::Pattern(options.pattern);
@@ -197,9 +289,10 @@ base::ExitCode list(Context& context, ListOptions const& options)
     if (!options.all_vhosts) {
         filter.vhost = context.settings().vhost;
     }
-    auto view = queues::read_view(context, std::chrono::seconds(10), [&](management::Queue const& queue) {
-        return queues::needs_members(filter) && queues::is_named_by(queue, filter);
-    });
+    Listing listing{.view = queues::read_view(context, std::chrono::seconds(10), [&](management::Queue const& queue) {
+                        return queues::needs_members(filter) && queues::is_named_by(queue, filter);
+                    })};
+    auto& view = listing.view;
     if (!options.all_vhosts) {
         check_visible(context, view);
     } else if (!view.hidden_vhosts.empty()) {
@@ -212,10 +305,17 @@ base::ExitCode list(Context& context, ListOptions const& options)
     warn_of_unknown(context, view, filter);
     auto const all = view.queues.size();
     std::erase_if(view.queues, [&](Listed const& one) { return !queues::matches(one, filter); });
-    queues::sort(view.queues, options.sort, options.reverse);
+    listing.fetched = std::max(sorted.needs, std::ranges::max(columns, {}, &Column::needs).needs);
+    if (listing.fetched != Needs::nothing && !view.queues.empty()) {
+        session::Management api(context, std::chrono::minutes(1));
+        listing.statistics =
+            queues::get_statistics(api, {.vhost = filter.vhost, .rates = listing.fetched == Needs::rates});
+    }
+    sort_by(listing, sorted, options.reverse);
+    view.queues.resize(std::min(view.queues.size(), options.limit));
     auto& console = context.console;
     if (!context.wants_table()) {
-        answer_json(context, view.queues);
+        answer_json(context, listing);
         return base::ExitCode::ok;
     }
     if (view.queues.empty()) {
@@ -231,7 +331,7 @@ base::ExitCode list(Context& context, ListOptions const& options)
         auto const one = std::move(queue); // gone with its row made: long lists are not there twice
         std::vector<Cell> row;
         for (auto const& each : columns) {
-            row.push_back(each.cell(one, view));
+            row.push_back(each.cell(listing.row_of(one)));
         }
         table.add(std::move(row));
     }
@@ -258,26 +358,27 @@ void add_queue_list(Command queue)
     sub.add_flag("--under-replicated", filter.under_replicated, "show only queues with fewer replicas than configured");
     sub.add_flag("--unsynchronised", filter.unsynchronised, "show only queues with an unsynchronised mirror");
     sub.add_number("--backlog", filter.backlog, {.low = 0}, "show only queues with at least this many messages");
-    sub.add_choice("--sort", options->sort,
-                   {{"name", SortBy::name},
-                    {"type", SortBy::type},
-                    {"leader", SortBy::leader},
-                    {"messages", SortBy::messages},
-                    {"consumers", SortBy::consumers},
-                    {"risk", SortBy::risk}},
-                   "sort by name (default), type or leader, or put the most messages, consumers or risk first");
-    sub.add_flag("--reverse", options->reverse, "reverse the order");
     std::vector<std::string> names;
     for (auto const& one : columns()) {
         names.push_back(one.name);
     }
-    sub.add_text("--columns", options->columns, "A,B",
-                 fmt::format("columns of the table, in this order: {}", fmt::join(names, ", ")))
+    sub.add_text(
+           "--columns", options->columns, "A,B",
+           fmt::format("columns of the table, in this order: {}. JSON has rates, memory and bytes only if they are "
+                       "named here or in --sort",
+                       fmt::join(names, ", ")))
         .delimiter(',');
-    sub.set_examples({{"rmqha queue list", "the queues of vhost / (see --vhost)"},
-                      {"rmqha queue list --at-risk --all-vhosts", "the queues that need attention now"},
-                      {"rmqha queue list '^orders\\.' --sort messages", "the longest queues first"},
-                      {"rmqha queue list --on-node rabbit@b --format ndjson", "one JSON object per line"}});
+    sub.add_text("--sort", options->sort, "COLUMN",
+                 "sort by any of those columns (default name), or by risk; the highest figures come first")
+        .refuse_empty();
+    sub.add_flag("--reverse", options->reverse, "reverse the order");
+    sub.add_number("--limit", options->limit, {.low = 1}, "show only the first N queues");
+    sub.set_examples(
+        {{"rmqha queue list", "the queues of vhost / (see --vhost)"},
+         {"rmqha queue list --at-risk --all-vhosts", "the queues that need attention now"},
+         {"rmqha queue list '^orders\\.' --sort messages", "the longest queues first"},
+         {"rmqha queue list --columns name,ready,unacked,publish-rate,ack-rate", "which consumers keep up?"},
+         {"rmqha queue list --on-node rabbit@b --format ndjson", "one JSON object per line"}});
     sub.set_action(Effect::reads, list, options);
 }
 

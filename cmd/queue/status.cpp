@@ -1,8 +1,8 @@
 #include "cmd/cli/options.hpp"
 #include "cmd/cli/rules.hpp"
 #include "cmd/page/parts.hpp"
-#include "cmd/page/parts_json.hpp"
 #include "cmd/queue/commands.hpp"
+#include "cmd/queue/details_page.hpp"
 #include "queues/harms.hpp"
 #include "queues/members.hpp"
 #include "queues/raft.hpp"
@@ -45,6 +45,7 @@ struct StatusOptions {
 struct Shown {
     Listed listed;
     std::vector<queues::Copy> copies;
+    std::optional<queues::Details> details{}; ///< not with --wait
 };
 
 output::Style style_of_copy(queues::Copy const& copy)
@@ -66,9 +67,12 @@ std::string page(Shown const& shown, output::Layout layout)
                        : complete        ? health::Severity::ok
                                          : health::Severity::warning;
     text += output::styled(std::string(to_string(state)), style_of(state), layout.color) + "\n";
-    text += fmt::format("  messages: {} ({} ready), consumers: {}, policy: {}\n\n", count(queue.messages),
-                        count(queue.messages_ready), count(queue.consumers),
-                        queue.policy.empty() ? "none" : output::escaped(queue.policy));
+    text += fmt::format("  messages: {} ({} ready, {} unacknowledged), consumers: {}\n  policy: {}{}{}{}\n",
+                        count(queue.messages), count(queue.messages_ready), count(queue.messages_unacknowledged),
+                        count(queue.consumers), queue.policy.empty() ? "none" : output::escaped(queue.policy),
+                        queue.durable ? "" : "; not durable", queue.auto_delete ? "; auto-delete" : "",
+                        queue.exclusive ? "; exclusive" : "");
+    text += (shown.details ? statistics_lines(shown.details->statistics) : "") + "\n";
     bool raft = false;
     for (auto const& copy : shown.copies) {
         raft = raft || !copy.raft.empty();
@@ -86,7 +90,7 @@ std::string page(Shown const& shown, output::Layout layout)
         }
         table.add(std::move(row));
     }
-    text += table.render(layout);
+    text += table.render(layout) + (shown.details ? details_page(*shown.details, layout) : "");
     for (auto const& finding : findings) {
         text += "\n" + wrapped(fmt::format("{} {}: {}", to_string(finding.severity), finding.code,
                                            output::escaped(finding.evidence)),
@@ -100,7 +104,10 @@ std::string page(Shown const& shown, output::Layout layout)
 
 nlohmann::ordered_json json_of(Shown const& shown)
 {
-    auto json = queue_json(shown.listed.queue);
+    auto json = declared_queue_json(shown.listed.queue);
+    if (shown.details) {
+        json.update(details_json(*shown.details));
+    }
     json["at_risk"] = shown.listed.at_risk();
     json["copies"] = nlohmann::ordered_json::array();
     for (auto const& copy : shown.copies) {
@@ -266,6 +273,13 @@ base::ExitCode status(Context& context, StatusOptions const& options)
         require_some(context, chosen);
         queues::add_harms(context, chosen);
         all = with_copies(context, chosen, view.running, context.deadline(k_status_time + options.observe));
+        auto details = queues::get_details(context, chosen);
+        for (std::size_t i = 0; i < all.size(); ++i) {
+            auto const& settings = all[i].details.emplace(std::move(details[i])).settings;
+            if (settings && settings->effective.tied.empty()) { // the statistics take seconds to know
+                all[i].listed.queue.policy = settings->effective.policy;
+            }
+        }
     } else {
         all = await_whole(context, options, view);
         context.console.clear_progress();
@@ -286,7 +300,7 @@ base::ExitCode status(Context& context, StatusOptions const& options)
 void add_queue_status(Command queue)
 {
     auto const options = std::make_shared<StatusOptions>();
-    auto const sub = queue.add_command("status", "Show where a queue's replicas are and whether they are healthy");
+    auto const sub = queue.add_command("status", "Show a queue's health, replicas, settings, bindings and consumers");
     add_queue_choice(sub, options->choice, "");
     sub.add_choice("--wait", options->wait, {"healthy"},
                    "wait until all replicas exist and are healthy, up to --deadline (default 1m)");

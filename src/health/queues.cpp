@@ -109,12 +109,14 @@ void add_depths(std::vector<Queue>& queues, Snapshot const& snapshot, Answers co
             if (auto const depth = leader->second->find(key); depth != leader->second->end()) {
                 queue.messages = depth->second.messages;
                 queue.messages_ready = depth->second.messages_ready;
+                queue.messages_unacknowledged = depth->second.messages_unacknowledged;
                 queue.consumers = depth->second.consumers;
             }
         }
         if (auto const found = counted.find(key); found != counted.end()) {
             fill(queue.messages, found->second->messages);
             fill(queue.messages_ready, found->second->messages_ready);
+            fill(queue.messages_unacknowledged, found->second->messages_unacknowledged);
             fill(queue.consumers, found->second->consumers);
         }
         auto const letters = answers.cluster.dead_letters.find(key);

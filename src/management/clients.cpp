@@ -61,7 +61,8 @@ Consumer consumer_in(json const& item)
             .connection = text(channel, "connection_name"),
             .is_waiting = text(item, "activity_status") == "waiting", // "active" is false for streams on 3.13
             .exclusive = truth(item, "exclusive") == true,
-            .cancels_on_failover = truth(object_in(item, "arguments"), "x-cancel-on-ha-failover") == true};
+            .cancels_on_failover = truth(object_in(item, "arguments"), "x-cancel-on-ha-failover") == true,
+            .tag = text(item, "consumer_tag")};
 }
 
 Answer<std::vector<ClientConnection>> read_connections(http::Result const& result)

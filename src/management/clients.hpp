@@ -42,6 +42,7 @@ struct Consumer {
     bool is_waiting = false; ///< behind a single active consumer
     bool exclusive = false;
     bool cancels_on_failover = false; ///< argument x-cancel-on-ha-failover
+    std::string tag{};
 };
 
 /// What basic.qos with `global` set for a channel as a whole.

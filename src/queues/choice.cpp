@@ -62,7 +62,7 @@ std::vector<Listed> chosen_queues(session::Session& session, View const& view, C
                 "See `rmqha queue list`, or choose the vhost with --vhost." + base::did_you_mean(name, known));
         }
     }
-    sort(chosen, SortBy::name, false);
+    sort_by_name(chosen);
     return chosen;
 }
 

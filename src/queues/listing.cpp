@@ -24,11 +24,6 @@ bool contains(std::vector<std::string> const& list, std::string const& one)
     return std::ranges::find(list, one) != list.end();
 }
 
-health::Severity worst(Listed const& one)
-{
-    return one.findings.empty() ? health::Severity::ok : one.findings.front().severity;
-}
-
 /// Its depth and its consumers are no risk, nor are dead letters while it is known to accept publishers.
 bool is_a_risk(health::Finding const& finding)
 {
@@ -88,26 +83,6 @@ void add_unknown_dead_letters(Listed& one)
 }
 
 /// Below zero: `a` comes first.
-std::strong_ordering compare(Listed const& a, Listed const& b, SortBy by)
-{
-    switch (by) {
-    case SortBy::type:
-        return a.queue.type <=> b.queue.type;
-    case SortBy::leader:
-        return a.queue.leader <=> b.queue.leader;
-    case SortBy::messages:
-        return b.queue.messages <=> a.queue.messages;
-    case SortBy::consumers:
-        return b.queue.consumers <=> a.queue.consumers;
-    case SortBy::risk:
-        return std::tuple(worst(b), b.at_risk(), b.findings.size()) <=>
-               std::tuple(worst(a), a.at_risk(), a.findings.size());
-    case SortBy::name:
-        break;
-    }
-    return a.queue.name <=> b.queue.name;
-}
-
 } // namespace
 
 bool Listed::has(std::string_view code) const
@@ -237,14 +212,9 @@ bool may_have_backlog(management::Queue const& queue, Filter const& filter)
     return !queue.messages && filter.backlog > 0U;
 }
 
-void sort(std::vector<Listed>& list, SortBy by, bool reverse)
+void sort_by_name(std::vector<Listed>& list)
 {
-    std::ranges::sort(list, [&](Listed const& a, Listed const& b) {
-        auto const order = reverse ? compare(b, a, by) : compare(a, b, by);
-        return order != std::strong_ordering::equal
-                   ? order == std::strong_ordering::less
-                   : std::tie(a.queue.vhost, a.queue.name) < std::tie(b.queue.vhost, b.queue.name);
-    });
+    std::ranges::sort(list, {}, [](Listed const& one) { return std::tie(one.queue.vhost, one.queue.name); });
 }
 
 Copies copies_of(health::Queue const& queue, std::set<std::string> const& running)

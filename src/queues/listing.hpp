@@ -57,9 +57,8 @@ void correct_by_raft(Listed& one, std::vector<management::RaftMember> const& raf
 /// Whether it may have as many messages as the filter asks for: nobody told how many it has.
 bool may_have_backlog(management::Queue const& queue, Filter const& filter);
 
-enum class SortBy { name, type, leader, messages, consumers, risk };
-/// Names rise, figures and risks fall; `reverse` the other way round. Equal ones by vhost and name.
-void sort(std::vector<Listed>& list, SortBy by, bool reverse);
+/// By vhost, and then by name.
+void sort_by_name(std::vector<Listed>& list);
 
 /// Copies that are of use, and all there are, the leader's own included. None at all of a stream means that the broker
 /// does not tell (RabbitMQ up to 3.10 in a listing).
