@@ -33,6 +33,12 @@ then chosen. A connection must meet all the conditions that are given.
 Lists connections, those with the most unacknowledged messages first. The user needs the tag _monitoring_ to see the
 connections of others. JSON also has the node, protocol and state of each connection, its channels and its consumers.
 
+*--sort* _unacked|channels|consumers|client|name|user|vhost_
+	@help.
+
+*--reverse*
+	@help.
+
 ## close
 
 Shows the connections, asks, closes them, and waits until the broker no longer lists them (*--deadline*, 1m). Without a

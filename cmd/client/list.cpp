@@ -18,6 +18,33 @@ namespace {
 
 constexpr base::milliseconds k_client_list_time = std::chrono::seconds(30);
 
+struct ClientListOptions {
+    ClientChoiceOptions choice;
+    std::string sort = "unacked";
+    bool reverse = false;
+};
+
+/// Figures fall and names rise.
+void sort_clients(std::vector<flow::Client>& clients, ClientListOptions const& options)
+{
+    auto const& by = options.sort;
+    std::ranges::stable_sort(clients, {}, [&by](flow::Client const& one) {
+        auto const& connection = one.connection;
+        auto const figure = by == "unacked"     ? one.unacknowledged().lower_bound()
+                            : by == "channels"  ? one.channels.known().size()
+                            : by == "consumers" ? one.consumers.known().size()
+                                                : 0;
+        return std::pair(-static_cast<std::int64_t>(figure), by == "name"     ? connection.given_name
+                                                             : by == "user"   ? connection.user
+                                                             : by == "vhost"  ? connection.vhost
+                                                             : by == "client" ? connection.name
+                                                                              : "");
+    });
+    if (options.reverse) {
+        std::ranges::reverse(clients);
+    }
+}
+
 void answer_clients(Context& context, std::vector<flow::Client> const& clients)
 {
     auto& console = context.console;
@@ -37,21 +64,21 @@ void answer_clients(Context& context, std::vector<flow::Client> const& clients)
     }
 }
 
-base::ExitCode list_clients(Context& context, ClientChoiceOptions const& options)
+base::ExitCode list_clients(Context& context, ClientListOptions const& options)
 {
     if (context.configuration().flags().contains("user") && !context.configuration().nodes_given()) {
         context.console.note("--user is the login of rmqha; for the connections of one user, use --of-user");
     }
     session::Management api(context, k_client_list_time);
     auto const tags = api.get(management::path::k_whoami, management::read_whoami, "user").tags;
-    auto const choice = choice_of(context, options);
+    auto const choice = choice_of(context, options.choice);
     auto clients = flow::chosen_clients(flow::get_clients(api), choice);
     if (clients.empty() && choice.queue && !topology::get_queue(api, choice.queue->first, choice.queue->second)) {
         throw base::Error(base::ExitCode::no,
                           fmt::format(R"(no queue "{}" in vhost "{}")", choice.queue->second, choice.queue->first),
                           "See `rmqha queue list`.");
     }
-    std::ranges::stable_sort(clients, std::greater{}, &flow::Client::unacknowledged);
+    sort_clients(clients, options);
     answer_clients(context, clients);
     if (std::ranges::count(tags, "monitoring") + std::ranges::count(tags, "administrator") == 0) {
         context.console.warn("without the tag monitoring, a user sees only its own connections");
@@ -64,10 +91,13 @@ base::ExitCode list_clients(Context& context, ClientChoiceOptions const& options
 
 void add_client_list(Command client)
 {
-    auto const options = std::make_shared<ClientChoiceOptions>();
+    auto const options = std::make_shared<ClientListOptions>();
     auto const command =
         client.add_command("list", "List connections with their channels, queues and unacknowledged messages");
-    add_client_choice(command, *options, Effect::reads);
+    add_client_choice(command, options->choice, Effect::reads);
+    command.add_choice("--sort", options->sort, {"unacked", "channels", "consumers", "client", "name", "user", "vhost"},
+                       "what to sort by (default unacked); the highest figures come first");
+    command.add_flag("--reverse", options->reverse, "reverse the order");
     command.set_examples({{"rmqha client list", "those that hold the most messages come first"},
                           {"rmqha client list --queue orders", "who consumes from this queue?"}});
     command.set_action(Effect::reads, list_clients, options);
