@@ -134,6 +134,10 @@ _FILE_
 	next start: a node that has not restarted since counts as a difference. Secrets are hidden: see *SECRETS* in *rmqha*(1). JSON has
 	_state_ (matches, differs, unknown) and _comparison_; _found_ is null where it is not known.
 
+*--feature-flags*
+	@help. This queries the management API of the selected context, also for a local cluster. Up to RabbitMQ 3.10, it
+	needs an administrator.
+
 *--name* _NAME_
 	@help.
 

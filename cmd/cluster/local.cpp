@@ -106,8 +106,8 @@ ExitCode status(Context& context, LocalOptions const& options)
     if (!options.file.empty()) {
         return show_beside_file(context, options.file);
     }
-    if (!means_local_cluster(context, options.name)) {
-        return show_members(context);
+    if (options.feature_flags || !means_local_cluster(context, options.name)) {
+        return show_members(context, {.feature_flags = options.feature_flags});
     }
     auto name = cluster_name(context, options.name);
     if (auto const* const entry = options.name ? nullptr : context.configuration().context();
@@ -210,8 +210,13 @@ void add_cluster_status(LocalGroup const& group)
     auto const sub = group.add("status", "Show the members of a cluster, their versions, and where they disagree",
                                status, Effect::reads);
     auto const name = group.add_name(sub);
-    sub.add_text("file", group.options->file, "[FILE]", "Compare the hosts with this file of rmqha cluster form")
-        .excludes(name);
+    auto const file =
+        sub.add_text("file", group.options->file, "[FILE]", "Compare the hosts with this file of rmqha cluster form")
+            .excludes(name);
+    sub.add_flag("--feature-flags", group.options->feature_flags,
+                 "Also list the feature flags, the disabled ones first")
+        .excludes(name)
+        .excludes(file);
     sub.set_examples({{"rmqha cluster status", "members, versions, memory and disk"},
                       {"rmqha cluster status prod.toml", "what the file declares, beside what the hosts have"}});
 }

@@ -18,8 +18,9 @@ struct LocalOptions {
     local::UpOptions up;
     std::optional<std::string> name;
     base::milliseconds wait = std::chrono::minutes(3);
-    std::string conf; ///< file
-    std::string file; ///< of status: as `cluster form` reads it
+    std::string conf;           ///< file
+    std::string file;           ///< of status: as `cluster form` reads it
+    bool feature_flags = false; ///< of status
     bool no_wait = false;
     bool all = false;
     std::string node;               ///< of ctl; also the tool, when no node is named

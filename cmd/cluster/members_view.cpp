@@ -13,6 +13,7 @@
 #include "output/or_null.hpp"
 #include "output/table.hpp"
 #include "session/connection.hpp"
+#include "session/management.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -115,19 +116,34 @@ ordered_json members_json(MembersView const& view)
     return json;
 }
 
-base::ExitCode show_members(Context& context)
+base::ExitCode show_members(Context& context, MembersOptions const& options)
 {
     auto const view = view_members(context, deadline_after_login(context, k_status_time));
     fail_unless_reached(view.status.snapshot);
     auto& console = context.console;
+    std::vector<management::FeatureFlag> flags;
+    if (options.feature_flags) {
+        session::Management api(context, 2 * k_status_time);
+        flags = api.get(management::path::k_feature_flags, management::read_feature_flags, "feature flags");
+        std::ranges::sort(flags, {}, [](auto const& one) { return std::pair(one.state == "enabled", one.name); });
+    }
     if (context.wants_table()) {
-        console.answer(members_page_of(view, console.layout()));
+        output::Table table({{"FEATURE FLAG"}, {"STATE"}, {"STABILITY"}});
+        for (auto const& flag : flags) {
+            table.add({flag.name, flag.state, or_unknown(flag.stability)});
+        }
+        console.answer(members_page_of(view, console.layout()) +
+                       (table.empty() ? "" : "\n" + table.render(console.layout())));
     } else {
         auto const& snapshot = view.status.snapshot;
         auto json =
             output::document({{"name", snapshot.cluster_name.empty() ? view.status.context : snapshot.cluster_name},
                               {"state", is_whole(view) ? "running" : "degraded"}});
         json.update(members_json(view));
+        for (auto const& flag : flags) {
+            json["feature_flags"].push_back(
+                {{"name", flag.name}, {"state", flag.state}, {"stability", flag.stability}});
+        }
         answer_json(context, json);
     }
     return is_whole(view) ? base::ExitCode::ok : base::ExitCode::no;

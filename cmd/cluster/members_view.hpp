@@ -23,7 +23,11 @@ MembersView view_members(Context& context, base::TimePoint deadline);
 /// "members", "feature_flags_off" and "differences". Pure.
 nlohmann::ordered_json members_json(MembersView const& view);
 
+struct MembersOptions {
+    bool feature_flags = false; ///< list them all
+};
+
 /// Answers `cluster status` for the context's cluster, wherever it runs. ExitCode::no unless all members run and agree.
-base::ExitCode show_members(Context& context);
+base::ExitCode show_members(Context& context, MembersOptions const& options);
 
 } // namespace rmqha::cmd
