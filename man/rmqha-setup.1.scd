@@ -40,6 +40,9 @@ have only usual values. It includes the queues and bindings of clients and plugi
 Shovels, upstreams and links have a state if their management plugin is enabled. With _NAME_, it exits with 1 if
 nothing matches.
 
+A user who is not an administrator sees the vhosts with their limits, and the exchanges, queues and bindings of the vhosts
+in which it has any permission. With the tag _monitoring_, it also sees the state of shovels and federation links.
+
 _KIND_
 	_user_, _permission_, _topic-permission_, _vhost_, _limit_, _exchange_, _queue_, _binding_, _shovel_, _upstream_,
 	_parameter_ or _global-parameter_, also in the plural. *list* also takes _link_, for federation links.

@@ -10,6 +10,7 @@
 #include "output/console.hpp"
 #include "output/json.hpp"
 #include "output/table.hpp"
+#include "policy/requests.hpp"
 #include "session/management.hpp"
 #include "setup/selector.hpp"
 #include "setup/state.hpp"
@@ -109,8 +110,14 @@ void add_states(Context& context, session::Management& api, flow::Link::Kind kin
 std::vector<Entry> link_entries(session::Management& api, setup::Selector const& selector)
 {
     std::vector<Entry> entries;
-    for (auto const& link : flow::get_links(api, flow::Link::Kind::federation)) {
-        if (selector.vhost.value_or(link.vhost) == link.vhost && selector.name.value_or(link.name) == link.name) {
+    bool const of_shovels = selector.kind.component == "shovel";
+    for (auto const& link : flow::get_links(api, of_shovels ? flow::Link::Kind::shovel : flow::Link::Kind::federation)) {
+        if (selector.vhost.value_or(link.vhost) != link.vhost || selector.name.value_or(link.name) != link.name) {
+            continue;
+        }
+        if (of_shovels) {
+            entries.push_back({{"vhost", link.vhost}, {"name", link.name}, {"state", state_word(link)}, {"error", link.error}});
+        } else {
             entries.push_back({{"vhost", link.vhost},
                                {"upstream", link.name},
                                {"type", to_string(link.federated->kind)},
@@ -124,12 +131,31 @@ std::vector<Entry> link_entries(session::Management& api, setup::Selector const&
 
 std::vector<Entry> object_entries(Context& context, session::Management& api, setup::Selector const& selector)
 {
-    auto state = setup::get_setup(api);
+    auto const tags = api.get(management::path::k_whoami, management::read_whoami, "user").tags;
+    bool const is_administrator = std::ranges::count(tags, "administrator") > 0;
+    bool const states_only = !is_administrator && !selector.kind.component.empty() && selector.assignments.empty();
+    auto const kind = states_only ? setup::Kind::vhost : selector.kind.kind;
+    bool const reads_all = is_administrator || !setup::is_visible_to_all(kind);
+    auto state = reads_all ? setup::get_setup(api) : setup::get_visible_setup(api, kind);
     auto const vhosts = vhosts_of(state.setup);
     auto const chosen = selector.vhost ? std::set{*selector.vhost} : vhosts;
     setup::require_vhosts(chosen, vhosts);
-    if (selector.kind.kind == setup::Kind::queue || selector.kind.kind == setup::Kind::binding) {
+    if (!reads_all) {
+        auto const hidden = policy::hidden_vhosts(api, {chosen.begin(), chosen.end()}, {});
+        if (!hidden.empty() && hidden.size() == chosen.size() && selector.kind.kind != setup::Kind::vhost) {
+            base::fail(base::ExitCode::denied, "this user has no permission in vhost {}", fmt::join(hidden, ", "));
+        }
+        if (!hidden.empty()) {
+            context.console.warn(fmt::format("omitted, because this user has no permission there: the {}s of {}",
+                                             selector.kind.kind == setup::Kind::vhost ? "limit" : selector.kind.word,
+                                             fmt::join(hidden, ", ")));
+        }
+    } else if (selector.kind.kind == setup::Kind::queue || selector.kind.kind == setup::Kind::binding) {
         setup::add_clients(context, api, state, chosen);
+    }
+    if (states_only) {
+        context.console.note("only an administrator sees the settings; these are the states of the links");
+        return link_entries(api, selector);
     }
     std::vector<Entry> entries;
     for (auto const* const objects : {&state.setup.objects, &state.setup.unmanaged}) {

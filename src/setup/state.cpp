@@ -8,6 +8,7 @@
 #include "policy/requests.hpp"
 #include "release/features.hpp"
 #include "setup/binding_types.hpp"
+#include "setup/form.hpp"
 #include "setup/ownership.hpp"
 #include "setup/topologies.hpp"
 #include "topology/collect.hpp"
@@ -125,6 +126,55 @@ ClusterState get_setup(session::Management& api, policy::Checkpoint const& check
     for (auto& object : state.setup.objects) {
         if (object.id.kind == Kind::vhost) {
             object.fields.emplace("limits", "{}"); // only those that have some say so
+        }
+    }
+    return state;
+}
+
+bool is_visible_to_all(Kind kind)
+{
+    return kind == Kind::vhost || is_routing(kind);
+}
+
+ClusterState get_visible_setup(session::Management& api, Kind kind)
+{
+    ClusterState state{.version = api.get(management::path::k_overview, management::read_overview, "overview").version};
+    auto vhosts = api.get_json(k_vhosts, "vhosts");
+    for (auto const& limited : kind == Kind::vhost ? api.get_json("/api/vhost-limits", "limits") : json::array()) {
+        for (auto& vhost : vhosts) {
+            if (management::text(vhost, "name") == management::text(limited, "vhost")) {
+                vhost["limits"] = management::object_in(limited, "value");
+            }
+        }
+    }
+    auto read = list_of(state.version, "vhosts", std::move(vhosts));
+    if (kind != Kind::vhost) {
+        auto const& form = form_of(kind);
+        std::string const list(form.list);
+        auto items = json::array();
+        auto const problem =
+            management::for_each_item(api.get(fmt::format("/api/{}?disable_stats=true", list)), [&](json const& item) {
+                // As in definitions: not the built-in exchanges, nor the bindings of the default one.
+                auto const name = management::text(item, kind == Kind::binding ? "source" : "name");
+                if (name.empty() || (kind == Kind::exchange && name.starts_with("amq."))) {
+                    return;
+                }
+                auto& entry = items.emplace_back(json{{"vhost", management::text(item, "vhost")}});
+                for (auto const& member : form.members) {
+                    if (std::string const key(member.name); item.contains(key) && key != "properties_key") {
+                        entry[key] = item.at(key);
+                    }
+                }
+            });
+        if (problem) {
+            api.fail(*problem, list);
+        }
+        add(read, list_of(state.version, list.c_str(), std::move(items)));
+    }
+    state.setup = expanded(read, {});
+    for (auto& object : state.setup.objects) {
+        if (object.id.kind == Kind::vhost) {
+            object.fields.emplace("limits", "{}");
         }
     }
     return state;

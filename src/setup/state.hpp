@@ -24,6 +24,11 @@ struct ClusterState {
 ClusterState get_setup(
     session::Management& api, policy::Checkpoint const& checkpoint = [] {});
 
+/// Whether the management API lists objects of this kind to users who are not administrators.
+bool is_visible_to_all(Kind kind);
+/// The vhosts, and those objects of such a kind that the user may see.
+ClusterState get_visible_setup(session::Management& api, Kind kind);
+
 /// Adds what definitions leave out, in those of these vhosts that exist: exclusive queues with their bindings, and the
 /// properties_key of each binding with arguments.
 void add_clients(session::Session& session, session::Management& api, ClusterState& state,
