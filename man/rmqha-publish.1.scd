@@ -211,6 +211,16 @@ process at a time can use a checkpoint.
 A failed message (nacked, returned, refused or unknown) ends the run; the next run starts with that message. With
 *--failed*, the message counts as done once it is saved in that file, and the run continues.
 
+# DRY RUN
+
+With *--dry-run*, rmqha publishes nothing. It shows which queues would get the messages and through which bindings, or why
+none would. It follows bindings between exchanges, alternate exchanges, and the headers CC and BCC. Messages that take
+the same route are counted together. A body is only needed if the routing key is made from it.
+
+The exit code is 1 if a message would reach no queue. It is 3 if rmqha cannot tell, as with an exchange type of a
+plugin. The dry run needs the management API. It does not check the user's permissions, or whether a full queue would
+refuse the message, and it does not follow shovels and federation links.
+
 # EXIT STATUS
 
 *0*

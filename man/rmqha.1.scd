@@ -309,7 +309,7 @@ commands of rabbitmqctl, rabbitmqadmin, kubectl and gh, and for all that delete,
 *--dry-run*
 	@help. Nothing is changed in the cluster, on its hosts or in files, apart from rmqha's own state. *monitor check*
 	and *monitor serve* send no alerts, and run no commands. Commands that only read accept this option. Commands that
-	cannot predict their effect refuse it: *publish*, *consume*, the benchmarks, *--end-to-end*, and the commands that
+	cannot predict their effect refuse it: *consume*, the benchmarks, *--end-to-end*, and the commands that
 	start and stop local clusters. See *PREVIEWS*.
 
 *-y*, *--yes*

@@ -25,10 +25,11 @@ struct Habit {
     bool is_synonym = false; ///< it takes the same arguments and cannot do harm, so it is run
 };
 
-constexpr std::array<std::pair<std::string_view, char const*>, 4> k_verbs{{{"LIST", "list|ls|get"},
-                                                                           {"SHOW", "show|describe|view|info|get"},
-                                                                           {"CREATE", "create|add|declare|new|set|update|edit"},
-                                                                           {"DELETE", "delete|rm|remove|del|clear"}}};
+constexpr std::array<std::pair<std::string_view, char const*>, 4> k_verbs{
+    {{"LIST", "list|ls|get"},
+     {"SHOW", "show|describe|view|info|get"},
+     {"CREATE", "create|add|declare|new|set|update|edit"},
+     {"DELETE", "delete|rm|remove|del|clear"}}};
 
 // Of those that match the most words, the first one counts.
 constexpr std::array k_command_habits{
@@ -39,7 +40,8 @@ constexpr std::array k_command_habits{
     Habit{"DELETE queue", "queue delete QUEUE"},
     Habit{"queue set|queue update|queue edit", "policy set NAME PATTERN KEY=VALUE..."},
     Habit{"bind|queue bind|exchange bind", "setup set binding EXCHANGE destination=QUEUE routing_key=KEY"},
-    Habit{"DELETE binding|unbind|queue unbind|exchange unbind", "setup delete binding EXCHANGE destination=QUEUE routing_key=KEY"},
+    Habit{"DELETE binding|unbind|queue unbind|exchange unbind",
+          "setup delete binding EXCHANGE destination=QUEUE routing_key=KEY"},
     Habit{"queue binding|queue consumer|queue argument|quorum status|stream status", "queue status QUEUE"},
     Habit{"grow|shrink|add member|delete member|add replica|queue grow", "queue repair QUEUE"},
     Habit{"queue requeue|requeue|redrive|replay|queue replay|dlq", "queue retry QUEUE"},
@@ -60,7 +62,8 @@ constexpr std::array k_command_habits{
     Habit{"DELETE policy", "policy delete NAME"},
     Habit{"CREATE operator policy", "policy set --operator NAME PATTERN KEY=VALUE..."},
     Habit{"DELETE operator policy", "policy delete --operator NAME"},
-    Habit{"add user|create user|declare user|change password|user passwd|user password|passwd", "setup set user NAME password_file=FILE"},
+    Habit{"add user|create user|declare user|change password|user passwd|user password|passwd",
+          "setup set user NAME password_file=FILE"},
     Habit{"CREATE user limit|user limit|DELETE user limit", "setup set user NAME max-connections=N max-channels=N"},
     Habit{"LIST user limit", "setup list users"},
     Habit{"revoke|user revoke", "setup delete permission USER"},
@@ -86,7 +89,8 @@ constexpr std::array k_command_habits{
     Habit{"setup DELETE", "setup delete KIND NAME"},
     Habit{"export definition", "setup export FILE"},
     Habit{"import definition|import|setup import", "setup apply FILE"},
-    Habit{"cluster status|SHOW overview|overview|health|health check|alarm|LIST alarm|LIST node|SHOW node|node status", "monitor status"},
+    Habit{"cluster status|SHOW overview|overview|health|health check|alarm|LIST alarm|LIST node|SHOW node|node status",
+          "monitor status"},
     Habit{"ping|check running|check local alarm|node health check|aliveness", "monitor check"},
     Habit{"memory|memory breakdown|show memory breakdown in byte|top node|node memory", "monitor usage"},
     Habit{"top|dashboard", "monitor watch"},
@@ -109,7 +113,8 @@ constexpr std::array k_command_habits{
     Habit{"LIST context|config get-context", "context list", true},
     Habit{"SHOW context|config view|context current|config current-context", "context show", true},
     Habit{"config use-context|context switch", "context use NAME"},
-    Habit{"CREATE context|config set-context|login|auth login", "context set NAME node=HOST user=NAME password_file=FILE"},
+    Habit{"CREATE context|config set-context|login|auth login",
+          "context set NAME node=HOST user=NAME password_file=FILE"},
     Habit{"perf|perftest|perf-test|benchmark", "bench run"},
     Habit{"version", "--version", true},
 };
@@ -138,7 +143,7 @@ constexpr std::array k_option_habits{
     Habit{"--filter|--match", "--where"},
     Habit{"-o|--output|--formatter|--yaml|--jq", "--format"},
     Habit{"-H|--host|--port|-P|-n|--server", "--node"},
-    Habit{"-p|-V|--namespace|--virtual-host", "--vhost"},
+    Habit{"-V|--namespace|--virtual-host", "--vhost"},
     Habit{"-u", "--user"},
     Habit{"-f|--force|--confirm|--non-interactive", "--yes"},
     Habit{"-t|--timeout", "--deadline"},
@@ -150,14 +155,15 @@ bool is_one_of(std::string const& word, char const* alternatives)
     return std::ranges::count(CLI::detail::split(alternatives, '|'), word) > 0;
 }
 
-bool is_form_of(std::string const& typed, std::string const& word)
+bool is_form_of(std::string const& typed, std::string const& base_form)
 {
-    if (word == "KIND") {
+    if (base_form == "KIND") {
         return setup::find_kind(typed) != nullptr;
     }
-    auto const* const verb = std::ranges::find(k_verbs, word, [](auto const& one) { return one.first; });
-    return verb != k_verbs.end() ? is_one_of(typed, verb->second)
-                                 : typed == word || typed == word + "s" || (word == "policy" && typed == "policies");
+    auto const* const verb = std::ranges::find(k_verbs, base_form, [](auto const& one) { return one.first; });
+    return verb != k_verbs.end()
+               ? is_one_of(typed, verb->second)
+               : typed == base_form || typed == base_form + "s" || (base_form == "policy" && typed == "policies");
 }
 
 bool is_phrase(Words typed, std::string const& phrase)
@@ -203,8 +209,8 @@ std::optional<HabitMatch> longest_match(std::span<std::string const> words)
         });
         if (habit != k_command_habits.end()) {
             // rabbitmqctl and rabbitmqadmin take other arguments: columns, or name=NAME.
-            bool const same_arguments = (typed.size() == count && !is_one_of(words[0], "list|declare|create|add|new")) ||
-                                        count == words.size();
+            bool const same_arguments =
+                (typed.size() == count && !is_one_of(words[0], "list|declare|create|add|new")) || count == words.size();
             match = {ours_of(*habit, typed), count, habit->is_synonym && same_arguments};
         }
     }
@@ -346,7 +352,8 @@ std::string hint_for_option(CLI::App& command, std::string const& name)
         return fmt::format("Use: rmqha policy set NAME PATTERN {}=VALUE", name == "--pattern" ? "KEY" : name.substr(2));
     }
     if (path == "monitor.check" && is_one_of(name, "--queue|--warning|--critical|-w|-c")) {
-        return "Use --queue-backlog-max WARNING,CRITICAL. For the thresholds of single queues, see MESSAGE FLOW in rmqha-monitor(1).";
+        return "Use --queue-backlog-max WARNING,CRITICAL. For the thresholds of single queues, see MESSAGE FLOW in "
+               "rmqha-monitor(1).";
     }
     if (name == "-p") {
         return "For a vhost, use --vhost. For a password, use --password-file.";

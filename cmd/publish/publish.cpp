@@ -2,6 +2,7 @@
 #include "cmd/cli/options.hpp"
 #include "cmd/page/publish_progress.hpp"
 #include "cmd/publish/input.hpp"
+#include "cmd/publish/preview.hpp"
 #include "cmd/publish/report.hpp"
 #include "session/connection.hpp"
 
@@ -104,6 +105,9 @@ std::string hint_for(PublishOptions const& options, bool kept)
 
 base::ExitCode publish(Context& context, PublishOptions const& options)
 {
+    if (context.dry_run()) {
+        return preview_publishing(context, options.input);
+    }
     auto const& settings = context.settings();
     auto publishing = options.publish;
     publishing.confirms = !options.no_confirm;
@@ -227,13 +231,14 @@ void add_publish(Command root)
                       {"rmqha publish -r jobs --lines < jobs.txt", "publish each line as a message"},
                       {"rmqha publish -e events -r user.new -H tries:int=1 -f user.json",
                        "publish a file with a header to an exchange"},
+                      {"rmqha publish -e events -r user.new --dry-run", "which queues would get it, and by which bindings?"},
                       {"rmqha publish --ndjson -f out.ndjson --failed failed.ndjson",
                        "publish messages saved by consume --format ndjson; keep those that fail"},
                       {"rmqha publish -r jobs --lines -f jobs.txt --checkpoint jobs.checkpoint",
                        "publish a large file; run the same command again after a failure"},
                       {"rmqha publish -e events -r 'user.{country}' --lines < users.ndjson",
                        "take the routing key from each line's JSON"}});
-    sub.set_action(Effect::changes, publish, options);
+    sub.set_action(Effect::plans, publish, options);
 }
 
 } // namespace rmqha::cmd

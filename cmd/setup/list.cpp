@@ -111,12 +111,14 @@ std::vector<Entry> link_entries(session::Management& api, setup::Selector const&
 {
     std::vector<Entry> entries;
     bool const of_shovels = selector.kind.component == "shovel";
-    for (auto const& link : flow::get_links(api, of_shovels ? flow::Link::Kind::shovel : flow::Link::Kind::federation)) {
+    for (auto const& link :
+         flow::get_links(api, of_shovels ? flow::Link::Kind::shovel : flow::Link::Kind::federation)) {
         if (selector.vhost.value_or(link.vhost) != link.vhost || selector.name.value_or(link.name) != link.name) {
             continue;
         }
         if (of_shovels) {
-            entries.push_back({{"vhost", link.vhost}, {"name", link.name}, {"state", state_word(link)}, {"error", link.error}});
+            entries.push_back(
+                {{"vhost", link.vhost}, {"name", link.name}, {"state", state_word(link)}, {"error", link.error}});
         } else {
             entries.push_back({{"vhost", link.vhost},
                                {"upstream", link.name},
@@ -172,6 +174,18 @@ std::vector<Entry> object_entries(Context& context, session::Management& api, se
     return entries;
 }
 
+/// Names and values are compared as they are, and that is not always what was meant.
+std::string next_step(setup::Selector const& selector)
+{
+    if (selector.kind.kind == setup::Kind::queue && selector.name) {
+        return "; `rmqha queue list` takes a pattern";
+    }
+    return selector.kind.kind == setup::Kind::binding &&
+                   std::ranges::count(selector.assignments, "routing_key", &setup::Assignment::key) > 0
+               ? "; to see where a key is routed: rmqha publish --dry-run -e EXCHANGE -r KEY"
+               : "";
+}
+
 base::ExitCode list_objects(Context& context, ListingOptions const& options)
 {
     bool const of_links = options.kind == "link" || options.kind == "links";
@@ -198,7 +212,7 @@ base::ExitCode list_objects(Context& context, ListingOptions const& options)
     } else if (!context.wants_table()) {
         answer_json(context, output::document({{"objects", entries}}));
     } else if (entries.empty()) {
-        context.console.note(fmt::format("no {}s found", of_links ? "link" : selector.kind.word));
+        context.console.note(fmt::format("no {}s found", of_links ? "link" : selector.kind.word) + next_step(selector));
     } else {
         context.console.answer(entries_table(entries, context.console.layout()));
     }

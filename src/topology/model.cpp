@@ -211,33 +211,47 @@ std::pair<std::vector<Binding const*>, bool> Model::matches(Exchange const& exch
     return {std::move(matching), sure};
 }
 
-Route Model::route(Message const& message) const
+Route Model::route(Message const& message, std::vector<Hop>* hops) const
 {
     Route result;
     std::set<std::string> visited; // exchanges
-    for (std::vector<std::string> open{message.exchange}; !open.empty();) {
+    std::vector<std::string> open{message.exchange};
+    auto const follow = [&](std::string const& from, Object const& to, Binding const* binding) {
+        if (to.kind == Kind::exchange) {
+            open.push_back(to.name);
+        } else if (queue(to.name) != nullptr) {
+            result.queues.insert(to.name);
+        } else {
+            return;
+        }
+        if (hops != nullptr) {
+            hops->push_back({from, to, binding});
+        }
+    };
+    while (!open.empty()) {
         auto const name = std::move(open.back());
         open.pop_back();
-        if (name.empty()) {
-            if (message.routing_key && queue(*message.routing_key) != nullptr) {
-                result.queues.insert(*message.routing_key);
-            }
-            continue;
+        if (name.empty() && message.routing_key) {
+            follow(name, {Kind::queue, *message.routing_key}, nullptr);
+            std::ranges::for_each(message.more_keys, [&](auto const& key) {
+                follow(name, {Kind::queue, key}, nullptr);
+            });
         }
         auto const* const current = exchange(name);
         if (current == nullptr || !visited.insert(name).second) {
             continue;
         }
-        auto const [matching, sure] = matches(*current, message);
+        auto [matching, sure] = matches(*current, message);
+        for (auto const& key : message.more_keys) {
+            auto const more = matches(*current, {name, key, message.headers});
+            matching.insert(matching.end(), more.first.begin(), more.first.end());
+            sure = sure || more.second;
+        }
         for (auto const* const binding : matching) {
-            if (binding->destination.kind == Kind::exchange) {
-                open.push_back(binding->destination.name);
-            } else if (queue(binding->destination.name) != nullptr) {
-                result.queues.insert(binding->destination.name);
-            }
+            follow(name, binding->destination, binding);
         }
         if (auto const alternate = sure ? std::nullopt : behavior(*current).alternate_exchange) {
-            open.push_back(*alternate);
+            follow(name, {Kind::exchange, *alternate}, nullptr);
         }
     }
     return result;

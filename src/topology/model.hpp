@@ -16,6 +16,7 @@ struct Message {
     std::string exchange;
     std::optional<std::string> routing_key{}; ///< nothing: any key
     std::optional<Arguments> headers{};       ///< nothing: any headers
+    std::vector<std::string> more_keys{};     ///< of the headers CC and BCC
 };
 
 /// Where a message goes. Where its key or headers are open, or an exchange's type is not known: where it can go.
@@ -23,6 +24,13 @@ struct Route {
     std::set<std::string> queues{};
 
     bool operator==(Route const&) const = default;
+};
+
+/// A step of a route.
+struct Hop {
+    std::string exchange;
+    Object destination;
+    Binding const* binding = nullptr; ///< null: to its alternate exchange, or from the default exchange
 };
 
 /// Whether a topic exchange's binding key matches a routing key.
@@ -49,8 +57,8 @@ public:
     ExchangeBehavior behavior(Exchange const& exchange) const { return m_policies.behavior(exchange); }
 
     /// Follows bindings, also from exchange to exchange, and alternate exchanges. The default exchange with an open
-    /// key reaches no queue in particular, and so none.
-    Route route(Message const& message) const;
+    /// key reaches no queue in particular, and so none. Appends the steps to `hops`, each after one that leads to it.
+    Route route(Message const& message, std::vector<Hop>* hops = nullptr) const;
     /// The dead letters of a queue as they enter its dead-letter exchange; nothing when it has none.
     std::optional<Message> dead_letters(Queue const& queue) const;
 

@@ -1,3 +1,3 @@
 64
-publish hello
+consume jobs
 env RMQHA_DRY_RUN=true

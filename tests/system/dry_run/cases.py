@@ -78,7 +78,7 @@ CASES = [
     refuses("cluster ctl 1 -- rabbitmqctl stop_app"),
 
     reads("connect"),
-    refuses("publish -r jobs text"),
+    plans("publish -r jobs text"),
     refuses("consume jobs"),
     reads("completion bash"),
     reads("context list"),
