@@ -560,6 +560,19 @@ worse when lower, the second number is the lower one.
 	Longest time a mirror may be unsynchronised before it is critical; needs --state-file (default 300s).
 	An option of *check* only; *watch* and *serve* use the value of the context.
 
+## Known findings in status, check and serve
+
+*--silence* _CODE[:OBJECT]_
+	@help. _OBJECT_ is a queue, also as _VHOST/QUEUE_, a node, its host, or the object as the finding names it.
+	It may have the wildcards of a shell: _QUEUE-BACKLOG:shop/\*_ means all queues of the vhost shop. Codes that are joined
+	by commas share the one object. The list _silence_ of the context, or else _RMQHA\_SILENCE_, counts too; *context set*
+	replaces that whole list.
+
+A silenced finding costs no points, changes no exit code and sends no alert. The output says how many there are; so does
+the metric _rmqha\_findings\_silenced_. What could not be checked stays UNKNOWN, and a node that is down still lowers the
+score. A finding that explains others, as CONSUMER-STUCK explains QUEUE-BACKLOG, is silenced by its own code, and takes
+those along. *watch*, *bundle* and the commands outside *monitor* show all findings.
+
 ## Alerts of check and serve
 
 *--alertmanager* _URL_

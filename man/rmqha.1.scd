@@ -601,6 +601,7 @@ current = "prod"                        # the default context
 user = "ops"
 password_file = "/etc/rmqha/prod.password"
 strategy = "weighted_round_robin"
+silence = ["QUEUE-NO-CONSUMER:dead"]    # see --silence in rmqha-monitor(1)
 [[contexts.prod.nodes]]
 host = "rabbit1"                        # also port, name, ssh, management_port and more: see NODES
 weight = 10

@@ -47,6 +47,13 @@ void add_rule_options(Command command, RuleOptions& options)
                           "leaders are never reported");
 }
 
+void add_silence_option(Command command, RuleOptions& options)
+{
+    command.add_text("--silence", options.silences, "CODE[:OBJECT]",
+                     "do not report findings with this code, or only those about this queue or node; repeat for more");
+    command.add_check([&options](Context& /*context*/) { health::parse_silences(options.silences); });
+}
+
 void refuse_end_to_end_in_dry_run(Context const& context, bool end_to_end)
 {
     if (context.dry_run() && end_to_end) {
@@ -65,6 +72,9 @@ health::Rules rules_of(config::Settings const& settings, RuleOptions const& opti
     thresholds.disk_usage_max = options.disk_usage_max.value_or(thresholds.disk_usage_max);
     thresholds.queue_backlog_max = options.queue_backlog_max.value_or(thresholds.queue_backlog_max);
     rules.certificate_days_min = options.certificate_days_min.value_or(rules.certificate_days_min);
+    auto silences = settings.silences;
+    silences.insert(silences.end(), options.silences.begin(), options.silences.end());
+    rules.silences = health::parse_silences(silences);
     return rules;
 }
 

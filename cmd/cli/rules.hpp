@@ -22,6 +22,7 @@ struct RuleOptions {
     bool end_to_end = false; ///< send a message through every node
     health::Rules defaults;  ///< for what no context says; options of these are read right into it
     FlowThresholdOptions flow;
+    std::vector<std::string> silences;
 };
 
 /// The heading of those that are thresholds.
@@ -29,6 +30,9 @@ inline constexpr auto* k_thresholds_heading = "Thresholds (override the context)
 
 /// `options` must live as long as the option tree.
 void add_rule_options(Command command, RuleOptions& options);
+
+/// For the commands that apply silences.
+void add_silence_option(Command command, RuleOptions& options);
 
 /// Throws Error(usage) when a test message is asked for together with --dry-run.
 void refuse_end_to_end_in_dry_run(Context const& context, bool end_to_end);

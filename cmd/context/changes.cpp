@@ -4,6 +4,7 @@
 #include "base/spelling.hpp"
 #include "config/edit.hpp"
 #include "config/home_path.hpp"
+#include "health/silence.hpp"
 
 #include <fmt/format.h>
 
@@ -65,6 +66,9 @@ Values changes_of(std::vector<std::string> const& words)
 void check(Values const& changes)
 {
     for (auto const& [name, values] : changes) {
+        if (name == "silence") {
+            health::parse_silences(values);
+        }
         if (!values.empty() && name != "key") { // a key is only checked together with its certificate
             config::resolve(
                 {{.kind = config::SourceKind::environment, .values = {{name, values}}, .origin = name, .lines = {}}});

@@ -111,6 +111,7 @@ std::vector<health::Finding> ask(Context& context, CheckOptions const& options, 
     }
     auto made = health::make_report(snapshot, report.checks, report.rules);
     report.score = std::move(made.score);
+    report.silenced = made.silenced;
     report.snapshot = std::move(snapshot);
     return std::move(made.findings);
 }
@@ -139,6 +140,7 @@ Memory judge(Context& context, CheckOptions const& options, std::vector<health::
     if (report.snapshot) {
         judging.out_of_sight = health::OutOfSight(*report.snapshot);
     }
+    judging.silences = report.rules.silences;
     judging.codes.insert({"UNREACHABLE", "NOT-CHECKED"});
     auto const key = state_key(context.settings().nodes, options);
     try {
@@ -152,6 +154,7 @@ Memory judge(Context& context, CheckOptions const& options, std::vector<health::
         report.gone = std::move(judgement.gone);
         report.untold = std::move(judgement.untold);
         report.since = std::move(judgement.since);
+        report.silenced += judgement.silenced;
         report.notes = file.notes();
         if (report.score && report.state() == Severity::critical) {
             health::count_critical(*report.score); // what could not be asked now may have been critical before
@@ -312,6 +315,7 @@ void add_monitor_check(Command monitor)
         {{"rmqha monitor check", "check everything; prints a summary, performance data and the problems"},
          {"rmqha monitor check nodes queues --memory-usage-max 80,90",
           "check some topics, with a warning and a critical threshold"},
+         {"rmqha monitor check --silence QUEUE-NO-CONSUMER:dead-letters", "leave out a finding that you know of"},
          {"rmqha monitor check --textfile /var/lib/node_exporter/rmqha.prom",
           "write metrics for Prometheus, from cron"},
          {"rmqha monitor check --state-file ~/.rmqha.json --for 3 --changes-only",

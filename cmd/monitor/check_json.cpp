@@ -70,6 +70,7 @@ std::string check_json(health::Report const& report)
                           {"score_value", report.score ? Json(report.score->value) : Json(nullptr)},
                           {"checks", checks_json(report)},
                           {"findings", findings},
+                          {"silenced", report.silenced},
                           {"pending", pending},
                           {"runs_wanted", report.runs_wanted},
                           {"gone", gone},

@@ -53,7 +53,10 @@ std::string purpose_of(CheckOptions const& options)
             numbers.push_back(limit.value_or(base::milliseconds(-1)).count());
         }
     }
-    std::set<std::string> const checks(options.checks.begin(), options.checks.end());
+    std::set<std::string> checks(options.checks.begin(), options.checks.end());
+    for (auto const& silence : rules.silences) {
+        checks.insert("-" + silence);
+    }
     return fmt::format("{}\n{}\n{}\n{}", fmt::join(numbers, " "), fmt::join(checks, " "),
                        fmt::join(options.alerts.alertmanagers, " "), fmt::join(options.alerts.commands, "\n"));
 }
@@ -81,6 +84,7 @@ void add_check_options(Command command, CheckOptions& options)
     command.add_number("--for", options.runs, {1, 1000}, "report a problem only after N runs in a row have seen it");
     command.add_flag("--changes-only", options.changes_only, "print nothing if nothing has changed since the last run");
     add_observe(command, options.observe);
+    add_silence_option(command, options.rules);
     add_rule_options(command, options.rules);
     add_alert_options(command, options.alerts);
     // Only a check has a memory to judge it by.

@@ -97,7 +97,8 @@ private:
         if (why) {
             report.findings = {unreached(*why, snapshot, health::Severity::critical, report.checks)};
         } else {
-            auto const restarts = health::restarts_of(m_uptimes, snapshot);
+            auto restarts = health::restarts_of(m_uptimes, snapshot);
+            report.silenced += health::silence(restarts, report.rules.silences);
             report.findings.insert(report.findings.end(), restarts.begin(), restarts.end());
             m_uptimes.updated = snapshot.taken;
         }

@@ -33,6 +33,7 @@ void add_serve_options(Command command, ServeOptions& options)
     access.add_text("--tls-key", options.tls_key, "FILE", "private key of the certificate, PEM");
     access.add_text("--bearer-token-file", options.bearer_token_file, "FILE",
                     "require the bearer token in this file, except for /healthz and /readyz");
+    add_silence_option(command, options.rules);
     add_rule_options(command, options.rules);
     add_alert_options(command, options.alerts);
 }

@@ -20,6 +20,7 @@ struct StatusOptions {
     std::optional<StatusFormat> format; ///< nothing: as for all commands
     bool explain = false;
     bool no_queues = false;
+    bool applies_silences = true;
     base::milliseconds observe{};
     RuleOptions rules;
 };
@@ -70,6 +71,7 @@ Status status_of(Context& context, StatusOptions const& options)
     status.context = settings.context;
     status.score_min = rules.thresholds.cluster_health_min;
     status.findings = health::findings_of(status.snapshot, rules);
+    status.silenced = options.applies_silences ? health::silence(status.findings, rules.silences) : 0;
     status.score = health::score_of(status.snapshot, status.findings);
 
     return status;
@@ -90,7 +92,9 @@ base::ExitCode status(Context& context, StatusOptions const& options)
 
 Status collect_status(Context& context)
 {
-    return status_of(context, {});
+    StatusOptions options;
+    options.applies_silences = false;
+    return status_of(context, options);
 }
 
 void add_monitor_status(Command monitor)
@@ -107,6 +111,7 @@ void add_monitor_status(Command monitor)
                      "show how the score is calculated, the sources, and what was skipped");
     command.add_flag("--no-queues", options->no_queues, "do not check queues");
     add_observe(command, options->observe);
+    add_silence_option(command, options->rules);
     add_rule_options(command, options->rules);
     command.set_examples(
         {{"rmqha monitor status", "exits 0 if healthy, 1 if not, 3 if some data is missing"},

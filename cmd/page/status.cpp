@@ -67,7 +67,9 @@ std::string headline(Status const& status, PageOptions const& options)
     if (score.state == Severity::ok) {
         auto const& queues = status.snapshot.queues;
         why = fmt::format("{} up, {}", base::counted(status.snapshot.nodes.size(), "node"),
-                          queues ? base::counted(queues->size(), "queue") + " without problems" : "queues not checked");
+                          queues ? base::counted(queues->size(), "queue") +
+                                       (status.silenced > 0 ? "" : " without problems")
+                                 : "queues not checked");
     } else {
         std::vector<std::string> parts;
         std::set<std::string> seen;
@@ -80,6 +82,7 @@ std::string headline(Status const& status, PageOptions const& options)
         }
         why = fmt::format("{}", fmt::join(parts, "; "));
     }
+    why += status.silenced > 0 ? fmt::format("; {} silenced", base::counted(status.silenced, "finding")) : "";
     return text + wrapped("  " + output::escaped(why), options.layout.width, 2) + "\n";
 }
 

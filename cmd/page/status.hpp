@@ -15,7 +15,8 @@ struct Status {
     health::Snapshot snapshot;
     std::vector<health::Finding> findings;
     health::Score score;
-    int score_min = 80; ///< cluster_health_min
+    int score_min = 80;       ///< cluster_health_min
+    std::size_t silenced = 0; ///< findings
 };
 
 struct PageOptions {

@@ -119,7 +119,8 @@ std::string status_json(Status const& status, output::Format format)
                                              {"queues", queues},
                                              {"clients", clients_json(snapshot)},
                                              {"disabled_feature_flags", output::or_null<Json>(snapshot.disabled_flags)},
-                                             {"findings", findings}}),
+                                             {"findings", findings},
+                                             {"silenced", status.silenced}}),
                            format == output::Format::json);
 }
 

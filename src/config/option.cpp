@@ -87,6 +87,7 @@ std::vector<Option> const& threshold_options()
          "time without an acknowledgement after which a consumer is stuck (default 15m)", group, duration},
         {"thresholds.message_age_max", "DURATION",
          "maximum age of the message at the head of a classic queue (default: not checked)", group, duration},
+        {"silence", "CODE[:OBJECT]", "findings that monitor check, status and serve do not report", group, text, true},
     };
     return table;
 }

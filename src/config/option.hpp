@@ -18,13 +18,14 @@ struct Option {
     std::string help;
     std::string group; ///< heading in --help
     OptionType type = OptionType::text;
-    bool repeatable = false; ///< node and uri
+    bool repeatable = false; ///< node, uri and silence
 };
 
 /// What may be given as flag, variable and configuration key.
 std::vector<Option> const& options();
 
 /// What only a variable (RMQHA_THRESHOLDS_…) or the context's [thresholds] gives; named "thresholds.memory_usage_max".
+/// Also "silence".
 std::vector<Option> const& threshold_options();
 
 /// The option of either table; null when there is none.

@@ -281,6 +281,9 @@ Settings resolve(std::vector<Source> const& sources)
     read.duration("blocked_timeout", settings.blocked_timeout, k_shortest, k_longest);
     read.duration("deadline", settings.deadline, k_shortest, k_longest);
     read_thresholds(read, settings.thresholds);
+    if (auto const* const silences = merged.find("silence")) {
+        settings.silences = silences->texts;
+    }
     for (auto const& source : sources) {
         settings.thresholds.queues.insert(settings.thresholds.queues.end(), source.queues.begin(), source.queues.end());
     }

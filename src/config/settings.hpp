@@ -73,6 +73,7 @@ struct Settings {
     std::optional<base::milliseconds> deadline; ///< nothing: the command's own default
     std::string context;                        ///< name of the context in force; empty when none
     Thresholds thresholds;
+    std::vector<std::string> silences{}; ///< see health::parse_silences()
     bool login_given = false; ///< some source named a user or a password: no SASL EXTERNAL by mere certificate
     RunnerSettings runner;
     std::vector<std::string> notes; ///< what was taken another way than written

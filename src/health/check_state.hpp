@@ -85,6 +85,7 @@ struct Judgement {
     std::vector<Notice> untold; ///< what earlier runs left to tell
     Since since;                ///< of what counts
     bool changed = false;       ///< something counts that did not, or no longer, or more or less than before
+    std::size_t silenced = 0;   ///< restarts
 };
 
 struct JudgeOptions {
@@ -92,6 +93,7 @@ struct JudgeOptions {
     std::set<std::string> codes; ///< looked for in this run; others are left alone
     std::chrono::system_clock::time_point now{};
     OutOfSight out_of_sight{}; ///< stays as it was
+    std::vector<Silence> silences{}; ///< for the restarts that a state file adds
 };
 
 /// For Snapshot::unsynced_since: what the runs up to now have seen. Pure.

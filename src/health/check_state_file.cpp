@@ -55,9 +55,11 @@ Judgement CheckStateFile::judge(std::string const& cluster, std::vector<Finding>
     }
     auto states = read();
     CheckState& state = state_of_runs(states, cluster);
+    std::size_t silenced = 0;
     // Told once: a check that is not about restarts leaves them to one that is.
     if (snapshot != nullptr && options.codes.contains("NODE-RESTARTED")) {
         auto restarts = restarts_of(state, *snapshot);
+        silenced = silence(restarts, options.silences);
         std::move(restarts.begin(), restarts.end(), std::back_inserter(findings));
     }
     if (snapshot != nullptr) {
@@ -65,6 +67,7 @@ Judgement CheckStateFile::judge(std::string const& cluster, std::vector<Finding>
         state.flow = snapshot->flow ? snapshot->flow->history : state.flow;
     }
     auto judgement = health::judge(state, findings, options);
+    judgement.silenced = silenced;
     if (lock) {
         base::rewrite_file(m_path, to_text(states, options.now));
     }

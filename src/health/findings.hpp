@@ -3,6 +3,7 @@
 #include "base/shell.hpp"
 #include "config/settings.hpp"
 #include "health/client_limits.hpp"
+#include "health/silence.hpp"
 #include "health/snapshot.hpp"
 
 #include <optional>
@@ -63,6 +64,7 @@ struct Rules {
     int leaders_skew_max = 50;    ///< percent by which a node may lead more queues than its equal share
     int leaders_skew_queues = 10; ///< and by how many queues at least, so that small clusters do not nag
     ClientLimits clients;
+    std::vector<Silence> silences{}; ///< make_report() applies them; findings_of() does not
 };
 
 /// Everything there is to say about the cluster, the worst first; within one severity nodes, then queues. Pure.

@@ -54,6 +54,9 @@ std::string good_news(Report const& report)
             parts.push_back(base::counted(report.snapshot->queues->size(), "queue"));
         }
     }
+    if (report.silenced > 0) {
+        parts.push_back(fmt::format("{} silenced", report.silenced));
+    }
     if (!report.pending.empty()) {
         parts.push_back(base::counted(report.pending.size(), "problem") + " pending");
     }
@@ -180,6 +183,9 @@ std::string long_output(Report const& report)
         if (is_flow_note(finding)) {
             text += plugin_text(fmt::format("not checked: {}; {}", finding.evidence, finding.remedy)) + "\n";
         }
+    }
+    if (report.silenced > 0 && report.state() != Severity::ok) {
+        text += base::counted(report.silenced, "finding") + " silenced\n";
     }
     for (std::string const& note : report.notes) {
         text += "note: " + plugin_text(note) + "\n";

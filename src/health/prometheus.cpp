@@ -59,6 +59,10 @@ void add_run(Exposition& out, Report const& report, bool up)
     for (auto const& [key, count] : counts) {
         out.sample(count, {{"code", key.first}, {"severity", key.second}});
     }
+    if (!report.rules.silences.empty()) {
+        out.family("findings_silenced", "gauge", "Findings that were silenced, and count nowhere else.");
+        out.sample(report.silenced);
+    }
     add_flow_problems(out, findings);
     if (report.score) {
         out.family("score", "gauge", "Health of the cluster from 0 to 100.");

@@ -1,5 +1,7 @@
 #include "health/report.hpp"
 
+#include <algorithm>
+
 namespace rmqha::health {
 
 Report make_report(Snapshot const& snapshot, std::vector<Check> checks, Rules const& rules)
@@ -9,12 +11,18 @@ Report make_report(Snapshot const& snapshot, std::vector<Check> checks, Rules co
     report.rules = rules;
     report.time = snapshot.taken;
     report.took = snapshot.took;
-    auto const all = findings_of(snapshot, rules);
+    auto all = findings_of(snapshot, rules);
+    auto const codes = codes_of(report.checks);
+    auto const is_chosen = [&](Finding const& one) { return codes.contains(k_score_low) || concerns(one, codes); };
+    auto const chosen = std::ranges::count_if(all, is_chosen);
+    silence(all, rules.silences);
     auto const score = score_of(snapshot, all);
-    if (codes_of(report.checks).contains(k_score_low)) {
+    if (codes.contains(k_score_low)) {
         report.score = score;
     }
     report.findings = findings_for(report.checks, snapshot, score, all, rules.thresholds.cluster_health_min);
+    report.silenced = static_cast<std::size_t>(chosen - std::ranges::count_if(all, is_chosen)) +
+                      silence(report.findings, rules.silences);
     return report;
 }
 

@@ -1,4 +1,4 @@
 78
 connect
 config [contexts.a]
-config hosst = "x"
+config vhosst = "x"

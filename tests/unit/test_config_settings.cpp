@@ -158,7 +158,8 @@ TEST_CASE("every option of the table is honoured, and the stronger of two source
             std::set<std::string> const elsewhere{"runner.start", "runner.stop", "runner.container", "runner.pod",
                                                   "runner.namespace", "runner.context", // Configuration
                                                   "via", "token_file", "token_command", "token_endpoint", "token_scope",
-                                                  "token_audience", "token_cacert"}; // test_tunnel, test_login
+                                                  "token_audience", "token_cacert", // test_tunnel, test_login
+                                                  "silence"};                       // test_looking.py
             bool const is_elsewhere = elsewhere.contains(option.name);
             CHECK((tested || is_elsewhere || option.name == "key")); // below: a key needs its certificate
         }

@@ -1,5 +1,6 @@
 #include "base/error.hpp"
 #include "health/checks.hpp"
+#include "health/report.hpp"
 #include "support/catch.hpp"
 #include "support/health_samples.hpp"
 
@@ -169,4 +170,32 @@ TEST_CASE("Nagios' code of each severity")
     CHECK(state_of(nodes, {finding}) == Severity::ok);
     finding.also = {"NODE-SILENT"};
     CHECK(state_of(nodes, {finding}) == Severity::critical);
+}
+
+TEST_CASE("a silenced finding is counted, and costs neither points nor the state")
+{
+    auto snapshot = healthy_snapshot();
+    auto& queue = snapshot.queues->front();
+    queue.messages = queue.messages_ready = 5U;
+    queue.consumers = 0U;
+    auto const report = [&](std::string const& text, std::vector<std::string> const& names = {}) {
+        Rules rules;
+        rules.silences = parse_silences({text});
+        return make_report(snapshot, chosen_checks(names), rules);
+    };
+    auto const object = GENERATE_COPY(std::string(), ":" + queue.name, ":" + queue.vhost + "/" + queue.name.substr(0, 1) + "*");
+    auto const silenced = report("queue-backlog,QUEUE-NO-CONSUMER" + object);
+    CHECK(silenced.state() == Severity::ok);
+    CHECK(silenced.silenced == 1);
+    CHECK(silenced.score->value == 100);
+    CHECK(report("QUEUE-NO-CONSUMER:another").state() == Severity::warning);
+    CHECK(report("QUEUE-NO-CONSUMER", {"alarms"}).silenced == 0);
+    CHECK_THROWS_WITH(report("QUEUE-NO-CONSUMERS"), Catch::Contains("no such code"));
+    CHECK_THROWS_WITH(report("QUEUE-NO-CONSUMER:"), Catch::Contains("empty"));
+}
+
+TEST_CASE("what could not be checked cannot be silenced")
+{
+    std::vector<Finding> findings{{"NODE-DOWN", Severity::unknown, "cluster", "no answer", "", ""}};
+    CHECK(silence(findings, parse_silences({"NODE-DOWN"})) == 0);
 }
