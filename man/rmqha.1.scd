@@ -338,6 +338,9 @@ shortened, unless _COLUMNS_ is set.
 An error is text on standard error, in every format. Decide by the exit status and by the codes of findings, which are
 listed in the page of each command; the wording of messages may change.
 
+Commands in hints and remedies repeat the connection options that you typed. If those name several nodes and are long, the
+commands have _--context=NAME_ instead, and a note at the end says how to save that context.
+
 *--resume* is optional for procedures such as *cluster rolling-restart* and *queue migrate*: the same command continues
 an interrupted run, and *--resume* only keeps it from starting a new one. *queue dump* and *queue load* continue only
 with *--resume*.

@@ -50,7 +50,8 @@ void build(CLI::App& root, SharedOptions& options, Behaviours& behaviours)
     use_help_layout(root);
     root.set_help_flag("-h,--help", "show help; after a command, help for that command");
     root.add_flag_callback(
-            "--help-all", [] { throw CLI::CallForAllHelp(); }, "also show the options for TLS, tunnels, tokens, timeouts and the nodes' hosts")
+            "--help-all", [] { throw CLI::CallForAllHelp(); },
+            "also show the options for TLS, tunnels, tokens, timeouts and the nodes' hosts")
         ->trigger_on_parse()
         ->configurable(false);
     root.set_version_flag(k_version_flag, version_text(), "show the version");
@@ -175,6 +176,10 @@ Behaviour chosen(CLI::App& root, Behaviours const& behaviours)
 ExitStatus act(output::Console& console, Context& context, Behaviour const& command)
 {
     ExitStatus status = ExitCode::ok;
+    if (auto const saving = context.configuration().context_for_placeholder(); !saving.empty()) {
+        console.set_footnote(base::k_context_placeholder,
+                             "NAME stands for a context with your connection options. To save one:\n  " + saving);
+    }
     try {
         for (auto const& check : command.checks) {
             check(context);
@@ -186,6 +191,7 @@ ExitStatus act(output::Console& console, Context& context, Behaviour const& comm
     }
     try {
         console.flush();
+        console.print_footnote();
     } catch (...) {
         return explain(console, command.failed);
     }

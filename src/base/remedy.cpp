@@ -45,7 +45,7 @@ std::size_t own_command(std::string_view text)
 std::string missing_options(std::string_view line, Reach const& reach)
 {
     auto const has = [line](std::string_view option) { return line.find(option) != std::string_view::npos; };
-    if (has(" --context ") || has(" --node ")) {
+    if (has(" --context ") || has(" --context=") || has(" --node ")) {
         return "";
     }
     bool const needs_vhost = !reach.vhost.empty() && !has(" --vhost ") && !line.starts_with("rmqha cluster") &&

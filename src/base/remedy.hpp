@@ -4,6 +4,9 @@
 
 namespace rmqha::base {
 
+/// Stands for connection options that are too long to repeat. Pasted as it is, it fails, and reaches no other cluster.
+inline constexpr char const* k_context_placeholder = "--context=NAME";
+
 /// How commands in remedies reach the cluster that they are about.
 struct Reach {
     std::string context{}; ///< what --context named; empty: it was not given, and remedies do without it

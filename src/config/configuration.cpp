@@ -2,6 +2,7 @@
 
 #include "base/error.hpp"
 #include "base/file.hpp"
+#include "base/remedy.hpp"
 #include "base/shell.hpp"
 #include "base/spelling.hpp"
 #include "config/merged.hpp"
@@ -372,6 +373,29 @@ std::vector<std::string> Configuration::cluster_flags()
 
 std::string Configuration::typed_nodes() noexcept
 {
+    return context_for_placeholder().empty() ? base::shell_line(typed_node_flags()) : base::k_context_placeholder;
+}
+
+std::string Configuration::context_for_placeholder() noexcept
+{
+    constexpr std::size_t k_longest_flags = 100;
+    auto const flags = typed_node_flags();
+    if (std::ranges::count(flags, "--node") < 2 || base::shell_line(flags).size() <= k_longest_flags ||
+        !m_inputs.context.empty() || m_inputs.places.required) {
+        return {};
+    }
+    std::vector<std::string> words{"rmqha", "context", "set", "NAME"};
+    for (auto flag = flags.begin(); flag != flags.end(); ++flag) {
+        auto const option = std::ranges::find(options(), *flag, [](Option const& one) { return flag_name(one.name); });
+        if (option != options().end()) {
+            words.push_back(option->name + "=" + (option->metavar.empty() ? "true" : *++flag));
+        }
+    }
+    return base::shell_line(words);
+}
+
+std::vector<std::string> Configuration::typed_node_flags() noexcept
+{
     try {
         auto words = nodes_given() ? cluster_flags() : std::vector<std::string>{};
         for (auto const* const option : {"--context", "--vhost"}) {
@@ -389,7 +413,7 @@ std::string Configuration::typed_nodes() noexcept
                 words[i + 1] = typed->second.at(node++);
             }
         }
-        return base::shell_line(words);
+        return words;
     } catch (Error const&) { // the error that a hint is wanted for may be this one
         return {};
     }

@@ -91,7 +91,10 @@ public:
     /// context then. Never a password. Throws as settings() does.
     std::vector<std::string> cluster_flags();
     /// Where nodes were given as flags: those flags without context and vhost, as a shell takes them. Else empty.
+    /// A long list of several nodes is k_context_placeholder instead.
     std::string typed_nodes() noexcept;
+    /// The command that saves those flags as the context of the placeholder; empty where that is not used.
+    std::string context_for_placeholder() noexcept;
     /// The file that `context use` and `context set` write.
     std::filesystem::path const& own_file() const { return m_inputs.places.files.front(); }
 
@@ -102,6 +105,7 @@ private:
         SourceKind kind = SourceKind::file;
     };
 
+    std::vector<std::string> typed_node_flags() noexcept;
     std::optional<std::string> text_of(std::filesystem::path const& path);
     std::vector<File> const& files();
     Choice const& choice();

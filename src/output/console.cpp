@@ -103,6 +103,7 @@ Console::Console(Options options, Streams streams, base::Stop const* stop)
 
 void Console::answer(std::string_view text)
 {
+    look_for_marker(text);
     std::lock_guard const lock(m_mutex);
     if (m_closed) {
         return;
@@ -206,6 +207,26 @@ void Console::note(std::string_view text)
     }
 }
 
+void Console::set_footnote(std::string marker, std::string text)
+{
+    m_marker = std::move(marker);
+    m_footnote = std::move(text);
+}
+
+void Console::look_for_marker(std::string_view text)
+{
+    if (!m_marker.empty() && text.find(m_marker) != std::string_view::npos) {
+        m_marker_seen = true;
+    }
+}
+
+void Console::print_footnote()
+{
+    if (m_marker_seen) {
+        talk(fmt::format("rmqha: {}\n", escaped_lines(base::without_secrets(m_footnote))));
+    }
+}
+
 void Console::detail(std::string_view text)
 {
     if (m_options.verbose) {
@@ -236,6 +257,7 @@ void Console::error(std::string_view text, std::string_view hint)
 
 void Console::talk(std::string_view text)
 {
+    look_for_marker(text);
     std::lock_guard const lock(m_mutex);
     hide_progress();
     write_all(m_streams.talk, text, m_stop);

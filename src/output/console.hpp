@@ -70,6 +70,11 @@ public:
     void ask(std::string_view question);                      ///< "rmqha: question", the cursor behind it
     void error(std::string_view text, std::string_view hint); ///< "rmqha: error: text", then "hint: hint" unless empty
 
+    /// Has `text` noted once at the end, by print_footnote(), if an answer or a message contains `marker`. Call it
+    /// before anything is written.
+    void set_footnote(std::string marker, std::string text);
+    void print_footnote();
+
     /// Replaces the one progress line at the bottom of a terminal; nothing when stderr is not one, is dumb, or quiet,
     /// or the terminal takes nothing now.
     void progress(std::string_view line);
@@ -86,6 +91,7 @@ public:
 private:
     void flush_locked(int timeout);
     void hide_progress();
+    void look_for_marker(std::string_view text);
     void talk(std::string_view text);
 
     Options m_options;
@@ -101,6 +107,9 @@ private:
     std::size_t m_handed_on = 0; ///< of what is kept back
     bool m_progress_shown = false;
     std::atomic<bool> m_closed{false};
+    std::string m_marker;
+    std::string m_footnote;
+    std::atomic<bool> m_marker_seen{false};
 };
 
 } // namespace rmqha::output

@@ -203,3 +203,15 @@ def test_a_hint_reaches_the_same_nodes_and_vhost(cluster, vhost, program):
     said = program("queue status job --node", cluster.address(), "--user", cluster.user, "--password-file",
                    cluster.password_file, "--vhost", vhost.name, exits=1)
     assert "jobs" in program(shlex.join(shlex.split(said.flat.split("`")[1])[1:]))
+
+
+def test_long_connection_options_are_named_once_and_can_be_saved(cluster, vhost, program, tmp_path):
+    vhost.client.declare("jobs", {})
+    program = program.using(env=os.environ | {"XDG_CONFIG_HOME": str(tmp_path)})
+    said = program("queue status job --node", cluster.address(), "--node", cluster.address("localhost"), "--user", cluster.user,
+                   "--password-file", cluster.password_file, "--vhost", vhost.name, exits=1)
+    assert said.count(cluster.address()) == 1
+    hint = shlex.join(shlex.split(said.flat.split("`")[1])[1:])
+    program(hint, exits=64)
+    program(said.err.splitlines()[-1].strip().removeprefix("rmqha "))
+    assert "jobs" in program(hint)
