@@ -196,8 +196,8 @@ _FILE_
 
 ## diff
 
-Compares two sets of definitions, and shows what changes from the first to the second. It exits with 0 if they are the
-same, and with 1 if they differ. *--set*, *--set-file* and *--allow-unknown* work as for *plan*, and
+Compares two sets of definitions, and shows what only one has, and which values differ ("first -> second"). It exits with 0
+if they are the same, and with 1 if they differ. *--set*, *--set-file* and *--allow-unknown* work as for *plan*, and
 *--only-vhost* as for *export*.
 
 An object that exists on only one side is a difference. A field that a file leaves out takes the default for a new

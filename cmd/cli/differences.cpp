@@ -13,6 +13,7 @@
 #include <algorithm>
 #include <map>
 #include <tuple>
+#include <utility>
 
 namespace rmqha::cmd {
 
@@ -135,16 +136,23 @@ std::string differences_page(std::vector<Difference> const& differences, std::ve
     std::ranges::stable_sort(groups, std::greater(), [](auto const& group) { return group.front()->impact; });
     auto const blocking = keys_of(obstacles);
     std::string page;
+    std::string last_title;
+    std::string last_accept; // it ends the paragraphs that have the same title and key
     for (auto const& group : std::span(groups).first(std::min(groups.size(), k_most_paragraphs))) {
         auto const& first = *group.front();
         auto const heading = impact_heading(first.impact);
-        page += fmt::format("\n{}: {}\n", output::styled(heading.text, heading.style, layout.color),
-                            output::escaped(objects_text(group, several_vhosts)));
-        page += indented_lines(first.text + (first.remedy.empty() ? "" : ". " + first.remedy), layout.width);
-        if (blocking.contains(first.key) && first.impact != Impact::note) {
-            page += indented_lines("To go ahead anyway: --accept " + first.key, layout.width);
+        auto const title = fmt::format("\n{}: {}\n", output::styled(heading.text, heading.style, layout.color),
+                                       output::escaped(objects_text(group, several_vhosts)));
+        auto const accept = blocking.contains(first.key) && first.impact != Impact::note
+                                ? indented_lines("To go ahead anyway: --accept " + first.key, layout.width)
+                                : "";
+        if (title != last_title || accept != last_accept) {
+            page += std::exchange(last_accept, accept);
+            page += std::exchange(last_title, title) == title ? "" : title;
         }
+        page += indented_lines(first.text + (first.remedy.empty() ? "" : ". " + first.remedy), layout.width);
     }
+    page += last_accept;
     if (groups.size() > k_most_paragraphs) {
         page += fmt::format("\n{} more differences: --format json lists them all\n", groups.size() - k_most_paragraphs);
     }

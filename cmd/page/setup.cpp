@@ -83,6 +83,11 @@ setup::Action action_of(policy::ChangeKind kind)
                                                 : setup::Action::remove;
 }
 
+std::string policy_fields_text(policy::Change const& change)
+{
+    return change.kind == policy::ChangeKind::change ? differences_text(change.before, change.after) : "";
+}
+
 /// How often something is done.
 using Counts = std::array<std::size_t, 4>;
 
@@ -206,7 +211,7 @@ std::string setup_page(setup::SetupComparison const& compared, std::vector<topol
     std::string page;
     Counts counts{};
     for (auto const& change : compared.plan.changes) {
-        page += change_line(change, compared.is_diff ? "" : usage_text(change), layout.color);
+        page += change_line(change, usage_text(change), layout.color);
         ++counts.at(static_cast<std::size_t>(change.action));
     }
     for (auto const& change : compared.policies.changes) {
@@ -223,6 +228,23 @@ std::string setup_page(setup::SetupComparison const& compared, std::vector<topol
     return page + summary_of(counts, k_formats, compared.plan.obstacles.size());
 }
 
+std::string setup_diff_page(setup::SetupComparison const& compared, std::string const& first, std::string const& second)
+{
+    std::string page;
+    auto const add = [&](std::string const& title, setup::Action action, std::string const& fields) {
+        auto const only_in = "only in " + (action == setup::Action::make ? second : first);
+        page +=
+            output::escaped(fmt::format("{}: {}", title, action == setup::Action::change ? fields : only_in)) + "\n";
+    };
+    for (auto const& change : compared.plan.changes) {
+        add(title_of(subject(change)), change.action, fields_text(change.fields));
+    }
+    for (auto const& change : compared.policies.changes) {
+        add(policy::title_of(policy::subject(change)), action_of(change.kind), policy_fields_text(change));
+    }
+    return page.empty() ? "no differences\n" : page;
+}
+
 std::string setup_done_page(setup::SetupComparison const& compared, std::vector<setup::Refusal> const& refusals,
                             output::Layout const& layout)
 {
@@ -231,18 +253,23 @@ std::string setup_done_page(setup::SetupComparison const& compared, std::vector<
     std::ranges::transform(refusals, std::inserter(refused, refused.end()), &setup::Refusal::object);
     std::string page;
     Counts counts{};
-    auto const add = [&](std::string const& title, setup::Action action) {
+    auto const add = [&](std::string const& title, setup::Action action, std::string const& what) {
         if (!refused.contains(title)) {
             auto const place = static_cast<std::size_t>(action);
-            page += fmt::format("{}: {}\n", output::escaped(title), k_words.at(place));
+            page +=
+                output::escaped(fmt::format("{}: {}{}{}", title, k_words.at(place), what.empty() ? "" : " ", what)) +
+                "\n";
             ++counts.at(place);
         }
     };
     for (auto const& change : compared.plan.changes) {
-        add(title_of(subject(change)), change.action);
+        add(title_of(subject(change)), change.action, fields_text(change.fields));
     }
     for (auto const& change : compared.policies.changes) {
-        add(policy::title_of(policy::subject(change)), action_of(change.kind));
+        add(policy::title_of(policy::subject(change)), action_of(change.kind), policy_fields_text(change));
+    }
+    if (std::ranges::count(page, '\n') == 1 && compared.plan.obstacles.empty() && refused.empty()) {
+        return page;
     }
     page += obstacles_text(compared.plan, layout.color);
     return page + summary_of(counts, k_words, compared.plan.obstacles.size(), refused.size());

@@ -26,6 +26,9 @@ std::string deletions_text(setup::SetupComparison const& compared);
 /// differences that still need --accept.
 std::string setup_page(setup::SetupComparison const& compared, std::vector<topology::Difference> const& objections,
                        output::Layout const& layout);
+/// What differs between the two sides with these names, a line each.
+std::string setup_diff_page(setup::SetupComparison const& compared, std::string const& first,
+                            std::string const& second);
 /// The same of what was done, without what was refused.
 std::string setup_done_page(setup::SetupComparison const& compared, std::vector<setup::Refusal> const& refusals,
                             output::Layout const& layout);

@@ -1,6 +1,7 @@
 #include "setup/diff.hpp"
 
 #include "cmd/cli/options.hpp"
+#include "cmd/page/setup.hpp"
 #include "cmd/page/setup_answer.hpp"
 #include "cmd/setup/commands.hpp"
 #include "cmd/setup/source.hpp"
@@ -8,6 +9,7 @@
 #include "policy/requests.hpp"
 #include "session/other_cluster.hpp"
 
+#include <algorithm>
 #include <filesystem>
 
 namespace rmqha::cmd {
@@ -52,7 +54,12 @@ ExitCode diff(Context& context, DiffOptions const& options)
     auto before = read_side(context, options, options.before, notes);
     auto const compared = setup::diff_of(std::move(before), read_side(context, options, options.after, notes),
                                          {options.vhosts.begin(), options.vhosts.end()});
-    answer_plan(context, compared, notes);
+    if (context.wants_table()) {
+        std::ranges::for_each(notes, [&](auto const& note) { context.console.answer_line("note: " + note); });
+        context.console.answer(setup_diff_page(compared, options.before, options.after));
+    } else {
+        answer_plan(context, compared, notes);
+    }
     return compared.empty() ? ExitCode::ok : ExitCode::no;
 }
 
@@ -64,7 +71,7 @@ void add_setup_diff(Command setup)
     auto const diffing =
         setup.add_command("diff", "Compare the definitions of two files or clusters (named by their contexts)");
     diffing.add_text("before", options->before, "A", "file or context").required();
-    diffing.add_text("after", options->after, "B", "file or context; the output shows what changed since BEFORE")
+    diffing.add_text("after", options->after, "B", "file or context; a value that differs is shown as \"in A -> in B\"")
         .required();
     add_variable_options(diffing, options->source);
     add_only_vhost(diffing, options->vhosts, "compared");

@@ -17,7 +17,6 @@ struct SetupComparison {
     Consequences consequences{};
     std::vector<Object> resumed{};            ///< what an earlier replacement left missing: see resume()
     std::set<std::string> inspected_vhosts{}; ///< whose clients were looked at: see add_clients()
-    bool is_diff = false;                     ///< nobody is going to make these changes
 
     bool empty() const { return plan.changes.empty() && plan.lost.empty() && policies.empty(); }
 };

@@ -95,7 +95,7 @@ SetupComparison diff_of(DiffSide before, DiffSide after, std::set<std::string> c
     }
     settle_passwords(first.objects, second.objects);
     settle_passwords(second.objects, first.objects);
-    SetupComparison compared{.is_diff = true};
+    SetupComparison compared;
     auto& plan = compared.plan;
     for (auto const& object : second.objects) {
         auto const* const old = find_object(first.objects, object.id);
