@@ -221,7 +221,9 @@ base::ExitCode write_out(Context& context, ConsumeOptions const& options)
 
 base::ExitCode watch_exchange(Context& context, ConsumeOptions const& options)
 {
-    auto sink = make_delivery_sink(context, {.format = options.format, .separator = separator(options)});
+    bool const shows_keys = options.format.empty() && context.wants_table() && context.console.answers_to_terminal();
+    auto sink = make_delivery_sink(
+        context, {.format = shows_keys ? "{routing_key}: {body}" : options.format, .separator = separator(options)});
     sink.unread = {};
     session::Management api(context, std::chrono::minutes(1));
     auto const plan = transfer::plan_tap(topology::Model(topology::get_topology(api, context.settings().vhost)),
@@ -332,7 +334,7 @@ void add_consume(Command root)
     auto const command = sub.add_text("command", options->command.argv, k_command_line,
                                       "run COMMAND for each message, with the body on its standard input");
     auto const exchange = sub.add_text("-e,--exchange", options->exchange, "NAME",
-                                       "in place of QUEUE: show copies of the messages that pass this exchange").excludes(queue);
+                                       "in place of QUEUE: show copies of the messages that pass this exchange; on a terminal, with their keys").excludes(queue);
     sub.add_text("--binding-key", options->binding_keys, "KEY",
                  "with --exchange: only messages that match this key, which may be \"\"; repeat for more").needs(exchange);
     add_receiving_options(sub, *options, command, exchange);
