@@ -206,6 +206,24 @@ void warn_of_losses(Context& context, management::PolicyQueue const& queue, std:
     }
 }
 
+/// The broker accepts any name, and drops the dead letters while there is no such exchange.
+void warn_of_missing_exchange(Context& context, amqp::Channel& channel, DeclareOptions const& options,
+                              base::TimePoint deadline)
+{
+    auto const name = options.arguments.dead_letter_exchange.value_or("");
+    try {
+        if (!name.empty()) {
+            channel.declare_exchange({.name = name, .passive = true}, deadline);
+        }
+    } catch (amqp::Failure const& failure) {
+        if (failure.cause() == amqp::Cause::no_exchange) {
+            context.console.warn(fmt::format(
+                "--dead-letter-exchange: there is no exchange \"{}\" yet, so dead letters are dropped", name));
+        }
+        channel.reopen(deadline);
+    }
+}
+
 base::ExitCode declare(Context& context, DeclareOptions const& options)
 {
     auto const spec = spec_of(options);
@@ -218,6 +236,7 @@ base::ExitCode declare(Context& context, DeclareOptions const& options)
     auto connector = make_connector(context, "queue declare");
     auto attempt = connector.connect(deadline);
     warn_of_losses(context, asked, attempt.server ? attempt.server->version : std::string());
+    warn_of_missing_exchange(context, *attempt.channel, options, deadline);
     if (context.dry_run()) {
         foresee(context, options, spec, exists(*attempt.channel, spec.name, deadline));
         attempt.channel->close(deadline);
