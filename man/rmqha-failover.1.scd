@@ -512,7 +512,7 @@ All steps are recorded in the history. If a recovery was interrupted, or its *--
 run the same command again within an hour to continue. If the same user runs several recoveries on the same host, only
 one of them works on a given node at a time.
 
-A node that *recover* finds without its data, or replaces, comes back empty. Queues and streams that had their only
+A node rejoins empty if it lost its data, or if *recover* reset it. Queues and streams that had their only
 replica there have lost their messages; *recover* names them (in JSON: _emptied_). With Khepri, empty nodes can join
 only a cluster that has a majority without them; if the majority has lost its data, use *--lost* first.
 

@@ -76,7 +76,7 @@ rejects anything that this version of the broker would reject.
 *Message loss.* A lower _max-length_ or _max-length-bytes_ immediately drops the oldest messages of longer queues,
 unless their _overflow_ is _reject-publish_. _max-length-bytes_ and _max-age_ drop the oldest segments of a stream, and
 _expires_ deletes a queue without consumers, with its messages. Before making such a change, rmqha shows the queues and
-the number of messages, and asks for confirmation. It also asks if it cannot count them, or if unacknowledged messages
+the number of messages, and asks for confirmation. It also asks for confirmation when it cannot count the messages, or when unacknowledged messages
 would exceed _max-length_ when they go back. After your answer it counts again, and changes nothing if more would go. Without a terminal it needs
 *--yes*. *--dry-run* shows the same.
 

@@ -472,8 +472,8 @@ _TO_
 	@help.
 
 *--where* _CONDITION_
-	Only messages that meet this condition; see *CONDITIONS*. The others return to the source at the end, as with
-	*copy*, and with its precautions. *--count* then counts the selected messages. See *SAFETY COPIES*.
+	Only messages that meet this condition; see *CONDITIONS*. Other messages are requeued at the end; see
+	*SAFETY COPIES*. *--count* then counts the selected messages.
 
 *-c*, *--count* _N_
 	@help.
@@ -640,7 +640,7 @@ a delay queue into a queue of that name without a message TTL (_delay-queue_).
 	@help. See *move* for the limits. This takes 12 bytes of memory for each message.
 
 *--resume*
-	@help. Progress is kept in rmqha's state directory. After a kill, up to a window of messages arrives twice.
+	@help. Progress is kept in rmqha's state directory. If rmqha is killed, unconfirmed messages may arrive twice.
 
 *--restart*
 	@help.
@@ -801,9 +801,10 @@ overlap arrive twice, and some arrive out of order.
 # SAFETY COPIES
 
 A quorum queue drops or dead-letters a message that is given back once more than its delivery limit allows (20 by
-default from RabbitMQ 4.0 on). How often a message has been delivered shows only when it is read. So every command that
-may give messages back, including *move*, *retry*, *--save* and *rmqha consume*, first writes those at the limit
-to a dump file that only you can read, in _~/.local/state/rmqha/safety-copies_. If the limit is not known, it writes all.
+default from RabbitMQ 4.0 on). How often a message has been delivered shows only when it is read. So before requeueing a
+message that is at its delivery limit, rmqha saves it to a dump file that only you can read, in
+_~/.local/state/rmqha/safety-copies_. If the limit is not known, it saves every message. All commands that may requeue do
+this, including *move*, *retry*, *--save* and *rmqha consume*.
 
 If the queue has dropped messages, rmqha keeps the file, prints the *load* command that puts them back, and exits with
 3; JSON has the file as _safety\_copy_. Otherwise the file is removed. If rmqha is killed, the next run for that queue

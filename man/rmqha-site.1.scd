@@ -223,7 +223,8 @@ Makes *--standby* the active site. A planned switch loses nothing:
 
 - It checks for drift, alarms at the standby, queues that are down, and clients that it cannot fence. Then it asks.
 - It _fences_ the old site: it revokes the applications' permissions, and closes their connections.
-- It moves the messages of all queues that outlive their clients, covered or not, as *queue move* does. RabbitMQ 4.3 takes only durable ones.
+- It moves the messages of all queues that outlive their clients, covered or not, as *queue move* does. If the new site runs 4.3, only durable
+  queues are moved.
 - It grants the permissions at the new site, and runs *--hook*.
 - It moves what did not fit into a queue before, checks that the old site is empty, and discards the old copies.
 

@@ -43,7 +43,7 @@ output::Cell impact_heading(Impact impact)
     case Impact::unknown:
         break;
     }
-    return {"not known", output::Style::warning};
+    return {"effect on messages unknown", output::Style::warning};
 }
 
 std::string objects_text(std::vector<Difference const*> const& group, bool with_vhost)

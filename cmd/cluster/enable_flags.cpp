@@ -102,7 +102,7 @@ void add_cluster_enable_flags(Command cluster)
         cluster.add_command("enable-flags", "Enable feature flags before or after an upgrade; this cannot be undone");
     sub.add_text("flag", options->flags, "[FLAG]",
                  "Feature flag; repeat for more (default: all stable flags except khepri_db)");
-    sub.set_examples({{"rmqha cluster enable-flags", "once no node has to return to its old version"},
+    sub.set_examples({{"rmqha cluster enable-flags", "after an upgrade; this rules out a rollback"},
                       {"rmqha cluster enable-flags khepri_db", "move the metadata store to Khepri; asks first"}});
     sub.set_action(Effect::plans, enable_feature_flags, options);
 }

@@ -128,7 +128,7 @@ std::string queues_table(Status const& status, PageOptions const& options)
     std::stable_sort(risky.begin(), risky.end(), [](auto const& a, auto const& b) {
         return a.second->front()->severity > b.second->front()->severity;
     });
-    output::Table table({{"QUEUE AT RISK", Align::left, true},
+    output::Table table({{"QUEUE", Align::left, true},
                          output::Table::shared("TYPE"),
                          output::Table::nodes("LEADER"),
                          {"ONLINE", Align::right},

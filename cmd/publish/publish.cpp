@@ -183,7 +183,7 @@ base::ExitCode publish(Context& context, PublishOptions const& options)
     if (ledger.failed() == 0) {
         if (!publishing.confirms && ledger.losses > 0) {
             console.error("a connection was lost, and with it all messages that the broker had not read yet",
-                          "Without --no-confirm, lost messages are sent again.");
+                          "Remove --no-confirm to have lost messages sent again.");
             return base::ExitCode::partial;
         }
         return base::ExitCode::ok;

@@ -108,7 +108,8 @@ base::ExitCode dump_queue(Context& context, DumpOptions const& options)
     } else if (report.missed > 0) {
         context.console.error(
             fmt::format("the file lacks {} that the queue had at the start", base::counted(report.missed, "message")),
-            "They expired, went to consumers, or did not come in time. Only a queue at rest can be dumped in full.");
+            "They expired, went to consumers, or did not come in time. For a complete dump, stop publishers and "
+            "consumers first.");
     } else if (report.in_use && scan.facts().consumers == 0) {
         context.console.note("the queue was in use, so the file is not a point in time");
     }

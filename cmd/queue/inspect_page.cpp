@@ -98,7 +98,10 @@ std::string sample_text(transfer::Sample const& sample, output::Layout layout)
     auto const& delivery = sample.delivery;
     auto text = fmt::format("\nmessage {}, {}", base::format_count(sample.number), base::format_size(sample.size));
     if (auto const& death = sample.death) {
-        text += output::escaped(fmt::format(", died in \"{}\": {}", death->place(), death->reason));
+        text +=
+            output::escaped(death->queue.empty() ? fmt::format(R"(, {} after it was published to exchange "{}")",
+                                                               death->reason, death->exchange)
+                                                 : fmt::format(R"(, died in "{}": {})", death->queue, death->reason));
         text += death->count > 1 ? fmt::format(" {} times", *death->count) : "";
     }
     text += sample.age ? fmt::format(", age {}\n", age_text(sample.age)) : "\n";

@@ -68,8 +68,9 @@ public:
                         .connections = requeueing(),
                         .symptoms = {k_messages_dropped}};
         problem.evidence = fmt::format(
-            "{} keeps requeueing the same messages: {}",
-            problem.connections.empty() ? "a consumer" : connections_text(problem.connections, m_evidence.facts), seen);
+            "{} {} requeueing the same messages: {}",
+            problem.connections.empty() ? "a consumer" : connections_text(problem.connections, m_evidence.facts),
+            problem.connections.size() > 1 ? "keep" : "keeps", seen);
         if (blocks) {
             problem.symptoms.insert(problem.symptoms.end(), {"QUEUE-BACKLOG", k_queue_full, k_message_old});
         }

@@ -28,9 +28,9 @@ std::optional<Problem> pinned_log(DiskUse const& use, Facts const& facts)
     if (holders.empty()) {
         return std::nullopt;
     }
-    return Problem{.evidence = fmt::format("its log keeps {} entries on disk for {}, because {} does not acknowledge",
+    return Problem{.evidence = fmt::format("its log keeps {} entries on disk for {}, because {} {} not acknowledge",
                                            base::format_count(*use.log_entries), base::counted(use.messages, "message"),
-                                           connections_text(holders, facts)),
+                                           connections_text(holders, facts), holders.size() > 1 ? "do" : "does"),
                    .remedy = "have the messages redelivered, so that the log can be cut: " + close_command(holders),
                    .connections = holders};
 }

@@ -161,7 +161,7 @@ void add_backlog_findings(Queue const& queue, Snapshot const& snapshot, flow::Th
         out.push_back({.code = "QUEUE-NO-CONSUMER",
                        .severity = Severity::warning,
                        .object = queue_object(queue),
-                       .evidence = fmt::format("{} messages waiting, no consumers", base::format_count(waiting)),
+                       .evidence = base::counted(waiting, "message") + " waiting, no consumers",
                        .remedy = unconsumed_remedy(key, wait),
                        .cause = "QUEUE-NO-CONSUMER"});
     }

@@ -86,12 +86,12 @@ std::string text_of(Load const& load)
 {
     std::vector<std::string> parts;
     if (!load.connections) {
-        parts.emplace_back("connections not known");
+        parts.emplace_back("an unknown number of connections");
     } else if (*load.connections > 0) {
         parts.push_back(counted_text(*load.connections, "connection", "connections"));
     }
     if (!load.leaders) {
-        parts.emplace_back("leaders not known");
+        parts.emplace_back("an unknown number of leaders");
     } else if (*load.leaders > 0) {
         parts.push_back(counted_text(*load.leaders, "leader of a quorum queue", "leaders of quorum queues"));
     }

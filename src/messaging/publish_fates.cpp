@@ -270,7 +270,7 @@ void PublishRun::await_reader()
                 throw base::Error(
                     failure.code(),
                     fmt::format("{} may not have received every message: {}", config::label(m_at.node), failure.what()),
-                    "Without --no-confirm, lost messages are sent again.");
+                    "Remove --no-confirm to have lost messages sent again.");
             }
         }
         while (m_blocked_since) { // it reads on afterwards

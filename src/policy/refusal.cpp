@@ -48,6 +48,12 @@ std::string refusal_in_words(std::string_view reason)
         return fmt::format("this broker does not support the key{} {}", names.size() == 1 ? "" : "s",
                            fmt::join(names, ", "));
     }
+    constexpr std::string_view k_regexp = "{invalid_regexp,"; // "*",{"nothing to repeat",0}}
+    if (auto const begin = text.find(k_regexp), end = text.rfind(",{\""); begin != std::string::npos && end != std::string::npos && end > begin) {
+        auto const pattern = text.substr(begin + k_regexp.size(), end - begin - k_regexp.size());
+        return fmt::format(R"({} is not a regular expression: {}; ".*" matches every name)", pattern,
+                           text.substr(end + 3, text.find('"', end + 3) - end - 3));
+    }
     replace_all(text, "\n", " ");
     return text;
 }

@@ -128,9 +128,11 @@ Explanation why_waiting(QueuePath const& path)
     }
     return {.verdict = Verdict::unknown,
             .stage = Stage::consumers,
-            .reason = fmt::format("{} holds messages and has acknowledged none in the last minute: it is stuck, or at "
-                                  "a long job; it counts as stuck after {} (stuck_after)",
-                                  flow::connections_text(holders, path.facts), time),
+            .reason =
+                fmt::format("{} {} acknowledged none in the last minute: stuck, or at a long job; a consumer "
+                            "counts as stuck after {} (stuck_after)",
+                            flow::connections_text(holders, path.facts) + (holders.size() > 1 ? " hold" : " holds"),
+                            holders.size() > 1 ? "messages and have" : "messages and has", time),
             .next = "if no job takes that long: " + flow::close_command(holders)};
 }
 
@@ -164,8 +166,8 @@ std::optional<Explanation> why_unread(QueuePath const& path)
     }
     return Explanation{.verdict = Verdict::unknown,
                        .stage = Stage::consumers,
-                       .reason = flow::connections_text(waiting, path.facts) +
-                                 " asks for no more messages at the moment: it is stuck, or busy",
+                       .reason = flow::connections_text(waiting, path.facts) + (waiting.size() > 1 ? " ask" : " asks") +
+                                 " for no more messages at the moment: stuck, or busy",
                        .next = flow::queue_command("why", path.queue.key) + " --observe 1m --stuck-after 1m"};
 }
 

@@ -112,7 +112,7 @@ private:
             return;
         }
         if (m_queue.type == "quorum" && m_queue.leader.empty()) {
-            out.push_back(make("STOP-NOT-KNOWN", Severity::unknown, "it has no leader now, and may not find one",
+            out.push_back(make("STOP-NOT-KNOWN", Severity::unknown, "it has no leader, and the election may fail",
                                "ask again in a few seconds; what its members say: " + command("status")));
             return;
         }
@@ -182,7 +182,7 @@ private:
             return;
         }
         auto const severity = m_question.strict ? Severity::critical : Severity::warning;
-        auto const messages = m_queue.messages ? fmt::format("its {} messages", base::format_count(*m_queue.messages))
+        auto const messages = m_queue.messages ? fmt::format("its messages ({})", base::format_count(*m_queue.messages))
                                                : std::string("its messages");
         auto objection =
             m_queue.durable

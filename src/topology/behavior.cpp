@@ -105,7 +105,8 @@ void add_unknown_arguments(std::vector<Unknown>& unknown, Arguments const& argum
 
 Unknown tie_of(std::vector<std::string> const& names)
 {
-    return {"policy-tie", fmt::format("the policies {} have the same priority, and the broker may apply any of them",
+    return {"policy-tie", fmt::format("the policies {} have the same priority, and the broker may apply any of them; "
+                                      "only one applies, so merge them, or give one a higher --priority",
                                       fmt::join(names, ", "))};
 }
 

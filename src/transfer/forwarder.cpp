@@ -62,9 +62,10 @@ bool has_amqp10_marks(std::string_view encoded_properties)
 
 std::string lost_exchange_text(std::string const& routing_key)
 {
-    return fmt::format("no exchange routes the key \"{}\" to it alone, so such messages keep their key but not their "
-                       "exchange. A consumer that publishes one again to the exchange that it shows would lose it",
-                       routing_key);
+    return fmt::format(
+        "messages with the key \"{}\" lose the name of their exchange, because no exchange routes the key "
+        "to it alone",
+        routing_key);
 }
 
 Forwarder::Forwarder(session::Session& session, Router& router, ForwardOptions options)

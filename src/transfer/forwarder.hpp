@@ -106,7 +106,6 @@ private:
 /// What is said of messages that go through a relay, and what helps.
 std::string lost_exchange_text(std::string const& routing_key);
 inline constexpr auto k_lost_exchange_remedy =
-    "If its consumers do that, bind the queue so that it alone gets the key, or use --replace-key of `queue move`, "
-    "`retry` or `load`.";
+    "If its consumers republish messages there, as Celery does for a retry, these are lost: use --replace-key.";
 
 } // namespace rmqha::transfer

@@ -59,9 +59,9 @@ r1@h1  running    2.0ms    10 %   48.8 GiB  memory  4.0.5        3h
 r2@h2  running    2.0ms    10 %   48.8 GiB  none    4.0.5        3h
 r3@h3  down     refused       -          -  -       -             -
 
-QUEUE AT RISK  TYPE    LEADER  ONLINE  MESSAGES  FINDINGS
-jobs           quorum  r3@h3      2/3         0  down
-orders         quorum  r1@h1      2/3    12,345  no spare replica, backlog
+QUEUE   TYPE    LEADER  ONLINE  MESSAGES  FINDINGS
+jobs    quorum  r3@h3      2/3         0  down
+orders  quorum  r1@h1      2/3    12,345  no spare replica, backlog
 
 CRITICAL  ALARM-MEMORY r1@h1: memory alarm: all publishers in the cluster are
           blocked

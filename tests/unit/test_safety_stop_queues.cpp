@@ -208,7 +208,7 @@ TEST_CASE("a durable queue without a replica is a warning where it lives, and a 
     queue_of(facts) = test::classic_queue("jobs");
     auto const one = the("STOP-QUEUE-OFFLINE", facts, k_first);
     CHECK(one.severity == Severity::warning);
-    CHECK(one.reason == "r1@h1 is its only node: its 7 messages are unavailable until it is back");
+    CHECK(one.reason == "r1@h1 is its only node: its messages (7) are unavailable until it is back");
     CHECK(the("STOP-QUEUE-OFFLINE", facts, {.nodes = {"r1@h1"}, .strict = true}).severity == Severity::critical);
     CHECK(objections(facts, k_r2).empty());
     queue_of(facts).messages.reset();
@@ -224,7 +224,7 @@ TEST_CASE("a queue that is not durable is deleted with its node; an exclusive on
     queue_of(facts).durable = false;
     auto const one = the("STOP-QUEUE-DELETED", facts, k_first);
     CHECK(one.severity == Severity::warning);
-    CHECK(one.reason == "it is not durable: deleted with r1@h1, and with its 7 messages");
+    CHECK(one.reason == "it is not durable: deleted with r1@h1, and with its messages (7)");
     CHECK(the("STOP-QUEUE-DELETED", facts, {.nodes = {"r1@h1"}, .strict = true}).severity == Severity::critical);
     queue_of(facts).exclusive = true;
     CHECK(objections(facts, {.nodes = {"r1@h1"}, .strict = true}).empty());
