@@ -25,7 +25,12 @@ std::string activity_of(flow::Client const& client)
     constexpr std::size_t k_most_queues = 3;
     auto const& connection = client.connection;
     auto const queues = client.queues();
-    std::vector<std::string> parts(queues.begin(), queues.end());
+    std::vector<std::string> parts;
+    for (auto const& queue : queues) {
+        auto const prefetch =
+            std::ranges::find(*client.consumers, queue, [](auto const& one) { return one.queue.second; })->prefetch;
+        parts.push_back(prefetch > 0 ? fmt::format("{} (prefetch {})", queue, prefetch) : queue);
+    }
     if (parts.size() > k_most_queues) {
         parts.resize(k_most_queues);
         parts.push_back(fmt::format("{} more", queues.size() - k_most_queues));
