@@ -230,6 +230,15 @@ std::vector<std::string> doubts_about(Selector const& selector, Object const& ob
         }
     };
     auto const entry = shown_entry(object);
+    if (auto const type = text_of(object, "default_queue_type");
+        !type.empty() && existing != nullptr && type != text_of(*existing, "default_queue_type") &&
+        std::ranges::any_of(actual.objects, [&](Object const& one) {
+            return one.id.kind == Kind::queue && one.id.vhost == object.id.vhost && text_of(one, "type") != type;
+        })) {
+        doubts.push_back(fmt::format("the vhost has queues that are not of type {}: a client that declares one again "
+                                     "without x-queue-type may be refused",
+                                     type));
+    }
     if (object.id.kind == Kind::user) {
         for (auto const& tag : entry.value("tags", std::vector<std::string>{})) {
             compare("tag", tag, {"administrator", "monitoring", "policymaker", "management", "impersonator"});

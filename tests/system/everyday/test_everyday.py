@@ -215,3 +215,11 @@ def test_long_connection_options_are_named_once_and_can_be_saved(cluster, vhost,
     program(hint, exits=64)
     program(said.err.splitlines()[-1].strip().removeprefix("rmqha "))
     assert "jobs" in program(hint)
+
+
+def test_another_default_queue_type_is_warned_of_where_it_can_refuse_clients(vhost):
+    line = f"setup set vhost {vhost.name} default_queue_type=quorum"
+    assert "warning" not in vhost.rmqha(line, "--dry-run")
+    vhost.client.declare("jobs", {})
+    assert "may be refused" in vhost.rmqha(line)
+    assert "inequivalent arg 'x-queue-type'" in vhost.client.declare("jobs", {})
