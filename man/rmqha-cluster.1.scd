@@ -123,8 +123,8 @@ shows that of the current context. For any other cluster, named by *--context* o
 space, and how many members each node sees running. It then lists differences between the nodes, and disabled feature
 flags. "-" means that a node did not report a value.
 
-With *--format* _json_, the output for a local cluster also has _members_, _feature\_flags\_off_ and _differences_, if
-all nodes accept clients and its context is selected.
+A local cluster gets that table of members too, if all nodes accept clients and its context is selected. Its JSON then has
+_members_, _feature\_flags\_off_ and _differences_.
 
 _FILE_
 	Compare the hosts with this cluster file (see *form*), and change nothing. The output shows the members, plugins

@@ -90,15 +90,16 @@ ExitCode down(Context& context, LocalOptions const& options)
     return result;
 }
 
-/// What a local cluster's members say of each other; empty when not all of them answer, or another context is in force.
-nlohmann::ordered_json members_of_local(Context& context, local::ClusterStatus const& status)
+/// What a local cluster's members say of each other; nothing when not all of them answer, or another context is in
+/// force.
+std::optional<MembersView> members_of_local(Context& context, local::ClusterStatus const& status)
 {
     auto const* const entry = context.configuration().context();
     bool const in_force = entry != nullptr && entry->local && entry->name == status.cluster.name;
-    if (context.wants_table() || !in_force || !status.whole()) {
-        return nlohmann::ordered_json::object();
+    if (!in_force || !status.whole()) {
+        return std::nullopt;
     }
-    return members_json(view_members(context, context.clock.now() + std::chrono::seconds(5)));
+    return view_members(context, context.clock.now() + std::chrono::seconds(5));
 }
 
 ExitCode status(Context& context, LocalOptions const& options)
@@ -116,7 +117,11 @@ ExitCode status(Context& context, LocalOptions const& options)
     }
     auto const cluster = local::require_manifest(name);
     auto const status = in_world(context, [&](auto const& world) { return local::status_of(cluster, world); });
-    context.console.answer(status_view(status, context.format(), context.console, members_of_local(context, status)));
+    auto const members = members_of_local(context, status);
+    context.console.answer(
+        status_view(status, context.format(), context.console,
+                    members ? members_json(*members) : nlohmann::ordered_json::object()) +
+        (members && context.wants_table() ? "\n" + members_table(*members, context.console.layout()) : ""));
     return status.whole() ? ExitCode::ok : ExitCode::no;
 }
 

@@ -62,6 +62,15 @@ std::string members_page_of(MembersView const& view, output::Layout layout)
     auto const running = std::ranges::count(snapshot.nodes, health::NodeState::running, &health::Node::state);
     auto text = fmt::format("cluster{}: {} of {} nodes running\n\n", name.empty() ? "" : fmt::format(" \"{}\"", name),
                             running, snapshot.nodes.size());
+    text += members_table(view, layout) + findings_list(view.status, {.layout = layout});
+    return snapshot.disabled_flags ? text : text + "\nfeature flags: not known\n";
+}
+
+} // namespace
+
+std::string members_table(MembersView const& view, output::Layout layout)
+{
+    auto const& snapshot = view.status.snapshot;
     using output::Align;
     output::Table table({output::Table::nodes("NODE"),
                          {"STATE"},
@@ -74,11 +83,8 @@ std::string members_page_of(MembersView const& view, output::Layout layout)
         table.add({node.label(), state_cell(node), or_unknown(node.version), or_unknown(node.erlang),
                    size_text(node.memory_used), size_text(node.disk_free), sees_text(node, snapshot)});
     }
-    text += table.render(layout) + findings_list(view.status, {.layout = layout});
-    return snapshot.disabled_flags ? text : text + "\nfeature flags: not known\n";
+    return table.render(layout);
 }
-
-} // namespace
 
 MembersView view_members(Context& context, base::TimePoint deadline)
 {

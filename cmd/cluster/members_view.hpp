@@ -20,6 +20,8 @@ struct MembersView {
 /// that do not answer are part of the view.
 MembersView view_members(Context& context, base::TimePoint deadline);
 
+/// Versions, memory and disk of each. Pure.
+std::string members_table(MembersView const& view, output::Layout layout);
 /// "members", "feature_flags_off" and "differences". Pure.
 nlohmann::ordered_json members_json(MembersView const& view);
 
