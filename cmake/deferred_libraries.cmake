@@ -1,0 +1,10 @@
+# Loaded when they are needed (base/deferred.hpp), by the names that the development files lead to: "libcurl.so.4".
+foreach(library curl microhttpd)
+    string(TOUPPER ${library} name)
+    find_library(RMQHA_${name}_FILE ${library} REQUIRED)
+    file(REAL_PATH ${RMQHA_${name}_FILE} file)
+    string(REGEX MATCH "lib[a-z]+\\.so\\.[0-9]+" RMQHA_${name} ${file})
+    if(NOT RMQHA_${name})
+        message(FATAL_ERROR "${file}: not a shared library with a version")
+    endif()
+endforeach()
