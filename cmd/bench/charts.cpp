@@ -147,6 +147,9 @@ std::vector<Chart> charts_of(std::vector<Candidate> const& candidates)
 
 std::string bench_charts_html(std::vector<Candidate> const& candidates)
 {
+    if (chart_library().empty()) {
+        return "<p>There are no charts, because this rmqha was built without Chart.js.</p>\n";
+    }
     bool const single = candidates.size() == 1 && candidates.front().rounds.size() == 1;
     std::string html = "<div class=\"charts\">\n";
     Json data = Json::array();
