@@ -61,6 +61,8 @@ foreach(case ${RMQHA_CLI_CASES})
     add_test(NAME cli.${name} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/cli/run $<TARGET_FILE:rmqha> ${case})
     set_tests_properties(cli.${name} PROPERTIES LABELS cli TIMEOUT ${RMQHA_TEST_TIMEOUT})
 endforeach()
+add_test(NAME cli.reference COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/cli/reference ${PROJECT_SOURCE_DIR} $<TARGET_FILE:rmqha>)
+set_tests_properties(cli.reference PROPERTIES LABELS cli TIMEOUT ${RMQHA_TEST_TIMEOUT})
 
 foreach(name includes completions manual suites contract input habits)
     add_test(NAME structure.${name} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/structure/${name} ${PROJECT_SOURCE_DIR} $<TARGET_FILE:rmqha>)

@@ -1,2 +1,0 @@
-0
-client list --help

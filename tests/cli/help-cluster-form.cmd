@@ -1,2 +1,0 @@
-0
-cluster form --help

@@ -1,2 +1,0 @@
-0
-failover can-stop --help

@@ -1,2 +1,0 @@
-0
-monitor diff --help

@@ -1,2 +1,0 @@
-0
-setup restore --help
