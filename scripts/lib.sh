@@ -15,7 +15,11 @@ readonly -a RMQHA_PROGRAM_PACKAGES=(
 # shellcheck disable=SC2034
 readonly -a RMQHA_BUILD_PACKAGES=("${RMQHA_PROGRAM_PACKAGES[@]}" scdoc catch2)
 
-# What the live tests take besides: pytest, applications, those who are served, a browser, and what hosts are made of. They run as
+# What the suite basics takes besides.
+# shellcheck disable=SC2034
+readonly -a RMQHA_BASICS_PACKAGES=(rabbitmq-server python3-pytest python3-pika)
+
+# What the other live tests take: pytest, applications, those who are served, a browser, and what hosts are made of. They run as
 # processes of the tests, never as services.
 # shellcheck disable=SC2034
 readonly -a RMQHA_LIVE_PACKAGES=(

@@ -13,6 +13,9 @@ function(add_pytest name label)
     endif()
 endfunction()
 
+# On the RabbitMQ of the system, whatever the versions are.
+add_pytest(basics basics system/basics)
+
 # CI runs all of these,
 foreach(suite access catalog dry-run upgrade)
     string(REPLACE - _ directory ${suite})
