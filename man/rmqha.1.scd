@@ -107,7 +107,7 @@ answer narrower questions:
 	List and close client connections.
 
 *rmqha-setup*(1)
-	Plan and apply a cluster's definitions from files.
+	List and change users, vhosts, exchanges, shovels and more, singly or from files.
 
 *rmqha-policy*(1)
 	Show, plan and change policies.
@@ -747,8 +747,8 @@ ProxyJump in your ssh configuration. The variables _http\_proxy_, _https\_proxy_
 # NODE HOSTS
 
 Some tasks need access to a node's host: to start its service, to run *rabbitmqctl*, or to read its log. These
-are *failover drill*, *failover recover*, *failover diagnose*, the *cluster* commands that change or restart
-nodes, and, up to RabbitMQ 3.12, *queue repair*. Nodes on this host are reached directly, including those of
+are *failover drill*, *failover recover*, *failover diagnose*, *monitor bundle*, *site setup --extra-bcc*, the
+*cluster* commands that change or restart nodes, and *queue repair* for streams and up to RabbitMQ 3.12. Nodes on this host are reached directly, including those of
 *rmqha cluster up*. All others are reached by *ssh* or, in containers, by *docker* or *kubectl*.
 
 *rmqha* runs the system's *ssh* with the user's configuration, keys and agent. The login must work without a prompt
