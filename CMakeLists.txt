@@ -80,6 +80,14 @@ target_link_libraries(rmqha_cmd PUBLIC rmqha_lib PRIVATE CLI11::CLI11)
 add_executable(rmqha cmd/main.cpp)
 target_link_libraries(rmqha PRIVATE rmqha_cmd)
 
+# What scripts of the build and of the tests run: the program, or in a cross build a wrapper that emulates it.
+set(RMQHA_PROGRAM $<TARGET_FILE:rmqha>)
+if(CMAKE_CROSSCOMPILING_EMULATOR)
+    set(RMQHA_PROGRAM ${CMAKE_BINARY_DIR}/rmqha-emulated)
+    file(GENERATE OUTPUT ${RMQHA_PROGRAM} CONTENT "#!/bin/sh\nexec ${CMAKE_CROSSCOMPILING_EMULATOR} '$<TARGET_FILE:rmqha>' \"$@\"\n"
+        FILE_PERMISSIONS OWNER_READ OWNER_WRITE OWNER_EXECUTE GROUP_READ GROUP_EXECUTE WORLD_READ WORLD_EXECUTE)
+endif()
+
 include(cmake/build_time.cmake)
 add_subdirectory(man)
 include(cmake/installing.cmake)

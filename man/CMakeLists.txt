@@ -12,7 +12,7 @@ foreach(source ${pages})
     set(result ${CMAKE_CURRENT_BINARY_DIR}/${page})
     add_custom_command(
         OUTPUT ${result}
-        COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/expand $<TARGET_FILE:rmqha> ${source} > ${result}.scd
+        COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/expand ${RMQHA_PROGRAM} ${source} > ${result}.scd
         COMMAND ${SCDOC} < ${result}.scd > ${result}
         DEPENDS ${source} expand rmqha
         VERBATIM)

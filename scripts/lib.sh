@@ -11,6 +11,12 @@ readonly -a RMQHA_PROGRAM_PACKAGES=(
     librabbitmq-dev libcurl4-openssl-dev libcli11-dev nlohmann-json3-dev libfmt-dev libtomlplusplus-dev libpcre2-dev libssl-dev
     libmicrohttpd-dev zlib1g-dev libjs-chart.js
 )
+# What a cross build for arm64 takes besides, with the libraries of scripts/link-static.
+# shellcheck disable=SC2034
+readonly -a RMQHA_ARM64_PACKAGES=(
+    g++-aarch64-linux-gnu qemu-user libstdc++6:arm64
+    lib{rabbitmq,curl4-openssl,fmt,tomlplusplus,pcre2,ssl,microhttpd,gnutls28,unistring,zstd}-dev:arm64 zlib1g-dev:arm64
+)
 # With its manual pages, and the tests.
 # shellcheck disable=SC2034
 readonly -a RMQHA_BUILD_PACKAGES=("${RMQHA_PROGRAM_PACKAGES[@]}" scdoc catch2)
@@ -62,7 +68,10 @@ find_micromamba() {
 }
 
 package_installed() {
-    [ "$(dpkg-query -W -f '${db:Status-Status}' "$1" 2>/dev/null)" = installed ]
+    # A name without an architecture means this machine's, also where the package of another is installed too.
+    local package_arch=${1#*:}
+    [[ $1 == *:* ]] || package_arch=$(dpkg --print-architecture)
+    dpkg-query -W -f '${db:Status-Status} ${Architecture}\n' "$1" 2>/dev/null | grep -xE "installed (all|$package_arch)" >/dev/null
 }
 
 missing_packages() {
