@@ -206,7 +206,7 @@ void check_node(TlsNode const& node)
 void check_expiry(TlsNode const& node)
 {
     test::TemporaryFolder const folder;
-    Certificate const authority({.name = "another authority"});
+    Certificate const authority({.name = "another authority", .days_left = 100});
     authority.write(folder / "ca.pem");
     Words const reached{"--node", node.over_tls().at(1), "--tls", "--cacert"};
     auto const check = [&](std::string const& cacert) {
@@ -220,7 +220,7 @@ void check_expiry(TlsNode const& node)
         INFO(near.output);
         CHECK(near.status == status);
         CHECK_THAT(near.output, Contains("CERTIFICATE-EXPIRES") &&
-                                    Contains("certificate for AMQP and the management API expires in"));
+                                    Contains("certificate for AMQP, Prometheus and the management API expires in"));
     }
     node.show(kept);
     auto const well = check(node.file(local::k_authority_file));
