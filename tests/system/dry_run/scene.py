@@ -41,12 +41,11 @@ class Scene:
                           "alertmanager": f"http://127.0.0.1:{witness.proxy(cluster.management_port, http_requests)}"}
 
     def renew_home(self):
-        for folder in (self.home, self.work / "state"):
-            shutil.rmtree(folder, ignore_errors=True)
-        shutil.copytree(self.template, self.home)
-        # A new file for each run: the ssh of a command that was killed can outlive it.
+        shutil.rmtree(self.work / "state", ignore_errors=True)
+        # New paths for each run: the ssh or openssl of a command that was killed can outlive it.
         self.runs += 1
-        self.host_changes = self.work / f"changes-{self.runs}"
+        self.home, self.host_changes = self.work / f"home-{self.runs}", self.work / f"changes-{self.runs}"
+        shutil.copytree(self.template, self.home)
         self.host_changes.write_text("")
 
     def environment(self, home):
