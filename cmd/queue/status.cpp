@@ -271,9 +271,9 @@ base::ExitCode status(Context& context, StatusOptions const& options)
         view = view_with_flow(context, options);
         auto chosen = asked_queues(context, view, options.choice);
         require_some(context, chosen);
-        queues::add_harms(context, chosen);
+        auto const policies = queues::add_harms(context, chosen);
         all = with_copies(context, chosen, view.running, context.deadline(k_status_time + options.observe));
-        auto details = queues::get_details(context, chosen);
+        auto details = queues::get_details(context, chosen, policies);
         for (std::size_t i = 0; i < all.size(); ++i) {
             auto const& settings = all[i].details.emplace(std::move(details[i])).settings;
             if (settings && settings->effective.tied.empty()) { // the statistics take seconds to know

@@ -6,7 +6,6 @@
 #include "management/fields.hpp"
 #include "management/problem.hpp"
 #include "output/console.hpp"
-#include "policy/requests.hpp"
 #include "session/management.hpp"
 #include "topology/behavior.hpp"
 #include "topology/collect.hpp"
@@ -41,13 +40,10 @@ Statistics statistics_in(nlohmann::json const& queue, bool with_rates)
 
 using DetailsByName = std::map<std::string, Details*>;
 
-void add_settings(session::Management& api, std::vector<Listed> const& queues, DetailsByName const& details)
+void add_settings(VhostPolicies const& policies, std::vector<Listed> const& queues, DetailsByName const& details)
 {
-    auto const& vhost = queues.front().queue.vhost;
-    auto const version = api.get(management::path::k_overview, management::read_overview, "overview").version;
-    auto const policies = policy::get_policies(api, vhost);
-    policy::Evaluator const evaluator(policies, policy::rules_of(version));
-    topology::Policies const in_force(version, vhost, policies);
+    policy::Evaluator const evaluator(policies.all, policy::rules_of(policies.version));
+    topology::Policies const in_force(policies.version, queues.front().queue.vhost, policies.all);
     for (auto const& [queue, findings] : queues) {
         management::PolicyQueue subject;
         std::tie(subject.vhost, subject.name, subject.type, subject.arguments, subject.exclusive) =
@@ -129,17 +125,21 @@ std::map<management::QueueKey, Statistics> get_statistics(session::Management& a
     return all;
 }
 
-std::vector<Details> get_details(session::Session& session, std::vector<Listed> const& queues)
+std::vector<Details> get_details(session::Session& session, std::vector<Listed> const& queues,
+                                 std::optional<VhostPolicies> const& policies)
 {
     std::vector<Details> details(queues.size());
     DetailsByName by_name;
     for (std::size_t i = 0; i < queues.size(); ++i) {
         by_name[queues[i].queue.name] = &details[i];
     }
+    if (policies) {
+        add_settings(*policies, queues, by_name);
+    }
     auto const end = session.clock.now() + k_details_time + base::milliseconds(queues.size());
     session::Management api(session,
                             session.settings().deadline ? std::min(end, session.deadline(k_details_time)) : end);
-    for (auto const& add : {add_settings, add_bindings, add_activity}) {
+    for (auto const& add : {add_bindings, add_activity}) {
         try {
             add(api, queues, by_name);
         } catch (base::Error const& error) {

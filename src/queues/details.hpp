@@ -3,7 +3,7 @@
 #include "management/clients.hpp"
 #include "management/queue_checks.hpp"
 #include "policy/explanation.hpp"
-#include "queues/listing.hpp"
+#include "queues/harms.hpp"
 #include "topology/topology.hpp"
 
 #include <map>
@@ -32,7 +32,7 @@ struct StatisticsQuery {
 /// Throws as session::Management does.
 std::map<management::QueueKey, Statistics> get_statistics(session::Management& api, StatisticsQuery const& query);
 
-/// What `queue status` shows of a queue besides its replicas.
+/// What `queue status` shows of a queue in addition to its replicas.
 struct Details {
     Statistics statistics{};
     base::Told<std::vector<topology::Binding>> bindings{}; ///< without that of the default exchange
@@ -41,6 +41,7 @@ struct Details {
 };
 
 /// In the order of the queues, which are of one vhost. What the broker does not answer in a few seconds stays unknown.
-std::vector<Details> get_details(session::Session& session, std::vector<Listed> const& queues);
+std::vector<Details> get_details(session::Session& session, std::vector<Listed> const& queues,
+                                 std::optional<VhostPolicies> const& policies);
 
 } // namespace rmqha::queues

@@ -14,14 +14,16 @@
 
 namespace rmqha::queues {
 
-void add_harms(session::Session& session, std::vector<Listed>& queues)
+std::optional<VhostPolicies> add_harms(session::Session& session, std::vector<Listed>& queues)
 {
     constexpr auto k_harms_time = std::chrono::seconds(5);
+    std::optional<VhostPolicies> read;
     try {
         session::Management api(session, session.clock.now() + k_harms_time);
         auto const& vhost = queues.at(0).queue.vhost;
-        auto const version = api.get(management::path::k_overview, management::read_overview, "overview").version;
-        auto const policies = policy::get_policies(api, vhost);
+        auto const overview = api.get(management::path::k_overview, management::read_overview, "overview");
+        auto const& [version, policies] =
+            read.emplace(VhostPolicies{overview.version, policy::get_policies(api, vhost)});
         topology::Policies const in_force(version, vhost, policies);
         std::optional<topology::Model> model; // a large vhost takes long to list
         policy::Targets targets;
@@ -41,6 +43,7 @@ void add_harms(session::Session& session, std::vector<Listed>& queues)
     } catch (base::Error const& error) {
         session.console.note(fmt::format("policies and the routes of dead letters were not checked: {}", error.what()));
     }
+    return read;
 }
 
 } // namespace rmqha::queues
