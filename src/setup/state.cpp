@@ -103,6 +103,16 @@ void read_clients(session::Management& api, ClusterState& cluster, std::string c
     }
 }
 
+/// The broker lists limits only for the vhosts that have some.
+void add_empty_limits(Desired& setup)
+{
+    for (auto& object : setup.objects) {
+        if (object.id.kind == Kind::vhost) {
+            object.fields.emplace("limits", "{}");
+        }
+    }
+}
+
 } // namespace
 
 ClusterState get_setup(session::Management& api, policy::Checkpoint const& checkpoint)
@@ -123,11 +133,7 @@ ClusterState get_setup(session::Management& api, policy::Checkpoint const& check
     state.setup = expanded(read, {});
     checkpoint();
     set_aside_unmanaged(state.setup, Listing::complete);
-    for (auto& object : state.setup.objects) {
-        if (object.id.kind == Kind::vhost) {
-            object.fields.emplace("limits", "{}"); // only those that have some say so
-        }
-    }
+    add_empty_limits(state.setup);
     return state;
 }
 
@@ -172,11 +178,7 @@ ClusterState get_visible_setup(session::Management& api, Kind kind)
         add(read, list_of(state.version, list.c_str(), std::move(items)));
     }
     state.setup = expanded(read, {});
-    for (auto& object : state.setup.objects) {
-        if (object.id.kind == Kind::vhost) {
-            object.fields.emplace("limits", "{}");
-        }
-    }
+    add_empty_limits(state.setup);
     return state;
 }
 
