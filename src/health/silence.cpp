@@ -30,8 +30,8 @@ bool is_silenced_object(Object const& object, std::string const& pattern)
 std::vector<Silence> parse_silences(std::vector<std::string> const& texts)
 {
     std::vector<Silence> silences;
+    auto const all = codes_of(checks());
     for (auto const& text : texts) {
-        auto const all = codes_of(checks());
         auto const colon = text.find(':');
         auto const object = colon == std::string::npos ? "" : text.substr(colon + 1);
         if (colon == 0 || (colon != std::string::npos && object.empty())) {
