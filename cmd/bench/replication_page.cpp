@@ -13,7 +13,7 @@ using output::Align;
 std::string bench_replication_page(bench::Replication const& replication, output::Layout layout)
 {
     output::Table table({{"ROUND"},
-                         output::Table::nodes("LEADER"),
+                         output::Table::nodes("LEADER", true),
                          {"NEW REPLICA", Align::left, true},
                          {"MESSAGES", Align::right},
                          {"CAUGHT UP IN", Align::right},

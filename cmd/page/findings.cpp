@@ -130,7 +130,7 @@ std::string queues_table(Status const& status, PageOptions const& options)
     });
     output::Table table({{"QUEUE", Align::left, true},
                          output::Table::shared("TYPE"),
-                         output::Table::nodes("LEADER"),
+                         output::Table::nodes("LEADER", true),
                          {"ONLINE", Align::right},
                          {"MESSAGES", Align::right},
                          {.heading = "FINDINGS", .wraps = true}});

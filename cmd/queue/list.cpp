@@ -95,7 +95,7 @@ std::vector<Column> const& columns()
         {"name", {"NAME", Align::left, true}, [](Row const& row) { return row.one.queue.name; }},
         {"type", Table::shared("TYPE"), [](Row const& row) { return row.one.queue.type; }},
         {"state", Table::shared("STATE"), [](Row const& row) { return row.one.queue.state; }},
-        {"leader", Table::nodes("LEADER"),
+        {"leader", Table::nodes("LEADER", true),
          [](Row const& row) {
              auto const& leader = row.one.queue.leader;
              bool const dead = !leader.empty() && !row.view.running.contains(leader);

@@ -37,10 +37,9 @@ public:
 
     /// For a vhost, a type or the like.
     static Column shared(std::string heading) { return {.heading = std::move(heading), .shrinkable = true, .folds = true}; }
-    /// For node names; they fold unless each row is about another node.
-    static Column nodes(std::string heading)
+    /// For node names. They do not fold where the node is what a row is about.
+    static Column nodes(std::string heading, bool folds = false)
     {
-        bool const folds = heading != "NODE";
         return {.heading = std::move(heading), .shrinkable = true, .folds = folds, .has_nodes = true};
     }
 

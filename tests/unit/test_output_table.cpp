@@ -170,7 +170,7 @@ TEST_CASE("what all rows share leaves a table before a name is cut", "[output]")
 {
     using rmqha::output::Table;
     auto const render = [](std::string const& second_leader, int width) {
-        Table table({Table::shared("VHOST"), {.heading = "NAME", .shrinkable = true}, Table::nodes("LEADER")});
+        Table table({Table::shared("VHOST"), {.heading = "NAME", .shrinkable = true}, Table::nodes("LEADER", true)});
         table.add({"openstack", "notifications.info", "rabbit@mq-0.mq-nodes.prod"});
         table.add({"openstack", "conductor", second_leader});
         return table.render({.width = width});
