@@ -108,14 +108,14 @@ public:
         } else if (word == "--") {
             m_only_arguments = true;
         } else if (word.size() > 1 && word.front() == '-') {
-            auto const* const option = find(word.substr(0, word.find('=')));
+            auto const* const option = option_of(m_app, word.substr(0, word.find('=')));
             bool const has_value = option != nullptr && option->get_items_expected_max() > 0;
             m_awaiting = has_value && word.find('=') == std::string::npos ? option : nullptr;
             m_awaiting_word = word;
             if (option != nullptr && m_awaiting == nullptr) {
                 keep(*option, {word});
             }
-        } else if (auto* const sub = subcommand(word)) {
+        } else if (auto* const sub = subcommand_of(*m_app, word)) {
             m_app = sub;
         } else {
             ++m_arguments;
@@ -145,28 +145,12 @@ public:
     }
 
 private:
-    CLI::App* subcommand(std::string const& name) const
-    {
-        auto const found = m_app->get_subcommands([&name](CLI::App* sub) { return sub->get_name() == name; });
-        return name.empty() || found.empty() ? nullptr : found.front();
-    }
-
-    CLI::Option const* find(std::string const& name) const
-    {
-        for (auto* app = m_app; app != nullptr; app = app->get_parent()) {
-            if (auto const* const option = app->get_option_no_throw(name)) {
-                return option;
-            }
-        }
-        return nullptr;
-    }
-
     Candidates after_dash(std::string const& word, Context& context) const
     {
         Candidates found;
         auto const equals = word.find('=');
         if (equals != std::string::npos) {
-            if (auto const* const option = find(word.substr(0, equals))) {
+            if (auto const* const option = option_of(m_app, word.substr(0, equals))) {
                 found = values_of(path_of(*m_app), *option, m_typed, word.substr(equals + 1), context);
                 for (auto& candidate : found) {
                     candidate.word.insert(0, word.substr(0, equals + 1));

@@ -217,16 +217,6 @@ std::optional<HabitMatch> longest_match(std::span<std::string const> words)
     return match;
 }
 
-CLI::Option const* option_of(CLI::App const* command, std::string const& name)
-{
-    for (; command != nullptr; command = command->get_parent()) {
-        if (auto const* const option = command->get_option_no_throw(name)) {
-            return option;
-        }
-    }
-    return nullptr;
-}
-
 Habit const* option_habit(CLI::App const& command, std::string const& name)
 {
     auto const* const habit = std::ranges::find_if(k_option_habits, [&](Habit const& one) {
@@ -252,12 +242,6 @@ bool translate_option(CLI::App const& command, Words& words, std::size_t at)
     }
     auto const* const option = option_of(&command, word);
     return option != nullptr && option->get_items_expected_max() > 0;
-}
-
-CLI::App* subcommand_of(CLI::App& command, std::string const& name)
-{
-    auto const found = command.get_subcommands([&](CLI::App* sub) { return sub->get_name() == name; });
-    return name.empty() || found.empty() ? nullptr : found.front();
 }
 
 /// Where the words stand that are neither options nor their values, and whether they name a command.

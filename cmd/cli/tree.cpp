@@ -175,6 +175,22 @@ std::string path_of(CLI::App const& app)
     return app.get_name().empty() || above.empty() ? above + app.get_name() : above + "." + app.get_name();
 }
 
+CLI::Option const* option_of(CLI::App const* command, std::string const& name)
+{
+    for (; command != nullptr; command = command->get_parent()) {
+        if (auto const* const option = command->get_option_no_throw(name)) {
+            return option;
+        }
+    }
+    return nullptr;
+}
+
+CLI::App* subcommand_of(CLI::App& command, std::string const& name)
+{
+    auto const found = command.get_subcommands([&](CLI::App* sub) { return sub->get_name() == name; });
+    return name.empty() || found.empty() ? nullptr : found.front();
+}
+
 std::string key_of(CLI::Option const& option)
 {
     auto key = option.get_lnames().empty() ? option.get_name() : option.get_lnames().front();
