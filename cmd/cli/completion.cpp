@@ -58,7 +58,7 @@ Candidates from_cluster(std::string kind, Typed const& typed, std::string const&
 Candidates values_of(std::string const& command, CLI::Option const& option, Typed const& typed,
                      std::string const& prefix, Context& context)
 {
-    auto const type = option.get_type_name();
+    auto const type = option.get_option_text().empty() ? option.get_type_name() : option.get_option_text();
     auto const key = key_of(option);
     auto& configuration = context.configuration();
     if (key == "context" || (key == "name" && command.starts_with("context."))) {

@@ -78,6 +78,12 @@ Option Option::delimiter(char letter) const
     return *this;
 }
 
+Option Option::suggest(std::vector<std::string> const& values) const
+{
+    m_option->option_text(CLI::detail::join(values, "|")); // our help does not show this text
+    return *this;
+}
+
 Command Command::add_command(std::string const& name, std::string const& help) const
 {
     m_app->require_subcommand(1);

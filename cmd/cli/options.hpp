@@ -40,6 +40,8 @@ public:
     Option needs(Option other) const;
     /// One value may hold several, with this letter between them.
     Option delimiter(char letter) const;
+    /// Values that the shell completes, and that are too many for the help's left column.
+    Option suggest(std::vector<std::string> const& values) const;
 
 private:
     CLI::Option* m_option;

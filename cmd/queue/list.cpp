@@ -37,7 +37,7 @@ struct ListOptions {
     std::vector<std::string> columns;
 };
 
-/// What a column needs besides the list of queues.
+/// What a column needs in addition to the list of queues.
 enum class Needs { nothing, sizes, rates };
 
 struct Row {
@@ -177,7 +177,7 @@ std::vector<Column> chosen_columns(ListOptions const& options)
     return chosen;
 }
 
-/// The queues with what was fetched of them besides.
+/// The queues, with their statistics if a column needs them.
 struct Listing {
     queues::View view;
     Needs fetched = Needs::nothing;
@@ -198,7 +198,7 @@ void sort_by(Listing& listing, Column const& column, bool reverse)
     queues::sort_by_name(list);
     if (column.name == "name" && !reverse &&
         std::ranges::is_sorted(list, {}, [](auto const& one) { return std::string_view(one.queue.name); })) {
-        return;
+        return; // the usual case, without a cell for each comparison
     }
     std::ranges::stable_sort(list, [&](Listed const& left, Listed const& right) {
         auto const a = listing.row_of(left);
@@ -367,10 +367,13 @@ void add_queue_list(Command queue)
            fmt::format("columns of the table, in this order: {}. JSON has rates, memory and bytes only if they are "
                        "named here or in --sort",
                        fmt::join(names, ", ")))
-        .delimiter(',');
+        .delimiter(',')
+        .suggest(names);
+    names.emplace_back("risk");
     sub.add_text("--sort", options->sort, "COLUMN",
                  "sort by any of those columns (default name), or by risk; the highest figures come first")
-        .refuse_empty();
+        .refuse_empty()
+        .suggest(names);
     sub.add_flag("--reverse", options->reverse, "reverse the order");
     sub.add_number("--limit", options->limit, {.low = 1}, "show only the first N queues");
     sub.set_examples(
