@@ -1,4 +1,6 @@
 """The flow findings of `monitor check`; `client close`, `queue why` and `queue status`. pika is the witness."""
+import re
+
 import pytest
 
 from lab.cluster import Cluster
@@ -96,11 +98,13 @@ class TestCommands:
         scene.run(Publisher, "sender", "", ["q"], 10)
         eventually(vhost, "queue why q", lambda answer: (answer["verdict"], answer["stops_at"]) == ("stopped", "limits"))
 
-    @pytest.mark.parametrize("arguments", [{}, {"dead_letter_exchange": "", "dead_letter_routing_key": "typo"}])
-    def test_why_does_not_call_rejected_messages_consumed(self, scene, vhost, arguments):
+    @pytest.mark.parametrize("arguments, reason", [
+        ({}, "the queue has no dead-letter exchange, so the messages are lost$"),
+        ({"dead_letter_exchange": "", "dead_letter_routing_key": "typo"}, 'dead letters go to .*"typo".*: they are lost$')])
+    def test_why_does_not_call_rejected_messages_consumed(self, scene, vhost, arguments, reason):
         scene.queue(kind="classic", **arguments)
         scene.run(Publisher, "sender", "", ["q"], 10)
         scene.run(Consumer, "worker", "q", "reject")
         answer = eventually(vhost, "queue why q", lambda answer: answer["stops_at"] == "consumers"
                             and answer["verdict"] == "stopped")
-        assert " are lost" in answer["reason"]
+        assert re.search(reason, answer["reason"])
