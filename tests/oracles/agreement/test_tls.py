@@ -5,7 +5,7 @@ import pytest
 
 from lab.cluster import Cluster
 from oracles.agreement import observers
-from oracles.agreement.certificates import FAULTS, LISTENERS, Certificates
+from oracles.agreement.certificates import FAULTS, LISTENERS, Certificates, Fault
 
 READING = ["monitor check", "monitor status", "cluster tls check", "failover detect"]
 RECOVER = "failover recover --cluster --dry-run"
@@ -49,6 +49,19 @@ def test_a_certificate_that_clients_reject(certificates, name, listeners):
     assert all(certificates.is_accepted(one) for one in listeners)
     observers.await_fine(cluster.rmqha, READING)
     observers.await_fine(plain, READING)
+
+
+@pytest.mark.main
+def test_the_subject_and_the_days_that_are_left(certificates, cleanup):
+    days = 200
+    cleanup.callback(certificates.reload)
+    cleanup.callback(certificates.mend, LISTENERS)
+    certificates.plant(Fault("", days=days), LISTENERS)
+    listeners = certificates.cluster.rmqha.json(f"cluster tls check --days {days + 1}", exits=1)["listeners"]
+    assert sorted(one["subject"].replace(" ", "") for one in listeners) == sorted(f"CN={name}" for name in LISTENERS)
+    for one in listeners:
+        assert one["problems"] in ([f"expires in {days} days"], [f"expires in {days - 1} days"])
+    certificates.cluster.rmqha(f"cluster tls check --days {days - 2}")
 
 
 def test_a_key_file_that_is_missing(certificates):
