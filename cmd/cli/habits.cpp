@@ -64,11 +64,12 @@ constexpr std::array k_command_habits{
     Habit{"DELETE operator policy", "policy delete --operator NAME"},
     Habit{"add user|create user|declare user|change password|user passwd|user password|passwd",
           "setup set user NAME password_file=FILE"},
-    Habit{"CREATE user limit|user limit|DELETE user limit", "setup set user NAME max-connections=N max-channels=N"},
+    Habit{"CREATE user limit|user limit|user set-limit|DELETE user limit",
+          "setup set user NAME max-connections=N max-channels=N"},
     Habit{"LIST user limit", "setup list users"},
-    Habit{"revoke|user revoke", "setup delete permission USER"},
+    Habit{"revoke|user revoke|revoke permission", "setup delete permission USER"},
     Habit{"CREATE user tag|user tag|user set-tag", "setup set user NAME tags=TAG"},
-    Habit{"CREATE permission|grant|user grant",
+    Habit{"CREATE permission|grant|user grant|grant permission",
           "setup set permission USER configure=PATTERN write=PATTERN read=PATTERN"},
     Habit{"LIST user permission|user permission", "setup list permissions USER"},
     Habit{"CREATE topic permission", "setup set topic-permission USER exchange=NAME write=PATTERN read=PATTERN"},
@@ -248,6 +249,7 @@ bool translate_option(CLI::App const& command, Words& words, std::size_t at)
 struct CommandWords {
     std::vector<std::size_t> places{};
     bool is_known = true;
+    CLI::App* group = nullptr; ///< the one that lacks the command
 };
 
 /// Translates the options on its way.
@@ -268,6 +270,7 @@ CommandWords read_words(CLI::App& root, Words& words)
             command = sub;
         } else if (command->get_require_subcommand_min() > 0) {
             read.is_known = false;
+            read.group = command;
         }
     }
     return read;
@@ -287,6 +290,9 @@ std::vector<std::string> without_synonyms(CLI::App& root, std::vector<std::strin
     std::ranges::transform(read.places, std::back_inserter(typed), [&](std::size_t at) { return words[at]; });
     auto const match = read.is_known ? std::nullopt : longest_match(typed);
     if (!match || !match->is_synonym) {
+        if (!read.is_known && read.group != &root) { // or CLI11 would read "setup vhost delete" as "setup delete"
+            std::ranges::for_each(read.group->get_subcommands({}), [](CLI::App* sub) { sub->disabled(); });
+        }
         return translated;
     }
     for (auto count = match->words; count-- > 0;) {

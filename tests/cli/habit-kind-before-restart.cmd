@@ -1,0 +1,2 @@
+64
+setup shovel restart mover

@@ -1,0 +1,2 @@
+64
+setup vhost delete old --yes
