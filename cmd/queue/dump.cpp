@@ -57,7 +57,7 @@ void answer_dump(Context& context, DumpOptions const& options, transfer::Scan co
     auto const& facts = scan.facts();
     auto const& report = scan.report();
     auto const skipped = report.tally.read - report.tally.selected;
-    auto line = fmt::format(R"(dumped {} of queue "{}" in vhost "{}" to {} ({}) in {})",
+    auto line = fmt::format(R"(dumped {} of queue "{}" in vhost "{}" to {} ({}, gzip) in {})",
                             base::counted(saved.totals.messages, "message"), facts.queue.name, facts.vhost,
                             options.file, base::format_size(file_size), base::format_duration(report.elapsed));
     line += saved.earlier > 0 ? fmt::format(", {} by an earlier run", base::format_count(saved.earlier)) : "";
