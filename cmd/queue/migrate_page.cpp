@@ -170,8 +170,8 @@ std::string migration_page(MigrationReport const& report, output::Layout layout)
     bool const any = std::ranges::any_of(plan.queues, &migration::QueueVerdict::is_candidate);
     if (any) {
         if (plan.messages > 0) {
-            text += fmt::format("\n{}{} messages to move: about {} at 1,000 per second\n",
-                                plan.messages_known ? "" : "at least ", base::format_count(plan.messages),
+            text += fmt::format("\n{}{} to move: about {} at 1,000 per second\n",
+                                plan.messages_known ? "" : "at least ", base::counted(plan.messages, "message"),
                                 base::format_duration(std::max(plan.time_to_move, std::chrono::seconds(1))));
         }
         text += "\nWhat clients notice:\n";

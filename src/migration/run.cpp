@@ -73,10 +73,10 @@ std::vector<std::string> ready_queues(Plan const& plan)
         }
     }
     if (first != nullptr) {
-        throw base::Error(base::ExitCode::no, fmt::format("not ready: {}", fmt::join(objections, ", ")),
-                          fmt::format("Nothing was changed. The first objection: {}. See all of them with --plan{}.",
-                                      first->text,
-                                      first->acceptable ? ", or override this one with --accept " + first->key : ""));
+        throw base::Error(
+            base::ExitCode::no, fmt::format("not ready: {}", fmt::join(objections, ", ")),
+            fmt::format("Nothing was changed. The first objection: {}. Add --plan to see all of them{}.", first->text,
+                        first->acceptable ? ", or --accept " + first->key + " to override this one" : ""));
     }
     topology::refuse(plan.obstacles);
     return ready;
