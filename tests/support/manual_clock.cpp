@@ -2,7 +2,30 @@
 
 #include "base/stop.hpp"
 
+#include <unistd.h>
+
+#include <filesystem>
+#include <fstream>
+#include <thread>
+
 namespace rmqha::test {
+
+namespace {
+
+/// Runnable, or waiting for a disk.
+bool is_another_thread_busy()
+{
+    for (auto const& task : std::filesystem::directory_iterator("/proc/self/task")) {
+        std::string stat; // "ID (NAME) STATE ..."; stays empty if the thread has just ended
+        if (task.path().filename() != std::to_string(::gettid()) &&
+            std::getline(std::ifstream(task.path() / "stat"), stat) && stat.substr(stat.rfind(')')).find_first_of("RD") == 2) {
+            return true;
+        }
+    }
+    return false;
+}
+
+} // namespace
 
 base::TimePoint ManualClock::now() const
 {
@@ -19,6 +42,9 @@ std::chrono::system_clock::time_point ManualClock::wall() const
 
 void ManualClock::sleep_until(base::TimePoint until, base::Stop const& stop)
 {
+    while (m_after_others && until > now() && is_another_thread_busy()) {
+        std::this_thread::sleep_for(std::chrono::microseconds(200));
+    }
     stop.throw_if_requested();
     std::scoped_lock const lock(m_mutex);
     auto const pause = until - (m_start + m_passed);

@@ -65,7 +65,7 @@ public:
     };
 
     std::string version = "4.2.5";
-    ManualClock clock;
+    ManualClock clock{/*after_others=*/true};
     std::map<std::string, MemoryQueue> queues;
     std::map<std::string, std::string> exchanges; ///< their types
     std::set<Binding> bindings;
