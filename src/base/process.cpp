@@ -21,7 +21,6 @@
 #include <fstream>
 #include <iterator>
 #include <memory>
-#include <sstream>
 #include <system_error>
 
 namespace rmqha::base {
@@ -175,25 +174,9 @@ int start_detached(Command const& command, std::string const& log)
 
 void require_program(std::string const& program)
 {
-    std::vector<std::string> places{program};
-    if (program.find('/') == std::string::npos) {
-        places.clear();
-        std::istringstream folders(environment("PATH").value_or("/bin:/usr/bin")); // execvp's own default
-        for (std::string folder; std::getline(folders, folder, ':');) {
-            places.push_back((folder.empty() ? "." : folder) + "/" + program);
-        }
+    if (int const error = exec_error(program); error != 0) {
+        fail(ExitCode::usage, "cannot run {}: {}", program, std::generic_category().message(error));
     }
-    int reason = ENOENT;
-    for (auto const& place : places) {
-        if (program.empty() || ::access(place.c_str(), X_OK) != 0) {
-            reason = errno == EACCES ? EACCES : reason;
-        } else if (std::filesystem::is_directory(place)) {
-            reason = EACCES; // as execve says
-        } else {
-            return;
-        }
-    }
-    fail(ExitCode::usage, "cannot run {}: {}", program, std::generic_category().message(reason));
 }
 
 std::string this_process()

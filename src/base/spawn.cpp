@@ -8,6 +8,8 @@
 
 #include <algorithm>
 #include <csignal>
+#include <filesystem>
+#include <sstream>
 #include <string_view>
 #include <system_error>
 
@@ -49,6 +51,29 @@ std::vector<char*> pointers(std::vector<std::string>& strings)
 
 } // namespace
 
+int exec_error(std::string const& program)
+{
+    std::vector<std::string> places{program};
+    if (program.find('/') == std::string::npos) {
+        places.clear();
+        std::istringstream folders(environment("PATH").value_or("/bin:/usr/bin")); // execvp's own default
+        for (std::string folder; std::getline(folders, folder, ':');) {
+            places.push_back((folder.empty() ? "." : folder) + "/" + program);
+        }
+    }
+    int reason = ENOENT;
+    for (auto const& place : places) {
+        if (program.empty() || ::access(place.c_str(), X_OK) != 0) {
+            reason = errno == EACCES ? EACCES : reason;
+        } else if (std::filesystem::is_directory(place)) {
+            reason = EACCES; // as execve says
+        } else {
+            return 0;
+        }
+    }
+    return reason;
+}
+
 Spawn::Spawn(short flags)
 {
     posix_spawn_file_actions_init(&m_actions);
@@ -77,10 +102,15 @@ pid_t Spawn::start(Command const& command)
     auto arguments = command.argv;
     auto variables = environment_of(command);
     pid_t pid = 0;
-    int const error = ::posix_spawnp(&pid, command.argv.at(0).c_str(), &m_actions, &m_attributes,
-                                     pointers(arguments).data(), pointers(variables).data());
+    // Under qemu-user, posix_spawnp() does not report a failed exec: the child just exits with 127.
+    auto const& program = command.argv.at(0);
+    int error = command.folder.empty() || program.starts_with('/') ? exec_error(program) : 0;
+    if (error == 0) {
+        error = ::posix_spawnp(&pid, program.c_str(), &m_actions, &m_attributes, pointers(arguments).data(),
+                               pointers(variables).data());
+    }
     if (error != 0) {
-        fail(ExitCode::unavailable, "cannot run {}: {}", command.argv[0], std::generic_category().message(error));
+        fail(ExitCode::unavailable, "cannot run {}: {}", program, std::generic_category().message(error));
     }
     return pid;
 }

@@ -9,6 +9,9 @@
 
 namespace rmqha::base {
 
+/// The errno with which execvp() would fail to find or run this program; 0 if there is none.
+int exec_error(std::string const& program);
+
 /// posix_spawn's file actions and attributes, set up for a child with clean signals.
 class Spawn {
 public:
