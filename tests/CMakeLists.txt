@@ -39,6 +39,9 @@ set(RMQHA_TEST_TIMEOUT 1500)
 add_test(NAME unit_tests COMMAND unit_tests -d yes ~[sweep])
 add_test(NAME sweep COMMAND unit_tests -d yes [sweep])
 set_tests_properties(unit_tests sweep PROPERTIES LABELS unit TIMEOUT 3600 COST 100)
+if(CMAKE_CROSSCOMPILING) # emulation takes ten times as long
+    set_tests_properties(unit_tests sweep PROPERTIES TIMEOUT 14400)
+endif()
 if(IS_DIRECTORY /dev/shm) # half of its time would go to fsync
     set_tests_properties(sweep PROPERTIES ENVIRONMENT TMPDIR=/dev/shm)
 endif()
