@@ -158,8 +158,8 @@ void Child::advance(Waits const& waits)
 
 void Child::signal(int number) noexcept
 {
-    if (m_pid > 0) {
-        ::kill(-m_pid, number);
+    if (m_pid > 0 && ::kill(-m_pid, number) != 0) {
+        ::kill(m_pid, number); // under qemu-user, a new child may not have its process group yet
     }
 }
 
