@@ -29,7 +29,8 @@ public:
         std::filesystem::create_directories(folder / "mnesia");
         std::filesystem::copy_file("/bin/sleep", folder / "beam.smp");
         base::write_file(folder / "begin",
-                         fmt::format("#!/bin/sh\n{0}/beam.smp 600 >/dev/null 2>&1 &\necho $! >{0}/mnesia/$1.pid\n",
+                         fmt::format("#!/bin/sh\n{0}/beam.smp 600 >/dev/null 2>&1 &\necho $! >{0}/mnesia/$1.pid\n"
+                                     "until grep -q beam.smp /proc/$!/comm; do :; done\n", // it is a shell until then
                                      folder.path().string()),
                          0700);
         base::write_file(folder / "systemctl",
