@@ -34,6 +34,13 @@ void replace_group(pid_t from, pid_t to) noexcept
     }
 }
 
+void signal_group(pid_t leader, int number) noexcept
+{
+    if (::kill(-leader, number) != 0) {
+        ::kill(leader, number); // under qemu-user, a new child may not have its process group yet
+    }
+}
+
 struct Pipe {
     Fd read;
     Fd write;
@@ -158,8 +165,8 @@ void Child::advance(Waits const& waits)
 
 void Child::signal(int number) noexcept
 {
-    if (m_pid > 0 && ::kill(-m_pid, number) != 0) {
-        ::kill(m_pid, number); // under qemu-user, a new child may not have its process group yet
+    if (m_pid > 0) {
+        signal_group(m_pid, number);
     }
 }
 
@@ -167,7 +174,7 @@ void Child::kill_all() noexcept
 {
     for (auto const& group : g_groups) {
         if (auto const pid = group.load(); pid > 0) {
-            ::kill(-pid, SIGKILL);
+            signal_group(pid, SIGKILL);
         }
     }
 }
