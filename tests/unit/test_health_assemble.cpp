@@ -420,6 +420,24 @@ TEST_CASE("a user that may log in but not monitor learns which tag is missing")
     CHECK(gap(snapshot, "VIEWS-DISAGREE") != nullptr);
 }
 
+TEST_CASE("after a timeout, the remedy names the limits that apply")
+{
+    auto const remedy_after = [](std::string const& reason) {
+        auto answers = three();
+        Problem const late{Problem::Kind::silent, reason};
+        for (NodeAnswers& node : answers.nodes) {
+            node.nodes = late;
+            node.alarms = late;
+            node.metrics = late;
+        }
+        auto const snapshot = assemble(answers);
+        REQUIRE(gap(snapshot, "ALARM-MEMORY") != nullptr);
+        return gap(snapshot, "ALARM-MEMORY")->remedy;
+    };
+    CHECK(remedy_after("no answer within 3.0s") == "allow more time with --deadline");
+    CHECK(remedy_after("no TLS handshake within 3.0s") == "allow more time with --connection-timeout and --deadline");
+}
+
 TEST_CASE("a login refused for lack of permission tells that the node lives")
 {
     auto answers = three();
