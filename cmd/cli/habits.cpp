@@ -248,8 +248,7 @@ bool translate_option(CLI::App const& command, Words& words, std::size_t at)
 /// Where the words stand that are neither options nor their values, and whether they name a command.
 struct CommandWords {
     std::vector<std::size_t> places{};
-    bool is_known = true;
-    CLI::App* group = nullptr; ///< the one that lacks the command
+    CLI::App* lacking = nullptr; ///< the group that has no such command; null if the command exists
 };
 
 /// Translates the options on its way.
@@ -266,11 +265,10 @@ CommandWords read_words(CLI::App& root, Words& words)
             continue;
         }
         read.places.push_back(at);
-        if (auto* const sub = read.is_known ? subcommand_of(*command, words[at]) : nullptr) {
+        if (auto* const sub = read.lacking == nullptr ? subcommand_of(*command, words[at]) : nullptr) {
             command = sub;
         } else if (command->get_require_subcommand_min() > 0) {
-            read.is_known = false;
-            read.group = command;
+            read.lacking = command;
         }
     }
     return read;
@@ -288,10 +286,10 @@ std::vector<std::string> without_synonyms(CLI::App& root, std::vector<std::strin
     auto const read = read_words(root, translated);
     Words typed;
     std::ranges::transform(read.places, std::back_inserter(typed), [&](std::size_t at) { return words[at]; });
-    auto const match = read.is_known ? std::nullopt : longest_match(typed);
+    auto const match = read.lacking == nullptr ? std::nullopt : longest_match(typed);
     if (!match || !match->is_synonym) {
-        if (!read.is_known && read.group != &root) { // or CLI11 would read "setup vhost delete" as "setup delete"
-            std::ranges::for_each(read.group->get_subcommands({}), [](CLI::App* sub) { sub->disabled(); });
+        if (read.lacking != nullptr && read.lacking != &root) { // or "setup vhost delete" is read as "setup delete"
+            std::ranges::for_each(read.lacking->get_subcommands({}), [](CLI::App* sub) { sub->disabled(); });
         }
         return translated;
     }
