@@ -33,7 +33,7 @@ inline constexpr auto* k_command_line = "-- COMMAND";
 std::string path_of(CLI::App const& app);
 /// The command's option of this name, or that of a command above it; null if there is none.
 CLI::Option const* option_of(CLI::App const* command, std::string const& name);
-/// Null if there is none of this name.
+/// The subcommand with this name, or null.
 CLI::App* subcommand_of(CLI::App& command, std::string const& name);
 /// The name in configuration files: "idle_timeout" for --idle-timeout.
 std::string key_of(CLI::Option const& option);

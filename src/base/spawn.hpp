@@ -9,7 +9,7 @@
 
 namespace rmqha::base {
 
-/// The errno with which execvp() would fail to find or run this program; 0 if there is none.
+/// The errno with which execvp() would fail to find or run this program; 0 if it can be run.
 int exec_error(std::string const& program);
 
 /// posix_spawn's file actions and attributes, set up for a child with clean signals.
