@@ -31,7 +31,7 @@ auto reader(T& target, Parse parse, char const* kind, char const* hint)
 template <typename T>
 auto duration_reader(T& target)
 {
-    return reader(target, base::parse_duration, "duration", "Write durations with a unit: 250ms, 3s, 5m, 2h.");
+    return reader(target, base::parse_duration, "duration", "Write durations with a unit: 250ms, 3s, 5m, 2h, 1d.");
 }
 
 template <typename T>

@@ -19,7 +19,7 @@ struct Unit {
 };
 
 constexpr std::array k_time_units{Unit{"ms", 1}, Unit{"s", 1e3}, Unit{"m", 60e3}, Unit{"h", 3600e3},
-                                  Unit{"d", 86400e3}};
+                                  Unit{"d", 86400e3}, Unit{"D", 86400e3}}; // max-age spells days "D"
 /// In small letters. A letter alone counts by 1000, as RabbitMQ reads it since 3.13.
 constexpr std::array k_size_units{Unit{"", 1},
                                   Unit{"b", 1},

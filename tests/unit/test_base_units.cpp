@@ -12,6 +12,7 @@ TEST_CASE("durations are read with their unit and nothing else", "[base]")
     CHECK(parse_duration("5m") == 5min);
     CHECK(parse_duration("2h") == 2h);
     CHECK(parse_duration("1d") == 24h);
+    CHECK(parse_duration("7D") == 168h);
     CHECK(parse_duration("0ms") == 0ms);
     CHECK(parse_duration("1h30m") == 90min);
     CHECK(parse_duration("1d2h3m4s5ms") == 26h + 3min + 4s + 5ms);
