@@ -90,9 +90,8 @@ constexpr std::array k_command_habits{
     Habit{"setup DELETE", "setup delete KIND NAME"},
     Habit{"export definition", "setup export FILE"},
     Habit{"import definition|import|setup import", "setup apply FILE"},
-    Habit{"cluster status|SHOW overview|overview|health|health check|alarm|LIST alarm|LIST node|SHOW node|node status",
-          "monitor status"},
-    Habit{"ping|check running|check local alarm|node health check|aliveness", "monitor check"},
+    Habit{"cluster status|SHOW overview|overview|alarm|LIST alarm|LIST node|SHOW node|node status", "monitor status"},
+    Habit{"health|health check|ping|check running|check local alarm|node health check|aliveness", "monitor check"},
     Habit{"memory|memory breakdown|show memory breakdown in byte|top node|node memory", "monitor usage"},
     Habit{"top|dashboard", "monitor watch"},
     Habit{"queue watch|queue top|queue rate|queue stat", "queue list --columns name,messages,publish-rate,ack-rate"},
@@ -331,7 +330,10 @@ std::string hint_for_option(CLI::App& command, std::string const& name)
     auto const path = path_of(command);
     auto const* const habit = option_habit(command, name);
     bool const is_key = name.starts_with("--") && name != "--name" && habit == nullptr;
-    if (is_key && is_one_of(path, "setup.set|setup.list|setup.delete")) {
+    if (is_key && path == "setup.list") {
+        return R"(Use: rmqha setup list KIND [NAME] [KEY=VALUE...]; "rmqha setup list --help" has examples.)";
+    }
+    if (is_key && is_one_of(path, "setup.set|setup.delete")) {
         auto const& kind = command.get_option("kind")->results();
         return fmt::format(R"(Write KEY=VALUE, without dashes. "rmqha setup set {} --help" lists the keys.)",
                            kind.empty() ? "KIND" : kind.front());

@@ -1,0 +1,2 @@
+64
+binding list --exchange orders
