@@ -2,6 +2,21 @@
 set(RMQHA_LIVE_VERSIONS "3.13;4.3" CACHE STRING "RabbitMQ versions of the live tests (of those scripts/brokers knows)")
 set(RMQHA_LIVE_STATE ${CMAKE_BINARY_DIR}/live-state)
 
+# What starts a test that is not pytest's, so that "scripts/test --for" can hold it back.
+set(RMQHA_GATE ${CMAKE_CURRENT_SOURCE_DIR}/results/gate)
+set(RMQHA_GATED SKIP_REGULAR_EXPRESSION ^time-is-up)
+# Limits are against tests that never end: no machine is too slow for them.
+set(RMQHA_TEST_TIMEOUT 1500)
+
+# add_gated_test(NAME LABEL COMMAND...)
+function(add_gated_test name label)
+    add_test(NAME ${name} COMMAND ${RMQHA_GATE} ${ARGN})
+    set_tests_properties(${name} PROPERTIES LABELS ${label} ${RMQHA_GATED})
+    if(label MATCHES "^(cli|structure|share-main)$")
+        set_tests_properties(${name} PROPERTIES TIMEOUT ${RMQHA_TEST_TIMEOUT})
+    endif()
+endfunction()
+
 find_package(Catch2 REQUIRED)
 include(Catch)
 
@@ -33,12 +48,11 @@ compile_together(unit_tests unit/test_ agents amqp "audit|bundle|usage" base ben
 target_link_libraries(unit_tests PRIVATE rmqha_test_support rmqha_test_main rmqha_cmd)
 # Linked first, so that their optimised instances of templates win over those of the tests: the sweep takes a third of the time.
 target_link_options(unit_tests PRIVATE "LINKER:--whole-archive,$<TARGET_FILE:rmqha_lib>,$<TARGET_FILE:rmqha_cmd>,--no-whole-archive")
-# Limits are against tests that never end: no machine is too slow for them.
-set(RMQHA_TEST_TIMEOUT 1500)
 # All in one go: as a process for each they take three times as long, and ctest loses those with a semicolon in their name.
-add_test(NAME unit_tests COMMAND unit_tests -d yes ~[sweep])
-add_test(NAME sweep COMMAND unit_tests -d yes [sweep])
-set_tests_properties(unit_tests sweep PROPERTIES LABELS unit TIMEOUT 3600 COST 100)
+set(unit_program ${CMAKE_CROSSCOMPILING_EMULATOR} $<TARGET_FILE:unit_tests>)
+add_gated_test(unit_tests unit ${unit_program} -d yes ~[sweep])
+add_gated_test(sweep unit ${unit_program} -d yes [sweep])
+set_tests_properties(unit_tests sweep PROPERTIES TIMEOUT 3600 COST 100)
 if(CMAKE_CROSSCOMPILING) # emulation takes ten times as long
     set_tests_properties(unit_tests sweep PROPERTIES TIMEOUT 14400)
 endif()
@@ -61,28 +75,21 @@ endif()
 file(GLOB RMQHA_CLI_CASES CONFIGURE_DEPENDS cli/*.cmd)
 foreach(case ${RMQHA_CLI_CASES})
     get_filename_component(name ${case} NAME_WE)
-    add_test(NAME cli.${name} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/cli/run ${RMQHA_PROGRAM} ${case})
-    set_tests_properties(cli.${name} PROPERTIES LABELS cli TIMEOUT ${RMQHA_TEST_TIMEOUT})
+    add_gated_test(cli.${name} cli ${CMAKE_CURRENT_SOURCE_DIR}/cli/run ${RMQHA_PROGRAM} ${case})
 endforeach()
-add_test(NAME cli.reference COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/cli/reference ${PROJECT_SOURCE_DIR} ${RMQHA_PROGRAM})
-set_tests_properties(cli.reference PROPERTIES LABELS cli TIMEOUT ${RMQHA_TEST_TIMEOUT})
+add_gated_test(cli.reference cli ${CMAKE_CURRENT_SOURCE_DIR}/cli/reference ${PROJECT_SOURCE_DIR} ${RMQHA_PROGRAM})
 
-foreach(name includes completions manual suites contract input habits)
-    add_test(NAME structure.${name} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/structure/${name} ${PROJECT_SOURCE_DIR} $<TARGET_FILE:rmqha>)
-    set_tests_properties(structure.${name} PROPERTIES LABELS structure TIMEOUT ${RMQHA_TEST_TIMEOUT})
+foreach(name includes completions manual suites contract input habits results)
+    add_gated_test(structure.${name} structure ${CMAKE_CURRENT_SOURCE_DIR}/structure/${name} ${PROJECT_SOURCE_DIR} $<TARGET_FILE:rmqha>)
 endforeach()
-add_test(NAME structure.share COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/package/share/names ${PROJECT_SOURCE_DIR})
-set_tests_properties(structure.share PROPERTIES LABELS structure TIMEOUT ${RMQHA_TEST_TIMEOUT})
+add_gated_test(structure.share structure ${CMAKE_CURRENT_SOURCE_DIR}/package/share/names ${PROJECT_SOURCE_DIR})
 
 set(package ${CMAKE_CURRENT_SOURCE_DIR}/package)
-add_test(NAME share.alert-rules COMMAND promtool test rules ${package}/share/prometheus-rules-test.yml)
-add_test(NAME share.deployment COMMAND ${package}/share/deployment $<TARGET_FILE:rmqha>)
-add_test(NAME browser.reports COMMAND ${package}/browser/reports $<TARGET_FILE:rmqha> ${CMAKE_CURRENT_SOURCE_DIR}/data/bench)
-set_tests_properties(share.alert-rules share.deployment browser.reports PROPERTIES LABELS share-main TIMEOUT ${RMQHA_TEST_TIMEOUT})
+add_gated_test(share.alert-rules share-main promtool test rules ${package}/share/prometheus-rules-test.yml)
+add_gated_test(share.deployment share-main ${package}/share/deployment $<TARGET_FILE:rmqha>)
+add_gated_test(browser.reports share-main ${package}/browser/reports $<TARGET_FILE:rmqha> ${CMAKE_CURRENT_SOURCE_DIR}/data/bench)
 
 # These two build in directories of their own, with both cores.
-add_test(NAME package COMMAND ${package}/all)
-add_test(NAME fuzz COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/run)
-foreach(name package fuzz)
-    set_tests_properties(${name} PROPERTIES LABELS ${name} RUN_SERIAL ON)
-endforeach()
+add_gated_test(package package ${package}/all)
+add_gated_test(fuzz fuzz ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/run)
+set_tests_properties(package fuzz PROPERTIES RUN_SERIAL ON)

@@ -12,6 +12,7 @@ from lab.datacenter import Datacenter
 from lab.hosts import Network
 from lab.program import ROOT, Process, Program, Unavailable
 from lab.witness import Vhost
+from results.plugin import Plugin
 
 SKIPPED = 77  # the exit code when this machine could run none of the tests
 
@@ -38,7 +39,9 @@ def pytest_addoption(parser):
     add("--image", type=os.path.abspath, help="containers: run the monitor from this image of scripts/package")
 
 
-def pytest_configure():
+def pytest_configure(config):
+    if "RMQHA_RESULTS" in os.environ:
+        config.pluginmanager.register(Plugin())
     signal.signal(signal.SIGTERM, signal.default_int_handler)  # so that clusters are taken down
 
 

@@ -7,7 +7,7 @@ function(add_pytest name label)
     add_test(NAME ${name} WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR}
         COMMAND /usr/bin/python3 -B -m pytest --program=$<TARGET_FILE:rmqha> --brokers=${brokers} ${ARGN})
     set_tests_properties(${name} PROPERTIES LABELS ${label} COST 30 SKIP_RETURN_CODE 77
-        ENVIRONMENT RMQHA_LAB_HOMES=${RMQHA_LIVE_STATE})
+        ENVIRONMENT "RMQHA_LAB_HOMES=${RMQHA_LIVE_STATE};RMQHA_TEST=${name}")
     if(label MATCHES -main$)
         set_tests_properties(${name} PROPERTIES TIMEOUT 1800)
     endif()

@@ -4,6 +4,8 @@ add_executable(live_tests ${RMQHA_LIVE_TESTS})
 compile_together(live_tests test_ bench consume failover monitor policy queue)
 target_link_libraries(live_tests PRIVATE rmqha_test_support rmqha_test_main)
 add_dependencies(live_tests rmqha)
+# The only way to have catch_discover_tests put a command before each test.
+set_target_properties(live_tests PROPERTIES CROSSCOMPILING_EMULATOR ${RMQHA_GATE})
 
 list(GET RMQHA_LIVE_VERSIONS -1 newest)
 foreach(version IN LISTS RMQHA_LIVE_VERSIONS)
@@ -29,7 +31,7 @@ foreach(version IN LISTS RMQHA_LIVE_VERSIONS)
     set(tags "[main]" "~[main]")
     set(labels live-main live)
     foreach(tag label IN ZIP_LISTS tags labels)
-        set(common TEST_PREFIX "${version}/" EXTRA_ARGS --name ${version} PROPERTIES TIMEOUT 1800)
+        set(common TEST_PREFIX "${version}/" EXTRA_ARGS --name ${version} PROPERTIES TIMEOUT 1800 ${RMQHA_GATED})
         foreach(kind IN ITEMS live cluster)
             set(name ${version}-${kind})
             catch_discover_tests(live_tests TEST_SPEC "[${kind}]${tag}${choice}" ${common} LABELS ${label} COST 20
@@ -46,8 +48,8 @@ foreach(version IN LISTS RMQHA_LIVE_VERSIONS)
     set(tags oracle soak migration rolling)
     set(labels health-oracle soak migration-soak rolling-soak)
     foreach(tag label IN ZIP_LISTS tags labels)
-        add_test(NAME ${version}/${label} COMMAND live_tests "[.${tag}]")
-        set_tests_properties(${version}/${label} PROPERTIES LABELS ${label} ENVIRONMENT RMQHA_TEST_CLUSTER=test-${version}-cluster
+        add_gated_test(${version}/${label} ${label} $<TARGET_FILE:live_tests> "[.${tag}]")
+        set_tests_properties(${version}/${label} PROPERTIES ENVIRONMENT RMQHA_TEST_CLUSTER=test-${version}-cluster
             FIXTURES_REQUIRED cluster-${version}-cluster RESOURCE_LOCK cluster-${version}-cluster)
     endforeach()
 endforeach()
