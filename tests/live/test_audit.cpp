@@ -307,8 +307,9 @@ TEST_CASE("an audit sees limits that are none, and by a node's own tools what th
     };
     ask();
     auditor.seen("AUDIT-DISK-LIMIT", "rabbit");
-    bool const may_ignore = !cluster.version().starts_with("4.3"); // its metadata store heals by itself
-    if (may_ignore) {
+    if (cluster.uses_khepri()) { // it heals by itself
+        CHECK(auditor.finding("AUDIT-PARTITION-IGNORE", "").is_null());
+    } else {
         auditor.seen("AUDIT-PARTITION-IGNORE", file, "CRITICAL");
     }
     auditor.seen("AUDIT-VERSION-EOL", "rabbit");

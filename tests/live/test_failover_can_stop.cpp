@@ -124,9 +124,7 @@ TEST_CASE("failover can-stop: the nodes left must be enough for the metadata sto
     Words const two{"rabbit1", "rabbit2", "--deadline",
                     "2m"}; // a busy machine takes long to start the node's own tools
     auto const report = stopping.until(two, [](json const& now) { return now.at("verdict") != "unknown"; });
-    auto const flags = json::parse(stopping.cluster.manage(1, "GET", "/api/feature-flags").body);
-    bool const khepri = std::ranges::any_of(
-        flags, [](json const& flag) { return flag.at("name") == "khepri_db" && flag.at("state") == "enabled"; });
+    bool const khepri = stopping.cluster.uses_khepri();
     REQUIRE(stopping.objects(report, "STOP-METADATA-MAJORITY", "CRITICAL") == khepri);
     if (khepri) {
         return; // there is no handling of partitions to choose

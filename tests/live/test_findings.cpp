@@ -229,6 +229,7 @@ TEST_CASE("nodes that do not see each other are found, and the partition once th
     Monitored monitored;
     monitored.json_until(is_ok);
     CHECK(monitored.until({"views"}, 0, ""));
+    bool const has_partitions = !monitored.cluster.uses_khepri();
     test::Isolated isolated(monitored.cluster, 3);
     monitored.json_until(finds("VIEWS-DISAGREE", "CRITICAL"));
     json divided;
@@ -254,7 +255,7 @@ TEST_CASE("nodes that do not see each other are found, and the partition once th
     // For a moment the other two may miss each other as well.
     CHECK(parted.at("nodes")[0].at("partitioned_from").dump().find("rabbit3@localhost") != std::string::npos);
     isolated.reconnect();
-    if (!monitored.cluster.version().starts_with("4.3")) { // no Mnesia, no partitions
+    if (has_partitions) {
         monitored.json_until(finds("PARTITION", "CRITICAL"));
     }
     isolated.heal();

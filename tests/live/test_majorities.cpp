@@ -27,12 +27,6 @@ void act_on_coordinator(test::LiveCluster& cluster, int node, std::string const&
                  {"rabbitmqctl", "eval", "ra:" + function + "(coordination, {rabbit_stream_coordinator, node()})."});
 }
 
-bool uses_khepri(test::LiveCluster& cluster)
-{
-    auto const answer = cluster.tool(1, {"rabbitmqctl", "eval", "rabbit_feature_flags:is_enabled(khepri_db)."});
-    return answer.find("true") != std::string::npos; // {ok, true}
-}
-
 bool every_node_can_stop(test::LiveCluster const& cluster)
 {
     return test::wait_until(std::chrono::minutes(3), [&] {
@@ -70,7 +64,7 @@ TEST_CASE("members of the stream coordinator that have stopped on running nodes 
 TEST_CASE("Khepri without a majority is named", "[cluster]")
 {
     test::Monitored monitored;
-    if (!uses_khepri(monitored.cluster)) {
+    if (!monitored.cluster.uses_khepri()) {
         test::skip("the metadata store is Mnesia");
         return;
     }
@@ -83,7 +77,7 @@ TEST_CASE("a quorum queue that works in a partition of Mnesia is not called down
 {
     test::Monitored monitored;
     auto& cluster = monitored.cluster;
-    if (uses_khepri(cluster)) {
+    if (cluster.uses_khepri()) {
         test::skip("Khepri has no lasting partitions");
         return;
     }

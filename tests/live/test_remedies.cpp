@@ -119,7 +119,7 @@ TEST_CASE("remedies for nodes that are gone, typed as they stand, bring them bac
         cluster.tool(3, {"rabbitmq-upgrade", "revive"});
     }
     monitored.json_until(test::is_ok);
-    if (!cluster.version().starts_with("4.3")) { // no Mnesia, no partitions
+    if (!cluster.uses_khepri()) {
         test::Isolated isolated(cluster, 3);
         monitored.json_until([](json const& status) { return test::has(status, "VIEWS-DISAGREE", "CRITICAL"); });
         isolated.reconnect();

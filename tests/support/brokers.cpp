@@ -11,6 +11,7 @@
 #include "local/server.hpp"
 
 #include <fmt/format.h>
+#include <nlohmann/json.hpp>
 
 #include <algorithm>
 #include <cstdio>
@@ -281,6 +282,13 @@ void LiveCluster::remove(std::string const& path)
     if (!wait_until(3min, gone)) {
         throw std::runtime_error(path + " cannot be deleted");
     }
+}
+
+bool LiveCluster::uses_khepri()
+{
+    auto const flags = nlohmann::json::parse(manage(1, "GET", "/api/feature-flags").body);
+    return std::ranges::any_of(
+        flags, [](auto const& flag) { return flag.at("name") == "khepri_db" && flag.at("state") == "enabled"; });
 }
 
 std::string LiveCluster::tool(int number, std::vector<std::string> const& argv)

@@ -48,6 +48,8 @@ public:
     std::string const& name() const { return m_cluster.name; }
     /// "3.10.8"
     std::string const& version() const { return m_cluster.server.version; }
+    /// Whether the metadata store is Khepri, which has no lasting partitions.
+    bool uses_khepri();
     local::Server const& server() const { return m_cluster.server; }
     std::vector<config::Node> const& nodes() const { return m_nodes; }
     config::Node const& node(int number) const { return m_nodes.at(static_cast<std::size_t>(number) - 1); }
