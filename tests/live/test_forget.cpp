@@ -10,7 +10,6 @@
 
 using namespace rmqha;
 using namespace std::chrono_literals;
-using Catch::Contains;
 using nlohmann::json;
 using Words = std::vector<std::string>;
 
@@ -99,7 +98,8 @@ void check_forgets(Shrinking const& cluster, Words const& reach, Words const& wi
         INFO("two of three are dead");
         Shrinking::run({"cluster", "kill", "--name", own.name(), "2", "3"});
         auto const problem = forget(without_third, "rabbit3", 1).at("problem");
-        CHECK_THAT(problem.dump(), Contains("rmqha failover recover --lost"));
+        CHECK_THAT(problem.dump(), Catch::Matches(".*rmqha failover recover --(context|node).* --lost "
+                                                  "rabbit2@localhost rabbit3@localhost.*"));
     }
     {
         INFO("a host that is gone");
