@@ -77,11 +77,13 @@ class Program:
     A command is a `line`, which is split as by a shell, and further `words`, which stay as they are.
     """
 
+    validate = staticmethod(contract.validate)
+
     def __init__(self, *command, **options):
         self.command, self.options = command, options
 
     def using(self, *words, **options):
-        return Program(*self.command, *words, **self.options | options)
+        return type(self)(*self.command, *words, **self.options | options)
 
     def argv(self, line, *words):
         return [str(word) for word in (*self.command, *shlex.split(line), *words)]
@@ -92,7 +94,7 @@ class Program:
         result = run(argv, **self.options | options)
         print(result[:5000], end="", flush=True)
         if (self.options | options).get("stderr") != subprocess.STDOUT:  # else notes are mixed with the answer
-            contract.validate(argv, result.out)
+            self.validate(argv, result.out)
         return result
 
     def json(self, line, *words, **options):

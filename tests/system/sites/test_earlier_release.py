@@ -5,6 +5,11 @@ from lab.program import Program, Unavailable
 from system.sites.scene import Scene
 
 
+class Earlier(Program):
+    def validate(self, argv, output):
+        """Today's schema requires keys that came later."""
+
+
 @pytest.fixture(scope="module")
 def pair(program, pytestconfig):
     if not pytestconfig.option.earlier:
@@ -16,7 +21,7 @@ def pair(program, pytestconfig):
 @pytest.mark.parametrize("is_interrupted", [False, True])
 def test_its_pair_is_checked_trimmed_switched_and_removed(pair, program, pytestconfig, cleanup, is_interrupted):
     pair.prepare(cleanup)
-    pair.rmqha = Program(pytestconfig.option.earlier, **program.options)
+    pair.rmqha = Earlier(pytestconfig.option.earlier, **program.options)
     pair.set_up()
     pair.publish("mail", range(20))
     pair.publish("orders", range(30))
