@@ -32,9 +32,10 @@ pkg_check_modules(MICROHTTPD REQUIRED libmicrohttpd>=0.9.75)
 
 add_library(rmqha_options INTERFACE)
 # g++ 12 sees an overlap in std::string's operator+ where there is none (gcc bug 105651), and nlohmann's JSON reach beyond a map
-# that it does not touch.
+# that it does not touch. From 13 on, it takes any returned reference for dangling if an argument was a temporary.
 target_compile_options(rmqha_options INTERFACE
     $<$<CXX_COMPILER_ID:GNU>:-Wno-restrict -Wno-array-bounds -Wno-maybe-uninitialized>
+    $<$<AND:$<CXX_COMPILER_ID:GNU>,$<VERSION_GREATER_EQUAL:$<CXX_COMPILER_VERSION>,13>>:-Wno-dangling-reference>
     -Wall -Wextra -Wpedantic -Wconversion -Wsign-conversion -Wshadow -Wnon-virtual-dtor -Wno-missing-field-initializers
     $<$<BOOL:${RMQHA_WERROR}>:-Werror>)
 if(RMQHA_SANITIZE)
