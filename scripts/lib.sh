@@ -104,7 +104,11 @@ flock -w 300 9
 quiet_services=()
 for package in "$@"; do
     case $package in
-        rabbitmq-server | haproxy | prometheus | prometheus-alertmanager) quiet_services+=("$package.service") ;;
+        rabbitmq-server)
+            quiet_services+=("$package.service")
+            [ -e /usr/bin/epmd ] || quiet_services+=(epmd.socket epmd.service) # it comes with Erlang
+            ;;
+        haproxy | prometheus | prometheus-alertmanager) quiet_services+=("$package.service") ;;
         openssh-server) quiet_services+=(ssh.service) ;;
     esac
 done
@@ -112,7 +116,7 @@ restore() {
     [ ${#quiet_services[@]} -gt 0 ] || return 0
     rm -f "$policy"
     if [ -e "$kept" ] || [ -L "$kept" ]; then mv -f "$kept" "$policy"; fi
-    if [ -d /run/systemd/system ]; then systemctl disable "${quiet_services[@]}" >/dev/null 2>&1 || true; fi
+    for service in "${quiet_services[@]}"; do systemctl disable "$service" >/dev/null 2>&1 || true; done
 }
 trap restore EXIT
 if [ ${#quiet_services[@]} -gt 0 ]; then
