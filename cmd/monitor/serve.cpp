@@ -226,8 +226,8 @@ void add_monitor_serve(Command monitor)
                           {"rmqha monitor serve --agent-listen 127.0.0.1:15694",
                            "HAProxy: server a rabbit1:5672 weight 100 check agent-check\n"
                            "      agent-addr 127.0.0.1 agent-port 15694 agent-send \"rabbit1:5672\\n\""},
-                          {"rmqha monitor serve --listen 0.0.0.0:15693 --tls-cert cert.pem --tls-key\n"
-                           "      key.pem --bearer-token-file token",
+                          {"rmqha monitor serve --listen 0.0.0.0:15693 --tls-cert cert.pem \\\n"
+                           "    --tls-key key.pem --bearer-token-file token",
                            "for a Prometheus on another machine"}});
     command.set_action(Effect::plans, serve_cluster, options);
 }
