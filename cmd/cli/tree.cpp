@@ -1,6 +1,7 @@
 #include "cmd/cli/tree.hpp"
 
 #include "cmd/cli/habits.hpp"
+#include "cmd/cli/options.hpp"
 
 #include "base/error.hpp"
 #include "base/file.hpp"
@@ -295,6 +296,9 @@ void normalise(CLI::App& root)
     visit(root, [](CLI::App& app) {
         for (auto* const option : app.get_options()) {
             option->transform(as_typed);
+            if (option->get_items_expected_max() == 0) { // CLI11 2.4 takes "--yes=" for "--yes"
+                Option(*option).refuse_empty();
+            }
             if (option->get_positional() || option->get_items_expected_max() == 0) {
                 continue;
             }
