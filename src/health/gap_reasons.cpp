@@ -69,11 +69,11 @@ std::string remedy_for(Problem const* problem, Answers const& answers)
         return "rabbitmq-plugins enable rabbitmq_management rabbitmq_prometheus; if it uses another port: --node "
                "HOST,management=PORT";
     case Problem::Kind::silent:
-        if (problem->reason.find("no TLS handshake") != std::string::npos && !somebody_hangs(answers)) {
-            return "allow more time with --connection-timeout and --deadline";
+        if (somebody_hangs(answers)) {
+            return "bring back the silent node first: while it hangs, the other nodes respond slowly";
         }
-        return somebody_hangs(answers)
-                   ? "bring back the silent node first: while it hangs, the other nodes respond slowly"
+        return problem->reason.starts_with("no TLS handshake") || problem->reason.starts_with("no connection within")
+                   ? "allow more time with --connection-timeout and --deadline"
                    : more_time(queues_counted(answers));
     default:
         return {};

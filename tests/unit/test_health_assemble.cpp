@@ -435,7 +435,9 @@ TEST_CASE("after a timeout, the remedy names the limits that apply")
         return gap(snapshot, "ALARM-MEMORY")->remedy;
     };
     CHECK(remedy_after("no answer within 3.0s") == "allow more time with --deadline");
-    CHECK(remedy_after("no TLS handshake within 3.0s") == "allow more time with --connection-timeout and --deadline");
+    for (char const* const reason : {"no TLS handshake within 3.0s", "no connection within 3.0s"}) {
+        CHECK(remedy_after(reason) == "allow more time with --connection-timeout and --deadline");
+    }
 }
 
 TEST_CASE("a login refused for lack of permission tells that the node lives")
