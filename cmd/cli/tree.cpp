@@ -296,10 +296,11 @@ void normalise(CLI::App& root)
     visit(root, [](CLI::App& app) {
         for (auto* const option : app.get_options()) {
             option->transform(as_typed);
-            if (option->get_items_expected_max() == 0) { // CLI11 2.4 takes "--yes=" for "--yes"
+            bool const is_flag = option->get_items_expected_max() == 0;
+            if (is_flag) { // CLI11 2.4 takes "--yes=" for "--yes"
                 Option(*option).refuse_empty();
             }
-            if (option->get_positional() || option->get_items_expected_max() == 0) {
+            if (is_flag || option->get_positional()) {
                 continue;
             }
             // One value for each time it is given: what follows is the next argument's. "NODE..." takes all.
