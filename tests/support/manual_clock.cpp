@@ -6,6 +6,7 @@
 
 #include <filesystem>
 #include <fstream>
+#include <stdexcept>
 #include <thread>
 
 namespace rmqha::test {
@@ -42,7 +43,11 @@ std::chrono::system_clock::time_point ManualClock::wall() const
 
 void ManualClock::sleep_until(base::TimePoint until, base::Stop const& stop)
 {
+    auto const deadline = std::chrono::steady_clock::now() + std::chrono::minutes(2);
     while (m_after_others && until > now() && is_another_thread_busy()) {
+        if (std::chrono::steady_clock::now() > deadline) {
+            throw std::runtime_error("another thread never comes to rest");
+        }
         std::this_thread::sleep_for(std::chrono::microseconds(200));
     }
     stop.throw_if_requested();
