@@ -491,7 +491,7 @@ _TO_
 	Read the target queue afterwards, and check that it holds every message that was moved, unchanged apart from the
 	list above. The check is skipped, with a warning, if the target has consumers or is a stream. It is also skipped
 	if reading could exhaust the target's delivery limit (see *copy*): when that limit is low or unknown, or when the
-	target already held messages.
+	target already held messages. A target that is too busy to deliver its messages is not verified either.
 
 *--follow*
 	@help.

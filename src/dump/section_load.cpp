@@ -182,7 +182,6 @@ bool SectionLoad::run(dumpfile::Reader& reader, transfer::MoveProgress const& pr
     if (m_options.verify) {
         messaging::ConsumeOptions reading;
         reading.queue = m_target.queue.name;
-        reading.idle_timeout = std::chrono::seconds(5);
         reading.deadline = m_session.deadline(base::milliseconds::max());
         report.lost =
             transfer::verify_queue(m_session,

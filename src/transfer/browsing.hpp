@@ -14,6 +14,8 @@ class Counter;
 
 namespace rmqha::transfer {
 
+constexpr base::milliseconds k_stall_time{5'000}; ///< how long a reader waits for a message that it expects
+
 /// How to read a queue and give messages back without harming it.
 ///
 /// Before RabbitMQ 4.3 a quorum queue counts every message that is given back, and drops it at its delivery limit. The

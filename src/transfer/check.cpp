@@ -18,9 +18,11 @@ Checked check_queue(Side target, messaging::ConsumeOptions options, std::vector<
         target.connector, options, [](std::string const& /*text*/) {}, target.stop, target.clock);
     auto const take = [&](amqp::Delivery const& delivery) {
         missing.remove(fingerprint(delivery.routing_key, delivery.encoded_properties, delivery.body));
+        ++checked.read;
         checked.most_returns = std::max(checked.most_returns, returns_of(delivery.encoded_properties));
     };
-    messaging::SinkHandler handler({.take = take, .flush = [] { return true; }}, messaging::Outcome::keep);
+    auto const wants_more = [&] { return options.count || missing.size() > 0; }; // with publishers, it is never idle
+    messaging::SinkHandler handler({.take = take, .flush = wants_more}, messaging::Outcome::keep);
     consumer.run(handler);
     checked.missing = missing.size();
     return checked;

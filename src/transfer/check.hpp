@@ -9,6 +9,7 @@ namespace rmqha::transfer {
 
 struct Checked {
     std::uint64_t missing = 0;
+    std::uint64_t read = 0;
     std::int64_t most_returns = 0; ///< the highest x-delivery-count
 };
 

@@ -17,7 +17,6 @@ namespace rmqha::transfer {
 namespace {
 
 constexpr base::milliseconds k_quiet_time{1'000}; ///< for a message that is not expected
-constexpr base::milliseconds k_stall_time{5'000}; ///< for one that is
 
 } // namespace
 

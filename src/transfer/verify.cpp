@@ -8,6 +8,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <utility>
 
 namespace rmqha::transfer {
@@ -47,19 +48,28 @@ std::optional<std::uint64_t> verify_queue(session::Session& session, Verificatio
     auto const facts = inspect_for_reading(session, amqp, options.queue);
     amqp.disconnect();
     Browsing const browsing(facts, mark_path(session.settings(), options.queue));
-    if (auto const reason = why_not_verified(facts, browsing, verification); !reason.empty()) {
+    auto const not_verified = [&](std::string const& reason) {
         session.console.warn(fmt::format("queue \"{}\" is not verified: {}", options.queue, reason));
         return std::nullopt;
+    };
+    if (auto const reason = why_not_verified(facts, browsing, verification); !reason.empty()) {
+        return not_verified(reason);
     }
     browsing.configure(options);
-    if (facts.ready > 0) {
-        options.count = facts.ready; // with publishers, the queue is never idle
+    options.idle_timeout = std::max(options.idle_timeout.value_or(k_stall_time), k_stall_time);
+    if (facts.ready > 0) { // a busy quorum queue says 0
+        options.count = facts.ready;
     }
     SafetyCopy copy(session, facts, {.accepted = verification.accepted});
     copy.guard(options);
     auto const checked = check_queue({amqp.connector(), session.stop, session.clock}, options, std::move(expected));
     browsing.record(checked.most_returns);
-    return checked.missing + copy.finish().messages;
+    auto const dropped = copy.finish().messages;
+    if (checked.missing > 0 && dropped == 0 && checked.read != options.count &&
+        amqp.queue_state(options.queue).messages > checked.read) {
+        return not_verified("it did not deliver all its messages in time");
+    }
+    return checked.missing + dropped;
 }
 
 } // namespace rmqha::transfer

@@ -7,6 +7,7 @@ import pytest
 from lab import wire
 from lab.cluster import Cluster
 from lab.program import ANY
+from lab.proxy import Proxy, as_it_comes
 from lab.wait import wait_until
 from lab.witness import QUORUM
 from system.moving.scene import EVERY_PROPERTY
@@ -402,6 +403,21 @@ class TestMoving:
         scene.queue("to", dict(QUORUM, **{"x-delivery-limit": 0}))
         said = scene.rmqha("queue move from to --verify", context=scene.user("app"))
         assert ("is not verified" in said) == (scene.counts_returns)
+        scene.holds({"from": 0, "to": 5})
+
+    def test_a_target_that_does_not_deliver_is_not_said_to_have_lost_its_messages(self, scene):
+        scene.queue("from", messages=5)
+        scene.queue("to", QUORUM)
+        scene.queue("no")
+        consume = b"\0\x3c\0\x14\0\0\2"  # basic.consume, up to a queue name of two letters
+        proxy = Proxy(scene.cluster.port, lambda stream: (
+            piece.replace(consume + b"to", consume + b"no") for piece in as_it_comes(stream)))
+        try:
+            said = scene.rmqha(f"--node 127.0.0.1:{proxy.port},management={scene.cluster.management_port} "
+                               "queue move from to --verify")
+        finally:
+            proxy.stop()
+        assert 'queue "to" is not verified: it did not deliver' in said
         scene.holds({"from": 0, "to": 5})
 
     def test_messages_that_a_worker_holds_are_named_and_keep_their_queue(self, scene):
