@@ -159,7 +159,9 @@ TEST_CASE("a rolling restart that is killed within and after each step is gone o
         int lines = 0;
         base::History(base::History::default_file()).read([&](std::string_view line) {
             bool const ours = line.find(cluster.name()) != std::string_view::npos; // other tests write there, too
-            lines += ours && line.find("\"state\":") != std::string_view::npos ? 1 : 0;
+            // Killed after its last line, it would begin all over again.
+            bool const is_last = line.find(R"("state":"closed")") != std::string_view::npos;
+            lines += ours && !is_last && line.find("\"state\":") != std::string_view::npos ? 1 : 0;
         });
         return lines;
     };
@@ -267,9 +269,13 @@ TEST_CASE("a cluster is upgraded node by node under load, or told which release 
         return cluster.run({"cluster", "rolling-upgrade", "--to", to, "--hook", hook, "--yes", "--format", "json"});
     };
     if (!server.version.starts_with("3.8")) { // the others cannot be followed by any that scripts/brokers has
-        auto const refused = upgrade(server.version.starts_with("4.3") ? "4.2" : "4.3", "false");
+        bool const is_last_step = server.version.starts_with("4.2") || server.version.starts_with("4.3");
+        auto const refused = upgrade(is_last_step ? "4.1" : "4.3", "false");
         CHECK(refused.status == 1);
-        CHECK_THAT(refused.errors, Contains(server.version.starts_with("3.") ? "Upgrade to 3.11 first" : "4.2"));
+        CHECK_THAT(refused.errors, Contains(is_last_step                         ? "cannot be downgraded to 4.1"
+                                            : server.version.starts_with("3.10") ? "Upgrade to 3.11 first"
+                                            : server.version.starts_with("3.12") ? "Upgrade to 3.13 first"
+                                                                                 : "Upgrade to 4.2 first"));
         return;
     }
     Traffic traffic(cluster.name());
@@ -297,6 +303,8 @@ TEST_CASE("what the next release needs of a cluster is found", "[own]")
     CHECK(check(version, 0).at("done") == true);
     if (version.starts_with("4.3")) {
         CHECK(check("4.2", 1).at("findings").at(0).at("code") == "UPGRADE-BACK");
+    } else if (version.starts_with("4.2")) {
+        CHECK(check("4.3", 0).at("steps").size() == 1);
     } else {
         CHECK(check("4.3", 0).at("steps").size() > 1);
     }
