@@ -282,7 +282,8 @@ disk_free_limit.absolute = "4GB"
 _node_, _[runner]_ and everything else outside _[cluster]_ and _[settings]_ are the same as in a context: see
 *rmqha-context*(1). Without _node_, the nodes of the selected context are used. _[cluster]_ has _name_, _plugins_
 and _partition\_handling_ (default *pause\_minority*; RabbitMQ 4.3 and later do not need it). _[settings]_
-contains lines of rabbitmq.conf, where $(_KEY_) stands for the value of another key.
+contains lines of rabbitmq.conf, where $(_KEY_) stands for the value of another key. With *pause\_minority*, a
+cluster of two nodes serves no clients while either is down.
 
 For each node, the command
 

@@ -22,6 +22,7 @@ sudo = true
 [cluster]
 name = "prod"
 plugins = ["rabbitmq_management"]
+partition_handling = "autoheal"  # with pause_minority, restarting one of two nodes restarts the other
 """
 
 COUNT_NUMBERS = f"""import pika
