@@ -85,6 +85,8 @@ def pytest_sessionfinish(session):
     reporter = session.config.pluginmanager.get_plugin("terminalreporter")
     if session.exitstatus == 0 and hasattr(session, "lacks_something") and "passed" not in reporter.stats:
         session.exitstatus = SKIPPED
+    if session.exitstatus == pytest.ExitCode.NO_TESTS_COLLECTED and session.config.option.keyword.startswith("not (main"):
+        session.exitstatus = pytest.ExitCode.OK  # on one broker, the part that CI runs can be the whole suite
 
 
 @pytest.fixture(scope="session")

@@ -64,7 +64,8 @@ def counted(tests, histories):
     for test in tests:
         cases = [key for key in histories if key[0] == test.name and key[1]]
         only_itself = open_failure(histories[test.name, ""]) and not any(open_failure(histories[key]) for key in cases)
-        keys += cases + ([(test.name, "")] if only_itself or not cases else [])
+        is_empty = test.has_cases and outcome(histories[test.name, ""]) == PASSED
+        keys += cases + ([(test.name, "")] if only_itself or not (cases or is_empty) else [])
     return keys
 
 
