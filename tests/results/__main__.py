@@ -95,6 +95,7 @@ def main():
     parser.add_argument("file")
     parser.add_argument("suites", nargs="+")
     parser.add_argument("--resume", action="store_true")
+    parser.add_argument("--run-nothing", action="store_true")
     parser.add_argument("--jobs", default="1")
     options = parser.parse_args()
     signal.signal(signal.SIGTERM, signal.default_int_handler)
@@ -105,8 +106,9 @@ def main():
     chosen = [test for test in tests if any(is_in(test, suite) for suite in options.suites)]
     store.restart(set() if options.resume else {test.name for test in chosen})
     histories = store.histories()
-    chosen = [test for test in chosen if test.has_cases or not store.has_passed(histories[test.name, ""])]
-    status = run(tests, chosen, store, options.jobs) if chosen and not is_time_up() else 0
+    # pytest starts no case too late, and only it knows which there are, such as those of more seeds.
+    chosen = [test for test in chosen if test.has_cases or not (is_time_up() or store.has_passed(histories[test.name, ""]))]
+    status = run(tests, chosen, store, options.jobs) if chosen and not options.run_nothing else 0
     outcomes = report(tests, options.suites, store.histories())
     if WAITING in outcomes:
         print("some tests have not run: the same command with --resume continues")
