@@ -46,8 +46,9 @@ bool has_caught_up(Progress const& before, Progress const& now)
 }
 
 /// Each drop takes as many redeliveries as the limit. The queues where these are not followed by acknowledgements are
-/// the most likely; failing those, the ones with recent redeliveries; failing those, any that has had enough.
-std::vector<QueueKey> suspects_of_drops(Facts const& facts)
+/// the most likely; failing those, the suspects of a moment ago, which may just have been mended; then the ones with
+/// recent redeliveries; then any that has had enough.
+std::vector<QueueKey> suspects_of_drops(Facts const& facts, Drops const& before)
 {
     std::map<int, std::vector<QueueKey>> by_likelihood;
     for (auto const& [key, queue] : facts.queues) {
@@ -58,6 +59,9 @@ std::vector<QueueKey> suspects_of_drops(Facts const& facts)
             bool const loops = traffic.redelivered.recent > 2 * (traffic.acknowledged.recent + queue.unacknowledged);
             by_likelihood[loops ? 2 : traffic.redelivered.recent > 0 ? 1 : 0].push_back(key);
         }
+    }
+    if (!by_likelihood.contains(2) && !before.suspects.empty() && facts.time - before.last < k_drops_shown) {
+        return before.suspects;
     }
     return by_likelihood.empty() ? std::vector<QueueKey>{} : by_likelihood.rbegin()->second;
 }
@@ -81,8 +85,8 @@ void advance_drops(Drops& drops, std::uint64_t count, Facts const& facts)
     if (count > 0) {
         drops.since = drops.count == 0 ? drops.seen : drops.since;
         drops.count += count;
+        drops.suspects = suspects_of_drops(facts, drops);
         drops.last = facts.time;
-        drops.suspects = suspects_of_drops(facts);
     } else if (facts.time - drops.last >= k_drops_shown && !facts.dropped.empty()) {
         drops = {.counters = drops.counters};
     }

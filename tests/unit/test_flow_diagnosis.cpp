@@ -189,6 +189,27 @@ TEST_CASE("drops at a delivery limit count from the first collection on, and thr
     CHECK(watched.after(1min).empty());
 }
 
+TEST_CASE("the last drops of a queue that has just got a dead-letter exchange are not blamed on another")
+{
+    WatchedQueue watched;
+    watched.queue().behavior.delivery_limit = 2;
+    watched.queue().traffic.redelivered = {.total = 30, .recent = 1};
+    auto& looping = watched.facts.queues[{"/", "looping"}] = watched.queue();
+    looping.key = {"/", "looping"};
+    looping.traffic.redelivered.recent = 30;
+    watched.facts.dropped["n"] = 0;
+    watched.after(0s);
+    auto const suspect_after = [&](std::chrono::seconds time) {
+        ++watched.facts.dropped["n"];
+        watched.after(time);
+        return watched.history.drops.suspects.at(0).second;
+    };
+    CHECK(suspect_after(5s) == "looping");
+    looping.behavior.dead_letter_exchange = "dead";
+    CHECK(suspect_after(5s) == "looping");
+    CHECK(suspect_after(5min) == "q");
+}
+
 TEST_CASE("under disk pressure, the consumer that pins a quorum queue's log is named")
 {
     WatchedQueue watched;
