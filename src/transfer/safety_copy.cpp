@@ -246,7 +246,7 @@ void SafetyCopy::compact()
 std::optional<std::uint64_t> SafetyCopy::count_missing()
 {
     auto const expected = rest_of(m_facts.ready, m_acknowledged);
-    auto const timeout = std::chrono::seconds(5) + base::milliseconds(m_tags.size() / 10);
+    auto const timeout = k_stall_time + base::milliseconds(m_tags.size() / 10);
     amqp::QueueState state;
     try {
         session::Amqp amqp(m_session,
