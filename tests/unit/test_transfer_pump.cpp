@@ -126,3 +126,20 @@ TEST_CASE("of the messages that were published, those are counted that the targe
     CHECK(missing({"a", "a", "c"}) == 2);
     CHECK(target.broker->acknowledged.empty());
 }
+
+TEST_CASE("the check of a queue that has publishers ends when all messages are found")
+{
+    constexpr std::uint64_t k_published = 1000;
+    FakeCluster target;
+    std::uint64_t tag = 0;
+    target.broker->on_idle = [&](FakeChannel& channel) {
+        if (++tag <= k_published) {
+            channel.deliver(tag, tag == 3 ? "a" : "stranger");
+        }
+    };
+    auto const checked = transfer::check_queue({target.connector(), target.stop},
+                                               {.queue = "new", .idle_timeout = 1s, .return_time = 0ms},
+                                               {transfer::fingerprint("", amqp::encoded({}), "a")});
+    CHECK(checked.missing == 0);
+    CHECK(checked.read < k_published);
+}
