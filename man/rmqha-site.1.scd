@@ -88,7 +88,8 @@ unnoticed.
 	Queues that are exclusive, auto-delete, not durable or expiring, and those of MQTT and STOMP subscribers.
 
 *name*
-	Queues whose name is longer than 130 bytes, or begins with "rmqha.".
+	Queues whose name is longer than 130 bytes, or begins with "rmqha.". All queues of a vhost whose name has characters outside
+	Latin-1, because federation links crash there. A queue with such a name is covered: its link and buffer are named after its hash.
 
 Nor are messages that came before *setup* saw their queue, or what plugins keep outside queues: the retained messages of MQTT, and
 those in a delayed-message exchange. Shovels, your own federation upstreams, global parameters, rabbitmq.conf, and users without

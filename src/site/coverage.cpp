@@ -88,6 +88,8 @@ QueueCoverage coverage_of_queue(topology::Model const& model, topology::Queue co
         set_gap(result, Gap::excluded, "it does not match --queues");
     } else if (queue.name.size() > k_longest_queue_name) {
         set_gap(result, Gap::name, fmt::format("its name is longer than {} bytes", k_longest_queue_name));
+    } else if (!can_federate(result.vhost)) {
+        set_gap(result, Gap::name, "federation fails in a vhost whose name has characters outside Latin-1");
     } else if (is_site_local(queue.name)) {
         set_gap(result, Gap::name, "names that begin with \"rmqha.\" stay at their site");
     } else {

@@ -12,14 +12,14 @@
 namespace rmqha::site {
 namespace {
 
-/// The arguments are in Base64: vhost, prefix, suffix, and the queues between commas. Returns how many queues are not
-/// as they should be. An option that is somebody else's stays.
+/// The arguments are in Base64: vhost, prefix, suffix, and QUEUE or QUEUE:LINK_NAME between commas. Returns how many
+/// queues are not as they should be. An option that is somebody else's stays.
 constexpr char const* k_set_extra_bcc = R"(
     [Vhost, Prefix, Suffix] = [base64:decode(binary:part(A, 1, byte_size(A) - 1)) || A <- [_1, _2, _3]],
-    Names = [base64:decode(N) || N <- binary:split(_4, <<44>>, [global, trim_all])],
+    Names = [[base64:decode(N) || N <- binary:split(P, <<58>>)] || P <- binary:split(_4, <<44>>, [global, trim_all])],
     Has = fun(Q) -> maps:with([extra_bcc], amqqueue:get_options(Q)) end,
     Wanted = fun(Q) -> N = element(4, amqqueue:get_name(Q)),
-        maps:from_list([{extra_bcc, <<Prefix/binary, N/binary, Suffix/binary>>} || lists:member(N, Names)]) end,
+        maps:from_list([{extra_bcc, <<Prefix/binary, (lists:last(P))/binary, Suffix/binary>>} || P <- Names, hd(P) =:= N]) end,
     IsOurs = fun(Q) -> binary:longest_common_prefix([maps:get(extra_bcc, Has(Q), Prefix), Prefix]) =:= byte_size(Prefix) end,
     Wrong = fun() -> [Q || Q <- rabbit_amqqueue:list(Vhost), Has(Q) =/= Wanted(Q), IsOurs(Q) or (map_size(Wanted(Q)) > 0)] end,
     Set = fun(Q) -> amqqueue:set_options(Q, maps:merge(maps:remove(extra_bcc, amqqueue:get_options(Q)), Wanted(Q))) end,
@@ -71,7 +71,7 @@ void ExtraBcc::set(Targets const& targets)
     auto const argument = [](std::string const& text) { return "," + base::to_base64(text); }; // never empty
     std::string queues = ",";
     for (auto const& queue : targets.queues) {
-        queues += argument(queue);
+        queues += argument(queue) + (can_federate(queue) ? "" : ":" + base::to_base64(link_name(queue)));
     }
     auto const wrong = evaluate(k_set_extra_bcc,
                                 {argument(targets.vhost), argument(targets.prefix), argument(targets.suffix), queues});

@@ -41,7 +41,7 @@ public:
     struct Targets {
         std::string vhost;
         std::vector<std::string> queues;
-        std::string prefix; ///< the second queue of each is PREFIX QUEUE SUFFIX
+        std::string prefix; ///< the second queue of each is PREFIX link_name(QUEUE) SUFFIX
         std::string suffix{};
     };
 

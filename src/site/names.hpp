@@ -1,8 +1,9 @@
 #pragma once
 
+#include "base/encoding.hpp"
 #include "management/site_objects.hpp"
 
-#include <cstddef>
+#include <algorithm>
 #include <string>
 #include <string_view>
 
@@ -54,9 +55,21 @@ inline Slot other_slot(Slot slot)
     return 1 - slot;
 }
 
+/// A federation link crashes if its exchange or vhost has a character beyond U+00FF (RabbitMQ 3.13 to 4.3).
+inline bool can_federate(std::string_view name)
+{
+    return std::ranges::none_of(name, [](unsigned char byte) { return byte >= 0xC4; });
+}
+
+/// Stands for the queue in the names of its link.
+inline std::string link_name(std::string const& queue)
+{
+    return can_federate(queue) ? queue : base::to_base64(base::hashed(base::Hash::sha256, queue));
+}
+
 inline std::string link_exchange(Slot source, std::string const& queue)
 {
-    return std::string(k_link_prefix) + std::to_string(source + 1) + "." + queue;
+    return std::string(k_link_prefix) + std::to_string(source + 1) + "." + link_name(queue);
 }
 
 /// The name is the federation plugin's.

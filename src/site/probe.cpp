@@ -120,27 +120,24 @@ void require_links(ProbeRoute const& route, std::vector<QueueCoverage> const& qu
     }
     for (auto end = session.clock.now() + k_timeout; !open.empty();) {
         auto links = get_links(route.downstream, route.source).value_or(std::map<QueueKey, LinkState>{});
+        auto const link_of = [&](QueueKey const& key) { return links[{key.first, link_name(key.second)}]; };
         std::vector<QueueKey> running;
-        std::ranges::copy_if(open, std::back_inserter(running),
-                             [&](QueueKey const& key) { return links[key].is_running(); });
+        std::ranges::copy_if(open, std::back_inserter(running), [&](auto& key) { return link_of(key).is_running(); });
         auto const passed = probe(route, running, k_timeout / 2);
         if (std::erase_if(open, [&](QueueKey const& key) { return passed.contains(key); }) > 0) {
             end = session.clock.now() + k_timeout;
         } else if (session.clock.now() < end) {
             pause(session, std::chrono::milliseconds(300));
         } else {
-            auto const& link = links[*open.begin()];
+            auto const link = link_of(*open.begin());
             throw base::Error(base::ExitCode::partial,
                               fmt::format("{}: a test message from {} did not reach {}: the link is {}{}{}",
                                           queue_title(open.begin()->first, open.begin()->second),
                                           route.upstream.title(), route.downstream.title(),
-                                          link.status.empty()      ? "missing"
-                                          : link.status == "error" ? "down"
-                                                                   : link.status,
-                                          link.error.empty() ? "" : ": ", link.error),
+                                          link.status == "error" ? "down" : link.status, link.error.empty() ? "" : ": ",
+                                          link.error),
                               "Check that the nodes of each site reach those of the other. If they need other "
-                              "addresses than rmqha, give "
-                              "--active-uri and --standby-uri to `rmqha site setup`.");
+                              "addresses than rmqha, give --active-uri and --standby-uri to `rmqha site setup`.");
         }
     }
 }

@@ -15,13 +15,13 @@ using QueueKey = std::pair<std::string, std::string>; ///< vhost and name
 
 /// A federation link as its downstream site reports it.
 struct LinkState {
-    std::string status; ///< "running", "starting", "error"
+    std::string status = "missing"; ///< or "running", "starting", "error"
     std::string error{};
 
     bool is_running() const { return status == "running"; }
 };
 
-/// The links that bring messages from the site in slot `source`, by the application's queue. Nothing without the
+/// The links that bring messages from the site in slot `source`, by vhost and link_name(). Nothing without the
 /// federation management plugin. Throws Error.
 std::optional<std::map<QueueKey, LinkState>> get_links(Site& downstream, Slot source);
 

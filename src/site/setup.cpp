@@ -34,8 +34,8 @@ void count_unlinked(Plan& plan)
 {
     for (auto& queue : plan.queues) {
         auto const& vhost = plan.active.vhosts.at(queue.vhost);
-        if (queue.is_covered() &&
-            (plan.replaces_standby || vhost.model->exchange(inlet_exchange(queue.name)) == nullptr)) {
+        if (queue.is_covered() && (plan.replaces_standby ||
+                                   vhost.model->exchange(link_exchange(plan.record.active, queue.name)) == nullptr)) {
             queue.unlinked = total_of(vhost.readings, queue.name).value_or(0);
             queue.proof = queue.unlinked > 0 ? std::max(queue.proof, Proof::some_copied) : queue.proof;
         }

@@ -139,7 +139,7 @@ private:
         auto links = get_links(site, m_record.active).value_or(std::map<QueueKey, LinkState>{});
         for (auto& queue : m_status.queues) {
             if (queue.is_covered) {
-                queue.link = links.try_emplace({queue.vhost, queue.name}, LinkState{"missing"}).first->second;
+                queue.link = links[{queue.vhost, link_name(queue.name)}];
             }
         }
         m_status.trim = read_trim_report(site, m_record.epoch);

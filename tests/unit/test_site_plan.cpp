@@ -74,6 +74,19 @@ TEST_CASE("the plan names each gap in coverage", "[site]")
                                             "unbound false default-exchange"});
 }
 
+TEST_CASE("no link is planned with a name that crashes the federation plugin", "[site]")
+{
+    CHECK(site::link_exchange(0, "Grüße ÿ") == "rmqha.site.from-1.Grüße ÿ"); // as earlier releases named it
+    CHECK(site::can_federate(site::link_exchange(0, "Ā")));
+    CHECK(site::link_exchange(0, "注文") != site::link_exchange(0, "заказ"));
+
+    auto topology = site_with("east", k_bound_queue).vhosts.at("/").model->topology();
+    topology.vhost = "注文";
+    auto const queue = site::coverage_of(topology::Model(topology), {}).at(0);
+    CHECK_FALSE(queue.is_covered());
+    CHECK(queue.gap == site::Gap::name);
+}
+
 TEST_CASE("the standby gets users without their permissions, and keeps what is its own", "[site]")
 {
     auto const east = site_with("east", "users = [{name = 'shop'}]\npermissions = [{user = 'shop', read = '.*'}]");

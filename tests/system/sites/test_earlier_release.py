@@ -38,3 +38,16 @@ def test_its_pair_is_checked_trimmed_switched_and_removed(pair, program, pytestc
     pair.await_copies(pair.east, orders=30)
     pair.site("remove --yes")
     assert pair.numbers(pair.west, "orders") == list(range(30))
+
+
+def test_its_link_that_never_started_is_replaced(pair, program, pytestconfig, cleanup):
+    pair.prepare(cleanup)
+    pair.declare("注文")
+    pair.rmqha = Earlier(pytestconfig.option.earlier, **program.options)
+    pair.site("setup --yes", *pair.setup_words(), exits=(0, 3))  # 3: up to 0.3.0, whose name for the link crashes the plugin
+    pair.rmqha = program
+    pair.set_up()
+    pair.publish("注文", range(3))
+    pair.await_copies(pair.west, **{"注文": 3})
+    assert pair.findings() == {"SITE-NOT-TRIMMED"}
+    assert not [name for name in pair.east.lengths() if name.startswith("federation: ") and "注文" in name]

@@ -223,6 +223,18 @@ class TestCoverage:
         celery.start()
         assert celery.unfinished() == set()
 
+    def test_queues_with_names_in_other_scripts_are_copied(self, scene):
+        for name in ("注文", "заказы"):
+            scene.declare(name)
+        scene.set_up("--extra-bcc", "^заказы$")
+        scene.publish("注文", range(3))
+        scene.publish("заказы", range(4), exchange="")
+        scene.await_copies(scene.west, **{"注文": 3, "заказы": 4})
+        assert (scene.findings(), scene.status()["at_risk"]) == ({"SITE-NOT-TRIMMED"}, 0)
+        scene.site("switch --yes")
+        scene.await_copies(scene.east, **{"注文": 3, "заказы": 4})
+        assert scene.numbers(scene.west, "注文") == [0, 1, 2]
+
     def test_old_copies_do_not_hide_messages_without_one(self, scene):
         scene.set_up()
         scene.publish("mail", range(100))
