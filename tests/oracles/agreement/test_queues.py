@@ -1,5 +1,6 @@
 """Three nodes: queues that lack replicas, that the audit objects to, or whose messages do not flow."""
 import concurrent.futures
+import json
 
 import pytest
 
@@ -31,7 +32,9 @@ def test_a_quorum_queue_that_has_lost_members(cluster, vhost, members):
     observers.none_calls_fine(vhost.rmqha, lines)
     observers.type_remedy(cluster, remedy)
     observers.await_fine(vhost.rmqha, lines)
-    assert len(cluster.api("GET", f"queues/{vhost.path}/q")["members"]) == 3
+    # The members in the management API are statistics, and can be five seconds old.
+    status = cluster.ctl("rabbitmq-queues", "quorum_status", "-p", vhost.name, "q", "--formatter", "json")
+    assert sorted(one["Raft State"] for one in json.loads(status.out)) == ["follower", "follower", "leader"]
 
 
 def test_a_repair_that_is_interrupted_is_finished_by_the_next(cluster, vhost):
