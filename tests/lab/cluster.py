@@ -41,7 +41,8 @@ class Cluster(Broker):
 
     @classmethod
     def up(cls, program, name, version, nodes=1, plugins=(), conf="", tls=False):
-        """`conf`: more lines for rabbitmq.conf."""
+        """`conf`: more lines for rabbitmq.conf. RabbitMQ 3.8 has no streams, and starts without their plugins."""
+        plugins = [one for one in plugins if not (version == "3.8" and one.startswith("rabbitmq_stream"))]
         with tempfile.NamedTemporaryFile("w", buffering=1) as settings:
             print(conf, file=settings)
             program("cluster up --wait 10m -q", "--name", name, "--nodes", nodes, "--conf", settings.name,

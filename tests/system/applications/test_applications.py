@@ -2,7 +2,7 @@
 import pytest
 
 from lab.applications import PLUGINS, Celery, CurrentCelery, Mqtt, NestJs, OsloMessaging, Proton, Rascal, StreamClient, Symfony
-from lab.cluster import Cluster, series
+from lab.cluster import Cluster
 from lab.program import ANY
 from lab.wait import wait_until
 from lab.witness import Vhost
@@ -14,8 +14,7 @@ DELAYING = [Symfony, pytest.param(Rascal, marks=pytest.mark.current)]
 
 @pytest.fixture(scope="module")
 def cluster(program, version):
-    plugins = [plugin for plugin in PLUGINS if series(version) >= (3, 9) or plugin != "rabbitmq_stream"]
-    with Cluster.up(program, "applications", version, plugins=plugins) as made:
+    with Cluster.up(program, "applications", version, plugins=PLUGINS) as made:
         yield made
 
 
