@@ -17,6 +17,7 @@ from pathlib import Path
 CLIENT = "ops-tool"
 SECRET = "s3cr&t =+"
 SCOPES = ["rabbitmq.tag:administrator", "rabbitmq.configure:*/*", "rabbitmq.read:*/*", "rabbitmq.write:*/*"]
+AUTH_BACKENDS = "auth_backends.1 = rabbit_auth_backend_oauth2\nauth_backends.2 = internal"
 
 
 def _part(data):
@@ -24,8 +25,7 @@ def _part(data):
 
 
 def broker_settings(public_key):
-    return "\n".join(["auth_backends.1 = rabbit_auth_backend_oauth2", "auth_backends.2 = internal",
-                      "auth_oauth2.resource_server_id = rabbitmq", "auth_oauth2.default_key = k1",
+    return "\n".join([AUTH_BACKENDS, "auth_oauth2.resource_server_id = rabbitmq", "auth_oauth2.default_key = k1",
                       f"auth_oauth2.signing_keys.k1 = {public_key}", "auth_oauth2.algorithms.1 = RS256", ""])
 
 

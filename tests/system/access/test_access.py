@@ -12,15 +12,18 @@ from pathlib import Path
 import pytest
 
 from lab.cluster import Cluster, server_of
-from lab.issuer import CLIENT, Issuer, broker_settings
+from lab.issuer import AUTH_BACKENDS, CLIENT, Issuer, broker_settings
 from lab.program import ANY, Process
 from lab.wait import DEADLINE, wait_until
-from lab.witness import ALL_PERMISSIONS, HTTP, QUORUM, take_all
+from lab.witness import ALL_PERMISSIONS, HTTP, QUORUM, quoted, take_all
 from system.access.gateways import HttpProxy, Socks, Ssh, descendants, free_port, listens
 
 pytestmark = pytest.mark.main
 LIFETIME = int(os.environ.get("RMQHA_TOKEN_SECONDS", "8"))
 TOKENS = int(os.environ.get("RMQHA_TOKEN_COUNT", "3"))
+# RabbitMQ 3.8 does not take these settings from rabbitmq.conf.
+TRUST_KEY = """{ok, Pem} = file:read_file(_1), application:set_env([{rabbitmq_auth_backend_oauth2, [
+    {resource_server_id, <<"rabbitmq">>}, {key_config, [{signing_keys, #{<<"k1">> => {pem, Pem}}}]}]}])."""
 
 
 @pytest.fixture(scope="module")
@@ -34,7 +37,10 @@ def cluster(program, newest, issuer):
     root = directory if option == "--chroot" else ""  # the broker reads the key in its own root
     key = f"/var/tmp/rmqha-issuer-{os.getpid()}.pem"
     shutil.copy(issuer.public_key, root + key)
-    with Cluster.up(program, "access", newest, plugins=["rabbitmq_auth_backend_oauth2"], conf=broker_settings(key)) as made:
+    conf = AUTH_BACKENDS if newest == "3.8" else broker_settings(key)
+    with Cluster.up(program, "access", newest, plugins=["rabbitmq_auth_backend_oauth2"], conf=conf) as made:
+        if newest == "3.8":
+            made.ctl("rabbitmqctl", "eval", TRUST_KEY, "--", key)
         yield made
     os.remove(root + key)
 
@@ -62,6 +68,13 @@ class Scene:
     def allow_basic_auth(self, allowed):
         self.cluster.ctl("rabbitmqctl", "eval",
                          f"application:set_env(rabbitmq_management, disable_basic_auth, {str(not allowed).lower()}).")
+
+    def disconnect(self, user):
+        """Closes the connections of the user, and returns their names."""
+        names = [one["name"] for one in self.cluster.api("GET", "connections") if one.get("user") == user]
+        for name in names:
+            self.cluster.api("DELETE", f"connections/{quoted(name)}")
+        return names
 
     def publish(self, publisher, numbers):
         """Waits until the witness sees them."""
@@ -159,7 +172,7 @@ class TestLogins:
         scene.publish(publisher, range(5))
 
         def is_refused():
-            scene.cluster.api("DELETE", f"connections/username/{CLIENT}")
+            scene.disconnect(CLIENT)
             return "the token expired at" in publisher.err
 
         wait_until("its token expires", is_refused)
@@ -192,8 +205,7 @@ class TestLogins:
         _, metrics = scene.serve()
         scene.publish(publisher, range(5))
         set_password("second")
-        wait_until("the broker lists it", lambda: scene.cluster.api("GET", "connections/username/rotating"))
-        scene.cluster.api("DELETE", "connections/username/rotating")
+        wait_until("the broker closes it", lambda: scene.disconnect("rotating"))
         wait_until("it is disconnected", lambda: "lost " in publisher.err)
         scene.publish(publisher, range(5, 10))
         publisher.finish()
