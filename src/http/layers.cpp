@@ -116,13 +116,6 @@ private:
     std::unique_ptr<Transport> m_direct;
 };
 
-/// RabbitMQ spells it "not_authorised" when the login is right, and the user lacks a permission.
-bool is_login_refused(Result const& result)
-{
-    auto const* const response = std::get_if<Response>(&result);
-    return response != nullptr && response->status == 401 && response->body.find("not_authorised") == std::string::npos;
-}
-
 class LoginLayer final : public Transport {
 public:
     explicit LoginLayer(std::unique_ptr<Transport> inner) : m_inner(std::move(inner)) {}
@@ -165,6 +158,13 @@ private:
 };
 
 } // namespace
+
+bool is_login_refused(Result const& result)
+{
+    auto const* const response = std::get_if<Response>(&result);
+    auto const says = [&](char const* words) { return response->body.find(words) != std::string::npos; };
+    return response != nullptr && response->status == 401 && (!says("not_authorised") || says("\"Login failed\""));
+}
 
 std::unique_ptr<Transport> with_tunnels(std::unique_ptr<Transport> direct)
 {

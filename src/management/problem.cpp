@@ -1,6 +1,7 @@
 #include "management/problem.hpp"
 
 #include "base/json.hpp"
+#include "http/layers.hpp"
 
 #include <fmt/core.h>
 #include <nlohmann/json.hpp>
@@ -26,12 +27,9 @@ std::string text_of(nlohmann::json const& body, char const* key)
     return found != body.end() && found->is_string() ? found->get<std::string>() : std::string();
 }
 
-Problem problem_of_401(nlohmann::json const& body)
+Problem problem_of_401(http::Result const& result, std::string const& reason)
 {
-    // RabbitMQ never answers 403. What tells is the spelling: not_authorized is a wrong user or password,
-    // not_authorised a user without the tag or permission.
-    std::string const reason = text_of(body, "reason");
-    if (text_of(body, "error") != "not_authorised") {
+    if (http::is_login_refused(result)) {
         return {Problem::Kind::credentials, "user or password refused"};
     }
     if (reason == "Not management user") {
@@ -83,14 +81,14 @@ std::optional<Problem> problem_in(http::Result const& result, int also_fine)
         return std::nullopt;
     }
     auto const body = base::parsed_json<nlohmann::json>(response.body);
+    std::string const reason = text_of(body, "reason");
     if (response.status == 401) {
-        return response.refusal.empty() ? problem_of_401(body)
+        return response.refusal.empty() ? problem_of_401(result, reason)
                                         : Problem{Problem::Kind::credentials, response.refusal, Problem::Cause::token};
     }
     if (response.status == 404) {
         return problem_of_404(body);
     }
-    std::string const reason = text_of(body, "reason");
     return Problem{Problem::Kind::failed, reason.empty() ? fmt::format("HTTP status {}", response.status) : reason,
                    cause_in(reason)};
 }

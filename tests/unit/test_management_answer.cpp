@@ -231,6 +231,8 @@ TEST_CASE("every way of not getting an answer has its own kind and words")
         {answered("", 401), Problem::Kind::credentials, "user or password refused"},
         {answered(R"({"error":"not_authorized","reason":"Login failed"})", 401), Problem::Kind::credentials,
          "user or password refused"},
+        {answered(R"({"error":"not_authorised","reason":"Login failed"})", 401), Problem::Kind::credentials, // 3.8
+         "user or password refused"},
         {answered(R"({"error":"not_authorised","reason":"Not management user"})", 401), Problem::Kind::permission,
          "user lacks the monitoring tag (has no management tag at all)"},
         {answered(R"({"error":"not_authorised","reason":"Not monitor user"})", 401), Problem::Kind::permission,
