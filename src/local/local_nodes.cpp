@@ -1,5 +1,4 @@
 #include "base/error.hpp"
-#include "base/file.hpp"
 #include "base/process.hpp"
 #include "base/spelling.hpp"
 #include "base/stop.hpp"
@@ -76,11 +75,6 @@ void restart_nodes(LocalCluster& cluster, std::vector<LocalNode*> const& nodes, 
     if (options.wait) {
         await_nodes(cluster, started, world.clock.now() + options.patience, world);
     }
-}
-
-void await_cluster(LocalCluster const& cluster, base::milliseconds patience, World const& world)
-{
-    await_nodes(cluster, cluster.nodes, world.clock.now() + patience, world);
 }
 
 std::string_view to_string(NodeState state)

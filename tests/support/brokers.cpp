@@ -5,6 +5,7 @@
 #include "base/process.hpp"
 #include "client/node_state.hpp"
 #include "failover/memory.hpp"
+#include "local/boot.hpp"
 #include "local/manifest.hpp"
 #include "local/plan.hpp"
 #include "local/ports.hpp"
@@ -250,11 +251,11 @@ void LiveCluster::restore()
         }
         restart_where(gone);
         try {
-            local::await_cluster(m_cluster, 3min, world);
+            local::await_nodes(m_cluster, m_cluster.nodes, world.clock.now() + 3min, world);
         } catch (base::Error const&) { // the last resort: RabbitMQ stopped within a node, nodes that gave each other up
             restart_where([](auto const& node) { return !node.serves; });
             restart_where([&](auto const& node) { return node.node.number > 1; });
-            local::await_cluster(m_cluster, 3min, world);
+            local::await_nodes(m_cluster, m_cluster.nodes, world.clock.now() + 3min, world);
         }
     });
     m_disturbed = false;

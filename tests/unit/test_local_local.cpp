@@ -227,7 +227,7 @@ TEST_CASE("a node that ended is told with the end of its log, however large that
     std::string told;
     local::World const world{
         .clock = clock, .stop = stop, .transport = transport, .warn = [&](auto const& text) { told += text; }};
-    auto const error = error_of([&] { local::await_cluster(cluster, 1min, world); });
+    auto const error = error_of([&] { local::await_nodes(cluster, cluster.nodes, clock.now() + 1min, world); });
     CHECK(error.what() == std::string("rabbit1@localhost: exited while it was starting"));
     CHECK_THAT(told, Catch::EndsWith("\n  9\n  the reason"));
 }
