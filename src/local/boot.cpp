@@ -63,6 +63,13 @@ void tell_log(LocalCluster const& cluster, LocalNode const& node, World const& w
     }
 }
 
+/// A node listens before its boot has ended. It would never start a vhost that is created in between.
+bool is_booting(std::string const& output)
+{
+    auto const banner = output.rfind("Starting broker...");
+    return banner != std::string::npos && output.find(" completed with ", banner) == std::string::npos;
+}
+
 /// What each of `nodes` has come to. Asks only what is worth asking: the management API starts after AMQP.
 std::vector<BootProgress> look(LocalCluster const& cluster, std::vector<LocalNode> const& nodes, int expected,
                                World const& world)
@@ -80,7 +87,7 @@ std::vector<BootProgress> look(LocalCluster const& cluster, std::vector<LocalNod
         auto state = BootState::starting;
         if (std::ranges::find(processes, nodes[i].name, &Process::node) == processes.end()) {
             state = BootState::ended;
-        } else if (serve[i]) {
+        } else if (serve[i] && !is_booting(end_of(cluster.folder / output_file_of(nodes[i])))) {
             state = sees[i] >= expected ? BootState::joined : BootState::serving;
         }
         progress.push_back({nodes[i].name, state, sees[i]});

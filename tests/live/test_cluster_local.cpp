@@ -133,6 +133,7 @@ TEST_CASE("a cluster comes up, is listed, refused twice, goes down without a tra
         CAPTURE(round, up.output, up.errors);
         REQUIRE(up.status == 0);
         CHECK_THAT(up.output, Contains("1 node of RabbitMQ " + server.version));
+        CHECK_THAT(base::read_file(own.folder() / "log/rabbit1.out").value_or(""), Contains(" completed with "));
         auto const id = local::require_manifest(own.name()).id;
         CHECK_FALSE(local::processes_of(id).empty());
 
