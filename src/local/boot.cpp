@@ -1,11 +1,8 @@
 #include "local/boot.hpp"
 
 #include "base/error.hpp"
-#include "base/file.hpp"
 #include "base/process.hpp"
 #include "base/stop.hpp"
-#include "base/units.hpp"
-#include "http/transport.hpp"
 #include "local/manifest.hpp"
 #include "local/plan.hpp"
 #include "local/ports.hpp"

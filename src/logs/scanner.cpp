@@ -156,7 +156,10 @@ void Scanner::take_aside(std::string_view stamp, std::string_view text)
 void Scanner::begin_message(Prefix const& prefix, std::string_view message)
 {
     end_message();
-    m_before.assign(m_prefix, 0, m_stamp);
+    // RabbitMQ 3.10 lists the feature flags before it logs its boot. They do not show that the node ran before.
+    if (!m_head.starts_with("Feature flags: ")) {
+        m_before.assign(m_prefix, 0, m_stamp);
+    }
     m_prefix = prefix.text;
     m_stamp = prefix.stamp.size();
     if (m_first.empty()) {

@@ -459,6 +459,21 @@ TEST_CASE("the first start of a node that logs with Lager is no death")
     }
 }
 
+TEST_CASE("feature flags that are listed before the first boot are no sign of a death")
+{
+    Logs logs;
+    auto const boot = [&](int at) {
+        logs.add("a@h", at, "Feature flags: list of feature flags found:");
+        logs.add("a@h", at + 1, "Feature flags:   [ ] quorum_queue");
+        logs.add("a@h", at + 3, "Application syslog exited with reason: stopped", "notice");
+        logs.add("a@h", at + 4, "Logging: configured log handlers are now ACTIVE", "notice");
+        logs.add("a@h", at + 5, " Starting RabbitMQ 3.10.8 on Erlang 25.2.3");
+        return logs.add("a@h", at + 6, "Server startup complete").diagnose().causes;
+    };
+    CHECK(boot(1).empty());
+    CHECK(boot(100).at(0).code == "NODE-DIED");
+}
+
 TEST_CASE("a failed boot names the setting that stopped it")
 {
     auto const cause = cause_of(Logs()
