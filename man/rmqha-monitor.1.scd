@@ -177,7 +177,7 @@ become critical at the second level.
 *MESSAGES-UNROUTABLE* (flow)
 	All messages of a channel, or all that an exchange gets, are dropped because they reach no queue. Messages that are
 	returned to their publisher do not count. Critical: a shovel takes them from a queue. With *--unroutable-max*,
-	reported only above that rate.
+	reported only above that rate. RabbitMQ 3.8 counts these messages only with the feature flag drop_unroutable_metric.
 
 *MESSAGES-DROPPED* (flow)
 	Critical: quorum queues without a dead-letter exchange have dropped messages at their delivery limit. The broker
@@ -209,7 +209,8 @@ become critical at the second level.
 	Nodes run different versions.
 
 *FEATURE-FLAGS-OFF* (versions)
-	Stable feature flags are disabled (up to RabbitMQ 3.10, only administrators can see this).
+	Stable feature flags are disabled. Up to RabbitMQ 3.12, only administrators can see this; for other users, the
+	broker logs a warning at each check.
 
 *END-TO-END* (end-to-end)
 	A test message sent through the node did not come back; checked only when named, or with *--end-to-end*.
