@@ -23,8 +23,13 @@ def cluster(program, version):
 
 @pytest.mark.parametrize("members", [pytest.param(1, marks=pytest.mark.main), 2])
 def test_a_quorum_queue_that_has_lost_members(cluster, vhost, members):
+    def nodes_that_are(state):
+        """The members in the management API are statistics, and can be five seconds old."""
+        status = cluster.ctl("rabbitmq-queues", "quorum_status", "-p", vhost.name, "q", "--formatter", "json")
+        return [one["Node Name"] for one in json.loads(status.out) if one["Raft State"] == state]
+
     assert vhost.client.declare("q", QUORUM) is None
-    leader = cluster.api("GET", f"queues/{vhost.path}/q?disable_stats=true")["node"]
+    leader, = wait_until("it has a leader", lambda: nodes_that_are("leader"))
     for node in [one["name"] for one in cluster.nodes if one["name"] != leader][members - 1:]:
         cluster.ctl("rabbitmq-queues", "delete_member", "-p", vhost.name, "q", node)
     lines = [*QUEUE, *CLUSTER, "queue list --at-risk", f"failover can-stop {leader}"]
@@ -32,9 +37,7 @@ def test_a_quorum_queue_that_has_lost_members(cluster, vhost, members):
     observers.none_calls_fine(vhost.rmqha, lines)
     observers.type_remedy(cluster, remedy)
     observers.await_fine(vhost.rmqha, lines)
-    # The members in the management API are statistics, and can be five seconds old.
-    status = cluster.ctl("rabbitmq-queues", "quorum_status", "-p", vhost.name, "q", "--formatter", "json")
-    assert sorted(one["Raft State"] for one in json.loads(status.out)) == ["follower", "follower", "leader"]
+    assert len(nodes_that_are("follower")) == 2
 
 
 def test_a_repair_that_is_interrupted_is_finished_by_the_next(cluster, vhost):

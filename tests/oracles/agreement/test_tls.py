@@ -32,10 +32,11 @@ def test_a_certificate_that_clients_reject(certificates, name, listeners):
         since = observers.now()
         assert not any(certificates.is_accepted(one, version) for one in listeners
                        for version in (ssl.TLSVersion.TLSv1_2, ssl.TLSVersion.TLSv1_3))
-        causes = observers.causes(cluster.rmqha, since, "CLIENTS-REFUSED")
-        assert all(one["summary"].startswith("clients reject the broker's") for one in causes), causes
-        assert any(fault.remedy in one["remedy"] for one in causes), causes
-        assert all(fault.remedy in one["remedy"] for one in causes if one["certainty"] == "certain"), causes
+        if cluster.version >= (3, 9):  # Debian's 3.8 logs no TLS alert: its log handler crashes on them
+            causes = observers.causes(cluster.rmqha, since, "CLIENTS-REFUSED")
+            assert all(one["summary"].startswith("clients reject the broker's") for one in causes), causes
+            assert any(fault.remedy in one["remedy"] for one in causes), causes
+            assert all(fault.remedy in one["remedy"] for one in causes if one["certainty"] == "certain"), causes
         for rmqha, lines in ((cluster.rmqha, [*READING, RECOVER]), (plain, READING)):
             for line, answer in observers.none_calls_fine(rmqha, lines).items():
                 assert fault.remedy in answer.flat, f"{line} has another remedy"

@@ -32,6 +32,8 @@ def watch(vhost, line, **options):
 
 class TestObjects:
     def test_a_user_from_creation_to_deletion(self, cluster, vhost, tmp_path):
+        if cluster.version < (3, 9):
+            pytest.skip("limits of users need RabbitMQ 3.8.10")
         (tmp_path / "password").write_text("first secret\n")
         assert "secret" not in vhost.rmqha("setup set user ann password=secret", exits=64)
         vhost.rmqha("setup set user ann", exits=64, start_new_session=True)
@@ -219,6 +221,9 @@ def test_long_connection_options_are_named_once_and_can_be_saved(cluster, vhost,
 
 def test_another_default_queue_type_is_warned_of_where_it_can_refuse_clients(vhost):
     line = f"setup set vhost {vhost.name} default_queue_type=quorum"
+    if vhost.cluster.version < (3, 11):
+        assert "requires RabbitMQ 3.11" in vhost.rmqha(line, exits=3)
+        return
     assert "warning" not in vhost.rmqha(line, "--dry-run")
     vhost.client.declare("jobs", {})
     assert "may be refused" in vhost.rmqha(line)

@@ -27,6 +27,11 @@ def other(cluster, vhost):
         yield made
 
 
+def needs_quorum_queues_that_expire(vhost):
+    if vhost.cluster.version < (3, 9):
+        pytest.skip("x-expires on a quorum queue needs RabbitMQ 3.8.10")
+
+
 def fill(vhost, queue, count, arguments=None, **properties):
     assert vhost.client.declare(queue, arguments or {}) is None
     for number in range(count):
@@ -123,6 +128,7 @@ class TestTransfers:
         wait_until("all jobs are due", lambda: vhost.client.ready("jobs") == 14, seconds=60)
 
     def test_a_quorum_queue_that_expires_is_objected_to(self, vhost):
+        needs_quorum_queues_that_expire(vhost)
         fill(vhost, "parked", 1, {"x-expires": HOUR})
         fill(vhost, "target", 0, QUORUM | {"x-expires": HOUR})
         assert "cannot renew" in vhost.rmqha("queue move parked target", exits=1).flat
@@ -140,6 +146,7 @@ class TestTransfers:
         die("classic", 14, {"x-expires": 10_000})
         vhost.rmqha("queue retry dead --rate 1")
         assert vhost.client.ready("classic") == 14
+        needs_quorum_queues_that_expire(vhost)
         die("quorum", 1, QUORUM | {"x-expires": HOUR})
         said = vhost.rmqha("queue retry dead", exits=3).flat
         assert "cannot renew" in said and "--accept expires" in said
@@ -147,6 +154,7 @@ class TestTransfers:
         vhost.rmqha("queue retry dead")
 
     def test_a_queue_that_expires_lives_until_its_turn_in_a_migration(self, vhost):
+        needs_quorum_queues_that_expire(vhost)
         for number in range(20):  # empty ones come first
             fill(vhost, f"empty{number}", 0)
         fill(vhost, "last", 1, {"x-expires": 10_000})

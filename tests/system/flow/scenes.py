@@ -58,8 +58,10 @@ class Scene:
 
     def queue(self, name="q", kind=None, messages=0, **arguments):
         arguments = {"x-" + key.replace("_", "-"): value for key, value in arguments.items()}
-        arguments["x-queue-type"] = kind or self.random.choice(["classic", "quorum"])
-        assert self.vhost.client.declare(name, arguments) is None
+        needs_classic = self.cluster.version < (3, 10) and arguments.keys() & {"x-overflow", "x-message-ttl"}
+        arguments["x-queue-type"] = kind or ("classic" if needs_classic else self.random.choice(["classic", "quorum"]))
+        refusal = self.vhost.client.declare(name, arguments)
+        assert refusal is None, refusal
         self.fill(name, messages)
 
     def fill(self, queue, count, properties=PERSISTENT):

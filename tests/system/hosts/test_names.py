@@ -31,7 +31,7 @@ def assert_no_command_ran(server):
 def test_a_rescue_deletes_and_keeps_exactly_the_queues_that_it_names(site, version):
     first, *lost = site.three_nodes(version)
     add_vhost(site)
-    kept = {"/": ["billing"], VHOST: AWKWARD_NAMES}
+    kept = {"/": ["billing"], VHOST: AWKWARD_NAMES[:-1] if version == "3.8" else AWKWARD_NAMES}  # too long for its quorum queues
     for vhost, names in kept.items():
         for name in names:
             site.declare("rabbit1", name, "quorum", vhost)
