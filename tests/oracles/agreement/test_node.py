@@ -49,10 +49,11 @@ def test_reading_a_healthy_cluster_leaves_no_error_in_its_log(cluster, vhost, tm
         assert rmqha(line.format(folder=tmp_path), exits=ANY).code != 64
     logged = re.findall(r".*\[(?:warning|error|critical)\].*", log_of(cluster)[before:])
     observers.await_fine(rmqha, [*NODE, "queue status q", "queue why q"])
-    if cluster.version < (3, 9):  # its supervisor reports this now and then, when any client closes its connection
-        logged = [line for line in logged if not re.search("rabbit_channel_sup.* in context shutdown_error", line)]
+    if cluster.version < (3, 12):  # now and then, its own supervisor of channels logs an error after an orderly close
+        reports = tuple(line.split(">")[0] for line in logged if "shutdown_error" in line)
+        logged = [line for line in logged if not line.startswith(reports)]
     if cluster.version < (3, 13) and tags == "monitoring":
-        assert logged and all("Not administrator user" in line for line in logged), logged
+        assert {line.rpartition(" - ")[2] for line in logged} == {"Not administrator user"}
         pytest.xfail("rmqha asks for the feature flags, which only administrators may see up to RabbitMQ 3.12")
     assert not logged
 
