@@ -551,7 +551,8 @@ files of a stopped container through a temporary one. Kubernetes cannot keep a p
 	- With a minority left, it goes on from the most recent surviving replica. rmqha shows how many messages that
 	  replica has; after a crash, its last log entries are not counted yet, and rmqha says how many those are.
 	  Messages that had not reached it are lost, and only the lost nodes knew how many those are. Messages
-	  that were consumed without its knowledge are delivered again.
+	  that were consumed without its knowledge are delivered again. Old releases, such as 3.8.9 and 3.10.8, cannot do
+	  this for a quorum queue, and the command stops there.
 	- With no replica left, it is deleted with its bindings. So is a mirrored queue whose leader is still on a lost node.
 	- If a surviving replica cannot be read, it stays unavailable, and the exit code is 1.
 
