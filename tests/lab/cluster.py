@@ -47,7 +47,11 @@ class Cluster(Broker):
             print(conf, file=settings)
             program("cluster up --wait 10m -q", "--name", name, "--nodes", nodes, "--conf", settings.name,
                     *["--plugins", ",".join(plugins)] * bool(plugins), *["--tls"] * tls, *server_of(version))
-        return cls(program, name)
+        made = cls(program, name)
+        if version == "3.8":  # it leaves these off: `monitor check` would warn, and no unroutable message would be counted
+            for flag in ("drop_unroutable_metric", "empty_basic_get_metric"):
+                made.api("PUT", f"feature-flags/{flag}/enable", {})
+        return made
 
     def __enter__(self):
         return self

@@ -115,8 +115,6 @@ class Round:
 
 def play(cluster, folder, plan, kind_of_round=Round):
     """`plan` has the seed and the class of each scene. Returns the seed and the text of each failure."""
-    if cluster.version < (3, 9):  # a new cluster has it off, and counts no dropped message
-        cluster.ctl("rabbitmqctl", "enable_feature_flag", "drop_unroutable_metric")
     running = {}
     try:
         for seed, kind in plan:
