@@ -1,4 +1,5 @@
 """Faults that stop messages, and the harmless scenes that look like them. Each has a vhost of its own."""
+import contextlib
 import time
 from urllib.parse import quote
 
@@ -65,8 +66,11 @@ class Scene:
         self.fill(name, messages)
 
     def fill(self, queue, count, properties=PERSISTENT):
-        with self.vhost.client.connection.channel() as channel:
+        """Waits for the answer to the last message: a channel that is closed earlier may lose some."""
+        with self.vhost.client.connection.channel() as channel, contextlib.suppress(pika.exceptions.NackError):
             for number in range(count):
+                if number == count - 1:
+                    channel.confirm_delivery()
                 channel.basic_publish("", queue, str(number), properties)
 
     def ready(self, queue):
