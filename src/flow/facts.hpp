@@ -63,7 +63,7 @@ struct Queue {
     std::uint64_t unacknowledged = 0;
     bool has_consumers = false;  ///< also known without statistics
     base::Told<double> growth{}; ///< messages per second, below 0 while it shrinks
-    std::uint64_t shrunk = 0;    ///< messages by which it got shorter within management::k_sampled_time
+    std::uint64_t shrunk = 0;    ///< messages by which it got shorter within the last minute
     base::Told<std::uint64_t> ready_bytes{};
     base::Told<Time> head_timestamp{}; ///< set by the publisher; classic queues only
     Traffic traffic{};

@@ -2,6 +2,7 @@
 
 #include "base/broker_tool.hpp"
 #include "base/units.hpp"
+#include "health/asker.hpp"
 #include "health/certificates.hpp"
 #include "health/members.hpp"
 
@@ -17,13 +18,8 @@ using management::Problem;
 /// The command that gives `user` the tag and keeps those it has: set_user_tags replaces them all.
 std::string tag_remedy(Answers const& answers)
 {
-    std::vector<std::string> tags;
-    for (NodeAnswers const& node : answers.nodes) {
-        if (auto const* who = value_of(node.whoami)) {
-            tags = who->tags;
-            break;
-        }
-    }
+    auto const speakers = speakers_of(answers.nodes);
+    auto tags = speakers.empty() ? std::vector<std::string>() : value_of(speakers.front()->whoami)->tags;
     tags.emplace_back("monitoring");
     tags.insert(tags.begin(), answers.user);
     return base::tool_line({"rabbitmqctl", "set_user_tags"}, tags);

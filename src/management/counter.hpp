@@ -2,22 +2,20 @@
 
 #include <nlohmann/json_fwd.hpp>
 
-#include <chrono>
 #include <cstdint>
 #include <map>
 #include <string>
 
 namespace rmqha::management {
 
-/// The query that makes the broker add its samples of each counter, for the last k_sampled_time.
+/// The query that makes the broker add its samples of each counter, for the last minute.
 inline constexpr char const* k_with_samples = "msg_rates_age=60&msg_rates_incr=5";
-inline constexpr std::chrono::seconds k_sampled_time{60};
 
 /// One counter of message_stats. The broker's own rate is that of its last two samples, and is often 0 under steady
 /// load, so the rate here comes from the samples.
 struct Counter {
     std::uint64_t total = 0;
-    std::uint64_t recent = 0; ///< growth within k_sampled_time
+    std::uint64_t recent = 0; ///< growth within the last minute
     double rate = 0;          ///< per second; 0 after a single burst, and once the growth has ended
 
     Counter operator+(Counter const& other) const

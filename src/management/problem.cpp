@@ -46,10 +46,9 @@ Problem problem_of_401(http::Result const& result, std::string const& reason)
 
 /// What is not there is an "Object Not Found", or has a reason of its own. A vhost in which the user has no permission
 /// is a "not_found" from RabbitMQ 4.2.9 and 4.3.3 on (up to then a 401): it must not pass for one that is gone.
-Problem problem_of_404(nlohmann::json const& body)
+Problem problem_of_404(std::string const& error, std::string const& reason)
 {
-    std::string const reason = text_of(body, "reason");
-    if (text_of(body, "error") == "not_found" && (reason.empty() || reason == "Not Found")) {
+    if (error == "not_found" && (reason.empty() || reason == "Not Found")) {
         return {Problem::Kind::permission, "user has no permission in this vhost"};
     }
     return {Problem::Kind::not_supported, "not supported by this broker"};
@@ -87,7 +86,7 @@ std::optional<Problem> problem_in(http::Result const& result, int also_fine)
                                         : Problem{Problem::Kind::credentials, response.refusal, Problem::Cause::token};
     }
     if (response.status == 404) {
-        return problem_of_404(body);
+        return problem_of_404(text_of(body, "error"), reason);
     }
     return Problem{Problem::Kind::failed, reason.empty() ? fmt::format("HTTP status {}", response.status) : reason,
                    cause_in(reason)};
