@@ -209,8 +209,7 @@ become critical at the second level.
 	Nodes run different versions.
 
 *FEATURE-FLAGS-OFF* (versions)
-	Stable feature flags are disabled. Up to RabbitMQ 3.12, only administrators can see this; for other users, the
-	broker logs a warning at each check.
+	Stable feature flags are disabled. Up to RabbitMQ 3.12, only administrators can see this.
 
 *END-TO-END* (end-to-end)
 	A test message sent through the node did not come back; checked only when named, or with *--end-to-end*.

@@ -9,6 +9,7 @@
 #include "health/stream_coordinator.hpp"
 #include "health/tunnels.hpp"
 #include "health/witnesses.hpp"
+#include "management/problem.hpp"
 
 #include <algorithm>
 #include <functional>
@@ -170,7 +171,9 @@ void ask_cluster(Answers& answers, CollectOptions const& options, http::Transpor
     for (NodeAnswers const* one : speakers) {
         Questions questions(options.access);
         auto const ask = [&](char const* path, auto& answer, auto read) {
-            if (is_open(answer)) {
+            if (auto const denial = management::denial_of(*value_of(one->whoami), path, version_told(*one))) {
+                answer = read(*denial);
+            } else if (is_open(answer)) {
                 questions.ask(one->node, path, [&answer, read](http::Result const& result) { answer = read(result); });
             }
         };

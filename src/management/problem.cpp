@@ -2,6 +2,7 @@
 
 #include "base/json.hpp"
 #include "http/layers.hpp"
+#include "release/features.hpp"
 
 #include <fmt/core.h>
 #include <nlohmann/json.hpp>
@@ -92,7 +93,7 @@ std::optional<Problem> problem_in(http::Result const& result, int also_fine)
                    cause_in(reason)};
 }
 
-std::optional<http::Response> denial_of(Whoami const& user, std::string_view path)
+std::optional<http::Response> denial_of(Whoami const& user, std::string_view path, std::string_view version)
 {
     constexpr std::array k_of_administrators{"/api/definitions", "/api/users", "/api/permissions",
                                              "/api/topic-permissions"};
@@ -105,7 +106,8 @@ std::optional<http::Response> denial_of(Whoami const& user, std::string_view pat
     if (user.tags.empty() || has("administrator")) { // a user without tags gets no answer to whoami
         return std::nullopt;
     }
-    if (std::ranges::any_of(k_of_administrators, is_asked)) {
+    if (std::ranges::any_of(k_of_administrators, is_asked) ||
+        (is_asked("/api/feature-flags") && !release::has(version, release::Feature::flags_for_monitoring))) {
         return denial("Not administrator user");
     }
     if (!has("policymaker") && std::ranges::any_of(k_of_policymakers, is_asked)) {

@@ -10,7 +10,7 @@ namespace rmqha::management {
 std::optional<Problem> problem_in(http::Result const& result, int also_fine = 200);
 
 /// The broker's answer to a GET of `path` that the user's tags forbid; nothing if they may allow it. Such a request is
-/// not sent, since the broker logs each as a denial.
-std::optional<http::Response> denial_of(Whoami const& user, std::string_view path);
+/// not sent, since the broker logs each as a denial. Without its `version`, the broker counts as the newest.
+std::optional<http::Response> denial_of(Whoami const& user, std::string_view path, std::string_view version = {});
 
 } // namespace rmqha::management

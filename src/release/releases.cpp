@@ -59,6 +59,7 @@ std::vector<Release> table_of_releases()
          .adds = {{Feature::khepri},
                   {Feature::message_containers},
                   {Feature::lists_dead_members},
+                  {Feature::flags_for_monitoring},
                   {Feature::federation_queue_type, 1}},
          .from = {{{3, 12}, {}}},
          .erlang = "26.0 to 26.2",

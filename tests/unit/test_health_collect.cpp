@@ -171,6 +171,28 @@ TEST_CASE("what a monitoring user may not ask one node it does not ask the next;
     CHECK(answers.cluster.queues_asked == "a:5672");
 }
 
+TEST_CASE("a monitoring user asks for the feature flags only where the broker would not log a denial")
+{
+    auto const times_on = [](std::string const& version, char const* tag) {
+        test::FakeTransport transport;
+        answer_as_recorded(transport);
+        transport.answer(management::path::k_whoami, 200, fmt::format(R"({{"name":"ops","tags":["{}"]}})", tag));
+        transport.answer(management::path::k_feature_flags, 200, "[]");
+        auto asking = options();
+        asking.log_in = [&](auto const&, auto) { return Login{test::answered_in(2ms), version, {}}; };
+        base::Stop const stop;
+        auto const answers = collect(asking, transport, stop);
+        auto const times = times_asked(transport, management::path::k_feature_flags);
+        auto const* const problem = problem_of(answers.cluster.flags);
+        CHECK((problem != nullptr && problem->kind == management::Problem::Kind::permission) == (times == 0));
+        return times;
+    };
+    CHECK(times_on("3.12.14", "monitoring") == 0);
+    CHECK(times_on("3.12.14", "administrator") == 1);
+    CHECK(times_on("3.13.0", "monitoring") == 1);
+    CHECK(times_on("", "monitoring") == 1);
+}
+
 TEST_CASE("all metrics are fetched for traffic, or of a node that tells what is needed in no other way")
 {
     namespace path = management::path;

@@ -52,9 +52,6 @@ def test_reading_a_healthy_cluster_leaves_no_error_in_its_log(cluster, vhost, tm
     if cluster.version < (3, 12):  # now and then, its own supervisor of channels logs an error after an orderly close
         reports = tuple(line.split(">")[0] for line in logged if "shutdown_error" in line)
         logged = [line for line in logged if not line.startswith(reports)]
-    if cluster.version < (3, 13) and tags == "monitoring":
-        assert {line.rpartition(" - ")[2] for line in logged} == {"Not administrator user"}
-        pytest.xfail("rmqha asks for the feature flags, which only administrators may see up to RabbitMQ 3.12")
     assert not logged
 
 
