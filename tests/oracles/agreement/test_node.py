@@ -1,5 +1,6 @@
 """One node: healthy, with refused logins, and with a boot that fails."""
 import concurrent.futures
+import itertools
 import re
 import socket
 
@@ -50,8 +51,8 @@ def test_reading_a_healthy_cluster_leaves_no_error_in_its_log(cluster, vhost, tm
     logged = re.findall(r".*\[(?:warning|error|critical)\].*", log_of(cluster)[before:])
     observers.await_fine(rmqha, [*NODE, "queue status q", "queue why q"])
     if cluster.version < (3, 12):  # now and then, its own supervisor of channels logs an error after an orderly close
-        reports = tuple(line.split(">")[0] for line in logged if "shutdown_error" in line)
-        logged = [line for line in logged if not line.startswith(reports)]
+        reports = ["\n".join(lines) for _, lines in itertools.groupby(logged, lambda line: line.partition(">")[0])]
+        logged = [one for one in reports if not ("rabbit_channel_sup_sup" in one and "shutdown_error" in one)]
     assert not logged
 
 
