@@ -32,17 +32,13 @@ def watch(vhost, line, **options):
 
 class TestObjects:
     def test_a_user_from_creation_to_deletion(self, cluster, vhost, tmp_path):
-        if cluster.version < (3, 9):
-            pytest.skip("limits of users need RabbitMQ 3.8.10")
         (tmp_path / "password").write_text("first secret\n")
         assert "secret" not in vhost.rmqha("setup set user ann password=secret", exits=64)
         vhost.rmqha("setup set user ann", exits=64, start_new_session=True)
-        vhost.rmqha(f"setup set user ann password_file={tmp_path}/password tags=monitoring max-connections=5")
+        vhost.rmqha(f"setup set user ann password_file={tmp_path}/password tags=monitoring")
         vhost.rmqha("setup set permission ann read=.* write=^out")
         vhost.rmqha("setup set permission ann configure=^tmp")
-        vhost.rmqha("setup set user ann max-channels=9")
-        assert vhost.rmqha.json("setup list users ann")["objects"] == [
-            {"name": "ann", "tags": ["monitoring"], "limits": {"max-channels": 9, "max-connections": 5}}]
+        assert [user["tags"] for user in vhost.rmqha.json("setup list users ann")["objects"]] == [["monitoring"]]
         granted = cluster.api("GET", f"permissions/{vhost.path}/ann")
         assert [granted[key] for key in ("configure", "write", "read")] == ["^tmp", "^out", ".*"]
         connection = cluster.connect(vhost.name, ("ann", "first secret"))
@@ -53,6 +49,20 @@ class TestObjects:
         assert cluster.api("GET", "users/ann") is None
         vhost.rmqha("setup delete user ann --yes", exits=1)
         assert "logged in" in vhost.rmqha(f"setup delete user {cluster.user} --yes", exits=3)
+
+    def test_a_second_limit_of_a_user_changes_nothing_else(self, cluster, vhost, tmp_path):
+        if cluster.version < (3, 9):
+            pytest.skip("limits of users need RabbitMQ 3.8.10")
+        (tmp_path / "password").write_text("first secret\n")
+        vhost.rmqha(f"setup set user lim password_file={tmp_path}/password tags=monitoring max-connections=5")
+        vhost.rmqha("setup set permission lim read=.*")
+        vhost.rmqha("setup set user lim max-channels=9")
+        assert vhost.rmqha.json("setup list users lim")["objects"] == [
+            {"name": "lim", "tags": ["monitoring"], "limits": {"max-channels": 9, "max-connections": 5}}]
+        assert cluster.api("GET", f"permissions/{vhost.path}/lim")["read"] == ".*"
+        cluster.connect(vhost.name, ("lim", "first secret")).close()
+        vhost.rmqha("setup delete user lim --yes")
+        assert cluster.api("GET", "users/lim") is None
 
     def test_an_unset_variable_changes_no_password(self, cluster, vhost):
         cluster.add_user("bob", "as it was", vhost.name)
