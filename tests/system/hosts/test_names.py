@@ -45,6 +45,8 @@ def test_a_rescue_deletes_and_keeps_exactly_the_queues_that_it_names(site, versi
     rescue = "failover recover --lost rabbit2 rabbit3 --yes --deadline 20m"
     if version == "3.8":
         assert "cannot continue a queue without a majority" in site.rmqha(rescue, exits=1).flat
+        for vhost, names in kept.items():
+            assert set(queues_in(site, vhost)) >= set(names)
         assert_no_command_ran(first)
         return
     site.rmqha(rescue)
