@@ -171,7 +171,7 @@ void ask_cluster(Answers& answers, CollectOptions const& options, http::Transpor
     for (NodeAnswers const* one : speakers) {
         Questions questions(options.access);
         auto const ask = [&](char const* path, auto& answer, auto read) {
-            if (auto const denial = management::denial_of(*value_of(one->whoami), path, version_told(*one))) {
+            if (auto denial = denial_of(*value_of(one->whoami), path, version_told(*one)); denial && is_open(answer)) {
                 answer = read(*denial);
             } else if (is_open(answer)) {
                 questions.ask(one->node, path, [&answer, read](http::Result const& result) { answer = read(result); });

@@ -193,6 +193,21 @@ TEST_CASE("a monitoring user asks for the feature flags only where the broker wo
     CHECK(times_on("", "monitoring") == 1);
 }
 
+TEST_CASE("feature flags that an upgraded node has reported are kept, though the next node would deny them")
+{
+    test::FakeTransport transport;
+    answer_as_recorded(transport);
+    transport.answer(management::path::k_whoami, 200, R"({"name":"ops","tags":["monitoring"]})");
+    transport.answer(management::path::k_feature_flags, 200, "[]");
+    auto asking = options();
+    asking.log_in = [](config::Node const& node, base::TimePoint) {
+        return Login{test::answered_in(2ms), node.host == "a" ? "3.13.7" : "3.12.14", {}};
+    };
+    base::Stop const stop;
+    auto const answers = collect(asking, transport, stop);
+    CHECK(value_of(answers.cluster.flags) != nullptr);
+}
+
 TEST_CASE("all metrics are fetched for traffic, or of a node that tells what is needed in no other way")
 {
     namespace path = management::path;
