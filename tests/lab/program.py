@@ -2,6 +2,7 @@
 import json
 import os
 import shlex
+import signal
 import subprocess
 import tempfile
 from pathlib import Path
@@ -11,7 +12,8 @@ from lab.wait import wait_until
 
 ROOT = Path(__file__).resolve().parents[2]
 TIMEOUT = 1500  # seconds, for one command
-ANY = None  # in place of the expected exit code
+ANY = None  # in place of the expected exit code: any but that of a crash
+CRASHES = (70, 128 + signal.SIGILL, 128 + signal.SIGABRT, 128 + signal.SIGBUS, 128 + signal.SIGFPE, 128 + signal.SIGSEGV)
 
 
 class Unavailable(Exception):
@@ -24,6 +26,7 @@ class Result(str):
     def __new__(cls, argv, code, out, err, exits):
         self = super().__new__(cls, out + err)
         self.code, self.out, self.err, self.flat = code, out, err, " ".join(self.split())
+        assert exits is not ANY or (code >= 0 and code not in CRASHES), f"{shlex.join(argv)}\ncrashes with {code}:\n{self}"
         assert exits is ANY or code in (exits if isinstance(exits, tuple) else (exits,)), \
             f"{shlex.join(argv)}\nexits with {code}, not {exits}:\n{self}"
         return self
