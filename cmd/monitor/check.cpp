@@ -137,6 +137,7 @@ Memory judge(Context& context, CheckOptions const& options, std::vector<health::
         return {};
     }
     health::JudgeOptions judging{.runs = options.runs, .codes = health::codes_of(report.checks), .now = report.time};
+    judging.cluster = report.label();
     if (report.snapshot) {
         judging.out_of_sight = health::OutOfSight(*report.snapshot);
     }

@@ -150,7 +150,8 @@ void compare(CountedFindings& counted, health::Report& report, bool reached)
         if (!counted.contains(key)) {
             report.begun.push_back(finding);
         }
-        now.try_emplace(key, CountedFinding{finding, began});
+        now.try_emplace(key,
+                        CountedFinding{finding, began, counted.contains(key) ? counted.at(key).cluster : report.label()});
         if (finding.severity == health::Severity::unknown) {
             unasked.push_back(&finding);
         }
@@ -173,7 +174,7 @@ void compare(CountedFindings& counted, health::Report& report, bool reached)
             report.since[{code, object}] = old.since;
             held.emplace(key, old);
         } else if (!health::is_covered(report.findings, code, object)) {
-            report.gone.push_back({code, object, old.since, severity, old.finding.cause});
+            report.gone.push_back({code, object, old.since, severity, old.finding.cause, old.cluster});
         }
     }
     now.merge(held);

@@ -21,6 +21,7 @@ std::string alert_object(health::Object const& object, std::string const& cause)
 struct CountedFinding {
     health::Finding finding;
     std::chrono::system_clock::time_point since{}; ///< whatever severity it had then
+    std::string cluster{};                         ///< as it was called when this was first reported
 };
 /// By code, object and severity: another severity is another alert.
 using CountedFindings = std::map<std::tuple<std::string, health::Object, health::Severity>, CountedFinding>;

@@ -17,13 +17,16 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 
-/// `object` and `cause` as health::Finding has them.
+/// `object` and `cause` as health::Finding has them. `cluster`: empty for what the report calls it.
 health::Notice notice(health::Report const& report, char const* status, Json const& finding,
-                      health::Object const& object, std::string const& cause)
+                      health::Object const& object, std::string const& cause, std::string const& cluster = {})
 {
-    Json const json{{"schema_version", 1},       {"time", base::format_time(report.time)},
-                    {"cluster", report.label()}, {"context", report.context},
-                    {"status", status},          {"finding", finding}};
+    Json const json{{"schema_version", 1},
+                    {"time", base::format_time(report.time)},
+                    {"cluster", cluster.empty() ? report.label() : cluster},
+                    {"context", report.context},
+                    {"status", status},
+                    {"finding", finding}};
     auto const code = finding.at("code").get<std::string>();
     auto const shared = alert_object(object, cause);
     return {.command = {},
@@ -58,7 +61,7 @@ std::vector<health::Notice> notices_of(health::Report const& report)
     }
     for (auto const& gone : report.gone | std::views::reverse) { // of one object the worst comes last
         if (there.emplace(gone.code, gone.object).second) {
-            notices.push_back(notice(report, "resolved", gone_json(gone), gone.object, gone.cause));
+            notices.push_back(notice(report, "resolved", gone_json(gone), gone.object, gone.cause, gone.cluster));
             notices.back().severity = gone.severity;
         }
     }

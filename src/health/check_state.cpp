@@ -83,7 +83,8 @@ public:
                 continue;
             }
             if (seen->second.severity != Severity::ok && !is_covered(findings, code, object)) {
-                m_result.gone.push_back({code, object, seen->second.since, seen->second.severity, seen->second.cause});
+                m_result.gone.push_back(
+                    {code, object, seen->second.since, seen->second.severity, seen->second.cause, seen->second.cluster});
                 m_result.changed = true;
             }
             seen = m_state.problems.erase(seen);
@@ -123,6 +124,7 @@ private:
         bool const changed = counts_as != seen.severity;
         m_result.changed = m_result.changed || changed;
         seen.severity = counts_as;
+        seen.cluster = changed ? m_options.cluster : seen.cluster;
         if (counts_as == Severity::ok) {
             m_result.pending.push_back({worst, seen.runs});
             return;

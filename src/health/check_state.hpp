@@ -25,6 +25,7 @@ struct SeenProblem {
     std::string remedy;
     std::string cause{};                          ///< empty in files of older versions
     std::chrono::system_clock::time_point seen{}; ///< last; the epoch in files of older versions
+    std::string cluster{};                        ///< as it was called when the problem began to count
 };
 
 /// What a command is told of a problem.
@@ -72,6 +73,7 @@ struct GoneProblem {
     std::chrono::system_clock::time_point since{};
     Severity severity = Severity::ok; ///< as it counted
     std::string cause{};              ///< as Finding has it; empty: not known
+    std::string cluster{};            ///< as SeenProblem has it; empty: not known
 };
 
 /// Since when problems have been there, by code and object.
@@ -94,6 +96,7 @@ struct JudgeOptions {
     std::chrono::system_clock::time_point now{};
     OutOfSight out_of_sight{}; ///< stays as it was
     std::vector<Silence> silences{}; ///< for the restarts that a state file adds
+    std::string cluster{};           ///< what this run calls it
 };
 
 /// For Snapshot::unsynced_since: what the runs up to now have seen. Pure.

@@ -88,6 +88,7 @@ CheckState state_of(Json const& json)
         seen.evidence = one.at("evidence").get<std::string>();
         seen.remedy = one.at("remedy").get<std::string>();
         seen.cause = one.value("cause", "");
+        seen.cluster = one.value("cluster", "");
         seen.seen = one.contains("seen_ms") ? time_of(one, "seen_ms") : Time{};
         state.problems[{one.at("code").get<std::string>(), stored_object(one)}] = seen;
     }
@@ -113,6 +114,7 @@ Json json_of(CheckState const& state)
                             {"evidence", seen.evidence},
                             {"remedy", seen.remedy},
                             {"cause", seen.cause},
+                            {"cluster", seen.cluster},
                             {"seen_ms", to_ms(seen.seen)}});
         add_object_parts(problems.back(), key.second);
     }

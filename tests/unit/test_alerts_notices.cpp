@@ -99,3 +99,27 @@ TEST_CASE("a command is told what it has not taken yet until there is something 
     left.clear();
     CHECK(due({down}, {}, {}).empty());
 }
+
+TEST_CASE("a problem is resolved under the cluster name with which it fired")
+{
+    health::Finding const down{"NODE-DOWN", health::Severity::critical, health::Object::of_node("r1"), "refused", {}, {}};
+    health::Report later;
+    later.context = "prod";
+    SECTION("in one process")
+    {
+        alerts::CountedFindings counted;
+        health::Report first;
+        first.context = "as it fired";
+        first.findings = {down};
+        alerts::compare(counted, first, true);
+        alerts::compare(counted, later, true);
+    }
+    SECTION("by a state file")
+    {
+        health::CheckState state;
+        health::judge(state, {down}, {.codes = {down.code}, .cluster = "as it fired"});
+        state = health::parse_check_states(health::to_text({{"c", state}}, {})).value().at("c");
+        later.gone = health::judge(state, {}, {.codes = {down.code}, .cluster = "prod"}).gone;
+    }
+    CHECK(nlohmann::json::parse(alerts::notices_of(later).at(0).text).at("cluster") == "as it fired");
+}
