@@ -800,7 +800,7 @@ is read. But logs can quote messages, and all files name hosts, users and queues
 
 ## record
 
-Records snapshots of the cluster, each as a line of JSON: nodes, versions, alarms, findings (except skipped
+Records snapshots of the cluster, each as a line of JSON: nodes, versions, uptimes, alarms, findings (except skipped
 ones), policies and operator policies, and the type, leader and members of each queue. It continues while no
 node answers, and records that too. *--deadline* (10s) limits each snapshot. Queues refer to nodes by their
 position in _names_, from 0.
@@ -823,7 +823,7 @@ position in _names_, from 0.
 
 ## diff
 
-Shows what changed between two snapshots: nodes, versions, alarms, findings that are new, gone, better or worse, moved
+Shows what changed between two snapshots: nodes, restarts, versions, alarms, findings that are new, gone, better or worse, moved
 leaders, members, queues that were added, deleted or declared again with another type, and policies. Numbers such as
 messages are not compared. Anything that one of the snapshots lacks is reported as not compared.
 

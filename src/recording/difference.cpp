@@ -1,5 +1,6 @@
 #include "recording/difference.hpp"
 
+#include "base/units.hpp"
 #include "health/checks.hpp"
 #include "health/out_of_sight.hpp"
 
@@ -116,8 +117,17 @@ private:
             fmt::format("{}: not known in the {} snapshot", what, first ? "first" : "second"));
     }
 
+    /// Whether it has been up for less than it should be by now. An uptime can be some seconds old.
+    bool has_restarted(Node const& was, Node const& is) const
+    {
+        constexpr auto k_age = std::chrono::seconds(10);
+        auto const between = std::chrono::duration_cast<base::milliseconds>(m_after.time - m_before.time);
+        return was.uptime && is.uptime && *is.uptime < between + k_age && *is.uptime + k_age < *was.uptime + between;
+    }
+
     void nodes()
     {
+        std::vector<Change> restarts;
         std::vector<Change> versions;
         std::vector<Change> alarms;
         auto const alarm = [&](std::string const& name, char const* of, auto const& was, auto const& is) {
@@ -139,13 +149,17 @@ private:
                 if (was == nullptr || is == nullptr) {
                     return;
                 }
+                if (has_restarted(*was, *is)) {
+                    restarts.push_back({"restart", name, "up for " + base::format_duration(*was->uptime),
+                                        "up for " + base::format_duration(*is->uptime)});
+                }
                 if (!was->version.empty() && !is->version.empty() && was->version != is->version) {
                     versions.push_back({"version", name, was->version, is->version});
                 }
                 alarm(name, "memory", was->memory_alarm, is->memory_alarm);
                 alarm(name, "disk", was->disk_alarm, is->disk_alarm);
             });
-        for (auto* const list : {&versions, &alarms}) {
+        for (auto* const list : {&restarts, &versions, &alarms}) {
             std::move(list->begin(), list->end(), std::back_inserter(m_difference.changes));
         }
     }

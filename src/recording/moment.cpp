@@ -40,7 +40,7 @@ Moment moment_of(health::Snapshot const& snapshot, std::vector<health::Finding> 
     for (auto const& node : snapshot.nodes) {
         moment.nodes.push_back({node.label(), text_of(node.state), node.version,
                                 health::known_alarm(node, node.memory_alarm),
-                                health::known_alarm(node, node.disk_alarm), node.address});
+                                health::known_alarm(node, node.disk_alarm), node.address, node.uptime});
     }
     if (snapshot.queues) {
         moment.queues.emplace();

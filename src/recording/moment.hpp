@@ -18,6 +18,7 @@ struct Node {
     std::optional<bool> memory_alarm;
     std::optional<bool> disk_alarm;
     std::string address{}; ///< host:port as configured; empty for a member nobody configured
+    std::optional<base::milliseconds> uptime{};
 };
 
 struct Queue {

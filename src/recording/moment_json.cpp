@@ -113,6 +113,9 @@ Moment read(Json const& json)
             {node.contains("address") ? either(node, "name", "address") : node.at("name").get<std::string>(),
              node.at("state").get<std::string>(), node.at("version").get<std::string>(), truth(node, "memory_alarm"),
              truth(node, "disk_alarm"), node.value("address", std::string())});
+        if (auto const uptime = node.value("uptime_ms", Json()); uptime.is_number_integer()) {
+            moment.nodes.back().uptime = base::milliseconds(uptime.get<std::int64_t>());
+        }
     }
     if (auto const& queues = json.at("queues"); queues.is_array()) {
         auto const names = json.at("names").get<std::vector<std::string>>();
@@ -152,7 +155,8 @@ std::string to_line(Moment const& moment)
                          {"state", node.state},
                          {"version", node.version},
                          {"memory_alarm", maybe(node.memory_alarm)},
-                         {"disk_alarm", maybe(node.disk_alarm)}});
+                         {"disk_alarm", maybe(node.disk_alarm)},
+                         {"uptime_ms", node.uptime ? Json(node.uptime->count()) : Json(nullptr)}});
     }
     Json findings = Json::array();
     for (auto const& finding : moment.findings) {

@@ -230,3 +230,18 @@ TEST_CASE("nodes known by their addresses only, as nobody answered, are those th
                                    "queues: not known in the second snapshot",
                                    "policies: not known in the second snapshot"});
 }
+
+TEST_CASE("a restart between two moments shows, also after the line of a recording")
+{
+    using namespace std::chrono_literals;
+    auto before = sample();
+    before.nodes[0].uptime = before.nodes[1].uptime = 2min;
+    auto after = before;
+    after.time += 1h;
+    after.nodes[0].uptime = 62min - 5s;
+    after.nodes[1].uptime = 30min; // longer than before
+    CHECK_THAT(only_change(before, recording::parse_moment(recording::to_line(after)).value()),
+               Catch::StartsWith("restart r2: up for 2m"));
+    after.nodes[1].uptime.reset();
+    CHECK(only_change(before, after) == "0 changes");
+}
