@@ -208,6 +208,10 @@ are compared), if the exchange, routing key or vhost has changed, or if the file
 has grown, such as a log, continues with the new messages. *--count* counts from the start of the input. Only one
 process at a time can use a checkpoint.
 
+With *--lines* or *-0*, a last line without a line end may be only half written. It is left for a later run while the
+file has changed within the last 10 minutes. The exit code is then 3, or 0 if the file has grown since the previous run,
+as a log does.
+
 A failed message (nacked, returned, refused or unknown) ends the run; the next run starts with that message. With
 *--failed*, the message counts as done once it is saved in that file, and the run continues.
 

@@ -100,10 +100,13 @@ std::unique_ptr<messaging::Source> open_records(PublishInput const& input, messa
     auto const limit = input.ndjson ? 2 * k_largest_body : k_largest_body;
     if (input.null || input.raw) {
         return messaging::make_record_source(open_input(input.file), std::move(prototype),
-                                             {.delimiter = input.null ? '\0' : '\n', .limit = limit});
+                                             {.delimiter = input.null ? '\0' : '\n',
+                                              .limit = limit,
+                                              .on_unfinished = input.on_unfinished});
     }
     messaging::LineSourceOptions options{.limit = limit};
-    if (!input.ndjson) { // to JSON it makes no difference
+    if (!input.ndjson) { // to JSON it makes no difference, and half a line is no envelope
+        options.on_unfinished = input.on_unfinished;
         options.tell_form = [warn](std::string const& left_out) {
             warn(fmt::format("the input has {}: converting to plain UTF-8 lines; --raw sends every byte", left_out));
         };

@@ -32,6 +32,7 @@ struct PublishInput {
     std::optional<base::milliseconds> expiration;
     std::optional<std::uint8_t> priority;
     std::optional<std::uint64_t> timestamp;
+    std::function<void()> on_unfinished{}; ///< see messaging::RecordSourceOptions
 };
 
 inline constexpr auto* k_properties_heading = "Message properties";

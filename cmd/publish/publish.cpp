@@ -12,9 +12,11 @@
 #include "messaging/publisher.hpp"
 
 #include <fmt/format.h>
+#include <sys/stat.h>
 
 #include <filesystem>
 #include <optional>
+#include <tuple>
 #include <utility>
 
 namespace rmqha::cmd {
@@ -103,6 +105,30 @@ std::string hint_for(PublishOptions const& options, bool kept)
                                                  : "";
 }
 
+/// Whether the input was written to after an earlier run, as a log is.
+bool has_changed_since(int input, std::string const& checkpoint)
+{
+    struct stat of_input {};
+    struct stat of_checkpoint {};
+    return ::fstat(input, &of_input) == 0 && ::stat(checkpoint.c_str(), &of_checkpoint) == 0 &&
+           std::tie(of_input.st_mtim.tv_sec, of_input.st_mtim.tv_nsec) >=
+               std::tie(of_checkpoint.st_mtim.tv_sec, of_checkpoint.st_mtim.tv_nsec);
+}
+
+/// Unless the file is seen to grow, its last line may be complete, and must not be taken for published.
+base::ExitCode report_unfinished(output::Console& console, bool is_followed)
+{
+    constexpr auto* k_text = "the last line has no line end yet, and was not published";
+    if (is_followed) {
+        console.note(k_text);
+        return base::ExitCode::ok;
+    }
+    console.error(k_text, fmt::format("Run the same command again when the line is complete, or when the file has not "
+                                      "changed for {} minutes.",
+                                      messaging::k_unfinished_time.count()));
+    return base::ExitCode::partial;
+}
+
 base::ExitCode publish(Context& context, PublishOptions const& options)
 {
     if (context.dry_run()) {
@@ -128,14 +154,20 @@ base::ExitCode publish(Context& context, PublishOptions const& options)
         failed.emplace(*options.failed);
     }
     context.credentials(); // before the input: with --password-file - the first line of it
+    bool is_unfinished = false;
+    auto input = options.input;
+    if (options.checkpoint) {
+        input.on_unfinished = [&is_unfinished] { is_unfinished = true; };
+    }
     auto source = make_source(
-        options.input, [&context](std::string const& text) { context.console.warn(text); }, publishing.deadline,
+        input, [&context](std::string const& text) { context.console.warn(text); }, publishing.deadline,
         context.stop);
     if (failed) {
         failed->refuse_as_input(source->fd());
         source = messaging::make_guarded_source(std::move(source), [&] { return failed->good(); });
     }
     auto& console = context.console;
+    bool const is_followed = options.checkpoint && has_changed_since(source->fd(), *options.checkpoint);
     auto checkpoint = open_checkpoint(options, settings.vhost, failed);
     if (checkpoint) {
         checkpoint->resume(*source, context.stop, publishing.deadline);
@@ -186,7 +218,7 @@ base::ExitCode publish(Context& context, PublishOptions const& options)
                           "Remove --no-confirm to have lost messages sent again.");
             return base::ExitCode::partial;
         }
-        return base::ExitCode::ok;
+        return is_unfinished ? report_unfinished(console, is_followed) : base::ExitCode::ok;
     }
     console.error(fmt::format("{} of {} messages were not published; first failure: {}",
                               base::format_count(ledger.failed()), base::format_count(ledger.read),

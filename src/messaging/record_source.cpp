@@ -42,7 +42,8 @@ public:
 
     /// Records are lines of text.
     RecordSource(base::Fd fd, Message prototype, LineSourceOptions options)
-        : RecordSource(std::move(fd), std::move(prototype), RecordSourceOptions{.limit = options.limit})
+        : RecordSource(std::move(fd), std::move(prototype),
+                       RecordSourceOptions{.limit = options.limit, .on_unfinished = options.on_unfinished})
     {
         m_text = true;
         m_tell_form = std::move(options.tell_form);
@@ -58,6 +59,10 @@ public:
     Next next(Message& into) override
     {
         auto const result = find();
+        if (result == Next::message && is_unfinished()) {
+            m_options.on_unfinished();
+            return Next::end;
+        }
         if (result == Next::message) {
             take(into);
         }
@@ -128,6 +133,15 @@ public:
     }
 
 private:
+    /// Whether what find() found lacks its delimiter, and may still be being written.
+    bool is_unfinished() const
+    {
+        struct stat info {};
+        return m_delimiter_size == 0 && m_options.on_unfinished && m_start && ::fstat(m_fd.get(), &info) == 0 &&
+               std::chrono::system_clock::now() - std::chrono::system_clock::from_time_t(info.st_mtime) <
+                   k_unfinished_time;
+    }
+
     /// Whether what find() found is the last record before that place, which was only half written then: it is to be
     /// given again, whole.
     bool has_grown_since(Position const& there) const

@@ -76,9 +76,14 @@ public:
 /// The same message `count` times.
 std::unique_ptr<Source> make_repeating_source(Message message, std::uint64_t count);
 
+inline constexpr std::chrono::minutes k_unfinished_time{10};
+
 struct RecordSourceOptions {
     char delimiter = '\n'; ///< ends each record; a last one without it counts too
     std::size_t limit = 0; ///< most bytes of a record
+    /// Null: that last one always counts. Else it is left for a later run if its file was written to within
+    /// k_unfinished_time, and this is called.
+    std::function<void()> on_unfinished = {};
 };
 /// One message for each record of `fd`, as `prototype` but for its body.
 std::unique_ptr<Source> make_record_source(base::Fd fd, Message prototype, RecordSourceOptions const& options);

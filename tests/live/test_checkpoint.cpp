@@ -112,3 +112,27 @@ TEST_CASE("publish --checkpoint, killed at twenty moments, loses nothing and sen
     CHECK(deliveries <= k_lines + static_cast<std::uint64_t>(kills) * k_window);
     CAPTURE(kills, deliveries);
 }
+
+TEST_CASE("publish --checkpoint waits for the end of a line that is being written", "[live][once][main]")
+{
+    test::LiveCluster cluster;
+    test::TemporaryQueue const queue(cluster, "growing");
+    REQUIRE(test::run_rmqha({"--context", cluster.name(), "queue", "declare", queue.name()}).status == 0);
+    test::TemporaryFolder const folder;
+    auto const publish = [&](std::string const& text) {
+        base::write_file(folder / "log", text);
+        return test::run_rmqha({"--context", cluster.name(), "publish", "-r", queue.name(), "--lines", "-f",
+                                folder / "log", "--checkpoint", folder / "checkpoint"});
+    };
+    auto const first = publish("one\ntw");
+    CHECK(first.status == 3);
+    CHECK(first.errors.find("the last line has no line end yet") != std::string::npos);
+    CHECK(publish("one\ntwo\nthr").status == 0); // it is seen to grow
+    CHECK(publish("one\ntwo\nthree\n").status == 0);
+
+    std::vector<std::string> bodies;
+    for (auto const& delivery : test::take_all(cluster, queue.name())) {
+        bodies.push_back(delivery.body);
+    }
+    CHECK(bodies == std::vector<std::string>{"one", "two", "three"});
+}

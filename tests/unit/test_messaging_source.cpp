@@ -497,6 +497,21 @@ TEST_CASE("a file that was read from within goes on from there")
     CHECK(lines_of(*again) == Bodies{"3"});
 }
 
+TEST_CASE("a last record without its delimiter waits while its file may still be written to")
+{
+    TemporaryFolder const folder;
+    bool is_unfinished = false;
+    auto const source = messaging::make_record_source(file_with(folder, "aa\nb"), {},
+                                                      {.limit = 100, .on_unfinished = [&] { is_unfinished = true; }});
+    bool const is_old = GENERATE(false, true);
+    if (is_old) {
+        std::filesystem::last_write_time(folder / "input",
+                                         std::filesystem::file_time_type::clock::now() - std::chrono::hours(1));
+    }
+    CHECK(lines_of(*source) == (is_old ? Bodies{"aa", "b"} : Bodies{"aa"}));
+    CHECK(is_unfinished == !is_old);
+}
+
 TEST_CASE("another input than before is an error, one that has grown is not")
 {
     TemporaryFolder const folder;
