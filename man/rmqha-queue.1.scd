@@ -514,7 +514,7 @@ exceeds the delivery limit (default 20 from RabbitMQ 4.0 on). On those versions,
 *--accept delivery-limit* overrides these precautions, and a run that finds no such message removes the record. So do
 *delete*, and a *purge* that leaves no unacknowledged message. A
 message that is already at the limit is dropped as soon as it is read and returned: see *SAFETY COPIES*. From RabbitMQ 4.3 on, copying does not count towards the
-limit.
+limit, but may delay the messages: see *inspect*.
 
 ## retry
 
@@ -571,6 +571,10 @@ them meanwhile. Then the messages return to the queue, marked as redelivered. Be
 the delivery limit of a quorum queue. rmqha says so before it reads, and *--dry-run* shows it. It refuses a limit below
 10, and a queue in which an earlier run found messages close to the limit, unless you add *--accept delivery-limit*. A
 message that is already at the limit is dropped or dead-lettered when it returns: see *SAFETY COPIES*.
+
+From RabbitMQ 4.3 on, a quorum queue with _delayed-retry-type_ _all_ or _returned_ withholds each returned message for its
+retry delay. If that can be longer than 10 seconds, every command that reads messages and leaves them in the queue
+refuses, unless you add *--accept delayed-retry*. This also applies to *copy*, and to *move* and *retry* with *--where*.
 
 *--where* _CONDITION_
 	Only messages that meet this condition; see *CONDITIONS*.

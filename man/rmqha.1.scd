@@ -460,6 +460,10 @@ _delay-queue_
 	*queue retry*: send a message back to the delay queue in which it expired. *queue load*: load the dump of a
 	delay queue into a queue without a message TTL.
 
+_delayed-retry_
+	Messages that are read and stay in the queue would be withheld from its consumers for more than 10 seconds, by
+	_delayed-retry-type_ _all_ or _returned_ (RabbitMQ 4.3).
+
 _durable_
 	The target does not survive a restart.
 

@@ -63,7 +63,7 @@ Emptied empty_into(session::Session& session, Saver* saver, Doomed const& one, S
     try {
         auto options = removing_scan(one, order);
         if (options.count) { // count_selected() has warned of that before the question
-            options.accepted.insert(transfer::Browsing::k_key);
+            options.accepted.insert({transfer::Browsing::k_key, transfer::Browsing::k_delay_key});
         }
         scan.emplace(session, options);
         scan->require_readable();

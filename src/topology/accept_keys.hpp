@@ -20,6 +20,7 @@ inline constexpr auto k_accept_keys = std::to_array<std::string_view>({"alternat
                                                                        "declare",
                                                                        "default-exchange",
                                                                        "delay-queue",
+                                                                       "delayed-retry",
                                                                        "durable",
                                                                        "exchange",
                                                                        "exchange-type",

@@ -94,6 +94,24 @@ std::optional<topology::Difference> Browsing::cost() const
         .vhost = m_facts.vhost};
 }
 
+std::optional<topology::Difference> Browsing::delay() const
+{
+    constexpr auto k_harmless = std::chrono::seconds(10);
+    if (m_facts.ready == 0 || m_facts.return_delay == base::milliseconds(0)) {
+        return std::nullopt;
+    }
+    bool const is_long = m_facts.return_delay > k_harmless;
+    return topology::Difference{
+        .impact = is_long ? topology::Impact::change : topology::Impact::note,
+        .object = m_facts.object(),
+        .key = k_delay_key,
+        .text =
+            fmt::format("each message that is read and stays gets a retry delay: no consumer receives it for up to {}",
+                        base::format_duration(m_facts.return_delay)),
+        .remedy = is_long ? "Set delayed-retry-type to failed or disabled by policy while you read the queue." : "",
+        .vhost = m_facts.vhost};
+}
+
 std::optional<std::int64_t> Browsing::dropped_at() const
 {
     if (!counts_returns()) {

@@ -25,6 +25,7 @@ constexpr base::milliseconds k_stall_time{5'000}; ///< how long a reader waits f
 class Browsing {
 public:
     static constexpr auto k_key = "delivery-limit"; ///< of --accept
+    static constexpr auto k_delay_key = "delayed-retry";
 
     /// `mark`: see mark_path().
     Browsing(QueueFacts facts, std::filesystem::path mark);
@@ -40,6 +41,8 @@ public:
     std::optional<topology::Difference> objection() const;
     /// What reading costs where there is no objection; nothing when it is free.
     std::optional<topology::Difference> cost() const;
+    /// That the queue withholds what is given back (RabbitMQ 4.3): a note for seconds, else an obstacle.
+    std::optional<topology::Difference> delay() const;
     /// A message that was given back so often is close to the limit, or to the broker's default if that is not known.
     std::optional<std::int64_t> worn_at() const;
 

@@ -115,6 +115,9 @@ void Move::Run::find_source_differences()
              .text = "a copy may count as a failed delivery, and its delivery limit is not known",
              .vhost = m_source.vhost});
     }
+    if (auto const delay = m_browsing.delay(); delay && (m_order.copy || is_selective())) {
+        m_report.differences.push_back(*delay);
+    }
     auto const clients = m_source.behavior && release::has(m_source.version, release::Feature::native_amqp10)
                              ? amqp10_connections(m_here).lower_bound()
                              : 0;

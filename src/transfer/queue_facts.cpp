@@ -3,9 +3,11 @@
 #include "base/encoding.hpp"
 #include "base/json.hpp"
 #include "base/poll.hpp"
+#include "base/units.hpp"
 #include "management/clients.hpp"
 #include "management/fields.hpp"
 #include "output/console.hpp"
+#include "policy/in_force.hpp"
 #include "policy/requests.hpp"
 #include "release/features.hpp"
 #include "session/amqp.hpp"
@@ -57,6 +59,22 @@ std::string probed_type(session::Amqp& amqp, std::string const& queue)
     return says("queue type rabbit_quorum_queue") ? "quorum" : says("queue type rabbit_classic_queue") ? "classic" : "";
 }
 
+/// Source: get_delayed_retry_config() in rabbit_quorum_queue.erl, and should_delay() in rabbit_fifo.erl, of 4.3.
+base::milliseconds return_delay_of(topology::Queue const& queue, topology::Policies const& policies)
+{
+    management::PolicyQueue const subject{.name = queue.name, .type = queue.type, .arguments = queue.arguments};
+    auto const definition = policies.effective(queue).definition;
+    auto const value = [&](char const* key) {
+        return policy::value_at(subject, definition, key, policies.rules()).value_or("");
+    };
+    auto const type = value("delayed-retry-type");
+    auto const least = base::parse_integer(value("delayed-retry-min"), 1, INT64_MAX);
+    if (queue.type != "quorum" || !least || (type != R"("all")" && type != R"("returned")")) {
+        return base::milliseconds(0);
+    }
+    return base::milliseconds(base::parse_integer(value("delayed-retry-max"), 1, INT64_MAX).value_or(*least));
+}
+
 } // namespace
 
 QueueFacts inspect_queue(session::Session& session, session::Amqp& amqp, std::string const& name)
@@ -77,6 +95,9 @@ QueueFacts inspect_queue(session::Session& session, session::Amqp& amqp, std::st
         facts.behavior = policies.behavior(*queue);
         facts.delays_retries = queue->arguments.contains("x-delayed-retry-type") ||
                                policies.effective(*queue).definition.contains("delayed-retry-type");
+        if (release::has(facts.version, release::Feature::delayed_retries)) {
+            facts.return_delay = return_delay_of(*queue, policies);
+        }
         facts.queue = *queue;
     } catch (base::Error const& error) {
         session.console.detail(error.what());

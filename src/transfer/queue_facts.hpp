@@ -25,6 +25,8 @@ struct QueueFacts {
     std::optional<topology::QueueBehavior> behavior{}; ///< nothing: the management API did not tell
     std::string why_unknown{};
     bool delays_retries = false; ///< messages that are given back may wait before they are ready again
+    /// The longest that a message waits after a basic.nack, with which rmqha gives messages back; 0: not at all.
+    base::milliseconds return_delay{0};
 
     topology::Object object() const { return {topology::Kind::queue, queue.name}; }
     bool is_stream() const { return queue.type == "stream"; }

@@ -6,6 +6,7 @@
 #include "release/features.hpp"
 #include "session/connection.hpp"
 #include "transfer/room.hpp"
+#include "transfer/target_rules.hpp"
 
 #include <fmt/format.h>
 
@@ -37,11 +38,14 @@ Scan::Scan(session::Session& session, ScanOptions options)
     } else if (auto const cost = m_browsing.cost()) {
         m_differences.push_back(*cost);
     }
+    if (auto const delay = m_browsing.delay()) {
+        m_differences.push_back(*delay);
+    }
 }
 
 std::vector<topology::Difference> Scan::obstacles() const
 {
-    return topology::unaccepted(m_differences, topology::Impact::unknown, m_options.accepted);
+    return obstacles_among(m_differences, m_options.accepted);
 }
 
 void Scan::require_readable() const
@@ -66,8 +70,6 @@ void Scan::run(Visitor const& visitor, std::optional<StreamProgress> earlier)
         read_stream(visitor, earlier.value_or(StreamProgress{}));
     } else {
         if (m_facts.delays_retries) { // the last tick may not have them, and the next will have those that were read
-            m_session.console.warn(
-                fmt::format("queue \"{}\" may delay the messages that are given back", m_options.queue));
             m_session.clock.sleep_until(started + topology::k_tick_time, m_session.stop);
         }
         auto const count = last_count(m_session, m_facts);

@@ -5,6 +5,7 @@
 #include "release/features.hpp"
 #include "topology/dead_letters.hpp"
 #include "transfer/address.hpp"
+#include "transfer/browsing.hpp"
 
 #include <fmt/format.h>
 
@@ -201,7 +202,10 @@ std::vector<Difference> target_differences(Comparison const& queues, std::option
 std::vector<Difference> obstacles_among(std::vector<Difference> differences, std::set<std::string> const& accepted)
 {
     std::erase_if(differences, [](Difference const& one) { return one.key == k_unknown_target; });
-    return topology::unaccepted(std::move(differences), Impact::unknown, accepted);
+    std::erase_if(differences, [](Difference const& one) {
+        return one.impact < (one.key == Browsing::k_delay_key ? Impact::change : Impact::unknown);
+    });
+    return topology::unaccepted(std::move(differences), Impact::change, accepted);
 }
 
 std::optional<Hazard> expiry_hazard(Comparison const& queues, std::string const& routing_key,

@@ -24,6 +24,9 @@ std::string why_not_verified(QueueFacts const& facts, Browsing const& browsing, 
     if (facts.is_stream()) {
         return "it is a stream";
     }
+    if (auto const delay = browsing.delay()) {
+        return delay->text;
+    }
     if (!verification.spares_deliveries || !browsing.counts_returns()) {
         return "";
     }

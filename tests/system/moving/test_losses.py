@@ -116,9 +116,20 @@ def test_a_dump_counts_the_messages_that_wait_for_a_delayed_retry(scene):
     scene.queue("q", {**QUORUM, "x-delayed-retry-type": "all", "x-delayed-retry-min": 600000}, messages=3)
     scene.client.channel.basic_reject(scene.client.channel.basic_get("q")[0].delivery_tag, requeue=True)
     scene.holds({"q": 2})
-    assert "lacks 1 message waiting for a delayed retry" in scene.rmqha(f"queue dump q -o {scene.folder}/dump", 3).flat
+    said = scene.rmqha(f"queue dump q -o {scene.folder}/dump --accept delayed-retry", 3)
+    assert "lacks 1 message waiting for a delayed retry" in said.flat
     scene.rmqha(f"queue delete q --yes --save {scene.folder}/file", 1)
     assert "q" in scene.vhost.queue_types()
+
+
+@pytest.mark.parametrize("command", ["inspect q", "dump q -o {folder}/dump", "copy q other", "move q other --where body=none"])
+def test_reading_does_not_put_a_backlog_out_of_reach(scene, command):
+    if scene.cluster.version < (4, 3):
+        pytest.skip("delayed retries need RabbitMQ 4.3")
+    scene.queue("q", {**QUORUM, "x-delayed-retry-type": "all", "x-delayed-retry-min": 600000}, messages=3)
+    scene.queue("other", QUORUM)
+    assert "--accept delayed-retry" in scene.rmqha("queue " + command.format(folder=scene.folder), 1).flat
+    assert scene.numbers("q") == [0, 1, 2]
 
 
 def test_messages_of_amqp_1_0_are_not_removed_as_saved(scene):
