@@ -196,17 +196,21 @@ std::optional<Queue> get_queue(session::Management& api, std::string const& vhos
 
 std::optional<Depth> get_depth(session::Management& api, std::string const& vhost, std::string const& name)
 {
+    std::optional<Depth> unlisted;
     if (management::has_address(name)) {
         auto depth = depth_in(queue_object(api, management::queue_path(vhost, name) + k_totals, name));
-        if (depth.total) {
+        // A node answers for a quorum queue from its own metrics, so with 0 unless it is the leader.
+        if (depth.type == "quorum" && depth.total == 0U) {
+            unlisted = Depth{.type = depth.type, .state = depth.state, .leader = depth.leader};
+        } else if (depth.total) {
             return depth;
         }
     }
-    // Before RabbitMQ 3.13 only the list has totals. It also has the queues that are not found while their node is
-    // down.
+    // The list asks each leader. Before RabbitMQ 3.13 only it has totals. It also has the queues that are not found
+    // while their node is down.
     auto const depths = get_depths(api, vhost);
     auto const found = depths.find(name);
-    return found == depths.end() ? std::nullopt : std::optional(found->second);
+    return found == depths.end() ? unlisted : std::optional(found->second);
 }
 
 std::map<std::string, Depth> get_depths(session::Management& api, std::string const& vhost)
