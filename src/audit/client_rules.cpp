@@ -43,7 +43,8 @@ std::map<QueueKey, std::size_t> unlimited_of(Facts const& facts)
 bool is_of_monitoring(management::ClientConnection const& connection)
 {
     return connection.product == "rmqha" &&
-           (connection.given_name.starts_with("rmqha monitor") || connection.given_name.starts_with("rmqha site"));
+           (connection.given_name.starts_with("rmqha monitor") || connection.given_name.starts_with("rmqha site") ||
+            connection.given_name.starts_with("rmqha failover run"));
 }
 
 Findings connections_on_one_node(Facts const& facts)

@@ -56,7 +56,7 @@ inline std::string policy_remedy(std::string const& keys)
     return "add " + keys + " to the keys of its one policy: rmqha policy set NAME PATTERN KEY=VALUE...; to find that: rmqha policy explain QUEUE";
 }
 
-/// Whether it is one of `rmqha monitor serve` or watch, which log in all the time.
+/// Whether it is one of rmqha's own services, which stay connected or log in all the time.
 bool is_of_monitoring(management::ClientConnection const& connection);
 
 // The rules, by what they are about.

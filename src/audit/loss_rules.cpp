@@ -1,5 +1,6 @@
 #include "audit/judging.hpp"
 #include "base/units.hpp"
+#include "management/own_queues.hpp"
 #include "management/site_objects.hpp"
 #include "policy/in_force.hpp"
 #include "release/features.hpp"
@@ -43,7 +44,7 @@ Findings queues_with(Facts const& facts, std::string_view type, Finding const& f
     policy::Evaluator const evaluator(*value_of(facts.policies), policy::rules_of(facts.version));
     Seen seen;
     for (auto const& queue : *value_of(facts.queues)) {
-        if (queue.type == type && !management::is_site_queue(queue.name) &&
+        if (queue.type == type && !management::is_site_queue(queue.name) && !management::is_own_queue(queue.name) &&
             has_fault(InForce{queue, evaluator.effective(queue).definition, evaluator.rules()})) {
             seen.add(queue_label(queue));
         }

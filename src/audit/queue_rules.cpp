@@ -1,6 +1,7 @@
 #include "audit/judging.hpp"
 
 #include "base/units.hpp"
+#include "management/own_queues.hpp"
 #include "management/site_objects.hpp"
 #include "policy/effective.hpp"
 #include "policy/in_force.hpp"
@@ -38,7 +39,7 @@ void for_each_queue(Facts const& facts, Look const& look)
 {
     policy::Evaluator const evaluator(*value_of(facts.policies), policy::rules_of(facts.version));
     for (auto const& queue : *value_of(facts.queues)) {
-        if (!management::is_site_queue(queue.name)) { // `site setup` decides on their limits
+        if (!management::is_site_queue(queue.name) && !management::is_own_queue(queue.name)) { // rmqha sets their limits
             look(queue, evaluator.effective(queue));
         }
     }

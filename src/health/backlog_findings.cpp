@@ -4,6 +4,7 @@
 #include "flow/phrases.hpp"
 #include "flow/thresholds.hpp"
 #include "health/findings.hpp"
+#include "management/own_queues.hpp"
 #include "management/site_objects.hpp"
 #include "usage/families.hpp"
 
@@ -153,7 +154,8 @@ void add_backlog_findings(Queue const& queue, Snapshot const& snapshot, flow::Th
         out.push_back(std::move(*finding));
     }
     auto const waiting = queue.messages_ready ? *queue.messages_ready : *queue.messages;
-    bool const is_ours = queue.name == "rmqha.failover"; // keeps what controllers have done, while none runs, too
+    bool const is_ours =
+        queue.name == management::k_failover_queue; // keeps what controllers have done, while none runs, too
     bool const waits_for_owner = flow::is_session_queue(queue.name) ||
                                  (flow::has_uuid_name(queue.name) && queue.arguments.contains("x-expires"));
     if (waiting > 0 && queue.consumers && *queue.consumers == 0 && needs_consumers && !is_ours &&
