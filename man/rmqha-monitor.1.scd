@@ -733,6 +733,9 @@ Rules:
 	The max-length-bytes of a stream is less than half of its segment size (500 MB by default). Only whole segments
 	are removed, so the stream grows far beyond its limit.
 
+*AUDIT-TRANSIENT-MESSAGES*
+	A durable classic queue without a mirror holds messages that are not persistent. A restart of its node deletes them.
+
 *AUDIT-TRANSIENT-EXCHANGE*
 	An exchange that is not durable is bound to a durable queue. After a restart of the cluster the queue receives
 	nothing. Not with Khepri, which stores every exchange on disk.

@@ -170,6 +170,7 @@ _PATTERN_
 Shows where a queue's replicas are, whether they are healthy, and what stops its messages: see *MESSAGE FLOW* in
 *rmqha-monitor*(1). It also shows its sizes and rates, the settings in force with their origin (an argument, a policy or the
 broker's default), its bindings and its consumers. Of bindings and consumers it lists the first 20, or all with *--verbose*.
+Of a durable classic queue without a mirror, it shows how many messages are not persistent: a restart of its node deletes them.
 *--wait* leaves these parts out.
 
 From RabbitMQ 3.13.7 on, it also shows the state of each quorum queue member, and how many log entries the member

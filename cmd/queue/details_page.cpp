@@ -63,6 +63,10 @@ std::string statistics_lines(queues::Statistics const& statistics)
         lines += statistics.message_bytes ? ", message bodies: " + base::format_size(*statistics.message_bytes) : "";
         lines += "\n";
     }
+    if (statistics.transient_messages > 0U) {
+        lines += fmt::format("  not persistent: {}, which a restart of its node deletes\n",
+                             base::counted(*statistics.transient_messages, "message"));
+    }
     if (statistics.publish_rate) {
         lines += fmt::format("  per second: {} published, {} delivered, {} acknowledged\n",
                              rate_text(statistics.publish_rate), rate_text(statistics.deliver_rate),
@@ -105,6 +109,7 @@ ordered_json statistics_json(queues::Statistics const& statistics)
 {
     return {{"memory_bytes", output::or_null<ordered_json>(statistics.memory)},
             {"message_bytes", output::or_null<ordered_json>(statistics.message_bytes)},
+            {"messages_transient", output::or_null<ordered_json>(statistics.transient_messages)},
             {"published_per_second", output::or_null<ordered_json>(statistics.publish_rate)},
             {"delivered_per_second", output::or_null<ordered_json>(statistics.deliver_rate)},
             {"acknowledged_per_second", output::or_null<ordered_json>(statistics.ack_rate)}};

@@ -86,6 +86,20 @@ Answer<std::vector<Machine>> machines_of(http::Result const& nodes)
     });
 }
 
+Answer<std::vector<management::PolicyQueue>> queues_with_transient_messages(health::Asker& asker)
+{
+    std::vector<management::PolicyQueue> queues;
+    auto const problem = management::for_each_item(
+        asker.ask({"/api/queues?columns=vhost,name,type,durable,exclusive,slave_nodes,messages,messages_persistent"})
+            .front(),
+        [&](nlohmann::json const& queue) {
+            if (management::transient_messages_in(queue) > 0U) {
+                queues.push_back({.vhost = management::text(queue, "vhost"), .name = management::text(queue, "name")});
+            }
+        });
+    return problem ? Answer<std::vector<management::PolicyQueue>>(*problem) : queues;
+}
+
 /// The bindings, which may be many, are asked for only if there is such an exchange.
 Answer<std::vector<TransientBinding>> transient_bindings_of(health::Asker& asker)
 {
@@ -152,6 +166,7 @@ void set_unreached(Facts& facts, health::Answers const& answers)
     facts.users = problem;
     facts.machines = problem;
     facts.hidden_vhosts = problem;
+    facts.transient_messages = problem;
     set_clients(facts, problem);
 }
 
@@ -188,6 +203,12 @@ Facts collect(health::CollectOptions options, http::Transport& transport, base::
     facts.channels = management::read_channels(*result++);
     facts.hidden_vhosts = health::hidden_vhosts(asker, *result++);
     facts.machines = machines_of(*result++);
+    auto const* const no_consumers = problem_of(facts.consumers); // without statistics, queues are listed all the same
+    if (no_consumers != nullptr && no_consumers->cause == Problem::Cause::statistics_disabled) {
+        facts.transient_messages = Problem{Problem::Kind::failed, k_statistics_off};
+    } else {
+        facts.transient_messages = queues_with_transient_messages(asker);
+    }
     if (auto const problem = clients_hidden(facts, asker)) {
         set_clients(facts, *problem);
     }

@@ -52,6 +52,8 @@ struct Facts {
     Answer<std::set<std::string>> hidden_vhosts; ///< whose queues and policies this user may not see
 
     Answer<std::vector<TransientBinding>> transient_bindings;
+    /// Durable classic queues without a mirror that hold messages which are not persistent.
+    Answer<std::vector<management::PolicyQueue>> transient_messages{};
 
     std::vector<Environment> environments;
     std::uint64_t deep = 1000; ///< messages from which on a queue is deep: queue_backlog_max

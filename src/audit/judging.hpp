@@ -90,6 +90,7 @@ Findings length_limit(Facts const& facts);
 Findings leaders_on_one_node(Facts const& facts);
 
 Findings poison_dropped(Facts const& facts);
+Findings transient_messages(Facts const& facts);
 Findings stream_segment(Facts const& facts);
 Findings transient_exchange(Facts const& facts);
 

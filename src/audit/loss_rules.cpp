@@ -74,6 +74,24 @@ Findings poison_dropped(Facts const& facts)
                        });
 }
 
+Findings transient_messages(Facts const& facts)
+{
+    constexpr auto* k_code = "AUDIT-TRANSIENT-MESSAGES";
+    if (auto const* const problem = problem_of(facts.transient_messages)) {
+        return {not_told(k_code, "statistics of queues", *problem)};
+    }
+    Seen seen;
+    for (auto const& queue : *value_of(facts.transient_messages)) {
+        seen.add(queue_label(queue));
+    }
+    if (seen.empty()) {
+        return {};
+    }
+    return {seen.finding(k_code, Severity::warning,
+                         "durable, but holds messages that are not persistent: a restart of its node deletes them",
+                         "publish with delivery mode 2, or use a quorum queue, which stores every message")};
+}
+
 Findings stream_segment(Facts const& facts)
 {
     constexpr std::int64_t k_default_segment = 500'000'000; // RabbitMQ's documentation of streams

@@ -136,6 +136,7 @@ std::vector<Rule> const& rules()
         {"AUDIT-LENGTH-LIMIT", "queues without a length limit", length_limit, true},
         {"AUDIT-POISON-DROPPED", "quorum queues that drop poison messages", poison_dropped, true},
         {"AUDIT-STREAM-SEGMENT", "streams with a size limit far below their segment size", stream_segment, true},
+        {"AUDIT-TRANSIENT-MESSAGES", "durable queues with messages that are not persistent", transient_messages, true},
         {"AUDIT-TRANSIENT-EXCHANGE", "transient exchanges bound to durable queues", transient_exchange, true},
         {"AUDIT-LEADERS-ONE-NODE", "all leaders on one node", leaders_on_one_node, true},
         {"AUDIT-GUEST-USER", "default user \"guest\"", guest_user},

@@ -84,6 +84,21 @@ std::vector<std::string> tags(json const& object)
     return found;
 }
 
+base::Told<std::uint64_t> transient_messages_in(nlohmann::json const& queue)
+{
+    auto const type = text(queue, "type");
+    if ((!type.empty() && type != "classic") || truth(queue, "durable") == false || truth(queue, "exclusive") == true ||
+        !texts(queue, "slave_nodes").known().empty()) {
+        return 0U;
+    }
+    auto const messages = number(queue, "messages");
+    auto const persistent = number(queue, "messages_persistent");
+    if (!messages || !persistent) {
+        return std::nullopt;
+    }
+    return *messages - std::min(*messages, *persistent);
+}
+
 Problem unreadable(char const* wanted)
 {
     return {Problem::Kind::unreadable, std::string("the answer is not ") + wanted};

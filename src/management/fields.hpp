@@ -30,6 +30,10 @@ base::Told<std::vector<std::string>> texts(nlohmann::json const& object, char co
 /// A user's tags: "a,b" up to RabbitMQ 3.8, a list since.
 std::vector<std::string> tags(nlohmann::json const& object);
 
+/// Of a queue with its statistics: the messages that a restart of its node deletes while the queue itself stays. These
+/// are the ones that are not persistent, in a durable classic queue without mirrors.
+base::Told<std::uint64_t> transient_messages_in(nlohmann::json const& queue);
+
 /// "the answer is not a JSON array".
 Problem unreadable(char const* wanted);
 

@@ -28,7 +28,8 @@ bool collects_rates(session::Management& api)
 Statistics statistics_in(nlohmann::json const& queue, bool with_rates)
 {
     Statistics statistics{.memory = management::number(queue, "memory"),
-                          .message_bytes = management::number(queue, "message_bytes")};
+                          .message_bytes = management::number(queue, "message_bytes"),
+                          .transient_messages = management::transient_messages_in(queue)};
     if (with_rates && statistics.memory) { // then a missing counter has never counted
         auto const& counters = management::object_in(queue, "message_stats");
         statistics.publish_rate = management::counter_in(counters, "publish").rate;
@@ -109,7 +110,8 @@ void add_activity(session::Management& api, std::vector<Listed> const& queues, D
 std::map<management::QueueKey, Statistics> get_statistics(session::Management& api, StatisticsQuery const& query)
 {
     bool const with_rates = query.rates && collects_rates(api);
-    auto path = fmt::format("/api/queues{}?columns=vhost,name,memory,message_bytes",
+    auto path = fmt::format("/api/queues{}?columns=vhost,name,memory,message_bytes,type,durable,exclusive,slave_nodes,"
+                            "messages,messages_persistent",
                             query.vhost ? "/" + base::percent_encoded(*query.vhost) : "");
     if (with_rates) {
         path += fmt::format(",message_stats&{}", management::k_with_samples);

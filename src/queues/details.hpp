@@ -22,6 +22,7 @@ struct Statistics {
     base::Told<double> publish_rate{};
     base::Told<double> deliver_rate{};
     base::Told<double> ack_rate{};
+    base::Told<std::uint64_t> transient_messages{}; ///< see management::transient_messages_in()
 };
 
 struct StatisticsQuery {

@@ -255,3 +255,24 @@ TEST_CASE("dead letters need a target, and stop a queue that keeps them for one 
     look_up("[]", "[]");
     CHECK(verdict(facts, code) == Severity::ok);
 }
+
+TEST_CASE("durable queues with messages that are not persistent are named")
+{
+    constexpr auto* code = "AUDIT-TRANSIENT-MESSAGES";
+    auto facts = test::clean_facts();
+    CHECK(verdict(facts, code) == Severity::ok);
+    facts.transient_messages = std::vector{test::audited_queue("digests", "classic")};
+    CHECK(verdict(facts, code) == Severity::warning);
+    facts.transient_messages = test::not_permitted();
+    CHECK(verdict(facts, code) == Severity::unknown);
+}
+
+TEST_CASE("the queue of the failover controllers is not audited for limits")
+{
+    auto facts = test::clean_facts();
+    auto const name = GENERATE(as<std::string>(), "rmqha.failover", "jobs");
+    facts.queues = std::vector<management::PolicyQueue>{{.vhost = "/", .name = name, .type = "quorum"}};
+    for (auto const* const code : {"AUDIT-LENGTH-LIMIT", "AUDIT-POISON-DROPPED"}) {
+        CHECK(verdict(facts, code) == (name == "jobs" ? Severity::warning : Severity::ok));
+    }
+}

@@ -27,7 +27,7 @@ cmd::Audit audit_of(audit::Facts const& facts)
 TEST_CASE("the audit of a cluster that keeps to the rules is one line")
 {
     CHECK(cmd::audit_page(audit_of(test::clean_facts()), {}) ==
-          "big: 30 rules: 0 failed, 30 passed; skipped: AUDIT-PREFETCH\n");
+          "big: 31 rules: 0 failed, 31 passed; skipped: AUDIT-PREFETCH\n");
 }
 
 TEST_CASE("an audit tells findings with their remedy, and what could not be asked once")
@@ -50,7 +50,7 @@ TEST_CASE("an audit tells findings with their remedy, and what could not be aske
           "          setting with rabbitmqctl on a node\n"
           "          → next: rabbitmqctl environment --formatter json | rmqha monitor audit --environment -\n"
           "\n"
-          "big: 30 rules: 1 failed, 24 passed, 3 not known, 2 not reported by this broker; skipped:\n"
+          "big: 31 rules: 1 failed, 25 passed, 3 not known, 2 not reported by this broker; skipped:\n"
           "  AUDIT-PREFETCH\n");
 }
 
@@ -79,7 +79,7 @@ TEST_CASE("an audit as JSON has every rule's state")
     CHECK(json["schema_version"] == 1);
     CHECK(json["cluster"] == "big");
     CHECK(json["left_out"] == nlohmann::json{"AUDIT-PREFETCH"});
-    REQUIRE(json["rules"].size() == 30);
+    REQUIRE(json["rules"].size() == 31);
     CHECK(json["rules"][0]["state"] == "OK");
     CHECK(json["rules"][1]["code"] == "AUDIT-NODES-EVEN");
     CHECK(json["rules"][1]["state"] == "WARNING");
