@@ -223,7 +223,8 @@ _[Service]_.
 
 *Permissions.* The user needs permissions for the queue _rmqha.failover_ and for _amq\.default_. Rebalancing
 requires the tag _administrator_; otherwise use *--no-rebalance*. To see whether replicas have caught up, the
-user needs that tag or a permission in each vhost.
+user needs that tag or a permission in each vhost. During a memory or disk alarm, the controller needs the management
+API, and so the tag _management_ or a higher one.
 
 *Password changes.* A password file or command is read again after a refusal; until the login works, the controllers
 report that access is denied on all nodes. If a controller loses its connection, and its login is then refused for 15
@@ -775,6 +776,10 @@ frozen for a while.
 This has two costs. If a controller dies or is replaced after recording an action and before running it, the next
 controller corrects the traffic, but does not run the hooks for that action. And while the queue has no majority, no
 controller acts.
+
+During a memory or disk alarm, the broker blocks publishers. The controllers then publish the token through the
+management API, which is not blocked; it still has to be confirmed and delivered back. Each controller has two AMQP
+connections, so that the one that consumes is never blocked.
 
 The active controller renews the token every few seconds. If that controller dies, or the node it is connected to
 dies, another controller takes over. This takes as long as detecting a failed node (*--interval* times *--down-after*,

@@ -134,6 +134,15 @@ std::vector<std::size_t> Connector::order()
     return result;
 }
 
+std::unique_ptr<amqp::Channel> Connector::connect_to(config::Node const& node, base::TimePoint deadline)
+{
+    auto attempt = try_node(node, deadline, m_world.stop);
+    if (attempt.failure) {
+        throw *attempt.failure;
+    }
+    return std::move(attempt.channel);
+}
+
 Attempt Connector::try_node(config::Node const& node, base::TimePoint deadline, base::Stop const& stop)
 {
     return m_world.dial(node, std::min(deadline, m_world.clock.now() + m_settings.connection_timeout), stop);

@@ -65,6 +65,9 @@ public:
     /// tried in another round, unless a node has taken it before; then all must refuse it, or some in five rounds.
     Attempt connect(base::TimePoint deadline);
 
+    /// One more connection to a node that connect() has chosen. Throws amqp::Failure, and Interrupted.
+    std::unique_ptr<amqp::Channel> connect_to(config::Node const& node, base::TimePoint deadline);
+
     /// Tells that a node has taken this login from another Connector.
     void trust_login() noexcept { m_login_taken = true; }
 

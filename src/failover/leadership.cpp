@@ -3,6 +3,7 @@
 #include "base/error.hpp"
 #include "base/stop.hpp"
 #include "health/members.hpp"
+#include "management/own_queues.hpp"
 #include "release/features.hpp"
 
 #include <algorithm>
@@ -18,6 +19,16 @@ constexpr auto k_join_time = 20s;  // a declaration without a majority takes the
 constexpr auto k_rejoin_time = 4s; // what was asked while the queue had no leader is answered late: ask again
 /// As long a node keeps the consumer of a client that it does not hear: two heartbeats of settings_to_join().
 constexpr auto k_missed = 10s;
+
+std::string problem_with(Written const& written)
+{
+    return written.outcome == Written::Outcome::silent
+               ? "the node did not confirm the token in time: it hangs, or has no majority of the nodes"
+           : written.outcome == Written::Outcome::refused
+               ? "the controllers' queue has no leader"
+               : "an alarm blocks publishers, and the token cannot be written through the management API either: " +
+                     written.reason;
+}
 
 } // namespace
 
@@ -39,8 +50,13 @@ config::Settings settings_to_join(config::Settings settings)
 }
 
 Leadership::Leadership(client::Connector& connector, base::Clock& clock, base::Stop const& stop, std::string holder,
-                       LeadershipTimes const& times)
-    : m_connector(connector), m_clock(clock), m_stop(stop), m_holder(std::move(holder)), m_times(times)
+                       PostToken post, LeadershipTimes const& times)
+    : m_connector(connector),
+      m_clock(clock),
+      m_stop(stop),
+      m_holder(std::move(holder)),
+      m_post(std::move(post)),
+      m_times(times)
 {
 }
 
@@ -55,27 +71,9 @@ void Leadership::on_delivery(amqp::Delivery&& delivery)
     m_held.push_back({delivery.delivery_tag, parse_token(delivery.body).value_or(Token{})});
 }
 
-void Leadership::on_confirm(amqp::Confirm const& confirm)
-{
-    m_confirmed = std::max(m_confirmed, confirm.tag);
-    m_refused = m_refused || !confirm.positive;
-}
-
 void Leadership::on_cancel(std::string const& /*consumer_tag*/)
 {
     m_cancelled = true; // the queue was deleted, or its leader is gone
-}
-
-void Leadership::publish(std::string const& body)
-{
-    static std::string const exchange;
-    static std::string const key = k_leader_queue;
-    amqp::Properties properties;
-    properties.delivery_mode = 2;
-    properties.content_type = "application/json";
-    m_at.channel->publish(
-        {.exchange = exchange, .routing_key = key, .mandatory = true, .properties = properties, .body = body});
-    ++m_published;
 }
 
 template <typename Done>
@@ -83,7 +81,8 @@ bool Leadership::pump_until(Done const& done, base::TimePoint deadline)
 {
     while (!done()) {
         bool const last = m_clock.now() >= deadline; // what is there already is taken all the same
-        m_at.channel->pump({.deadline = deadline});
+        m_writer->keep_alive();
+        m_at.channel->pump({.deadline = std::min(deadline, m_clock.now() + 1s)});
         if (last) {
             return done();
         }
@@ -93,9 +92,6 @@ bool Leadership::pump_until(Done const& done, base::TimePoint deadline)
 
 void Leadership::join(base::TimePoint deadline)
 {
-    m_published = 0;
-    m_confirmed = 0;
-    m_refused = false;
     m_cancelled = false;
     m_held.clear();
     m_at = m_connector.connect(deadline);
@@ -105,11 +101,16 @@ void Leadership::join(base::TimePoint deadline)
     }
     auto& channel = *m_at.channel;
     channel.listen(this);
-    amqp::QueueSpec spec{.name = k_leader_queue};
+    amqp::QueueSpec spec{.name = management::k_failover_queue};
     spec.arguments = {{"x-queue-type", {"quorum"}}, {"x-single-active-consumer", {true}}};
     channel.declare_queue(spec, deadline);
-    channel.select_confirms(deadline);
-    publish(token_text({.number = 0, .holder = m_holder, .nodes = {}}));
+    m_writer.emplace(m_connector.connect_to(m_at.node, deadline), m_at.node, m_clock, m_post);
+    m_writer->select_confirms(deadline);
+    if (auto const written = m_writer->write(token_text({.number = 0, .holder = m_holder, .nodes = {}}),
+                                             std::min(deadline, m_clock.now() + m_times.record));
+        written.outcome != Written::Outcome::confirmed) {
+        throw base::Error(base::ExitCode::unavailable, problem_with(written));
+    }
     auto const version = m_at.server ? m_at.server->version : std::string();
     bool const has_lease = release::is_known_to_have(version, release::Feature::consumer_timeout_argument);
     m_stands_in =
@@ -121,7 +122,7 @@ void Leadership::join(base::TimePoint deadline)
     } else if (m_stands_in) {
         consumer.arguments = {{"x-priority", {std::int64_t(m_priority)}}};
     }
-    channel.consume(k_leader_queue, consumer, deadline);
+    channel.consume(management::k_failover_queue, consumer, deadline);
     if (m_stands_in) {
         m_token = std::move(m_left);
     }
@@ -135,6 +136,7 @@ void Leadership::lose(std::string problem)
         m_at.channel->listen(nullptr);
         m_at.channel.reset();
     }
+    m_writer.reset();
     m_token.reset();
     m_stands_in = false;
     m_held.clear();
@@ -237,8 +239,12 @@ bool Leadership::record(Token next)
             next.number = std::max(next.number, held.token.number + 1);
         }
         next.holder = m_holder;
-        publish(token_text(next));
-        auto const tag = m_published;
+        auto const deadline = m_clock.now() + m_times.record;
+        if (auto const written = m_writer->write(token_text(next), deadline);
+            written.outcome != Written::Outcome::confirmed) {
+            written.outcome == Written::Outcome::silent ? lose_touch(problem_with(written)) : lose(problem_with(written));
+            return false;
+        }
         // Safe once it is confirmed; and ours to act on once it has come back to us, which it does to nobody but the
         // one active consumer: who was taken for dead, and does not know, is confirmed all the same.
         auto const is_back = [&] {
@@ -247,17 +253,9 @@ bool Leadership::record(Token next)
             });
         };
         // With a consumer that goes before all others it comes back to us or to nobody.
-        bool const done =
-            pump_until([&] { return m_cancelled || m_refused || (m_confirmed >= tag && (m_stands_in || is_back())); },
-                       m_clock.now() + m_times.record);
-        if (!done && m_confirmed < tag) {
-            lose_touch("the node did not confirm the token in time: it hangs, or has no majority of the nodes");
-            return false;
-        }
-        if (!done || m_cancelled || m_refused) {
-            lose(m_refused     ? "the controllers' queue has no leader"
-                 : m_cancelled ? "the controllers' queue was deleted or has no leader"
-                               : "the token did not come back in time: another controller is active");
+        if (!pump_until([&] { return m_cancelled || m_stands_in || is_back(); }, deadline) || m_cancelled) {
+            lose(m_cancelled ? "the controllers' queue was deleted or has no leader"
+                             : "the token did not come back in time: another controller is active");
             return false;
         }
         for (Held const& held : old) {
@@ -278,6 +276,10 @@ void Leadership::leave() noexcept
         m_at.channel->listen(nullptr);
         m_at.channel->close(m_clock.now() + 2s);
         m_at.channel.reset();
+    }
+    if (m_writer) {
+        m_writer->close(m_clock.now() + 2s);
+        m_writer.reset();
     }
     m_token.reset();
     m_held.clear();

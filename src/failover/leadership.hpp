@@ -4,15 +4,13 @@
 #include "base/clock.hpp"
 #include "client/connector.hpp"
 #include "failover/ledger.hpp"
+#include "failover/token_writer.hpp"
 
 #include <optional>
 #include <string>
 #include <vector>
 
 namespace rmqha::failover {
-
-/// The queue that controllers of a vhost share.
-inline constexpr char const* k_leader_queue = "rmqha.failover";
 
 struct LeadershipTimes {
     base::milliseconds pause = std::chrono::seconds(2);  ///< between tries to join
@@ -47,7 +45,7 @@ class Leadership final : public Ledger, private amqp::Listener {
 public:
     /// `holder` tells this controller apart from every other there is or was.
     Leadership(client::Connector& connector, base::Clock& clock, base::Stop const& stop, std::string holder,
-               LeadershipTimes const& times = {});
+               PostToken post, LeadershipTimes const& times = {});
     ~Leadership() override;
 
     /// Joins, if need be, and keeps the connection until `until`; earlier when it becomes the leader. Never throws for
@@ -73,11 +71,9 @@ public:
 
 private:
     void on_delivery(amqp::Delivery&& delivery) override;
-    void on_confirm(amqp::Confirm const& confirm) override;
     void on_cancel(std::string const& consumer_tag) override;
 
     void join(base::TimePoint deadline);
-    void publish(std::string const& body);
     /// Pumps until `done` says so; false at the deadline.
     template <typename Done>
     bool pump_until(Done const& done, base::TimePoint deadline);
@@ -97,8 +93,10 @@ private:
     base::Clock& m_clock;
     base::Stop const& m_stop;
     std::string const m_holder;
+    PostToken const m_post;
     LeadershipTimes const m_times;
-    client::Attempt m_at;    ///< the connection
+    client::Attempt m_at;    ///< the connection that consumes
+    std::optional<TokenWriter> m_writer; ///< to the same node
     std::vector<Held> m_held; ///< tokens that are ours until acknowledged
     std::optional<Token> m_token;
     base::TimePoint m_recorded{}; ///< when the token was written last
@@ -106,9 +104,6 @@ private:
     bool m_reached = true;        ///< another node, since then
     bool m_stands_in = false;     ///< leads, while the token is still there
     int m_priority = 0;           ///< of the consumer
-    std::uint64_t m_published = 0;
-    std::uint64_t m_confirmed = 0; ///< up to this tag
-    bool m_refused = false;        ///< a nack: the queue has no leader
     bool m_cancelled = false;
     base::TimePoint m_next_try{};
     std::optional<base::TimePoint> m_denied_since; ///< each try to join since then was refused the login

@@ -105,7 +105,7 @@ public:
             m_connector = make_leader_connector(session);
             auto shared = std::make_unique<Leadership>(*m_connector, session.clock, session.stop,
                                                        base::this_process() + " " + base::random_name(),
-                                                       times_for(time_to_see(options)));
+                                                       make_token_poster(session), times_for(time_to_see(options)));
             m_leadership = shared.get();
             m_ledger = std::move(shared);
         }

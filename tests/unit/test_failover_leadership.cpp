@@ -23,24 +23,47 @@ struct LeaderScene {
     bool active = true;
     bool confirms = true;
     std::uint64_t delivered = 0;
-    FakeChannel* channel = nullptr; ///< published to last
+    bool has_alarm = false;
+    bool may_post = true;
+    FakeChannel* channel = nullptr; ///< the one that consumes, or is about to
 
     LeaderScene()
     {
+        cluster.broker->on_call = [this](FakeChannel& at, std::string const& call) {
+            channel = call.starts_with("declare") ? &at : channel;
+        };
         cluster.broker->on_publish = [this](FakeChannel& to, Sent const& sent) {
-            channel = &to;
+            if (has_alarm) {
+                return to.block("low on memory");
+            }
             if (confirms) {
                 to.confirm(sent.tag);
             }
-            if (active) {
-                to.deliver(++delivered, sent.body);
+            enqueue(sent.body);
+        };
+    }
+
+    void enqueue(std::string const& body)
+    {
+        if (active) {
+            channel->deliver(++delivered, body);
+        }
+    }
+
+    failover::PostToken post()
+    {
+        return [this](config::Node const&, std::string const& body, base::TimePoint) {
+            if (!may_post) {
+                return failover::Written{failover::Written::Outcome::blocked, "user lacks the tag management"};
             }
+            enqueue(body);
+            return failover::Written{failover::Written::Outcome::confirmed};
         };
     }
 
     Leadership join()
     {
-        return {cluster.connector(), clock, cluster.stop, "me", {.pause = 1ms, .record = 100ms, .together = 5ms}};
+        return {cluster.connector(), clock, cluster.stop, "me", post(), {.pause = 1ms, .record = 100ms, .together = 5ms}};
     }
     void attend(Leadership& leadership) { leadership.attend(clock.now() + 20ms); }
     /// The time of one call may be over before the channel waits.
@@ -93,7 +116,7 @@ TEST_CASE("the first controller gets the token it put in, and leads", "[failover
 TEST_CASE("a leader writes its token anew before the broker takes it for forgotten", "[failover]")
 {
     LeaderScene scene;
-    Leadership leadership(scene.cluster.connector(), scene.clock, scene.cluster.stop, "me",
+    Leadership leadership(scene.cluster.connector(), scene.clock, scene.cluster.stop, "me", scene.post(),
                           {.pause = 1ms, .record = 100ms, .together = 5ms, .renewal = 0ms});
     scene.attend(leadership);
     REQUIRE(leadership.leading());
@@ -122,10 +145,10 @@ TEST_CASE("of several tokens the youngest counts", "[failover]")
         if (scene.delivered == 0) {
             failover::Token left{.number = 41, .holder = "other", .nodes = {}};
             left.set("b:5672", Stage::returning, {});
-            channel.deliver(++scene.delivered, "no token at all");
-            channel.deliver(++scene.delivered, failover::token_text(left));
+            scene.enqueue("no token at all");
+            scene.enqueue(failover::token_text(left));
         }
-        channel.deliver(++scene.delivered, sent.body);
+        scene.enqueue(sent.body);
     };
     auto leadership = scene.join();
     scene.attend(leadership);
@@ -153,6 +176,34 @@ TEST_CASE("a leader whose token goes to another leads no more, though it is conf
     scene.active = false; // taken for dead, and not told
     CHECK_FALSE(leadership.record(acted(leadership)));
     CHECK_FALSE(leadership.leading());
+}
+
+TEST_CASE("during an alarm a controller joins and records through the management API", "[failover]")
+{
+    LeaderScene scene;
+    scene.has_alarm = GENERATE(false, true);
+    auto leadership = scene.join();
+    scene.attend(leadership);
+    scene.has_alarm = true;
+    REQUIRE(leadership.record(acted(leadership)));
+    auto const published = scene.cluster.broker->published.size();
+    REQUIRE(leadership.record(acted(leadership)));
+    CHECK(scene.cluster.broker->published.size() == published); // not again into a connection that is blocked
+    CHECK_FALSE(scene.channel->blocked());
+
+    scene.active = false; // and still only the active consumer acts
+    CHECK_FALSE(leadership.record(acted(leadership)));
+}
+
+TEST_CASE("a controller that an alarm keeps from recording names the alarm", "[failover]")
+{
+    LeaderScene scene;
+    auto leadership = scene.join();
+    scene.attend(leadership);
+    scene.has_alarm = true;
+    scene.may_post = false;
+    CHECK_FALSE(leadership.record(acted(leadership)));
+    CHECK_THAT(leadership.problem(), Catch::Contains("an alarm blocks") && Catch::Contains("lacks the tag"));
 }
 
 TEST_CASE("a leader whose connection is lost leads no more, and joins again", "[failover]")
@@ -193,10 +244,9 @@ TEST_CASE("a leader writes anew what one who thought that it led has written", "
     REQUIRE(leadership.record(acted(leadership)));
     auto const number = leadership.token().number;
     bool written = false;
-    scene.cluster.broker->on_idle = [&](FakeChannel& channel) {
+    scene.cluster.broker->on_idle = [&](FakeChannel& /*channel*/) {
         if (!std::exchange(written, true)) {
-            channel.deliver(++scene.delivered,
-                            failover::token_text({.number = number + 5, .holder = "late", .nodes = {}}));
+            scene.enqueue(failover::token_text({.number = number + 5, .holder = "late", .nodes = {}}));
         }
     };
     scene.attend(leadership);
@@ -211,7 +261,7 @@ TEST_CASE("a controller ends when its login is refused for good, not for a momen
     test::FakeCluster cluster;
     auto kind = amqp::FailureKind::denied;
     cluster.on_dial = [&](config::Node const&) { return amqp::Failure(kind, "no"); };
-    Leadership leadership(cluster.connector(), cluster.clock, cluster.stop, "me", {.refusal = 15s});
+    Leadership leadership(cluster.connector(), cluster.clock, cluster.stop, "me", {}, {.refusal = 15s});
     auto const attend_for = [&](base::Duration time) {
         for (auto const until = cluster.clock.now() + time; cluster.clock.now() < until;) {
             leadership.attend(until);
@@ -250,7 +300,7 @@ TEST_CASE("a controller joins by another node when the first refuses its login",
     client::Connector connector(
         failover::settings_to_join(settings),
         {.dial = dial, .state_file = folder / "state.json", .clock = scene.clock, .stop = scene.cluster.stop});
-    Leadership leadership(connector, scene.clock, scene.cluster.stop, "me",
+    Leadership leadership(connector, scene.clock, scene.cluster.stop, "me", scene.post(),
                           {.pause = 1ms, .record = 100ms, .together = 5ms});
     for (int i = 0; i < 100 && !leadership.leading(); ++i) {
         scene.attend(leadership);
@@ -281,7 +331,7 @@ TEST_CASE("the lead is a lease where the broker has it, renewed in time for any 
     test::TemporaryFolder const folder;
     auto const arguments = [&](std::string const& version) {
         auto connector = connector_to(scene, version, folder);
-        Leadership leadership(connector, scene.clock, scene.cluster.stop, "me", times);
+        Leadership leadership(connector, scene.clock, scene.cluster.stop, "me", scene.post(), times);
         scene.attend(leadership);
         return scene.cluster.broker->consumer_arguments;
     };
@@ -298,7 +348,7 @@ TEST_CASE("a leader whose node falls silent goes on by another one, before all o
     LeaderScene scene;
     test::TemporaryFolder const folder;
     auto connector = connector_to(scene, "4.0.5", folder);
-    Leadership leadership(connector, scene.clock, scene.cluster.stop, "me",
+    Leadership leadership(connector, scene.clock, scene.cluster.stop, "me", scene.post(),
                           {.pause = 1h, .record = 100ms, .together = 5ms});
     scene.attend(leadership);
     REQUIRE(leadership.record(acted(leadership)));
@@ -329,7 +379,7 @@ TEST_CASE("who writes in vain, as another leads, does not go before it", "[failo
     LeaderScene scene;
     test::TemporaryFolder const folder;
     auto connector = connector_to(scene, "4.0.5", folder);
-    Leadership leadership(connector, scene.clock, scene.cluster.stop, "me",
+    Leadership leadership(connector, scene.clock, scene.cluster.stop, "me", scene.post(),
                           {.pause = 1ms, .record = 100ms, .together = 5ms});
     scene.attend(leadership);
     scene.active = false;

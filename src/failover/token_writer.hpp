@@ -1,0 +1,64 @@
+#pragma once
+
+#include "amqp/channel.hpp"
+#include "config/node.hpp"
+
+#include <functional>
+#include <memory>
+#include <string>
+
+namespace rmqha::session {
+class Session;
+}
+
+namespace rmqha::failover {
+
+/// How publishing a token ended.
+struct Written {
+    enum class Outcome {
+        confirmed,
+        refused, ///< the queue has no leader
+        silent,  ///< no answer in time
+        blocked, ///< by an alarm, and there is no other way
+    };
+    Outcome outcome = Outcome::silent;
+    std::string reason{}; ///< why there is no other way
+};
+
+/// Publishes a token through a node's management API. An alarm does not block that.
+using PostToken = std::function<Written(config::Node const& node, std::string const& body, base::TimePoint deadline)>;
+/// `session` must outlive it.
+PostToken make_token_poster(session::Session& session);
+
+/// Publishes tokens to the controllers' queue, over a connection of its own: during an alarm the broker reads nothing
+/// from a connection that has published, not even acknowledgements. Methods throw amqp::Failure when the connection is
+/// lost, and Interrupted. Not thread-safe.
+class TokenWriter final : private amqp::Listener {
+public:
+    TokenWriter(std::unique_ptr<amqp::Channel> channel, config::Node node, base::Clock const& clock, PostToken post);
+    TokenWriter(TokenWriter const&) = delete;
+    TokenWriter& operator=(TokenWriter const&) = delete;
+    ~TokenWriter() override;
+
+    /// Call it first.
+    void select_confirms(base::TimePoint deadline);
+    /// A token that runs into an alarm is posted, and its first copy arrives when the alarm is over. By then its number
+    /// is out of date, or it is the same token.
+    Written write(std::string const& body, base::TimePoint deadline);
+    /// Call it every second or so, for the heartbeats.
+    void keep_alive();
+    void close(base::TimePoint deadline) noexcept;
+
+private:
+    void on_confirm(amqp::Confirm const& confirm) override;
+
+    std::unique_ptr<amqp::Channel> m_channel;
+    config::Node m_node;
+    base::Clock const& m_clock;
+    PostToken m_post;
+    std::uint64_t m_published = 0;
+    std::uint64_t m_answered = 0; ///< up to this tag
+    bool m_refused = false;       ///< the last answer was a nack
+};
+
+} // namespace rmqha::failover
