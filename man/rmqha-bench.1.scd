@@ -25,7 +25,8 @@ delay.
 
 *Losses.* Each message carries its producer, number and time in the first 16 bytes of its body. These identify lost,
 duplicated and reordered messages, including during the warm-up. Nothing is sent again: messages that are unconfirmed
-when a connection is lost are reported as in doubt.
+when a connection is lost are reported as in doubt. A message that was not received counts as lost only if its queue is
+seen not to hold it, neither ready nor unacknowledged; this takes the management API.
 
 *Connections* are spread over all nodes by *--strategy* (_health\_based_ means _round\_robin_ here). Lost connections
 are reopened at once, on another node if needed, and the run continues. If a queue is deleted, the run continues
@@ -89,7 +90,10 @@ behind (their names begin with _rmqha.bench._).
 	@help. The queues are created on the nodes in turn, by *--strategy*. Each producer and consumer uses one queue.
 
 *--queue* _QUEUE_
-	@help Messages from other publishers in that queue are consumed and ignored. For a stream, add *-t stream*.
+	@help A queue is in use if it has ready messages or consumers. After a yes, or with *--yes*, messages from other
+	publishers are consumed and discarded, and the queue's own consumers get test messages. Otherwise such a message is
+	not acknowledged, so it stays in the queue, and it ends the run with exit code 1. *--no-ack* cannot leave a message
+	in the queue, and so always asks. For a stream, add *-t stream*.
 
 *--transient*
 	@help.
@@ -335,7 +339,8 @@ measure a metric, the condition is false. For example:
 *lost*, *duplicated*, *reordered*, *in\_doubt*, *left*, *unreachable*
 	These cover all messages, including the warm-up. _lost_: neither delivered nor left in a queue. _duplicated_:
 	delivered more than once. _reordered_: delivered after a later message. _in\_doubt_: in flight when a connection
-	was lost. _left_: still in a queue. _unreachable_: in a queue that was unavailable at the end. If any message is
+	was lost. _left_: still in a queue, ready or unacknowledged. _unreachable_: missing from a queue that could not be
+	counted at the end. If any message is
 	unreachable, _lost_ is unknown.
 
 *publish\_gap*, *consume\_gap*

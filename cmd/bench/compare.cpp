@@ -1,5 +1,6 @@
 #include "cmd/bench/commands.hpp"
 #include "cmd/bench/compare_page.hpp"
+#include "cmd/bench/existing_queues.hpp"
 #include "cmd/bench/html.hpp"
 #include "cmd/bench/load.hpp"
 #include "cmd/cli/options.hpp"
@@ -138,13 +139,18 @@ void run_rounds(Context& context, CompareOptions const& options, std::vector<Var
     for (auto const& name : options.contexts) {
         clusters.try_emplace(name, context, name);
     }
+    std::map<std::string, bool> takes_foreign; // by context
     for (std::size_t round = 0; round < options.rounds; ++round) {
         for (auto const i : bench::order_in(round, variants.size())) {
             context.console.note(fmt::format("round {} of {}: {}", round + 1, options.rounds, variants[i].name));
-            auto const target = target_of(context, clusters, variants[i].context);
-            auto result = run_load(target, variants[i].load);
+            auto const& name = variants[i].context;
+            auto load = variants[i].load;
+            load.takes_foreign = takes_foreign[name];
+            agree_on_existing_queues(context, target_of(context, clusters, name), load);
+            takes_foreign[name] = load.takes_foreign;
+            auto result = run_load(context, target_of(context, clusters, name), load);
             context.stop.throw_if_requested(); // it was cut short
-            require_in_time(result);
+            require_complete(result);
             result.name = variants[i].name;
             candidates[i].rounds.push_back(std::move(result));
         }

@@ -10,6 +10,7 @@
 #include "base/version.hpp"
 #include "bench/load_text.hpp"
 #include "bench/run.hpp"
+#include "workload/contents.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -70,7 +71,9 @@ bench::Load load_of(BenchLoadOptions const& options, std::vector<std::string> co
     load.consuming = {.run = run,
                       .ack_every = options.no_ack ? 0 : options.ack,
                       .prefetch = options.prefetch,
-                      .streams = options.queue.type == workload::QueueType::stream};
+                      .streams = options.queue.type == workload::QueueType::stream,
+                      .producers = options.producers};
+    load.consuming.spares_foreign = options.queue.names && !options.takes_foreign && !load.consuming.streams;
     return load;
 }
 
@@ -199,7 +202,8 @@ void check(BenchLoadOptions const& options)
     load_of(options, {""}); // reads sizes and rates
 }
 
-bench::Result run_load(workload::Target const& target, BenchLoadOptions const& options, BenchObserver const& observer)
+bench::Result run_load(Context& context, workload::Target const& target, BenchLoadOptions const& options,
+                       BenchObserver const& observer)
 {
     auto& console = target.console;
     Brokers brokers;
@@ -231,6 +235,10 @@ bench::Result run_load(workload::Target const& target, BenchLoadOptions const& o
                                 .phase = phase,
                                 .published = observer.published,
                                 .depth = [&](std::string const& queue) { return queues.depth(queue); },
+                                .contents =
+                                    [&](std::string const& queue) {
+                                        return workload::count_contents(context, target, queue);
+                                    },
                                 .notice = crew ? agents::Crew::k_notice : 0s};
     auto result = crew ? bench::run(load, world, crew->share(load)) : bench::run(load, world);
     if (crew) {
@@ -244,8 +252,12 @@ bench::Result run_load(workload::Target const& target, BenchLoadOptions const& o
     return result;
 }
 
-void require_in_time(bench::Result const& result)
+void require_complete(bench::Result const& result)
 {
+    if (result.met_foreign) {
+        throw Error(ExitCode::no, "the run was cut short by a message of another publisher, which stays in its queue",
+                    "Omit --queue to use a temporary queue, or add --yes to consume and discard such messages.");
+    }
     if (result.late) {
         throw Error(ExitCode::timeout, "the deadline passed before the run was complete",
                     "Allow more time with --deadline, or omit it.");
@@ -291,7 +303,7 @@ void add_bench_load(Command command, BenchLoadOptions& options)
     queues.add_number("--queues", options.queue.count, {.low = 1, .high = 100'000},
                       "number of queues, shared out among producers and consumers (default 1)");
     queues.add_text("--queue", options.queue.names, "QUEUE",
-                    "use an existing queue; with --queues, %d in the name stands for 1, 2, 3 ...");
+                    "use an existing queue, and ask if it is in use; with --queues, %d in the name stands for 1, 2, 3 ...");
     queues.add_flag("--transient", options.queue.transient, "use transient classic or mirrored queues");
     queues.add_flag("--in-turn", options.in_turn, "each producer publishes to all queues in turn, not only to one");
 

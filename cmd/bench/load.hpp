@@ -15,6 +15,7 @@
 namespace rmqha::cmd {
 
 class Command;
+class Context;
 
 /// A load as options tell it.
 struct BenchLoadOptions {
@@ -42,6 +43,7 @@ struct BenchLoadOptions {
     std::size_t agents = 0;             ///< that share it; 0: it is all this process's
     std::string agent_group = agents::k_default_group;
     base::milliseconds agent_patience = std::chrono::seconds(30); ///< with those who are not there yet
+    bool takes_foreign = false; ///< the user has agreed that messages of others are consumed and discarded
 };
 
 /// Adds the queue's type and the window: what compares them has a way of its own to give those.
@@ -63,10 +65,10 @@ struct BenchObserver {
 
 /// Makes the queues, runs the load, and removes them. Progress is told on the target's console. Throws base::Error;
 /// Interrupted when stopped before anything was published: later, what there is by then is the result.
-bench::Result run_load(workload::Target const& target, BenchLoadOptions const& options,
+bench::Result run_load(Context& context, workload::Target const& target, BenchLoadOptions const& options,
                        BenchObserver const& observer = {});
 
-/// Throws Error(timeout) when the target's deadline has cut the load short.
-void require_in_time(bench::Result const& result);
+/// Throws Error(timeout) when the target's deadline has cut the load short, and Error(no) when a foreign message has.
+void require_complete(bench::Result const& result);
 
 } // namespace rmqha::cmd

@@ -54,7 +54,7 @@ void measure(Context& context, ReplicationOptions const& options, workload::Targ
     if (replication.rounds.empty()) {
         replica.rehearse();
     }
-    auto const filled = run_load(target, filling(options, queue));
+    auto const filled = run_load(context, target, filling(options, queue));
     context.stop.throw_if_requested();
     if (filled.late) {
         throw Error(ExitCode::timeout, "the deadline passed while filling the queue",

@@ -68,8 +68,12 @@ std::vector<std::string> bench_remarks(bench::Result const& result)
             remarks.push_back(fmt::format("{} in doubt after a connection was lost, {} left in the queues",
                                           format_count(account.in_doubt), format_count(account.left)));
         }
+        if (account.held > 0) {
+            remarks.push_back(fmt::format("{} of those left are still unacknowledged: a consumer holds them",
+                                          format_count(account.held)));
+        }
         if (account.unreachable > 0) {
-            remarks.push_back(fmt::format("{} confirmed messages in queues that were unavailable at the end",
+            remarks.push_back(fmt::format("{} confirmed messages in queues that could not be counted at the end",
                                           format_count(account.unreachable)));
         }
     }

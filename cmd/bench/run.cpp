@@ -1,4 +1,5 @@
 #include "cmd/bench/commands.hpp"
+#include "cmd/bench/existing_queues.hpp"
 #include "cmd/bench/html.hpp"
 #include "cmd/bench/load.hpp"
 #include "cmd/bench/result_page.hpp"
@@ -111,9 +112,11 @@ ExitCode run(Context& context, RunOptions const& options)
     }
     auto& console = context.console;
     Lines lines(options.csv, console);
-    auto const target = workload::target_of(context);
+    auto load = options.load;
+    agree_on_existing_queues(context, workload::target_of(context), load);
+    auto const target = workload::target_of(context); // the question does not count towards its deadline
     auto const result =
-        run_load(target, options.load, {.interval = [&](bench::Interval const& interval) { lines.add(interval); }});
+        run_load(context, target, load, {.interval = [&](bench::Interval const& interval) { lines.add(interval); }});
     answer(context, bench_page(result, console.layout()), bench::result_json(result));
     if (options.report) {
         auto const name = options.load.queue.names.value_or(std::string(to_string(options.load.queue.type)));
@@ -132,7 +135,7 @@ ExitCode run(Context& context, RunOptions const& options)
         console.error(fmt::format("agent {}: its last data is missing from the result", agent), "");
     }
     context.stop.throw_if_requested();
-    require_in_time(result);
+    require_complete(result);
     lines.require_written();
     if (!result.lost_agents.empty()) {
         return ExitCode::partial;

@@ -1,4 +1,5 @@
 #include "cmd/bench/commands.hpp"
+#include "cmd/bench/existing_queues.hpp"
 #include "cmd/bench/load.hpp"
 #include "cmd/bench/stress_page.hpp"
 #include "cmd/cli/drill_question.hpp"
@@ -115,13 +116,15 @@ ExitCode stress(Context& context, StressOptions const& options)
         console.note("no fault was injected");
         return ExitCode::no;
     }
+    auto load = options.load;
+    agree_on_existing_queues(context, workload::target_of(context), load);
     StressReport report;
     Watch watch(context);
     drill::RandomFaults faults(context, {.kinds = kinds, .every = options.fault_every, .hold = options.fault_hold},
                                runner_for_faults(context, kinds));
     auto const target = workload::target_of(context);
     // What is left can be read from all nodes once no fault is there any more.
-    report.result = run_load(target, options.load, {.published = [&] { faults.end(); }});
+    report.result = run_load(context, target, load, {.published = [&] { faults.end(); }});
     auto const& usage = watch.end();
     report.usages = usage.usages();
     report.faults = faults.faults();
@@ -132,14 +135,14 @@ ExitCode stress(Context& context, StressOptions const& options)
         failures.insert(failures.end(), more.begin(), more.end());
     }
     bool const unbroken = !kinds.empty() && report.faults.empty() && faults.problem().empty();
-    if (unbroken && !context.stop.requested()) { // --count may be done at any time
+    if (unbroken && !context.stop.requested() && !report.result.met_foreign) { // --count may be done at any time
         failures.emplace_back("the load ended before the first fault");
     }
     for (auto const& failure : failures) {
         console.error(failure, "");
     }
     context.stop.throw_if_requested();
-    require_in_time(report.result);
+    require_complete(report.result);
     return !failures.empty() ? ExitCode::no : faults.problem().empty() ? ExitCode::ok : ExitCode::partial;
 }
 

@@ -55,7 +55,7 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(BodySizes, sizes, random)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Routing, queues, in_turn)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Publishing, run, exchange, keys, routing, sizes, window, persistent, mandatory,
                                    consumed)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Consuming, run, ack_every, prefetch, streams)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Consuming, run, ack_every, prefetch, streams, spares_foreign, producers)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Rate, from, to, ramp)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Load, producers, consumers, queues, threads, publishing, consuming, rate, count,
                                    warm_up, duration, patience, drain)
@@ -66,7 +66,7 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Counts, published, confirmed, nacked, returne
                                    consumed_bytes)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Measures, counts, confirm, consume, delay, busy, cpu, blocked)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Outage, side, at, length)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Part::State, open, counts, arrived, settled, missing, failed, lost)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Part::State, open, counts, arrived, settled, missing, failed, lost, foreign)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Part::Finished, interval, measures)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Part::Findings, reconnects, in_doubt, duplicated, reordered, missing, outages,
                                    longest_publish_gap, longest_consume_gap, last_silence)

@@ -129,4 +129,10 @@ void append_ack(Buffer& out, std::uint64_t tag)
     append_method(out, k_channel, AMQP_BASIC_ACK_METHOD, &ack, k_smallest_frame_max);
 }
 
+void append_single_ack(Buffer& out, std::uint64_t tag)
+{
+    amqp_basic_ack_t ack{.delivery_tag = tag, .multiple = 0};
+    append_method(out, k_channel, AMQP_BASIC_ACK_METHOD, &ack, k_smallest_frame_max);
+}
+
 } // namespace rmqha::amqp

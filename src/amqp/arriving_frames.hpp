@@ -53,5 +53,7 @@ private:
 
 /// Acknowledges all deliveries of the channel up to that tag.
 void append_ack(Buffer& out, std::uint64_t tag);
+/// Acknowledges only that one.
+void append_single_ack(Buffer& out, std::uint64_t tag);
 
 } // namespace rmqha::amqp

@@ -10,12 +10,13 @@ using namespace std::chrono_literals;
 
 namespace {
 
-/// How many of `wanted` messages are left in a queue; nothing when no node can tell.
-std::optional<std::uint64_t> left_in(std::size_t queue, std::uint64_t wanted, Load const& load, RunWorld const& world,
-                                     bool read_all)
+/// What a queue holds that should have `wanted` messages.
+QueueContents contents_of(std::size_t queue, std::uint64_t wanted, Load const& load, RunWorld const& world,
+                          bool read_all)
 {
     if (load.consuming.streams) { // which keep what was read
-        return queue < load.consumers && read_all ? 0 : wanted;
+        auto const unread = queue < load.consumers && read_all ? 0 : wanted;
+        return {.ready = unread, .total = unread};
     }
     constexpr auto k_quiet = 2s; // what was published without confirms may still be on its way into the queue
     base::Stop const never;
@@ -26,7 +27,11 @@ std::optional<std::uint64_t> left_in(std::size_t queue, std::uint64_t wanted, Lo
         since = now != depth ? world.clock.now() : since;
         depth = now;
     }
-    return depth ? std::min(*depth, wanted) : depth;
+    if (!depth || *depth >= wanted) {
+        return {.ready = depth};
+    }
+    world.phase("counting the messages that are left");
+    return world.contents(load.queues[queue]);
 }
 
 } // namespace
@@ -49,9 +54,11 @@ Account account_of(Load const& load, std::vector<Part::Findings> const& found, s
         bool const known = missing[queue] || queue >= load.consumers;
         auto const wanted = missing[queue] ? *missing[queue] : Arrivals(load.publishing.routing, queue).missing(claims);
         if (wanted > 0) {
-            auto const left = left_in(queue, wanted, load, world, read_all);
-            account.left += left.value_or(0);
-            (left && known ? account.lost : account.unreachable) += wanted - left.value_or(0);
+            auto const count = closing_count(wanted, contents_of(queue, wanted, load, world, read_all));
+            account.left += count.left;
+            account.held += count.held;
+            account.unreachable += count.unknown;
+            (known ? account.lost : account.unreachable) += count.lost;
         }
     }
     return account;

@@ -21,6 +21,8 @@ void Consumer::prepare(amqp::Channel& channel, std::uint32_t frame_max, base::Ti
     m_early.clear();
     m_seen = 0;
     m_acked = 0;
+    m_holds_foreign = false;
+    m_later.clear();
     m_cancelled = false;
     if (m_consuming.prefetch > 0) {
         channel.set_prefetch(m_consuming.prefetch, deadline);
@@ -83,12 +85,12 @@ void Consumer::finish()
 bool Consumer::ack_is_due() const noexcept
 {
     auto const open = m_seen - m_acked;
-    return m_consuming.ack_every > 0 && open > 0 && (open >= m_consuming.ack_every || m_finishing);
+    return m_consuming.ack_every > 0 && open > 0 && (open >= m_consuming.ack_every || m_finishing || m_holds_foreign);
 }
 
 base::TimePoint Consumer::due() const
 {
-    return ack_is_due() ? base::TimePoint::min() : base::k_never;
+    return ack_is_due() || !m_later.empty() ? base::TimePoint::min() : base::k_never;
 }
 
 void Consumer::write_frames(amqp::Buffer& out)
@@ -97,6 +99,10 @@ void Consumer::write_frames(amqp::Buffer& out)
         amqp::append_ack(out, m_seen);
         m_acked = m_seen;
     }
+    for (auto const tag : m_later) {
+        amqp::append_single_ack(out, tag);
+    }
+    m_later.clear();
 }
 
 std::size_t Consumer::read_frames(std::span<char const> arrived)
@@ -131,27 +137,37 @@ void Consumer::take(std::span<amqp::Arrival const> arrivals)
     }
     auto const now = m_clock.now();
     for (auto const& one : arrivals) {
-        take(one, now);
+        if (!take(one, now)) {
+            m_holds_foreign = true;
+        } else if (m_holds_foreign) {
+            m_later.push_back(one.tag);
+        } else {
+            m_seen = one.tag;
+        }
     }
-    m_measures.counts.consumed += arrivals.size();
-    m_seen = arrivals.back().tag;
     m_offset = arrivals.back().stream_offset;
 }
 
-void Consumer::take(amqp::Arrival const& arrival, base::TimePoint now)
+bool Consumer::take(amqp::Arrival const& arrival, base::TimePoint now)
 {
-    m_measures.counts.consumed_bytes += arrival.body_size;
     auto stamp = Stamp::decode(arrival.head, now - m_consuming.clock_ahead);
     stamp.due += m_consuming.clock_ahead;
-    if (arrival.body_size < Stamp::k_size || stamp.run != m_consuming.run) {
+    bool const is_foreign =
+        arrival.body_size < Stamp::k_size || stamp.run != m_consuming.run || stamp.producer >= m_consuming.producers;
+    if (!is_foreign || !m_consuming.spares_foreign) {
+        ++m_measures.counts.consumed;
+        m_measures.counts.consumed_bytes += arrival.body_size;
+    }
+    if (is_foreign) {
         m_arrivals.take_stranger();
-        return;
+        return !m_consuming.spares_foreign;
     }
     m_arrivals.take(stamp, arrival.redelivered, m_newest);
     if (!arrival.redelivered) { // else it may have been with another consumer meanwhile
         m_measures.consume.record(now - stamp.due);
     }
     m_arrivals.silence.end(now, stamp.due);
+    return true;
 }
 
 void Consumer::on_cancel(std::string const& /*consumer_tag*/)

@@ -22,6 +22,8 @@ struct Consuming {
     base::Duration clock_ahead{}; ///< as in Publishing
     /// Messages still to be taken, by all consumers together; null: all there are. What comes beyond is put back.
     std::atomic<std::uint64_t>* wanted = nullptr;
+    bool spares_foreign = false; ///< messages of others are not acknowledged, and so go back to their queue
+    std::size_t producers = SIZE_MAX; ///< of the run: a stamp with a higher number is not one of theirs
 };
 
 /// Consumes a queue over one connection. Not thread-safe, and shares `arrivals` with others of its thread.
@@ -53,7 +55,7 @@ private:
     bool ack_is_due() const noexcept;
     std::size_t claim(std::size_t arrived) const noexcept;
     void take(std::span<amqp::Arrival const> arrivals);
-    void take(amqp::Arrival const& arrival, base::TimePoint now);
+    bool take(amqp::Arrival const& arrival, base::TimePoint now); ///< false: it is spared
 
     Consuming const& m_consuming;
     std::string const m_queue;
@@ -66,6 +68,8 @@ private:
     bool m_begun = false;
     std::uint64_t m_seen = 0;                  ///< the last delivery tag
     std::uint64_t m_acked = 0;                 ///< the last one acknowledged
+    bool m_holds_foreign = false;              ///< behind `m_seen`, so later messages are acknowledged one by one
+    std::vector<std::uint64_t> m_later;        ///< their tags
     std::optional<std::uint64_t> m_offset;     ///< of the last message out of a stream
     std::optional<std::uint64_t> m_subscribed; ///< to a stream, at first: seconds since 1970, UTC
     std::optional<base::TimePoint> m_lost_at;  ///< while it has no connection

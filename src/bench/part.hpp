@@ -31,6 +31,7 @@ public:
         std::optional<std::uint64_t> missing;   ///< of what was expected; nothing before it is known
         bool failed = false;                    ///< finish() tells why
         bool lost = false;                      ///< with all it knew: nothing more will come from it
+        std::uint64_t foreign = 0;              ///< messages that came, and are not of this run
     };
     /// What it told last.
     virtual State state() = 0;

@@ -56,6 +56,7 @@ struct Account {
     std::uint64_t in_doubt = 0;    ///< published when the connection broke, never confirmed: they may be there or not
     std::uint64_t left = 0;        ///< still in the queues at the end
     std::uint64_t unreachable = 0; ///< likewise, or lost: no node could tell of their queues, or who read them is lost
+    std::uint64_t held = 0;        ///< of those left: delivered to a consumer that has not acknowledged them
 
     bool operator==(Account const&) const = default;
 };
@@ -95,6 +96,7 @@ struct Result {
     base::Duration duration{}; ///< without the warm-up
     std::string stopped_by;    ///< why it ended, in words: "the duration was over"
     bool late = false;         ///< the deadline passed before all was published, confirmed and consumed
+    bool met_foreign = false;  ///< a message of another publisher cut it short; not stored
 
     std::vector<Interval> intervals;
     Counts totals;

@@ -60,7 +60,8 @@ Json account_json(std::optional<Account> const& account)
     }
     return {{"lost", account->lost},           {"duplicated", account->duplicated},
             {"reordered", account->reordered}, {"in_doubt", account->in_doubt},
-            {"left", account->left},           {"unreachable", account->unreachable}};
+            {"left", account->left},           {"unreachable", account->unreachable},
+            {"held", account->held}};
 }
 
 Json outages_json(std::vector<Outage> const& outages)

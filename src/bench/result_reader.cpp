@@ -210,7 +210,8 @@ Result result_in(JsonPart const& part)
                           .reordered = account.at("reordered").count(),
                           .in_doubt = account.at("in_doubt").count(),
                           .left = account.at("left").count(),
-                          .unreachable = account.at("unreachable").count()};
+                          .unreachable = account.at("unreachable").count(),
+                          .held = account.has("held") ? account.at("held").count() : 0};
     }
     result.longest_publish_gap = part.at("longest_publish_gap_ms").ms();
     result.longest_consume_gap = part.at("longest_consume_gap_ms").ms();

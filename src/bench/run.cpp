@@ -71,7 +71,12 @@ private:
                                                                        }) >= *m_load.count);
     }
     bool late() const { return m_world.clock.now() >= m_world.deadline; }
-    bool hurried() const { return m_world.stop.requested() || late(); }
+    /// Whether consumers hold messages of others, which go back when the run ends.
+    bool holds_foreign() const
+    {
+        return m_load.consuming.spares_foreign && sum([](auto const& state) { return state.foreign; }) > 0;
+    }
+    bool hurried() const { return m_world.stop.requested() || late() || holds_foreign(); }
 
     void await_connections();
     void publish();
@@ -155,6 +160,11 @@ void Run::publish()
     while (m_world.clock.now() < m_times.end && !m_lost && !all_counted()) {
         if (m_world.stop.requested() || late()) {
             m_result.stopped_by = late() ? "the deadline had passed" : "it was interrupted";
+            break;
+        }
+        if (holds_foreign()) {
+            m_result.stopped_by = "a message of another publisher arrived";
+            m_result.met_foreign = true;
             break;
         }
         turn();

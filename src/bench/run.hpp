@@ -1,5 +1,6 @@
 #pragma once
 
+#include "bench/closing_count.hpp"
 #include "bench/load.hpp"
 #include "bench/part.hpp"
 #include "bench/result.hpp"
@@ -27,6 +28,8 @@ struct RunWorld {
     std::function<void()> published = [] {};
     /// Messages ready in a queue; nothing when no node can tell.
     std::function<std::optional<std::uint64_t>(std::string const& queue)> depth;
+    /// Asked when fewer are ready than a queue should hold; may take seconds.
+    std::function<QueueContents(std::string const& queue)> contents;
     /// How long before something is to happen everywhere at once the parts have to know.
     base::Duration notice{};
 };

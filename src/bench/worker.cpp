@@ -185,8 +185,10 @@ void Worker::tell(Loop const& loop)
     counts += m_measures.counts;
     std::uint64_t arrived = 0;
     std::uint64_t missing = 0;
+    std::uint64_t foreign = 0;
     for (auto const& one : m_arrivals) {
         arrived += one->distinct();
+        foreign += one->strangers();
         missing += m_claims ? one->missing(*m_claims) : 0;
     }
     std::lock_guard const lock(m_mutex);
@@ -194,7 +196,8 @@ void Worker::tell(Loop const& loop)
                .counts = counts,
                .arrived = arrived,
                .settled = m_settled,
-               .missing = m_claims ? std::optional(missing) : std::nullopt};
+               .missing = m_claims ? std::optional(missing) : std::nullopt,
+               .foreign = foreign};
 }
 
 Part::State Worker::state()

@@ -22,7 +22,7 @@ QueueCount count_of(CountEvidence const& evidence)
     auto const withheld = depth.ready && depth.unacknowledged ? listed - ready - unacknowledged : 0;
     auto const [ready_now, consumers] = declared.value_or(Declared{});
 
-    QueueCount count{.unacknowledged = depth.unacknowledged};
+    QueueCount count{.unacknowledged = depth.unacknowledged, .is_ticked = is_stream || depth.type == "quorum"};
     if (is_complete || is_classic) {
         count.withheld = withheld;
     }

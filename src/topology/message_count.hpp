@@ -66,6 +66,7 @@ struct [[nodiscard]] QueueCount {
     bool is_behind = false; ///< the last tick is known to be out of date
     bool is_gone = false;   ///< there is no such queue
     std::string problem{};  ///< why a request failed; empty if none did
+    bool is_ticked = false; ///< a quorum queue or stream, whose figures are those of its last tick
 };
 
 /// Where the sources disagree, the larger figure counts. Pure.

@@ -120,15 +120,18 @@ void Queues::find()
 {
     auto const channel = connector(m_target.stop).connect(m_target.deadline).channel;
     for (auto const& name : m_names) {
-        declare(*channel, {.name = name, .passive = true}, "Create it first: rmqha queue declare NAME");
+        auto state = declare(*channel, {.name = name, .passive = true}, "Create it first: rmqha queue declare NAME");
+        if (state.messages > 0 || state.consumers > 0) {
+            m_in_use.push_back(std::move(state));
+        }
     }
     channel->close(m_target.clock.now() + k_farewell);
 }
 
-void Queues::declare(amqp::Channel& channel, amqp::QueueSpec const& spec, std::string const& hint)
+amqp::QueueState Queues::declare(amqp::Channel& channel, amqp::QueueSpec const& spec, std::string const& hint)
 {
     try {
-        channel.declare_queue(spec, std::min(m_target.deadline, m_target.clock.now() + k_patience));
+        return channel.declare_queue(spec, std::min(m_target.deadline, m_target.clock.now() + k_patience));
     } catch (amqp::Failure const& failure) {
         throw Error(failure.code(), fmt::format("queue \"{}\": {}", spec.name, failure.what()),
                     hint.empty() ? failure.hint() : hint);

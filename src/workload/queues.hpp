@@ -50,6 +50,8 @@ public:
     ~Queues();
 
     std::vector<std::string> const& names() const noexcept { return m_names; }
+    /// Of queues that were there before: those that had messages ready, or consumers.
+    std::vector<amqp::QueueState> const& in_use() const noexcept { return m_in_use; }
     /// Messages ready in a queue, 0 in one that is gone; nothing when no node can tell.
     std::optional<std::uint64_t> depth(std::string const& name);
 
@@ -57,7 +59,7 @@ private:
     void find();
     void declare();
     /// What the failure says, with this hint unless it is empty.
-    void declare(amqp::Channel& channel, amqp::QueueSpec const& spec, std::string const& hint);
+    amqp::QueueState declare(amqp::Channel& channel, amqp::QueueSpec const& spec, std::string const& hint);
     client::Connector connector(base::Stop& stop) const;
     void reconnect();
     void remove() noexcept;
@@ -74,6 +76,7 @@ private:
     std::unique_ptr<MirrorPolicy> m_policy;
     std::unique_ptr<amqp::Channel> m_channel; ///< after the load
     std::vector<std::string> m_names;
+    std::vector<amqp::QueueState> m_in_use;
     std::size_t m_declared = 0;            ///< the first so many are to be removed
     base::TimePoint m_unreachable_until{}; ///< no node gave a connection, and another will not either
 };

@@ -239,6 +239,21 @@ TEST_CASE("a consumer counts, times and acknowledges what comes")
     CHECK(one.measures.consume.max() == 5ms);
 }
 
+TEST_CASE("a consumer that spares foreign messages acknowledges only its own")
+{
+    Reader one({.run = 3, .ack_every = 100, .spares_foreign = true});
+    one.consumer.begin();
+    one.deliver(1, 0);
+    one.deliver(2, 9, 4);
+    one.deliver(3, 1);
+    one.consumer.finish();
+    CHECK(one.acknowledged() ==
+          wire::method(60, 80, wire::u64(1) + wire::u8(1)) + wire::method(60, 80, wire::u64(3) + wire::u8(0)));
+    CHECK(one.acknowledged().empty());
+    CHECK(one.measures.counts.consumed == 2);
+    CHECK(one.arrivals.strangers() == 1);
+}
+
 TEST_CASE("a reader of a stream that lost its connection before anything came goes on from where it began")
 {
     Reader one({.run = 3, .streams = true});

@@ -86,7 +86,11 @@ struct RunTest {
                                  .clock = clock,
                                  .stop = stop,
                                  .note = note,
-                                 .depth = [this](auto const& /*queue*/) { return depth; }});
+                                 .depth = [this](auto const& /*queue*/) { return depth; },
+                                 .contents =
+                                     [this](auto const& /*queue*/) {
+                                         return bench::QueueContents{depth, *depth + held};
+                                     }});
     }
 
     config::Settings settings;
@@ -95,6 +99,7 @@ struct RunTest {
     base::Stop stop;
     std::function<void(std::string const&)> note = [](auto const&) {};
     std::optional<std::uint64_t> depth;
+    std::uint64_t held = 0;
 };
 
 } // namespace
@@ -126,6 +131,18 @@ TEST_CASE("messages that a queue lacks are lost, or out of reach when nobody can
     CHECK(result.account->lost == (world.depth ? 3 : 0));
     CHECK(result.account->left == world.depth.value_or(0));
     CHECK(result.account->unreachable == (world.depth ? 0 : 10));
+}
+
+TEST_CASE("messages that a consumer still holds are not lost")
+{
+    ScriptedServer const server(confirms(100));
+    RunTest world({server.port()});
+    world.depth = 7;
+    world.held = 2;
+    auto const account = world.run().account.value();
+    CHECK(account.left == 9);
+    CHECK(account.held == 2);
+    CHECK(account.lost == 1);
 }
 
 TEST_CASE("a silence that lasts to the end counts, unless what never came is lost")
@@ -290,6 +307,7 @@ TEST_CASE("a run that loses a part of itself ends, and tells what the others did
                                     .clock = clock,
                                     .stop = stop,
                                     .depth = [](auto const& /*queue*/) { return 0; },
+                                    .contents = [](auto const& /*queue*/) { return bench::QueueContents{0, 0}; },
                                     .notice = 500ms},
                                    std::move(parts));
     CHECK(result.stopped_by == "an agent was lost");
