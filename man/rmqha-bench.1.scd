@@ -214,6 +214,10 @@ node afterwards. It asks first, unless the cluster was created by *rmqha cluster
 node is already down. If that node does not come back, no further faults are injected, and the exit code is 3. If the
 load ends before the first fault, the run fails.
 
+Faults go only to nodes where they cost no messages of other clients, unless you *--accept* that: see *OTHER CLIENTS'
+MESSAGES* in *rmqha*(1). If there is no such node at the start, the exit code is 1. If there is none later, no further
+faults are injected, and the exit code is 3.
+
 The last fault is repaired before the remaining messages are read and counted. After Ctrl-C, rmqha still waits for
 this repair, which can take minutes. A second Ctrl-C leaves the node broken, and prints its name.
 
@@ -227,6 +231,9 @@ The load has the same options as *run*, but lasts 10 minutes by default.
 
 *--fault-hold* _DURATION_
 	@help. A pause lasts at most 30s, because the other nodes would otherwise consider the node down.
+
+*--accept* _KEY_
+	@help.
 
 *--assert* _CONDITION_
 	@help. See *METRICS*.
@@ -421,7 +428,8 @@ measure a metric, the condition is false. For example:
 	The run is complete, and all assertions are true.
 
 *1*
-	An assertion is false, or the result is worse than the baseline.
+	An assertion is false, or the result is worse than the baseline. Also: you declined, a message of another publisher
+	ended the run, or a fault would lose other clients' messages.
 
 *3*
 	*run*: an agent was lost. *connections*: some connections failed, or were lost and not reopened. *stress*: fault

@@ -50,8 +50,9 @@ counts as a delivery, and a message that is at its delivery limit is dead-letter
 themselves.
 
 The broker deletes the exclusive queues of a connection, and an auto-delete queue when its last consumer goes. *close*
-names these queues, and closes nothing if one of them holds messages. The broker reports the owner and the consumers
-of a queue after some seconds; until then, the queue "may" be deleted.
+names these queues, and closes nothing if one of them holds messages, or if held messages can be at their delivery
+limit: see *OTHER CLIENTS' MESSAGES* in *rmqha*(1). Only the node of a connection reports it as the owner of a queue; if
+that node cannot be asked, the queue "may" be deleted.
 
 *--force*
 	@help.

@@ -153,6 +153,8 @@ other, and kills those that have not ended by the *--deadline*. *restart* restar
 After an upgrade of the RabbitMQ package within its release series, such as from 3.10.7 to 3.10.8, it starts the new
 version. If no server of that series is installed any more, *restart* does not stop any node.
 
+These commands warn of the messages that they lose, but do not ask.
+
 _NODE..._
 	Node: 2, rabbit2 or rabbit2@localhost; repeat for more.
 
@@ -462,6 +464,9 @@ You can also remove a node that is down, or whose host no longer exists; such a 
 its old data. If queues still list a node that was removed or reset earlier, this command removes it from their
 members. To replace the members that queues and streams lose, run *rmqha queue repair --all* afterwards.
 
+The question names the messages that go with the node's clients. At the end, the command synchronises the mirrors that
+replace those of the node: see *OTHER CLIENTS' MESSAGES* in *rmqha*(1).
+
 The command refuses if a queue would lose its majority or its only replica, or if that cannot be checked: see *rmqha
 failover can-stop*. Replicas on a node that is down count too, because the node could come back with them. If a Khepri
 cluster has too few members left for a majority, the command always refuses and says how to continue, because the
@@ -600,6 +605,9 @@ stay connected until then. The output counts these, and the unreplicated queues 
 drain a node that *rmqha failover can-stop* says must not be stopped now. Maintenance mode ends with *revive*, or when
 the node restarts.
 
+The command asks only if disconnecting the clients loses messages, as in exclusive and auto-delete queues, also with
+*--force*. Afterwards it warns if stopping the node would lose more. See *OTHER CLIENTS' MESSAGES* in *rmqha*(1).
+
 On Kubernetes, the command warns if the pod's preStop hook may never end on a drained node, or if its liveness probe
 fails in maintenance mode.
 
@@ -633,7 +641,7 @@ Restarts all nodes, one at a time, each only when the cluster can spare it. For 
 . checks that the node can be stopped now, like *rmqha failover can-stop*,
 . puts the node into maintenance mode, and waits until no client and no leader of a quorum queue is left,
 . checks again, then stops and starts the node,
-. waits until the node accepts clients and its replicas have caught up.
+. waits until the node accepts clients and its replicas have caught up, and synchronises its mirrors.
 
 If the nodes have zones (see *ZONES* in *rmqha*(1)), it finishes one zone before it begins the next, still one node at
 a time. Nodes whose zone is not known come last.
@@ -645,7 +653,9 @@ began are named, and not restarted again. A run that touched no node leaves noth
 *--dry-run* shows the plan, and which nodes the cluster could not spare now. The
 context or *--node* must name all nodes of the cluster. *rmqha failover history* shows the progress.
 
-Before it asks, the command warns of queues without a replica, which are unavailable while their node is stopped. If a
+The command does not begin if a quorum queue or stream with fewer than three members bars one of the nodes. Before it
+asks, it warns of queues without a replica, which are unavailable while their node is stopped, and of all messages that
+would be lost: see *OTHER CLIENTS' MESSAGES* in *rmqha*(1). It checks that again before each drain and each stop. If a
 node does not come back, it gives the reason from the node's log, or from what the node printed before it had a log:
 _startup\_log_, _startup\_err_, _rabbitmq-server.log_ and _rabbitmq-server.error.log_ in the log directory, or else
 systemd's journal.

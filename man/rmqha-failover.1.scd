@@ -120,12 +120,25 @@ either if they have crashed on a running node, or are non-voters.
 	A mirrored queue (RabbitMQ 3) would lose its last synchronised replica.
 
 *STOP-QUEUE-OFFLINE*
-	An unreplicated durable queue is on the node: its messages are unavailable until the node is back. This is a
-	warning; with *--strict*, the answer is no.
+	An unreplicated durable queue is on the node: it is unavailable until the node is back, and keeps its persistent
+	messages. This is a warning; with *--strict*, the answer is no.
 
 *STOP-QUEUE-DELETED*
 	A transient queue is on the node: it is deleted with its messages. This is a warning; with *--strict*, the answer
 	is no.
+
+*STOP-MESSAGES-TRANSIENT*, *STOP-MESSAGES-UNSYNCHRONISED*, *STOP-MESSAGES-UNROUTABLE*
+	A classic queue would lose messages: those that are not persistent; all, because no synchronised mirror is left; or,
+	on RabbitMQ 3, those that are published while it is unavailable. See *OTHER CLIENTS' MESSAGES* in *rmqha*(1). These
+	are warnings; with *--strict*, the answer is no.
+
+*STOP-MESSAGES-UNCONFIRMED*
+	Only for a kill, so only among the losses of a drill: a classic queue may not have written the messages that it has
+	just received without confirms.
+
+*STOP-QUEUE-EXCLUSIVE*, *STOP-QUEUE-AUTO-DELETE*, *STOP-DELIVERY-LIMIT*
+	The node's clients would be disconnected, and a queue would be deleted with them, or drop messages that they hold.
+	These are warnings; with *--strict*, the answer is no if messages would be lost.
 
 *STOP-NO-NODE-LEFT*
 	No running node would be left; UNKNOWN if the others cannot be reached from here.
@@ -156,8 +169,7 @@ either if they have crashed on a running node, or are non-voters.
 	a quorum queue has no leader; this user may not see some vhosts; a node that may be running has no known Erlang
 	name; or a node does not answer, but its peers do not report it as down.
 
-Exclusive queues are counted in the table, but raise no objection, because they are deleted with their connections
-anyway. A node that is already down, according to its peers, can be stopped.
+Empty exclusive queues are counted in the table, but raise no objection. A node that is already down, according to its peers, can be stopped.
 
 The last line shows whether the cluster would now survive the loss of any one running node: that is, whether the
 queues, the metadata store and the remaining nodes would all stay available. Alarms do not matter for this.
@@ -197,6 +209,8 @@ After *--up-after* successful checks, the node's HAProxy servers are set to drai
 Then they are set to ready, and the *--on-up* commands run. If no other node can serve clients, a node that is back
 gets traffic at once. Once all nodes are back and all mirrors are synchronised, the controller asks the broker to
 rebalance queue leaders. It waits until then because the broker might otherwise promote a mirror that lacks messages.
+It moves no leader if a mirrored queue with manual synchronisation holds messages (STOP-MANUAL-SYNC), because that queue
+would be left without a synchronised mirror; *rmqha queue rebalance* moves such leaders, and synchronises their mirrors.
 
 *Maintenance.* A node in maintenance (*rabbitmq-upgrade drain*) is drained at once, and returned to service
 when it is revived. This is not a failure. Before RabbitMQ 3.13, maintenance is not reported, and such a node
@@ -323,6 +337,12 @@ consumer through each node, breaks a node, repairs it, and then accounts for eve
 The cluster is repaired before the drill ends, even if it fails, is interrupted, or its terminal is closed. This can
 take minutes. After a second SIGINT or SIGTERM, the drill exits at once and lists what it leaves behind.
 
+The drill leaves other clients' messages alone: see *OTHER CLIENTS' MESSAGES* in *rmqha*(1). With *--on* _leader_,
+_follower_ or _random_, it takes a node where the fault costs nothing. If the fault would lose messages on every node
+that it may take, the drill exits with 1, and names the queues and the key for *--accept*. It checks this before it
+asks, and again right before each fault. Queues that are only unavailable during the fault are named, but are no reason
+to refuse. *--exec* is judged as a kill, and a pause with a *--hold* of more than 30 seconds as a partition.
+
 No fault is injected if a node is already down. Before it asks for confirmation, and before each round, the drill
 waits up to 30 seconds for all nodes to run and see each other. If they do not, it exits with 69.
 
@@ -404,6 +424,9 @@ not passed.
 *--max-duplicates* _N_
 	@help. Counts all rounds together.
 
+*--accept* _KEY_
+	@help. See *OTHER CLIENTS' MESSAGES* in *rmqha*(1).
+
 *--report* _HTML_
 	@help. If the file cannot be written, the drill does not start.
 
@@ -426,7 +449,9 @@ The tables have these columns:
 	Longest wait for confirms that began while the node was being repaired.
 
 *LOST*
-	Messages that were confirmed (or sent, without confirms) but never received.
+	Messages that were confirmed (or sent, without confirms), were never received, and are not in the queue either. While
+	the queue still holds messages, the drill keeps reading for the time of *--patience*. What is left then, or missing
+	from a queue that cannot be counted, is reported separately, and the drill has not passed.
 
 *TWICE*
 	Messages received more than once: sent again needlessly, or redelivered.
@@ -435,7 +460,8 @@ The tables have these columns:
 	Messages received once, but out of order: the same consumer had already received a newer message from the same
 	publisher.
 
-If the broken node led the queue, the longest time until another leader was seen is shown below the tables. The values
+If the broken node led the queue, the longest time to elect another leader is shown below the tables. It is an upper
+bound: the time until another leader was seen, or the shortest downtime of a publisher if that is less. The values
 of each round are in the *--report* and in JSON (_leader\_moved\_ms_). Losses, duplicates and late messages are also
 shown per publisher: in a table if there was only one round, otherwise in the report and in JSON.
 
@@ -807,13 +833,14 @@ leader.
 	cause.
 
 *1*
-	*detect*: a node has failed. *can-stop*: no. *drill*: a limit was exceeded, or a publisher did not
-	recover. *run --once*: a node is not healthy. *recover*: a problem remains. *diagnose*: a problem was
+	*detect*: a node has failed. *can-stop*: no. *drill*: a limit was exceeded, a publisher did not
+	recover, or a fault would lose other clients' messages. *run --once*: a node is not healthy. *recover*: a problem remains. *diagnose*: a problem was
 	found.
 
 *3*
 	*detect*, *can-stop*: no problem is known, but some data is missing. *detect*: also if a node is unreachable but
-	its peers see it running. *diagnose*: no problem was found, but a log could not be read.
+	its peers see it running. *diagnose*: no problem was found, but a log could not be read. *drill*: some messages
+	were neither received nor seen to be lost.
 
 *64*
 	Wrong usage, or confirmation is needed but there is no terminal and no *--yes*.

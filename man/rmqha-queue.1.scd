@@ -307,7 +307,8 @@ The user needs the tag administrator. For *--dry-run*, permission to see all que
 
 The command refuses while leaders are already moving, because the broker would silently ignore a second rebalance. It
 also refuses if a mirror is not synchronised, because RabbitMQ 3 might promote that mirror and lose the messages that
-it lacks: run *sync* first.
+it lacks: run *sync* first. A mirrored queue whose leader has moved gets new, empty mirrors. The command synchronises
+them before it reports success, and exits with 69 if that takes more than 10 minutes.
 
 If the nodes have zones (see *ZONES* in *rmqha*(1)), each zone should lead its share: with two of five running nodes,
 two fifths of the queues, rounded up or down. Where the broker's rebalance does not achieve that, rmqha moves leaders of

@@ -380,7 +380,7 @@ override a refusal. These options do:
 :[ *Commands*
 :< *What it allows*
 |  *--accept* _KEY_
-:  queue delete, purge, move, copy, retry, inspect, dump, load, migrate; consume --peek; policy set, set-ha, delete, plan, apply; setup set, delete, plan, apply, restore; site plan, setup, status, switch, rejoin; cluster upgrade-check, rolling-upgrade
+:  queue delete, purge, move, copy, retry, inspect, dump, load, migrate; consume --peek; policy set, set-ha, delete, plan, apply; setup set, delete, plan, apply, restore; site plan, setup, status, switch, rejoin; cluster upgrade-check, rolling-upgrade; failover drill; bench stress
 :  Go ahead despite one objection. The refusal shows its key.
 |  *--allow-unknown*
 :  policy set, plan, apply; setup plan, apply, diff
@@ -405,7 +405,7 @@ override a refusal. These options do:
 :  With *--disaster*, give the active site up even if it answers.
 |  *--force*
 :  client close
-:  Close a connection although its exclusive or auto-delete queues have messages.
+:  Close a connection although that loses messages, as in its exclusive or auto-delete queues.
 |  *--force-boot*
 :  failover recover
 :  Start a cluster without the node that stopped last. Later changes are lost.
@@ -418,7 +418,7 @@ override a refusal. These options do:
 A key may also be the name of a policy key or an argument, such as _max-length_ or _x-delivery-limit_, whose effect
 would change or drop messages; the type of an exchange or queue that rmqha does not know; or _policy-tie_, for
 policies that tie. The upgrade commands take the names of plugins, files and releases. For any other word, rmqha
-prints a warning; *site status*, *switch* and *rejoin* refuse it. Several keys can be separated by commas.
+prints a warning; *site status*, *switch*, *rejoin*, *failover drill* and *bench stress* refuse it. Several keys can be separated by commas.
 
 _alternate-exchange_
 	Unroutable messages would go elsewhere, or nowhere.
@@ -478,6 +478,9 @@ _excluded_
 
 _exclusive-consumer_
 	A consumer wants the queue for itself, which quorum queues do not enforce.
+
+_exclusive-queues_
+	A fault would delete exclusive queues that hold messages. See *OTHER CLIENTS' MESSAGES*.
 
 _federation_
 	A queue or exchange would begin or cease to be federated.
@@ -548,6 +551,15 @@ _temporary_
 _transient_
 	Transient queues keep their messages behind, or get no copies at a standby.
 
+_transient-messages_
+	A fault would lose messages that are not persistent, or those of a queue that is not durable.
+
+_unchecked-queues_
+	It is not known what a fault would lose, because some queues cannot be seen.
+
+_unconfirmed-messages_
+	A kill could lose persistent messages that a classic queue has not written to disk yet.
+
 _unfenced-clients_
 	*site switch*: some clients cannot be locked out of the old site.
 
@@ -557,8 +569,84 @@ _unknown-target_
 _unreadable-messages_
 	Some messages cannot be read, and are left out of the dump.
 
+_unroutable-messages_
+	RabbitMQ 3 would drop what is published to a classic queue during a fault of its node.
+
 _unsaved-messages_
 	Read the queue although no safety copy can be written.
+
+_unsynchronised-mirrors_
+	A fault could promote a mirror that lacks messages.
+
+# OTHER CLIENTS' MESSAGES
+
+Before each step that stops a node or disconnects clients, rmqha checks what that costs, and warns of each queue that
+would be deleted or lose messages. *rmqha failover can-stop* gives the same answer for a clean stop, and changes nothing.
+
+[[ *What is lost*
+:[ *By*
+:< *Key*
+|  Messages that are not persistent, in a classic queue without a synchronised mirror. A queue that is not durable.
+:  A stop or kill of its node
+:  _transient-messages_
+|  Messages of an unreplicated classic queue that has received some within a minute, if a publisher in its vhost uses no confirms
+:  A kill of its node
+:  _unconfirmed-messages_
+|  An exclusive queue
+:  The end of its connection
+:  _exclusive-queues_
+|  An auto-delete queue, on any node
+:  The end of its last consumer's connection
+:  _auto-delete_
+|  Messages that consumers hold, in a quorum queue with a delivery limit and without a dead-letter exchange
+:  The end of their connections
+:  _delivery-limit_
+|  The messages of a mirrored queue
+:  A stop or kill of its last synchronised replica; a partition
+:  _unsynchronised-mirrors_
+|  On RabbitMQ 3, what is published to an unreplicated classic queue meanwhile
+:  A stop or kill of its node
+:  _unroutable-messages_
+|  Not known, because this user cannot see all queues
+:  Any step but an alarm
+:  _unchecked-queues_
+
+A stop, a kill and a drain end the node's connections, and a pause may. A partition counts as a restart of all nodes,
+because its repair can take that. A queue that is empty, or only unavailable for a while, is no loss. What a client
+without confirms is sending when its connection ends can always be lost, and is not counted.
+
+What happens then depends on the command:
+
+*failover drill*, *bench stress*
+	Choose a node where the fault costs nothing. If there is none, they need *--accept* with the key.
+
+*cluster drain*, *rolling-restart*, *rolling-upgrade*, *forget*; *failover recover*
+	Ask, and *--yes* answers. They ask again before a later step that costs more than was announced.
+
+*setup delete user*, *setup apply*, *cluster secure*, *site switch*, *site rejoin*
+	Add the losses of the connections that they close to their question.
+
+*client close*
+	Needs *--force*.
+
+*cluster kill*, *pause*, *stop*, *restart*
+	Only warn: they are meant to break a local cluster.
+
+*drill*, *stress*, *drain*, *close* and the rolling commands list the losses at the end, and in JSON under _losses_.
+
+*Mirrors.* A mirror that restarts, or replaces another, is empty, and RabbitMQ 3 does not synchronise it unless
+_ha-sync-mode_ is _automatic_. After each step, drills, rolling restarts, *forget*, *recover* and *queue rebalance*
+therefore synchronise the mirrors that they have put out of step, and wait until each queue has as many replicas as
+before. A queue accepts no messages while it synchronises. If the replicas are not back after 10 minutes (*--wait* for a
+rolling restart), the command stops.
+
+*Limits.* The counts are those of the last check: messages that arrive between the check and the step are not in them.
+Whether messages are persistent, and where consumers are connected, comes from the broker's statistics; rmqha waits up to
+20 seconds if these are behind, and then says "may". Messages whose TTL runs out during a step are not counted.
+
+The delivery count of a held message cannot be seen. It counts as a loss if the limit is below 20 and the queue has had
+that many redeliveries, or if the same command has disconnected the queue's consumers that often. In other cases where
+the limit is low, or can have been reached, there is only a warning.
 
 # STRATEGIES
 
@@ -1028,7 +1116,8 @@ These are the exceptions:
 *3*
 	*queue move* or *copy* stopped at a message that would be lost. *setup plan* or *site plan* found a
 	change that needs *--accept*.
-	*cluster drain* or *rolling-upgrade* could not complete its checks.
+	*cluster drain* or *rolling-upgrade* could not complete its checks. *bench stress* stopped its faults while the load
+	went on.
 
 *64*
 	*setup restore*: the cluster is not empty.

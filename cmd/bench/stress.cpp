@@ -31,6 +31,7 @@ struct StressOptions {
     base::milliseconds fault_hold = 10s;
     std::vector<std::string> assertions;
     std::optional<double> growth_max;
+    Accepted accepted;
 
     StressOptions() { load.usual_duration = "10m"; }
 };
@@ -117,17 +118,24 @@ ExitCode stress(Context& context, StressOptions const& options)
         return ExitCode::no;
     }
     auto load = options.load;
-    agree_on_existing_queues(context, workload::target_of(context), load);
+    drill::BystanderOptions bystanders{.accepted = options.accepted.keys()};
+    for (auto const& queue : agree_on_existing_queues(context, workload::target_of(context), load)) {
+        if (load.consumers > 0) { // else what others have there is to stay
+            bystanders.own.emplace(context.settings().vhost, queue);
+        }
+    }
     StressReport report;
     Watch watch(context);
-    drill::RandomFaults faults(context, {.kinds = kinds, .every = options.fault_every, .hold = options.fault_hold},
-                               runner_for_faults(context, kinds));
+    drill::RandomFaults faults(
+        context, {.kinds = kinds, .every = options.fault_every, .hold = options.fault_hold, .bystanders = bystanders},
+        runner_for_faults(context, kinds));
     auto const target = workload::target_of(context);
     // What is left can be read from all nodes once no fault is there any more.
     report.result = run_load(context, target, load, {.published = [&] { faults.end(); }});
     auto const& usage = watch.end();
     report.usages = usage.usages();
     report.faults = faults.faults();
+    report.losses = faults.losses();
     answer(context, stress_page(report, console.layout()), stress_json(report));
     auto failures = bench::broken_assertions(report.result, assertions);
     if (options.growth_max) {
@@ -163,6 +171,7 @@ void add_bench_stress(Command bench)
     faults.add_duration("--fault-every", options->fault_every, "time between recovery and the next fault (default 1m)")
         .needs(fault);
     faults.add_duration("--fault-hold", options->fault_hold, "how long a node stays broken (default 10s)").needs(fault);
+    add_accepted_losses(faults, options->accepted).needs(fault);
     auto const verdict = sub.under("Checks");
     verdict.add_text("--assert", options->assertions, "CONDITION",
                      "exit with 1 unless this is true: p99<20ms, lost==0, publish_gap<30s; repeat for more");

@@ -1,6 +1,7 @@
 #include "cmd/bench/stress_page.hpp"
 
 #include "cmd/bench/result_page.hpp"
+#include "cmd/page/losses.hpp"
 
 #include "base/units.hpp"
 #include "bench/result_json.hpp"
@@ -60,7 +61,8 @@ std::string faults_table(std::vector<drill::FaultRecord> const& faults, output::
 std::string stress_page(StressReport const& report, output::Layout layout)
 {
     return bench_page(report.result, layout) + growth_table(report.usages, layout) +
-           faults_table(report.faults, layout);
+           faults_table(report.faults, layout) + (report.losses.empty() ? "" : "\n") +
+           bystander_losses_page(report.losses, layout);
 }
 
 nlohmann::ordered_json stress_json(StressReport const& report)
@@ -83,6 +85,7 @@ nlohmann::ordered_json stress_json(StressReport const& report)
                           {"at", base::format_time(fault.at)},
                           {"whole_after_ms", base::in_ms(fault.whole_after)}});
     }
+    json["losses"] = bystander_losses_json(report.losses);
     return json;
 }
 

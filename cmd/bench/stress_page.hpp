@@ -18,6 +18,7 @@ struct StressReport {
     bench::Result result;
     std::vector<bench::Usage> usages;
     std::vector<drill::FaultRecord> faults;
+    safety::Harms losses{}; ///< of other clients, as accepted
 };
 
 /// The page of the load, how memory and descriptors grew, and what was broken. Pure.

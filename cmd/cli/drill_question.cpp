@@ -7,6 +7,7 @@
 #include "base/error.hpp"
 #include "base/spelling.hpp"
 #include "base/units.hpp"
+#include "safety/disturbance.hpp"
 
 #include <fmt/format.h>
 
@@ -50,6 +51,12 @@ std::vector<drill::FaultKind> named_faults(Context& context, std::vector<std::st
         }
     }
     return faults;
+}
+
+Option add_accepted_losses(Command command, Accepted& accepted)
+{
+    return add_accept(command, accepted, safety::loss_keys(),
+                      "let faults lose other clients' messages in the way that this key names; repeat for more");
 }
 
 std::unique_ptr<runner::Runner> runner_for_faults(Context& context, std::vector<drill::FaultKind> const& faults)

@@ -1,5 +1,7 @@
 #pragma once
 
+#include "cmd/cli/differences.hpp"
+
 #include "drill/fault.hpp"
 
 #include <string>
@@ -14,6 +16,9 @@ std::vector<std::string> fault_words();
 /// The kinds that such words mean; "all" is each that the context's nodes allow, once. Throws Error(usage) for other
 /// words, and for a pause of pods.
 std::vector<drill::FaultKind> named_faults(Context& context, std::vector<std::string> const& words);
+
+/// --accept, with the keys of what a fault can cost other clients.
+Option add_accepted_losses(Command command, Accepted& accepted);
 
 /// The way to break the context's nodes with these faults; null if none needs it. Unless in a dry run, throws Error(no)
 /// if it leads to other nodes, or to containers that do not survive a restart.

@@ -1,18 +1,21 @@
 #include "cmd/cli/options.hpp"
 #include "cmd/cli/unused_input.hpp"
 #include "cmd/client/commands.hpp"
+#include "cmd/page/losses.hpp"
 
 #include "base/units.hpp"
 #include "flow/phrases.hpp"
-#include "health/object.hpp"
 #include "output/json.hpp"
 #include "output/wait_reporter.hpp"
+#include "safety/gate.hpp"
+#include "safety/observation.hpp"
 #include "session/management.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <iterator>
 
 namespace rmqha::cmd {
 
@@ -27,31 +30,26 @@ struct CloseOptions {
     bool force = false;
 };
 
-std::string deletion_text(flow::TemporaryQueue const& queue)
+/// Warns of all that closing loses, and returns the losses. Throws Error(no) if there are any, unless forced.
+safety::Harms check_losses(Context& context, std::vector<flow::Client> const& clients, CloseOptions const& options)
 {
-    return fmt::format("{} is {} and {} be deleted, with {}",
-                       health::Object::of_queue(queue.key.first, queue.key.second).text(),
-                       queue.exclusive ? "exclusive" : "auto-delete", queue.certain ? "will" : "may",
-                       queue.messages ? base::counted(*queue.messages, "message") : "an unknown number of messages");
-}
-
-/// Warns of all that closing loses. Throws Error(no) if that includes messages in a queue, unless forced.
-void check_losses(Context& context, std::vector<flow::Client> const& clients,
-                  std::vector<flow::TemporaryQueue> const& deleted, CloseOptions const& options)
-{
-    for (auto const& queue : deleted) {
-        context.console.warn(deletion_text(queue));
-    }
+    std::vector<flow::Connection> connections;
+    std::ranges::transform(clients, std::back_inserter(connections), &flow::Client::connection);
+    auto losses = safety::Gate(context).announce(safety::deletions_by_closing(context, connections));
     for (auto const& client : clients) {
         if (std::ranges::count(client.consumers.known(), false, &flow::Consumer::acknowledges) > 0) {
             context.console.warn(flow::connection_text(client.connection) +
                                  " consumes without acknowledgements: what it has not processed yet is lost");
         }
     }
-    if (!options.force && !std::ranges::all_of(deleted, [](auto const& queue) { return queue.messages == 0U; })) {
-        throw base::Error(base::ExitCode::no, "closing would delete messages; no connection was closed",
-                          "Add --force to close them anyway.");
+    if (!options.force && !losses.empty()) {
+        bool const certain = std::ranges::any_of(losses, [](auto const& harm) { return harm.loss->certain; });
+        throw base::Error(
+            base::ExitCode::no,
+            fmt::format("closing {} delete messages; no connection was closed", certain ? "would" : "may"),
+            "Add --force to close them anyway.");
     }
+    return losses;
 }
 
 /// Returns those that are still open at the deadline.
@@ -74,7 +72,7 @@ std::vector<flow::Connection> close_and_wait(Context& context, session::Manageme
 }
 
 void answer_closed(Context& context, std::vector<flow::Client> const& clients,
-                   std::vector<flow::Connection> const& open)
+                   std::vector<flow::Connection> const& open, safety::Harms const& losses)
 {
     auto list = nlohmann::ordered_json::array();
     for (auto const& client : clients) {
@@ -84,8 +82,10 @@ void answer_closed(Context& context, std::vector<flow::Client> const& clients,
     }
     answer(context,
            fmt::format("{} {}\n", context.dry_run() ? "would close" : "closed",
-                       base::counted(clients.size() - open.size(), "connection")),
-           output::document({{"dry_run", context.dry_run()}, {"connections", list}}));
+                       base::counted(clients.size() - open.size(), "connection")) +
+               (context.dry_run() ? "" : bystander_losses_page(losses, context.console.layout())),
+           output::document(
+               {{"dry_run", context.dry_run()}, {"connections", list}, {"losses", bystander_losses_json(losses)}}));
 }
 
 base::ExitCode close_clients(Context& context, CloseOptions const& options)
@@ -96,8 +96,7 @@ base::ExitCode close_clients(Context& context, CloseOptions const& options)
                           "Name a connection as `rmqha client list` shows it, or use --of-user or --queue.");
     }
     session::Management api(context, k_close_time);
-    auto const all = flow::get_clients(api);
-    auto const clients = flow::chosen_clients(all, choice);
+    auto const clients = flow::chosen_clients(flow::get_clients(api), choice);
     if (clients.empty()) {
         throw base::Error(base::ExitCode::no, "no connection matches", "See `rmqha client list`.");
     }
@@ -110,9 +109,9 @@ base::ExitCode close_clients(Context& context, CloseOptions const& options)
         context.console.answer(clients_table(clients, context.console.layout()));
         context.console.flush();
     }
-    check_losses(context, clients, flow::get_deleted_with(api, clients, all), options);
+    auto losses = check_losses(context, clients, options);
     if (context.dry_run()) {
-        answer_closed(context, clients, {});
+        answer_closed(context, clients, {}, losses);
         return base::ExitCode::ok;
     }
     if (!context.confirmed(fmt::format("close {}, and requeue the unacknowledged messages",
@@ -120,9 +119,12 @@ base::ExitCode close_clients(Context& context, CloseOptions const& options)
         context.console.note("no connection was closed");
         return base::ExitCode::no;
     }
+    if (!context.assumes_yes() && !options.force) { // messages may have arrived while the question stood
+        losses = check_losses(context, clients, options);
+    }
     api.allow(context, k_close_time);
     auto const open = close_and_wait(context, api, clients);
-    answer_closed(context, clients, open);
+    answer_closed(context, clients, open, losses);
     if (!open.empty()) {
         throw base::Error(base::ExitCode::timeout,
                           fmt::format("the broker still lists {}", flow::connection_text(open.front())),
@@ -139,7 +141,7 @@ void add_client_close(Command client)
     auto const command = client.add_command("close", "Close connections, so that their messages are redelivered");
     add_client_choice(command, options->choice, Effect::plans);
     command.add_flag("--force", options->force,
-                     "close them even if that deletes exclusive or auto-delete queues that hold messages");
+                     "close them even if that loses messages, as in exclusive or auto-delete queues");
     command.set_examples({{"rmqha client close 10.0.0.5:41234", "one connection, after a question"},
                           {"rmqha client close --queue orders --dry-run", "show the consumers that would be closed"}});
     command.set_action(Effect::plans, close_clients, options);

@@ -4,6 +4,7 @@
 #include "cmd/cli/runner.hpp"
 #include "cmd/cli/typed_hints.hpp"
 #include "cmd/cluster/commands.hpp"
+#include "cmd/page/losses.hpp"
 
 #include "base/error.hpp"
 #include "base/units.hpp"
@@ -13,7 +14,7 @@
 #include "output/json.hpp"
 #include "output/or_null.hpp"
 #include "output/text.hpp"
-#include "safety/stop_answer.hpp"
+#include "safety/gate.hpp"
 #include "session/connection.hpp"
 
 #include <fmt/format.h>
@@ -43,11 +44,12 @@ base::TimePoint drain_deadline(Context& context, DrainOptions const& options)
     return context.clock.now() + context.configuration().given_deadline().value_or(options.wait);
 }
 
-/// Maintenance takes from queues and clients what a stop takes, so it is judged alike.
-void require_stoppable(Context& context, BrokerAccess& access, std::string const& node)
+/// A node in maintenance may stop at any moment, so it is judged alike. Returns what the answer rests on.
+safety::StopFacts require_stoppable(Context& context, BrokerAccess& access, std::string const& node)
 {
+    safety::StopFacts facts;
     auto const judge = [&] {
-        auto const facts = access.brokers().ask();
+        facts = access.brokers().ask();
         fail_unless_reached(facts.snapshot);
         return safety::answer_of(facts, {.nodes = {node}});
     };
@@ -58,7 +60,7 @@ void require_stoppable(Context& context, BrokerAccess& access, std::string const
         context.clock.sleep_until(context.clock.now() + k_settling_time / 10, context.stop);
     }
     if (answer.verdict == safety::Verdict::yes) {
-        return;
+        return facts;
     }
     auto const& worst = answer.objections.front(); // a verdict that is not yes has one
     auto const refused = answer.verdict == safety::Verdict::no;
@@ -84,8 +86,8 @@ std::string drained_text(std::string const& node, Load const& load)
                             base::format_count(load.late_leaders));
     }
     if (load.single > 0) {
-        text += fmt::format("  queues without a replica, which are unavailable while it is stopped: {}\n",
-                            base::format_count(load.single));
+        text +=
+            fmt::format("  queues without a replica, which stop when it stops: {}\n", base::format_count(load.single));
     }
     return text + fmt::format("It accepts clients again after a restart, or after: rmqha cluster revive {}\n", node);
 }
@@ -103,22 +105,38 @@ void warn_of_container(Context& context, BrokerAccess& access, std::string const
     }
 }
 
+/// Its classic queues keep running, and most drains are followed by a stop.
+void warn_of_stop(Context& context, BrokerAccess& access, safety::Gate& gate, std::string const& node)
+{
+    safety::StopQuestion const stop{.nodes = {node}};
+    auto const losses = safety::losses_among(safety::harms_of(gate.complete(access.brokers().ask(), {stop}), stop));
+    if (!losses.empty()) {
+        context.console.warn(with_context_option(
+            context, fmt::format("stopping {0} now would lose {1}; for details: rmqha failover can-stop {0}", node,
+                                 safety::losses_text(losses))));
+    }
+}
+
 /// The one command that --dry-run does not run.
 struct MaintenanceStep {
     std::string node;
     char const* result; ///< its key in JSON: "drained"
     std::string effect; ///< "would go into maintenance mode"
     std::vector<std::string> argv;
+    std::optional<safety::Harms> losses{};
 };
 
 ExitCode show_step(Context& context, BrokerAccess& access, MaintenanceStep const& step)
 {
     auto const command = access.runner().describe(step.node, step.argv);
-    answer(context, output::escaped_lines(fmt::format("{} {}:\n  {}\n", step.node, step.effect, command)),
-           output::document({{"node", step.node},
-                             {step.result, false},
-                             {"dry_run", true},
-                             {"commands", nlohmann::ordered_json::array({command})}}));
+    auto json = output::document({{"node", step.node},
+                                  {step.result, false},
+                                  {"dry_run", true},
+                                  {"commands", nlohmann::ordered_json::array({command})}});
+    if (step.losses) {
+        json["losses"] = bystander_losses_json(*step.losses);
+    }
+    answer(context, output::escaped_lines(fmt::format("{} {}:\n  {}\n", step.node, step.effect, command)), json);
     return ExitCode::ok;
 }
 
@@ -130,9 +148,11 @@ ExitCode drain_node(Context& context, DrainOptions const& options)
     auto const node = known_node(context, names, options.node);
     // Before the check, so that no other procedure can invalidate its answer.
     auto const locks = context.dry_run() ? std::vector<base::FileLock>{} : lock_nodes(context);
-    if (!options.force) {
-        require_stoppable(context, access, node);
-    }
+    safety::Gate gate(context);
+    safety::StopQuestion const step{.nodes = {node}, .disturbance = safety::Disturbance::drain};
+    auto const facts =
+        gate.complete(options.force ? access.brokers().ask() : require_stoppable(context, access, node), {step});
+    auto losses = gate.announce(safety::harms_of(facts, step));
     warn_of_container(context, access, node,
                       context.clock.now() + std::max<base::milliseconds>(options.wait, k_settling_time));
     if (context.dry_run()) {
@@ -140,13 +160,24 @@ ExitCode drain_node(Context& context, DrainOptions const& options)
                          {.node = node,
                           .result = "drained",
                           .effect = "would go into maintenance mode, and disconnect its clients",
-                          .argv = maintenance::drain_command()});
+                          .argv = maintenance::drain_command(),
+                          .losses = losses});
     }
     require_own_nodes(context, access.runner());
     auto& console = context.console;
+    // --force has always meant a drain without checks.
+    std::erase_if(losses, [&](auto const& harm) { return options.force && harm.queue.empty(); });
+    if (!losses.empty() && !context.confirmed(safety::with_losses("drain " + node, losses))) {
+        console.note("the node was not drained");
+        return ExitCode::no;
+    }
+    gate.record(facts, step);
     auto const load = maintenance::drain(node, access.drain_world(drain_deadline(context, options)));
     console.clear_progress();
-    answer(context, with_context_option(context, drained_text(node, load)),
+    warn_of_stop(context, access, gate, node);
+    answer(context,
+           bystander_losses_page(gate.losses(), console.layout()) +
+               with_context_option(context, drained_text(node, load)),
            output::document({{"node", node},
                              {"drained", load.gone()},
                              {"dry_run", false},
@@ -154,7 +185,8 @@ ExitCode drain_node(Context& context, DrainOptions const& options)
                              {"quorum_leaders", output::or_null<nlohmann::ordered_json>(load.leaders)},
                              {"other_leaders", load.late_leaders},
                              {"unreplicated_queues", load.single},
-                             {"stream_connections", load.stream_connections}}));
+                             {"stream_connections", load.stream_connections},
+                             {"losses", bystander_losses_json(gate.losses())}}));
     return load.gone() ? ExitCode::ok : ExitCode::partial;
 }
 
@@ -194,7 +226,7 @@ void add_cluster_drain(Command cluster)
     drain.add_text("node", options->node, "NODE", k_node).required();
     drain.add_duration("--wait", options->wait, "Longest wait until clients and leaders have left (default 2m)");
     drain.add_flag("--force", options->force, "Do it even if the cluster cannot spare the node now");
-    drain.set_examples({{"rmqha cluster drain rabbit2", "exits 0 when it can be stopped without affecting clients"}});
+    drain.set_examples({{"rmqha cluster drain rabbit2", "exits 0 when its clients and leaders have left"}});
     drain.set_action(Effect::plans, drain_node, options);
 
     auto const revive =

@@ -109,7 +109,8 @@ ExitCode forget_node(Context& context, ForgetOptions const& options)
          .timeout = k_forget_time,
          .agrees = agrees,
          .subject = leaver,
-         .dry_run = plans},
+         .dry_run = plans,
+         .has_bystanders = true},
         [&](procedure::World const& world) { outcome = membership::forget(look, {.force = options.force}, world); });
     if (!options.emit.empty() && outcome.done()) {
         auto script = script_of(outcome, *runner, fmt::format("{} leaves its cluster", leaver));

@@ -3,6 +3,10 @@
 
 #include "base/process.hpp"
 #include "local/manifest.hpp"
+#include "local/processes.hpp"
+#include "safety/gate.hpp"
+#include "safety/observation.hpp"
+#include "session/other_session.hpp"
 
 #include <fmt/format.h>
 
@@ -27,10 +31,42 @@ std::vector<local::LocalNode*> nodes_named(local::LocalCluster& cluster, std::ve
     return nodes;
 }
 
+/// These commands break a cluster for tests on purpose, so they ask nothing, and do not wait for a broken one.
+void warn_of_losses(Context& context, local::LocalCluster const& cluster, std::vector<local::LocalNode*> const& nodes,
+                    safety::Disturbance disturbance)
+{
+    safety::StopQuestion step{.nodes = {}, .disturbance = disturbance};
+    for (auto const* const node : nodes) {
+        if (auto const process = local::machine_of(local::processes_of(cluster.id, node->name));
+            process && !process->paused) {
+            step.nodes.insert(node->name);
+        }
+    }
+    if (step.nodes.empty()) {
+        return;
+    }
+    try {
+        if (!context.configuration().context(cluster.name).local) {
+            throw Error(ExitCode::config, "a context of another cluster has the same name");
+        }
+        session::OtherSession session(context, {.vhost = {}, .context = cluster.name}, context.stop);
+        auto const harms = safety::deletions_by(session, step, {.timeout = std::chrono::seconds(2), .wait = {}});
+        if (!harms.empty() && harms.front().queue.empty()) {
+            context.console.note("the queues could not be checked for losses");
+        } else {
+            safety::Gate(context).announce(harms);
+        }
+    } catch (Error const& error) { // its context is unusable
+        context.console.note(fmt::format("the queues could not be checked for losses: {}", error.what()));
+    }
+}
+
 ExitCode kill(Context& context, LocalOptions const& options)
 {
     auto cluster = local::require_manifest(cluster_name(context, options.name));
-    for (auto const* const node : nodes_named(cluster, options.words)) {
+    auto const nodes = nodes_named(cluster, options.words);
+    warn_of_losses(context, cluster, nodes, safety::Disturbance::kill);
+    for (auto const* const node : nodes) {
         in_world(context, [&](auto const& world) { local::kill_node(cluster, *node, world); });
         context.console.note(fmt::format("{} is killed", node->name));
     }
@@ -40,7 +76,9 @@ ExitCode kill(Context& context, LocalOptions const& options)
 ExitCode pause(Context& context, LocalOptions const& options)
 {
     auto cluster = local::require_manifest(cluster_name(context, options.name));
-    for (auto const* const node : nodes_named(cluster, options.words)) {
+    auto const nodes = nodes_named(cluster, options.words);
+    warn_of_losses(context, cluster, nodes, safety::Disturbance::pause);
+    for (auto const* const node : nodes) {
         in_world(context, [&](auto const& world) { local::pause_node(cluster, *node, world); });
         context.console.note(fmt::format("{} is paused", node->name));
     }
@@ -61,6 +99,7 @@ ExitCode stop(Context& context, LocalOptions const& options)
 {
     auto cluster = local::require_manifest(cluster_name(context, options.name));
     auto const nodes = nodes_named(cluster, options.words);
+    warn_of_losses(context, cluster, nodes, safety::Disturbance::stop);
     in_world(context, [&](auto const& world) { // one for all of them: they share the deadline
         for (auto* const node : nodes) {
             local::stop_node(cluster, *node, world);
@@ -74,6 +113,7 @@ ExitCode restart(Context& context, LocalOptions const& options)
 {
     auto cluster = local::require_manifest(cluster_name(context, options.name));
     auto const nodes = nodes_named(cluster, options.words);
+    warn_of_losses(context, cluster, nodes, safety::Disturbance::stop);
     local::RestartOptions const how{!options.no_wait, options.wait};
     in_world(context, [&](auto const& world) { local::restart_nodes(cluster, nodes, how, world); });
     for (auto const* const node : nodes) {

@@ -18,7 +18,6 @@
 #include "maintenance/broker_access.hpp"
 #include "maintenance/rolling_procedure.hpp"
 #include "output/text.hpp"
-#include "queues/rebalance.hpp"
 #include "runner/tool.hpp"
 #include "session/connection.hpp"
 
@@ -166,16 +165,17 @@ void run_hook(Context& context, RollingOptions const& options, std::string const
     }
 }
 
-/// Returns why leaders were not rebalanced.
+/// Returns why leaders were not rebalanced, or why the queues are not as well replicated as before.
 std::string rebalance_leaders(Context& context, BrokerAccess& access)
 {
     try {
         auto const snapshot = access.brokers().ask().snapshot;
         runner::run_well(access.runner(), access.names().front(),
-                         {.argv = queues::rebalance_command(snapshot),
+                         {.argv = {"rabbitmq-queues", "rebalance", safety::may_rebalance(snapshot) ? "all" : "quorum"},
                           .input = {},
                           .deadline = context.clock.now() + k_balance_time},
                          context.stop);
+        safety::restore_replicas(context, safety::replicas_of(snapshot));
         return {};
     } catch (Error const& error) {
         return error.what();
@@ -192,6 +192,19 @@ std::vector<std::string> typed_commands(runner::Runner const& runner, RollingOpt
     }
     lines.push_back(runner.describe(node, runner::Act::start));
     return lines;
+}
+
+/// The nodes that are yet to be stopped, each as a step.
+std::vector<safety::StopQuestion> stops_of(health::Snapshot const& snapshot, RollingWanted const& wanted)
+{
+    std::vector<safety::StopQuestion> stops;
+    for (auto const& node : snapshot.nodes) {
+        if (std::ranges::count(wanted.nodes, node.name) > 0 &&
+            maintenance::is_restarted(node, snapshot.taken, wanted) != true) {
+            stops.push_back({.nodes = {node.name}});
+        }
+    }
+    return stops;
 }
 
 RollingReport planned(BrokerAccess& access, safety::StopFacts const& facts, RollingWanted const& wanted,
@@ -215,7 +228,10 @@ RollingReport planned(BrokerAccess& access, safety::StopFacts const& facts, Roll
                 plan.commands.insert(plan.commands.begin(),
                                      access.runner().describe(name, maintenance::drain_command()));
             }
-            plan.unreplicated = maintenance::queues_on(facts.snapshot, name).single;
+            auto const harms = safety::harms_of(facts, {.nodes = {name}});
+            plan.unreplicated =
+                static_cast<std::size_t>(std::ranges::count(harms, "STOP-QUEUE-OFFLINE", &safety::Objection::code));
+            plan.losses = safety::losses_among(harms);
         }
         report.plan.push_back(std::move(plan));
     }
@@ -256,7 +272,7 @@ Script script_for(BrokerAccess& access, RollingReport const& plan, safety::StopF
 
 ExitCode answer_rolling(Context& context, RollingReport const& report)
 {
-    context.console.answer(context.wants_table() ? output::escaped_lines(rolling_page(report))
+    context.console.answer(context.wants_table() ? output::escaped_lines(rolling_page(report, context.console.layout()))
                                                  : rolling_json(report, context.format() == output::Format::json));
     auto const blocked = std::ranges::any_of(
         report.plan, [](auto const& planned) { return !planned.obstacle.empty() || planned.is_down; });
@@ -286,7 +302,7 @@ ExitCode roll(Context& context, RollingOptions const& options)
     }
     wanted.nodes = nodes_to_restart(context, access, options);
     auto& console = context.console;
-    auto const facts = access.brokers().ask();
+    auto facts = access.brokers().ask();
     fail_unless_reached(facts.snapshot);
     require_all_members(facts, access.names());
     auto const layout = zone_locator(context)(facts.snapshot);
@@ -294,11 +310,15 @@ ExitCode roll(Context& context, RollingOptions const& options)
         console.warn(layout.unknown_text() + "; such nodes come last");
     }
     wanted.nodes = zones::zone_by_zone(wanted.nodes, layout);
+    maintenance::Bystanders bystanders(context, [&](auto const& question) { return context.confirmed(question); });
+    auto const stops = stops_of(facts.snapshot, wanted);
+    facts = bystanders.gate().complete(std::move(facts), stops);
     auto plan = planned(access, facts, wanted, options, inspect_containers(context, access.runner(), wanted.nodes));
     for (auto& node : plan.plan) {
         node.zone = layout.zone_of(node.node);
     }
     if (!options.emit.empty()) {
+        bystanders.gate().announce(safety::harms_of(facts, stops));
         answer(context, script_for(access, plan, facts, options));
         return ExitCode::ok;
     }
@@ -314,8 +334,9 @@ ExitCode roll(Context& context, RollingOptions const& options)
         console.note(fmt::format("continuing the run that began at {}{}", base::format_time(unfinished->since),
                                  options.upgrades() ? "" : "; --anew starts from the beginning"));
     }
-    if (!context.confirmed(fmt::format("{} {} of {}, one after the other", options.verb(),
-                                       base::counted(wanted.nodes.size(), "node"), cluster_label(settings)))) {
+    auto const action = fmt::format("{} {} of {}, one after the other", options.verb(),
+                                    base::counted(wanted.nodes.size(), "node"), cluster_label(settings));
+    if (!context.confirmed(safety::with_losses(action, bystanders.gate().announce(safety::harms_of(facts, stops))))) {
         console.note("no node was stopped");
         return ExitCode::no;
     }
@@ -342,6 +363,7 @@ ExitCode roll(Context& context, RollingOptions const& options)
         outcome = maintenance::restart_in_turn(wanted, before,
                                                {.world = world,
                                                 .brokers = access.brokers(),
+                                                .bystanders = bystanders,
                                                 .patience = options.wait,
                                                 .hook = hook,
                                                 .note = note,
@@ -358,6 +380,7 @@ ExitCode roll(Context& context, RollingOptions const& options)
                          .nodes = wanted.nodes.size(),
                          .stuck = outcome.stuck};
     report.rebalance_problem = rebalance_problem;
+    report.losses = bystanders.gate().losses();
     if (report.stuck) {
         add_context_option(context, report.stuck);
         return answer_rolling(context, report);

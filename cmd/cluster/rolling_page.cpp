@@ -1,5 +1,6 @@
 #include "cmd/cluster/rolling_page.hpp"
 
+#include "cmd/page/losses.hpp"
 #include "cmd/page/steps.hpp"
 
 #include "base/units.hpp"
@@ -17,9 +18,9 @@ std::string unreplicated_text(std::size_t queues)
     return base::counted(queues, "queue") + " without a replica will be unavailable while it is stopped";
 }
 
-std::string rolling_page(RollingReport const& report)
+std::string rolling_page(RollingReport const& report, output::Layout layout)
 {
-    std::string text;
+    auto text = bystander_losses_page(report.losses, layout);
     std::size_t number = 0;
     for (auto const& planned : report.plan) {
         text += fmt::format(
@@ -29,6 +30,9 @@ std::string rolling_page(RollingReport const& report)
             : planned.obstacle.empty() ? "can be stopped now"
                                        : "cannot be spared now: " + planned.obstacle);
         text += planned.unreplicated > 0 ? fmt::format("   {}\n", unreplicated_text(planned.unreplicated)) : "";
+        for (auto const& loss : planned.losses) {
+            text += fmt::format("   {}: {}\n", loss.object, loss.reason);
+        }
         for (auto const& line : planned.commands) {
             text += fmt::format("     {}\n", line);
         }
@@ -67,11 +71,15 @@ std::string rolling_json(RollingReport const& report, bool indented)
                  {"obstacle", planned.obstacle.empty() ? ordered_json(nullptr) : ordered_json(planned.obstacle)},
                  {"running", !planned.is_down},
                  {"commands", planned.commands},
-                 {"unreplicated_queues", planned.unreplicated}});
+                 {"unreplicated_queues", planned.unreplicated},
+                 {"losses", bystander_losses_json(planned.losses)}});
             if (!planned.zone.empty()) {
                 json["plan"].back()["zone"] = planned.zone;
             }
         }
+    }
+    if (!report.dry_run) {
+        json["losses"] = bystander_losses_json(report.losses);
     }
     if (!report.rebalance_problem.empty()) {
         json["rebalance_problem"] = report.rebalance_problem;

@@ -1,6 +1,8 @@
 #pragma once
 
+#include "output/layout.hpp"
 #include "recover/decision.hpp"
+#include "safety/harms.hpp"
 
 #include <optional>
 #include <string>
@@ -15,9 +17,10 @@ struct RollingReport {
         bool done = false;                 ///< it was restarted already, or runs the new version
         std::string obstacle{};            ///< why the cluster cannot spare it now; empty: it can
         std::vector<std::string> commands; ///< as a person would type them
-        std::size_t unreplicated = 0;      ///< queues that have no replica on another node
+        std::size_t unreplicated = 0;      ///< queues without a replica that come back with it
         std::string zone{};                ///< empty: not known
         bool is_down = false;
+        safety::Harms losses{};
     };
     bool dry_run = false;
     std::vector<Planned> plan;          ///< of a dry run
@@ -26,12 +29,13 @@ struct RollingReport {
     std::string rebalance_problem{};    ///< why leaders were not spread at the end
     std::string next_step{};            ///< once all is done
     std::optional<procedure::Stuck> stuck;
+    safety::Harms losses{}; ///< by this call
 };
 
 /// "2 queues without a replica will be unavailable while it is stopped"
 std::string unreplicated_text(std::size_t queues);
 
-std::string rolling_page(RollingReport const& report);
+std::string rolling_page(RollingReport const& report, output::Layout layout);
 std::string rolling_json(RollingReport const& report, bool indented);
 
 } // namespace rmqha::cmd

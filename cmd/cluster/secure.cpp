@@ -18,6 +18,7 @@
 #include "membership/first_administrator.hpp"
 #include "output/json.hpp"
 #include "output/text.hpp"
+#include "safety/gate.hpp"
 #include "setup/accounts.hpp"
 
 #include <fmt/format.h>
@@ -156,9 +157,13 @@ ExitCode replace_guest(Context& context, SecureOptions const& options, std::vect
         answer_done(context, compared, setup::carry_out(context, api, compared, state, planning));
     }
     bool guest_is_unusable = context.credentials().user != context.settings().user; // its successor has logged in
+    auto const confirm_deletion = [&](std::string const& question) {
+        return context.confirmed(safety::with_losses_of_closing(
+            context, question, {"guest"}, [](auto const& connection) { return connection.user == "guest"; }));
+    };
     if (keeps_guest) {
         context.console.note("user \"guest\" stays, because --admin or --monitor names it");
-    } else if (setup::delete_guest(context, admin, [&](auto const& question) { return context.confirmed(question); })) {
+    } else if (setup::delete_guest(context, admin, confirm_deletion)) {
         if (context.wants_table()) {
             context.console.answer_line("user \"guest\": deleted");
         } else {

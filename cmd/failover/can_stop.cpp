@@ -7,6 +7,7 @@
 #include "cmd/failover/commands.hpp"
 #include "maintenance/brokers.hpp"
 #include "queues/listing.hpp"
+#include "safety/observation.hpp"
 #include "safety/zone_loss.hpp"
 #include "session/connection.hpp"
 
@@ -128,6 +129,7 @@ ExitCode can_stop(Context& context, CanStopOptions const& options)
         environments.push_back(read_environment(context, path, deadline));
     }
     collecting.deadline = deadline - health::k_last_words;
+    collecting.counts_clients = true;
     auto const taken = context.clock.wall();
     auto facts = safety::collect_stop_facts(collecting, context.transport(), context.stop);
     fail_unless_reached(facts.snapshot);
@@ -144,6 +146,12 @@ ExitCode can_stop(Context& context, CanStopOptions const& options)
                          .limit = options.limit,
                          .reach = health::reach_of(context)};
     auto const layout = options.zones.empty() ? zones::Layout{} : zone_locator(context)(facts.snapshot);
+    std::vector<safety::StopQuestion> stops;
+    for (auto const& nodes : chosen_nodes(facts.snapshot, layout, options)) {
+        stops.push_back({.nodes = nodes});
+    }
+    auto const half = std::chrono::floor<base::milliseconds>(collecting.deadline - context.clock.now()) / 2;
+    safety::add_uses(context, facts, stops, {.timeout = half, .wait = std::min(half, safety::UseQuery{}.wait)});
     judge(report, facts, layout, options);
     if (!facts.partition_handling && !facts.snapshot.running.empty() && has_runner(context) &&
         depends_on_partition_handling(report.survival, report.answers)) {
@@ -174,7 +182,7 @@ void add_failover_can_stop(Command failover)
                      "node to stop: Erlang name, host, or host:port; several nodes are stopped together (default: each "
                      "node on its own)");
     command.add_text("--zone", options->zones, "ZONE", "check all nodes of this zone together; repeat for more");
-    command.add_flag("--strict", options->question.strict, "treat queues without replicas as a reason not to stop");
+    command.add_flag("--strict", options->question.strict, "treat queues without replicas, and lost messages, as a reason not to stop");
     command.add_number("--replica-lag-max", options->question.lag_max, {.low = 0},
                        "log entries a member may lag behind its leader and still count (default 100000)");
     add_environment_option(command, options->environments);

@@ -1,5 +1,7 @@
 #include "cmd/failover/can_stop_page.hpp"
 
+#include "cmd/page/losses.hpp"
+
 #include "base/units.hpp"
 #include "output/json.hpp"
 #include "output/or_null.hpp"
@@ -32,7 +34,8 @@ Json objections_json(std::vector<safety::Objection> const& objections)
                         {"left", output::or_null<Json>(one.left)},
                         {"needed", output::or_null<Json>(one.needed)},
                         {"reason", one.reason},
-                        {"remedy", one.remedy}});
+                        {"remedy", one.remedy},
+                        {"loss", loss_json(one.loss)}});
     }
     return list;
 }

@@ -4,6 +4,7 @@
 
 #include "base/units.hpp"
 #include "output/text.hpp"
+#include "safety/harms.hpp"
 
 #include <fmt/format.h>
 
@@ -69,10 +70,13 @@ std::string headline(CanStopReport const& report, output::Layout layout)
         }
         std::string const who = fmt::format("{}", fmt::join(names, " and "));
         std::string const together = nodes.size() > 1 ? " together" : "";
-        text = verdict == Verdict::yes  ? fmt::format("{} can be stopped{}", who, together)
+        bool const loses = !safety::losses_among(report.answers.front().objections).empty();
+        text = verdict == Verdict::yes  ? fmt::format("{} can be stopped{}{}", who, together,
+                                                      loses ? ", but that can lose messages" : "")
                : verdict == Verdict::no ? fmt::format("{} must not be stopped{} now", who, together)
                                         : fmt::format("not known whether {} can be stopped{}", who, together);
-        text = output::styled(text, verdict_style(verdict), layout.color);
+        text = output::styled(text, loses && verdict == Verdict::yes ? Style::warning : verdict_style(verdict),
+                              layout.color);
     }
     return fmt::format("{}: {}\n\n", cluster_name(report), text);
 }

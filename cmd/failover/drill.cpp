@@ -6,7 +6,6 @@
 #include "cmd/failover/drill_page.hpp"
 
 #include "base/file.hpp"
-#include "base/shell.hpp"
 #include "base/stop.hpp"
 #include "base/units.hpp"
 #include "drill/queue.hpp"
@@ -16,6 +15,7 @@
 #include "drill/verdict.hpp"
 #include "drill/zone.hpp"
 #include "session/management.hpp"
+#include "workload/contents.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -23,6 +23,7 @@
 #include <algorithm>
 #include <memory>
 #include <optional>
+#include <span>
 
 namespace rmqha::cmd {
 
@@ -44,6 +45,7 @@ struct DrillOptions {
     bool no_mandatory = false;
     bool transient_messages = false;
     std::string report;
+    Accepted accepted;
 
     DrillOptions()
     {
@@ -111,7 +113,12 @@ drill::RoundResult run_round(Context& context, session::Management& api, DrillOp
 {
     drill::Remains remains(context);
     auto nodes = zone_nodes(context, options, target);
-    drill::Queue const queue(context, api, drill_queue_for(options.queue, target.cluster(), nodes));
+    auto queue_options = drill_queue_for(options.queue, target.cluster(), nodes);
+    auto const harmless = nodes.empty() ? target.harmless_nodes(kind) : std::vector<std::string>{};
+    if (nodes.empty()) {
+        queue_options.leader = target.leader_for(harmless);
+    }
+    drill::Queue const queue(context, api, queue_options);
     remains.set({queue.left_behind()});
     auto round = options.round;
     round.deadline = context.deadline(base::milliseconds::max());
@@ -129,7 +136,7 @@ drill::RoundResult run_round(Context& context, session::Management& api, DrillOp
     }
     auto const leader = await_leader(context, queue);
     if (nodes.empty()) {
-        nodes = {target.choose(leader)};
+        nodes = {target.choose(leader, harmless)};
     }
     auto const node = fmt::format("{}", fmt::join(nodes, ", "));
     std::vector<std::string> while_broken;
@@ -139,12 +146,14 @@ drill::RoundResult run_round(Context& context, session::Management& api, DrillOp
     while_broken.push_back(queue.left_behind());
     auto& console = context.console;
     console.note(fmt::format("{}: {} of {}", what, to_string(kind), node));
-    auto const fault = target.group_fault(kind, nodes);
+    auto const fault = target.fault(kind, nodes);
     drill::RoundObserver observer{
         .note = [&](auto const& text) { console.warn(text); },
         .progress = [&](auto const& text) { console.progress(what + ", " + text); },
         .broken = [&](bool broken) { remains.set(broken ? while_broken : std::vector{queue.left_behind()}); },
-        .leader = {}};
+        .leader = {},
+        .before_fault = [&] { target.bystanders().admit(kind, nodes); },
+        .contents = [&] { return workload::count_contents(context, workload::target_of(context), queue.name()); }};
     if (std::ranges::count(nodes, leader) > 0) {
         observer.leader = [&] { return queue.leader(); };
     }
@@ -168,6 +177,7 @@ void answer(Context& context, DrillReport const& report)
 base::ExitCode conclude(Context& context, DrillOptions const& options, DrillReport& report, std::size_t rounds)
 {
     report.broken_limits = drill::broken_limits(report.rounds, options.limits);
+    report.doubt = drill::doubt_of(report.rounds, options.limits);
     if (report.rounds.size() < rounds) {
         report.broken_limits.push_back(
             fmt::format("only {} of {} rounds were completed", report.rounds.size(), rounds));
@@ -184,7 +194,26 @@ base::ExitCode conclude(Context& context, DrillOptions const& options, DrillRepo
     if (unwritten) {
         throw *unwritten;
     }
-    return report.broken_limits.empty() ? ExitCode::ok : ExitCode::no;
+    return report.passed() ? ExitCode::ok : report.broken_limits.empty() ? ExitCode::partial : ExitCode::no;
+}
+
+/// Before the question: throws Error(no) if one of the faults would have to cost others messages that were not accepted.
+void check_bystanders(Context& context, drill::Target& target, std::span<drill::FaultKind const> faults,
+                      std::vector<std::string> const& zone)
+{
+    for (auto const kind : faults) {
+        std::vector<drill::NodeGroup> groups;
+        if (zone.empty()) {
+            for (auto const& node : target.harmless_nodes(kind)) {
+                groups.push_back({node});
+            }
+        } else {
+            groups = target.bystanders().harmless(kind, {zone});
+        }
+        if (context.dry_run() || groups.size() == 1) { // else each round says it for its node
+            std::ranges::for_each(groups, [&](auto const& group) { target.bystanders().announce(kind, group); });
+        }
+    }
 }
 
 base::ExitCode drill(Context& context, DrillOptions const& options)
@@ -192,7 +221,10 @@ base::ExitCode drill(Context& context, DrillOptions const& options)
     check(options);
     auto const faults = faults_of(context, options);
     auto const rounds = options.rounds.value_or(static_cast<int>(faults.size()));
-    drill::Target target(context, options.target, runner_for_faults(context, faults));
+    auto targeting = options.target;
+    targeting.bystanders = {.accepted = options.accepted.keys(),
+                            .has_long_pause = options.round.hold > drill::k_longest_pause};
+    drill::Target target(context, targeting, runner_for_faults(context, faults));
     auto const overview = session::Management(context, base::milliseconds::max())
                               .get(management::path::k_overview, management::read_overview, "cluster");
     DrillReport report{.cluster = overview.cluster_name,
@@ -208,21 +240,16 @@ base::ExitCode drill(Context& context, DrillOptions const& options)
     auto const zone = zone_nodes(context, options, target);
     auto const node =
         options.zone ? fmt::format("{} in zone {}", fmt::join(zone, " and "), *options.zone) : target.meant();
-    if (options.zone) {
-        context.console.note(base::as_typed("queues whose majority depends on this zone are unavailable during the "
-                                            "fault; to list them: rmqha failover can-stop --zone " +
-                                                base::shell_word(*options.zone),
-                                            health::reach_of(context)));
-    }
+    auto const used = std::span(faults).first(std::min(faults.size(), static_cast<std::size_t>(rounds)));
+    check_bystanders(context, target, used, zone);
     if (context.dry_run()) {
         context.console.answer_line(fmt::format("would break nodes of cluster {} ({}): {}", report.cluster,
                                                 options.zone ? node : options.target.on, fmt::join(names, ", ")));
         return ExitCode::ok;
     }
-    auto const shown = static_cast<int>(faults.size());
     if (!may_break(context, text_of(DrillQuestion{.node = node,
                                                   .cluster = report.cluster,
-                                                  .faults = {faults.begin(), faults.begin() + std::min(shown, rounds)},
+                                                  .faults = {used.begin(), used.end()},
                                                   .command = options.target.exec,
                                                   .rounds = rounds,
                                                   .hold = options.round.hold}))) {
@@ -243,6 +270,7 @@ base::ExitCode drill(Context& context, DrillOptions const& options)
                 run_round(context, api, options, target, kind, fmt::format("round {} of {}", i + 1, rounds)));
         }
     } catch (...) { // an interruption, too: what the rounds before have shown is not lost
+        report.losses = target.bystanders().losses();
         if (!report.rounds.empty()) {
             try {
                 conclude(context, options, report, static_cast<std::size_t>(rounds));
@@ -252,6 +280,7 @@ base::ExitCode drill(Context& context, DrillOptions const& options)
         }
         throw;
     }
+    report.losses = target.bystanders().losses();
     return conclude(context, options, report, report.rounds.size());
 }
 
@@ -313,6 +342,7 @@ void add_failover_drill(Command failover)
     sub.add_number("--max-lost", options->limits.lost, {.low = 0}, "fail if more messages are lost (default 0)");
     sub.add_number("--max-duplicates", options->limits.duplicates, {.low = 0},
                    "fail if more messages arrive more than once");
+    add_accepted_losses(sub, options->accepted);
     sub.add_text("--report", options->report, "HTML", "write a report with timelines to this HTML file");
     sub.set_examples(
         {{"rmqha failover drill", "kill the node that leads a quorum queue in the local cluster"},

@@ -1,4 +1,5 @@
 #include "cmd/failover/drill_page.hpp"
+#include "cmd/page/losses.hpp"
 
 #include "base/units.hpp"
 #include "output/html.hpp"
@@ -177,7 +178,11 @@ std::string drill_html(DrillReport const& report)
     for (auto const& broken : report.broken_limits) {
         html += fmt::format("<p class=\"bad\">failed: {}</p>\n", escaped_html(broken));
     }
-    html += report.broken_limits.empty() ? "<p class=\"good\">passed</p>\n" : "";
+    html += report.doubt.empty() ? "" : fmt::format("<p class=\"bad\">not known: {}</p>\n", escaped_html(report.doubt));
+    html += report.passed() ? "<p class=\"good\">passed</p>\n" : "";
+    for (auto const& loss : report.losses) {
+        html += fmt::format("<p class=\"bad\">{}</p>\n", escaped_html(bystander_loss_text(loss)));
+    }
     html += fmt::format("<p>{} {}, {} lost, {} duplicated, {} out of order; longest downtime {}.</p>\n",
                         base::format_count(totals.confirmed), report.confirms ? "confirmed" : "sent",
                         base::format_count(totals.lost), base::format_count(totals.duplicates),

@@ -1,5 +1,7 @@
 #include "cmd/failover/drill_page.hpp"
 
+#include "cmd/page/losses.hpp"
+
 #include "base/units.hpp"
 #include "output/json.hpp"
 
@@ -86,6 +88,8 @@ ordered_json round_json(DrillReport const& report, drill::RoundResult const& rou
             {"confirmed", account.confirmed},
             {"received", account.distinct},
             {"lost", account.lost},
+            {"left", account.left},
+            {"unreachable", account.unknown},
             {"failed_but_came", account.failed_but_came},
             {"copies", account.copies},
             {"redelivered", account.redelivered},
@@ -107,10 +111,13 @@ ordered_json drill_json(DrillReport const& report)
     return output::document({{"cluster", report.cluster},
                              {"queue_type", report.queue_type},
                              {"confirms", report.confirms},
-                             {"passed", report.broken_limits.empty()},
+                             {"passed", report.passed()},
                              {"broken_limits", report.broken_limits},
                              {"confirmed", totals.confirmed},
                              {"lost", totals.lost},
+                             {"left", totals.left},
+                             {"unreachable", totals.unknown},
+                             {"losses", bystander_losses_json(report.losses)},
                              {"duplicates", totals.duplicates},
                              {"reordered", totals.reordered},
                              {"failed", totals.failed},

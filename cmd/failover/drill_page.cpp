@@ -1,5 +1,7 @@
 #include "cmd/failover/drill_page.hpp"
 
+#include "cmd/page/losses.hpp"
+
 #include "base/units.hpp"
 #include "output/table.hpp"
 
@@ -114,6 +116,12 @@ std::string drill_page(DrillReport const& report, output::Layout layout)
     if (totals.leader_moved) {
         text += fmt::format("longest time to elect another leader {}\n", base::format_duration(*totals.leader_moved));
     }
+    if (totals.left > 0) {
+        text += fmt::format("{} still in the queue at the end, held by another consumer\n", base::format_count(totals.left));
+    }
+    if (totals.unknown > 0) {
+        text += fmt::format("{} missing from a queue that could not be counted\n", base::format_count(totals.unknown));
+    }
     if (totals.failed > 0) {
         text += fmt::format("{} not published, as reported to their publishers\n", base::format_count(totals.failed));
     }
@@ -121,10 +129,14 @@ std::string drill_page(DrillReport const& report, output::Layout layout)
         text += fmt::format("in {} of {} rounds, not every publisher recovered before the cluster was repaired\n",
                             totals.stuck, report.rounds.size());
     }
+    text += bystander_losses_page(report.losses, layout);
     for (auto const& broken : report.broken_limits) {
         text += output::styled("failed: " + broken, Style::bad, layout.color) + "\n";
     }
-    if (report.broken_limits.empty()) {
+    if (!report.doubt.empty()) {
+        text += output::styled("not known: " + report.doubt, Style::warning, layout.color) + "\n";
+    }
+    if (report.passed()) {
         text += output::styled("passed", Style::good, layout.color) + "\n";
     }
     return text;

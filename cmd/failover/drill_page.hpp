@@ -3,6 +3,7 @@
 #include "drill/verdict.hpp"
 
 #include "output/layout.hpp"
+#include "safety/harms.hpp"
 
 #include <nlohmann/json_fwd.hpp>
 
@@ -19,6 +20,10 @@ struct DrillReport {
     bool confirms = true;
     std::vector<drill::RoundResult> rounds;
     std::vector<std::string> broken_limits;
+    std::string doubt{};    ///< see drill::doubt_of()
+    safety::Harms losses{}; ///< of other clients, as accepted
+
+    bool passed() const { return broken_limits.empty() && doubt.empty(); }
 
     /// A time that only confirms tell; nothing without them.
     std::optional<base::Duration> by_confirms(std::optional<base::Duration> const& time) const

@@ -186,7 +186,8 @@ ExitCode recover_nodes(Context& context, RecoverOptions const& options)
                    .journal = journal,
                    .timeout = k_recover_time,
                    .agrees = [&](procedure::Step const& step) { return context.confirmed(question_of(step)); },
-                   .dry_run = context.dry_run()},
+                   .dry_run = context.dry_run(),
+                   .has_bystanders = true},
                   [&](procedure::World const& world) {
                       code = gives_up ? give_up(context, request, world) : bring_back(context, request, world);
                   });

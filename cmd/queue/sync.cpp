@@ -5,6 +5,7 @@
 #include "base/stop.hpp"
 #include "base/units.hpp"
 #include "output/json.hpp"
+#include "queues/mirror_sync.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -44,13 +45,6 @@ bool synchronised(management::Queue const& queue)
     return health::unsynchronised_mirrors(queue).empty();
 }
 
-void act(session::Management& api, management::Queue const& queue, char const* action)
-{
-    auto const written = api.write(
-        {.method = "POST", .path = path_of(queue) + "/actions", .body = fmt::format(R"({{"action":"{}"}})", action)});
-    api.value(management::read_written(written), health::queue_label(queue));
-}
-
 void tell(Context& context, management::Queue const& queue, char const* outcome)
 {
     if (context.wants_table()) {
@@ -65,7 +59,7 @@ void tell(Context& context, management::Queue const& queue, char const* outcome)
 void synchronise(Context& context, session::Management& api, management::Queue const& queue)
 {
     auto const started = context.clock.now();
-    act(api, queue, "sync");
+    queues::start_sync(api, queue);
     for (auto seen = started;;) {
         auto const now = api.get(path_of(queue), management::read_queue, health::queue_label(queue));
         if (!mirrored(now)) {
@@ -110,7 +104,7 @@ void deal_with(Context& context, session::Management& api, management::Queue con
              : synchronised(queue) ? "synchronised already"
                                    : "would be synchronised");
     } else if (options.cancel) {
-        act(api, queue, "cancel_sync");
+        queues::cancel_sync(api, queue);
         tell(context, queue, "cancelled, if it was under way");
     } else if (synchronised(queue)) {
         tell(context, queue, "synchronised already");

@@ -6,6 +6,7 @@
 #include "base/units.hpp"
 #include "policy/losses.hpp"
 #include "policy/requests.hpp"
+#include "safety/gate.hpp"
 #include "setup/pending.hpp"
 
 #include <fmt/format.h>
@@ -23,12 +24,23 @@ std::vector<topology::Difference> objections_of(SetupRun const& run, Accepted co
     return topology::unaccepted(run.compared.consequences.objections, topology::Impact::change, accepted.keys());
 }
 
-/// Empty when nothing is deleted, and no message is dropped at once.
-std::string question_of(setup::SetupComparison const& compared)
+/// Empty when nothing is deleted, and no message is dropped at once. Warns of the queues that go with the connections
+/// of deleted users.
+std::string question_of(Context& context, setup::SetupComparison const& compared)
 {
     std::vector<std::string> parts{deletions_text(compared), policy::losses_text(compared.policies.losses)};
     std::erase(parts, "");
-    return fmt::format("{}", fmt::join(parts, " and "));
+    auto question = fmt::format("{}", fmt::join(parts, " and "));
+    std::set<std::string> users;
+    for (auto const& change : compared.plan.changes) {
+        if (setup::is_deletion(change) && change.before.id.kind == setup::Kind::user) {
+            users.insert(change.before.id.names.front());
+        }
+    }
+    return users.empty() ? question
+                         : safety::with_losses_of_closing(context, question, users, [&](auto const& connection) {
+                               return users.contains(connection.user);
+                           });
 }
 
 /// Notes how many objects the cluster has besides those of the files, and which option would delete them.
@@ -70,10 +82,11 @@ ExitCode show_run(Context& context, SetupRun const& run, Accepted const& accepte
 ExitCode apply_run(Context& context, session::Management& api, SetupRun run, Accepted const& accepted)
 {
     auto const& compared = run.compared;
+    auto const question = question_of(context, compared);
     if (context.dry_run()) {
         return show_run(context, run, accepted);
     }
-    if (!passes_gate(context, question_of(compared), compared.consequences.differences, objections_of(run, accepted))) {
+    if (!passes_gate(context, question, compared.consequences.differences, objections_of(run, accepted))) {
         context.console.note("nothing changed");
         return ExitCode::no;
     }

@@ -85,4 +85,17 @@ Account Arrivals::account(std::vector<Claim> const& claims) const
     return account;
 }
 
+void apply_closing_count(Account& account, bench::QueueContents const& queue)
+{
+    auto const count = bench::closing_count(account.lost, queue);
+    account.lost = count.lost;
+    account.left = count.left;
+    account.unknown = count.unknown;
+    auto rest = count.lost;
+    for (auto& publisher : account.publishers) {
+        publisher.lost = std::min(publisher.lost, rest);
+        rest -= publisher.lost;
+    }
+}
+
 } // namespace rmqha::drill

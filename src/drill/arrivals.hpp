@@ -1,5 +1,7 @@
 #pragma once
 
+#include "bench/closing_count.hpp"
+
 #include <cstdint>
 #include <mutex>
 #include <set>
@@ -24,13 +26,18 @@ struct PublisherAccount {
 struct Account {
     std::uint64_t confirmed = 0;              ///< claimed
     std::uint64_t distinct = 0;               ///< of the confirmed, those that came
-    std::uint64_t lost = 0;                   ///< of the confirmed, those that did not come
+    std::uint64_t lost = 0;                   ///< of the confirmed, those that did not come; see apply_closing_count()
     std::uint64_t failed_but_came = 0;        ///< claimed as failed; the broker had them all the same
     std::uint64_t redelivered = 0;            ///< came again, marked so by the broker
     std::uint64_t copies = 0;                 ///< came again without that mark: the queue had them more than once
     std::uint64_t strangers = 0;              ///< nobody's, or beyond what was read
     std::vector<PublisherAccount> publishers; ///< in their order
+    std::uint64_t left = 0;                   ///< did not come, and are still in the queue
+    std::uint64_t unknown = 0;                ///< did not come, and the queue could not be counted
 };
+
+/// Leaves in `lost` only what the queue was seen not to hold. Which publisher's messages it holds is not known. Pure.
+void apply_closing_count(Account& account, bench::QueueContents const& queue);
 
 /// Which of several publishers' numbered messages came, how often, in which order. Thread-safe.
 ///

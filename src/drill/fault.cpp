@@ -317,6 +317,7 @@ private:
         try {
             m_site.await(m_site.nodes, k_by_itself);
         } catch (Error const&) {
+            m_site.before_restart();
             rejoin();
             m_site.await(m_site.nodes, k_boot_time);
         }

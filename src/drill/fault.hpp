@@ -63,6 +63,8 @@ struct Site {
     std::function<void(std::vector<std::string> const& nodes, base::milliseconds patience)> await;
     base::Clock& clock;
     base::Stop const& stop;
+    /// Before the repair of a fault other than a partition restarts nodes; throws Error if it must not.
+    std::function<void()> before_restart = [] {};
 };
 /// Breaks and mends nodes with what their hosts have for that. A partition leaves them connected to each other.
 std::unique_ptr<Fault> make_group_fault(FaultKind kind, std::vector<std::string> const& nodes, Site const& site);

@@ -121,11 +121,12 @@ private:
 class Load::Consuming {
 public:
     Consuming(std::size_t index, Connect const& connect, LoadOptions const& options, Arrivals& arrivals,
-              base::Stop& stop)
+              base::Stop& stop, Consumed before)
         : m_index(index),
           m_options(options),
           m_arrivals(arrivals),
           m_stop(stop),
+          m_consumed(std::move(before)),
           m_connector(connect(index, stop, {})),
           m_thread([this] { run(); })
     {
@@ -194,6 +195,7 @@ private:
 Load::Load(Connect connect, LoadOptions const& options)
     : m_connect(std::move(connect)),
       m_options(options),
+      m_consumed(options.nodes),
       m_arrivals(std::make_unique<Arrivals>(options.nodes, options.nodes, k_most_numbers))
 {
     for (std::size_t i = 0; i < options.nodes; ++i) {
@@ -203,15 +205,19 @@ Load::Load(Connect connect, LoadOptions const& options)
 
 void Load::begin_consuming()
 {
+    m_consume = std::make_unique<base::Stop>();
     for (std::size_t i = 0; i < m_options.nodes; ++i) {
-        m_consumers.push_back(std::make_unique<Consuming>(i, m_connect, m_options, *m_arrivals, m_consume));
+        m_consumers.push_back(std::make_unique<Consuming>(i, m_connect, m_options, *m_arrivals, *m_consume,
+                                                          m_consumed[i]));
     }
 }
 
 Load::~Load()
 {
     m_publish.request();
-    m_consume.request();
+    if (m_consume) {
+        m_consume->request();
+    }
 }
 
 std::size_t Load::publishers() const noexcept
@@ -263,7 +269,8 @@ void Load::await_arrivals(base::milliseconds idle, base::Clock& clock, base::Sto
                         [](auto sum, auto const& one) { return sum + one->claim().read - one->claim().failed.size(); });
     auto seen = m_arrivals->distinct();
     auto since = clock.now();
-    while (seen < wanted && clock.now() - since < idle) {
+    // Messages that failed may have come all the same, and must not stand in for others.
+    while ((seen < wanted || account().lost > 0) && clock.now() - since < idle) {
         clock.sleep_until(clock.now() + 20ms, stop);
         auto const now = m_arrivals->distinct();
         since = now > seen ? clock.now() : since;
@@ -273,10 +280,12 @@ void Load::await_arrivals(base::milliseconds idle, base::Clock& clock, base::Sto
 
 void Load::finish_consuming()
 {
-    m_consume.request();
-    for (auto const& one : m_consumers) {
-        one->finish();
+    m_consume->request();
+    for (std::size_t i = 0; i < m_consumers.size(); ++i) {
+        m_consumers[i]->finish();
+        m_consumed[i] = m_consumers[i]->consumed();
     }
+    m_consumers.clear();
 }
 
 std::vector<Trace> Load::traces() const
@@ -290,11 +299,7 @@ std::vector<Trace> Load::traces() const
 
 std::vector<Consumed> Load::consumed() const
 {
-    std::vector<Consumed> all;
-    for (auto const& one : m_consumers) {
-        all.push_back(one->consumed());
-    }
-    return all;
+    return m_consumed;
 }
 
 Account Load::account() const

@@ -43,6 +43,7 @@ public:
     /// Ends everything at once.
     ~Load();
 
+    /// Also again, after finish_consuming().
     void begin_consuming();
 
     std::size_t publishers() const noexcept;
@@ -70,7 +71,8 @@ private:
     Connect const m_connect;
     LoadOptions const m_options;
     base::Stop m_publish; ///< ends publishers at once
-    base::Stop m_consume;
+    std::unique_ptr<base::Stop> m_consume;
+    std::vector<Consumed> m_consumed; ///< by the consumers that have finished
     std::unique_ptr<Arrivals> m_arrivals;
     std::vector<std::unique_ptr<Consuming>> m_consumers;
     std::vector<std::unique_ptr<Publishing>> m_publishers;

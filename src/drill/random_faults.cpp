@@ -18,6 +18,9 @@ RandomFaults::RandomFaults(session::Session& session, Options options, std::uniq
 {
     if (!m_options.kinds.empty()) {
         m_target.emplace(session, m_targeting, std::move(runner));
+        for (auto const kind : m_options.kinds) {
+            m_target->harmless_nodes(kind);
+        }
         m_thread = std::thread([this] { run(); });
     }
 }
@@ -47,18 +50,22 @@ void RandomFaults::run()
     } catch (std::exception const& error) {
         m_broken = false;
         m_problem = error.what();
-        m_session.console.warn(fmt::format("no more faults: {}", m_problem));
+        auto const* const ours = dynamic_cast<base::Error const*>(&error);
+        m_session.console.warn(fmt::format("no more faults: {}{}", m_problem,
+                                           ours == nullptr || ours->hint().empty() ? "" : ". " + ours->hint()));
     }
 }
 
 void RandomFaults::break_one()
 {
     m_target->require_whole(m_over); // others break and stop nodes, too
-    m_over.throw_if_requested();     // the look at the cluster may have outlasted the load
     auto const& kinds = m_options.kinds;
     auto const kind = kinds.at(std::uniform_int_distribution<std::size_t>(0, kinds.size() - 1)(m_random));
-    auto const node = m_target->choose("");
-    auto const fault = m_target->fault(kind, node);
+    m_over.throw_if_requested(); // each look at the cluster may outlast the load
+    auto const node = m_target->choose("", m_target->harmless_nodes(kind));
+    m_over.throw_if_requested();
+    m_target->bystanders().admit(kind, {node});
+    auto const fault = m_target->fault(kind, {node});
     auto& clock = m_session.clock;
     FaultRecord record{.kind = kind, .node = node, .at = clock.wall()};
     auto const began = clock.now();

@@ -27,8 +27,10 @@ public:
         std::vector<FaultKind> kinds; ///< none: nothing is broken
         base::milliseconds every{};   ///< from a cluster that is whole to the next fault
         base::milliseconds hold{};    ///< before it is mended; a pause at most k_longest_pause
+        BystanderOptions bystanders{};
     };
-    /// Throws Error when nodes of this cluster cannot be broken. `session` must outlive it.
+    /// Throws Error when nodes of this cluster cannot be broken, or not without a loss to others.
+    /// `session` must outlive it.
     RandomFaults(session::Session& session, Options options, std::unique_ptr<runner::Runner> runner);
     RandomFaults(RandomFaults const&) = delete;
     RandomFaults& operator=(RandomFaults const&) = delete;
@@ -40,6 +42,7 @@ public:
     // After end():
     std::vector<FaultRecord> const& faults() const noexcept { return m_faults; }
     std::string const& problem() const noexcept { return m_problem; } ///< why there were no more; else empty
+    safety::Harms losses() { return m_target ? m_target->bystanders().losses() : safety::Harms{}; } ///< of others
 
 private:
     void run();
@@ -47,7 +50,7 @@ private:
 
     session::Session& m_session;
     Options const m_options;
-    TargetOptions const m_targeting{.on = "random", .exec = {}, .exec_mend = {}};
+    TargetOptions const m_targeting{.on = "random", .exec = {}, .exec_mend = {}, .bystanders = m_options.bystanders};
     std::optional<Target> m_target;
     std::mt19937 m_random{std::random_device{}()};
     base::Stop m_over;

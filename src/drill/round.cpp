@@ -48,6 +48,7 @@ public:
             m_load.begin_consuming();
         }
         warm_up();
+        m_observer.before_fault();
         m_leader = m_observer.leader ? m_observer.leader() : "";
         m_broken = true;
         m_observer.broken(true);
@@ -175,19 +176,40 @@ private:
         return went_on;
     }
 
+    /// A queue may take its messages for delivered while the consumer that should have them waits in vain. They come
+    /// back when that consumer leaves, or when the broker gives up on its node.
+    Account closing_account()
+    {
+        auto const deadline = m_clock.now() + m_options.patience;
+        for (bool is_first = true;; is_first = false) {
+            m_observer.progress("waiting for the last messages");
+            m_load.await_arrivals(m_options.idle, m_clock, m_stop);
+            m_load.finish_consuming();
+            auto account = m_load.account();
+            if (account.lost > 0) {
+                m_observer.progress("counting the messages that are left");
+                apply_closing_count(account, m_observer.contents());
+            }
+            if (account.left + account.unknown == 0 || (!is_first && m_clock.now() + m_options.idle >= deadline)) {
+                return account;
+            }
+            m_load.begin_consuming();
+        }
+    }
+
     RoundResult account()
     {
         m_observer.progress("waiting for the last confirms");
         m_load.finish_publishing(m_clock.now() + k_last_fates);
-        m_observer.progress("waiting for the last messages");
-        m_load.await_arrivals(m_options.idle, m_clock, m_stop);
-        m_load.finish_consuming();
+        m_result.account = closing_account();
         m_result.publishers = m_load.traces();
         for (auto const& trace : m_result.publishers) {
             m_result.outages.push_back(outage_of(trace, m_result.phases));
         }
         m_result.consumers = m_load.consumed();
-        m_result.account = m_load.account();
+        if (m_result.leader_moved && m_options.load.publish.confirms) {
+            m_result.leader_moved = election_time(*m_result.leader_moved, m_result.outages);
+        }
         return std::move(m_result);
     }
 

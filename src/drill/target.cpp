@@ -63,6 +63,28 @@ std::string missing_after(base::milliseconds patience, base::Clock& clock, base:
     }
 }
 
+bool is_role(std::string const& on)
+{
+    return on == "leader" || on == "follower" || on == "random";
+}
+
+/// Another fault, after whose repair the queues of others get their replicas back.
+class RestoringFault final : public Fault {
+public:
+    RestoringFault(std::unique_ptr<Fault> fault, BystanderGuard& guard) : m_fault(std::move(fault)), m_guard(guard) {}
+
+    void begin() override { m_fault->begin(); }
+    void mend() override
+    {
+        m_fault->mend();
+        m_guard.restore();
+    }
+
+private:
+    std::unique_ptr<Fault> m_fault;
+    BystanderGuard& m_guard;
+};
+
 } // namespace
 
 Target::Target(session::Session& session, TargetOptions const& options, std::unique_ptr<runner::Runner> runner)
@@ -70,7 +92,8 @@ Target::Target(session::Session& session, TargetOptions const& options, std::uni
       m_options(options),
       m_runner(std::move(runner)),
       m_snapshots(session, {.queues = false, .stop = &m_never}),
-      m_cluster(m_snapshots.take(session.clock.now() + k_look_time))
+      m_cluster(m_snapshots.take(session.clock.now() + k_look_time)),
+      m_bystanders(session, options.bystanders)
 {
     fail_unless_reached(m_cluster);
     require_whole(session.stop);
@@ -100,44 +123,68 @@ std::string Target::meant() const
                                         : m_options.on;
 }
 
-std::string Target::choose(std::string const& leader)
+std::vector<std::string> Target::harmless_nodes(FaultKind kind)
+{
+    std::vector<NodeGroup> candidates;
+    if (is_role(m_options.on)) {
+        std::ranges::transform(m_nodes, std::back_inserter(candidates), [](auto const& node) { return NodeGroup{node}; });
+    } else {
+        candidates.push_back({meant()});
+    }
+    std::vector<std::string> nodes;
+    for (auto const& group : m_bystanders.harmless(kind, candidates)) {
+        nodes.push_back(group.front());
+    }
+    return nodes;
+}
+
+std::optional<std::size_t> Target::leader_for(std::vector<std::string> const& harmless) const
+{
+    if (harmless.size() == m_nodes.size() || (m_options.on != "leader" && m_options.on != "follower")) {
+        return std::nullopt;
+    }
+    for (std::size_t i = 0; i < m_cluster.nodes.size(); ++i) {
+        bool const is_harmless = std::ranges::count(harmless, m_cluster.nodes[i].label()) > 0;
+        if (!m_cluster.nodes[i].address.empty() && is_harmless == (m_options.on == "leader")) {
+            return i;
+        }
+    }
+    return std::nullopt;
+}
+
+std::string Target::choose(std::string const& leader, std::vector<std::string> const& harmless)
 {
     if (m_options.on == "leader") {
         return leader;
     }
-    if (m_options.on == "random") {
-        return m_nodes.at(std::uniform_int_distribution<std::size_t>(0, m_nodes.size() - 1)(m_random));
-    }
     if (m_options.on != "follower") {
-        return m_options.exec.empty() ? health::named_node(m_cluster, m_options.on).label() : m_options.on;
+        return harmless.at(std::uniform_int_distribution<std::size_t>(0, harmless.size() - 1)(m_random));
     }
-    auto const follower = std::ranges::find_if(m_nodes, [&](auto const& name) { return name != leader; });
-    if (follower == m_nodes.end()) {
-        throw Error(ExitCode::usage, "--on follower: the cluster has only one node", "Omit --on.");
+    for (auto const& nodes : {harmless, m_nodes}) { // a policy may have put the leader on the only harmless one
+        if (auto const follower = std::ranges::find_if(nodes, [&](auto const& name) { return name != leader; });
+            follower != nodes.end()) {
+            return *follower;
+        }
     }
-    return *follower;
+    throw Error(ExitCode::usage, "--on follower: the cluster has only one node", "Omit --on.");
 }
 
-std::unique_ptr<Fault> Target::fault(FaultKind kind, std::string const& node)
+std::unique_ptr<Fault> Target::fault(FaultKind kind, NodeGroup const& nodes)
 {
-    return group_fault(kind, {node});
-}
-
-std::unique_ptr<Fault> Target::group_fault(FaultKind kind, std::vector<std::string> const& nodes)
-{
-    if (kind == FaultKind::command) {
-        return make_own_fault({.begin = m_options.exec,
-                               .mend = m_options.exec_mend,
-                               .node = nodes.front(),
-                               .more_nodes = {nodes.begin() + 1, nodes.end()}},
-                              m_session.clock, m_session.stop, [this] { await(m_nodes, k_whole); });
-    }
-    return make_group_fault(kind, nodes,
-                            {.runner = *m_runner,
-                             .nodes = m_nodes,
-                             .await = [this](auto const& some, auto patience) { await(some, patience); },
-                             .clock = m_session.clock,
-                             .stop = m_session.stop});
+    auto fault = kind == FaultKind::command
+                     ? make_own_fault({.begin = m_options.exec,
+                                       .mend = m_options.exec_mend,
+                                       .node = nodes.front(),
+                                       .more_nodes = {nodes.begin() + 1, nodes.end()}},
+                                      m_session.clock, m_session.stop, [this] { await(m_nodes, k_whole); })
+                     : make_group_fault(kind, nodes,
+                                        {.runner = *m_runner,
+                                         .nodes = m_nodes,
+                                         .await = [this](auto const& some, auto patience) { await(some, patience); },
+                                         .clock = m_session.clock,
+                                         .stop = m_session.stop,
+                                         .before_restart = [this] { m_bystanders.admit_restart(); }});
+    return std::make_unique<RestoringFault>(std::move(fault), m_bystanders);
 }
 
 void Target::await(std::vector<std::string> const& nodes, base::milliseconds patience)

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "drill/bystander_guard.hpp"
 #include "drill/fault.hpp"
 #include "drill/load.hpp"
 #include "runner/runner.hpp"
@@ -10,6 +11,7 @@
 
 #include <filesystem>
 #include <memory>
+#include <optional>
 #include <random>
 #include <string>
 #include <vector>
@@ -23,6 +25,7 @@ struct TargetOptions {
     std::string on = "leader"; ///< or follower, random, a node
     std::string exec;
     std::string exec_mend;
+    BystanderOptions bystanders{};
 };
 
 /// What the faults befall: the context's cluster, broken with what its nodes' hosts have for that, or by the user's own
@@ -39,11 +42,18 @@ public:
     /// Which node will be broken, as far as that is known before there is a queue. Throws as choose().
     std::string meant() const;
 
-    /// The name of the node that is meant, for a queue that `leader` leads. Throws Error: usage or data.
-    std::string choose(std::string const& leader);
-    std::unique_ptr<Fault> fault(FaultKind kind, std::string const& node);
-    /// Of several nodes at once; there must be at least one.
-    std::unique_ptr<Fault> group_fault(FaultKind kind, std::vector<std::string> const& nodes);
+    /// The nodes that may be meant, and on which this fault costs others no messages. Throws as
+    /// BystanderGuard::harmless(), and Error(data) for an unknown node.
+    std::vector<std::string> harmless_nodes(FaultKind kind);
+    /// Which of the settings' nodes has to lead the queue, so that choose() takes one of these; nothing: any.
+    std::optional<std::size_t> leader_for(std::vector<std::string> const& harmless) const;
+    /// The name of the node that is meant, for a queue that `leader` leads. Throws Error(usage).
+    std::string choose(std::string const& leader, std::vector<std::string> const& harmless);
+
+    /// Of one node, or several at once. Call bystanders().admit() before it begins; its repair ends when other
+    /// clients' queues have their replicas back.
+    std::unique_ptr<Fault> fault(FaultKind kind, NodeGroup const& nodes);
+    BystanderGuard& bystanders() noexcept { return m_bystanders; }
 
     /// The nodes, when they were last seen to be healthy.
     health::Snapshot const& cluster() const noexcept { return m_cluster; }
@@ -58,6 +68,7 @@ private:
     health::Snapshots m_snapshots;
     health::Snapshot m_cluster; ///< when it was last known to be whole
     std::vector<std::string> m_nodes;
+    BystanderGuard m_bystanders;
     std::mt19937 m_random{std::random_device{}()};
 };
 

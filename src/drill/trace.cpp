@@ -51,4 +51,13 @@ base::Duration longest_downtime(std::vector<Outage> const& outages)
     return longest;
 }
 
+base::Duration election_time(base::Duration seen, std::vector<Outage> const& outages)
+{
+    constexpr base::Duration k_unnoticed = std::chrono::milliseconds(50); // a shorter silence is not recorded
+    for (auto const& outage : outages) {
+        seen = std::min(seen, std::max(outage.downtime, k_unnoticed));
+    }
+    return seen;
+}
+
 } // namespace rmqha::drill

@@ -64,6 +64,10 @@ Outage outage_of(Trace const& trace, Phases const& phases);
 /// lost theirs.
 std::optional<base::Duration> broker_downtime(std::vector<Outage> const& outages);
 
+/// How long the queue was without a leader, at most. Another one was `seen` that long after the fault, which can be
+/// much later than the election. But nobody gets a confirm without a leader, so no publisher waited less.
+base::Duration election_time(base::Duration seen, std::vector<Outage> const& outages);
+
 /// The longest downtime of all; 0 without publishers.
 base::Duration longest_downtime(std::vector<Outage> const& outages);
 

@@ -26,6 +26,8 @@ Totals totals_of(std::vector<RoundResult> const& rounds)
     for (RoundResult const& round : rounds) {
         totals.confirmed += round.account.confirmed;
         totals.lost += round.account.lost;
+        totals.left += round.account.left;
+        totals.unknown += round.account.unknown;
         totals.duplicates += duplicates_of(round.account);
         totals.reordered += reordered_of(round.account);
         for (Trace const& trace : round.publishers) {
@@ -62,6 +64,16 @@ std::vector<std::string> broken_limits(std::vector<RoundResult> const& rounds, L
         }
     }
     return broken;
+}
+
+std::string doubt_of(std::vector<RoundResult> const& rounds, Limits const& limits)
+{
+    auto const totals = totals_of(rounds);
+    auto const missing = totals.left + totals.unknown;
+    if (missing == 0 || totals.lost + missing <= limits.lost) {
+        return {};
+    }
+    return fmt::format("{} could not be received and checked", base::counted(missing, "message"));
 }
 
 } // namespace rmqha::drill

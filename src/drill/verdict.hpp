@@ -19,6 +19,8 @@ struct Limits {
 struct Totals {
     std::uint64_t confirmed = 0;
     std::uint64_t lost = 0; ///< confirmed, or sent without confirms, and never received
+    std::uint64_t left = 0;    ///< not received either, but still in the queue
+    std::uint64_t unknown = 0; ///< not received either, and the queue could not be counted
     std::uint64_t duplicates = 0;
     std::uint64_t reordered = 0;
     std::uint64_t failed = 0;                   ///< the publishers know that these did not make it
@@ -33,5 +35,8 @@ std::uint64_t reordered_of(Account const& account);
 
 /// The limits that were broken, each in words; empty: passed. A publisher that ended early breaks one too.
 std::vector<std::string> broken_limits(std::vector<RoundResult> const& rounds, Limits const& limits);
+
+/// Why it is not known whether the limit of lost messages was kept; empty if it is known.
+std::string doubt_of(std::vector<RoundResult> const& rounds, Limits const& limits);
 
 } // namespace rmqha::drill

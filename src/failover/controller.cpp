@@ -2,7 +2,7 @@
 
 #include "base/units.hpp"
 #include "health/findings.hpp"
-#include "queues/rebalance.hpp"
+#include "safety/harms.hpp"
 
 #include <fmt/format.h>
 
@@ -227,10 +227,11 @@ void Controller::carry_out(Watched const& node, Stage from, std::chrono::system_
 void Controller::spread_leaders(health::Snapshot const& snapshot)
 {
     m_spreading_since = m_spreading_since.value_or(snapshot.taken);
-    auto const verdict = queues::may_rebalance(snapshot);
+    // It must go on watching the nodes, so it does not wait for mirrors that it would have to synchronise.
+    auto const verdict = safety::may_rebalance(snapshot, {.synchronises = false});
     if (verdict) {
         m_acts.rebalance();
-    } else if (snapshot.taken - *m_spreading_since < m_options.catch_up) {
+    } else if (snapshot.taken - *m_spreading_since < m_options.catch_up && !safety::may_rebalance(snapshot)) {
         return;
     } else {
         m_acts.tell({.at = snapshot.taken,

@@ -1,19 +1,15 @@
 #include "flow/clients.hpp"
 
 #include "base/encoding.hpp"
-#include "base/json.hpp"
 #include "base/spelling.hpp"
 #include "flow/answers.hpp"
 #include "flow/phrases.hpp"
-#include "management/fields.hpp"
-#include "management/problem.hpp"
 #include "session/management.hpp"
-#include "topology/collect.hpp"
 
 #include <fmt/format.h>
-#include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <iterator>
 
 namespace rmqha::flow {
 
@@ -64,30 +60,6 @@ std::set<std::string> connections_called(std::string const& name, std::vector<Cl
 bool consumes(Client const& client, QueueKey const& queue)
 {
     return std::ranges::count(client.consumers.known(), queue, &Consumer::queue) > 0;
-}
-
-Answer<std::vector<TemporaryQueue>> read_temporary_queues(http::Result const& result)
-{
-    std::vector<TemporaryQueue> queues;
-    auto const problem = management::for_each_item(result, [&](nlohmann::json const& item) {
-        bool const exclusive = management::truth(item, "exclusive") == true;
-        if (exclusive || management::truth(item, "auto_delete") == true) {
-            queues.push_back(
-                {.key = {management::text(item, "vhost"), management::text(item, "name")}, .exclusive = exclusive});
-        }
-    });
-    return problem ? Answer<std::vector<TemporaryQueue>>(*problem) : queues;
-}
-
-/// Empty for a queue that is gone, or newer than the last statistics. The list of queues does not have the owners.
-std::string get_owner(session::Management& api, QueueKey const& queue)
-{
-    auto const result = api.get(management::queue_path(queue.first, queue.second) + "?columns=owner_pid_details");
-    if (management::problem_in(result)) {
-        return {};
-    }
-    auto const object = base::parsed_json<nlohmann::json>(std::get<http::Response>(result).body);
-    return management::text(management::object_in(object, "owner_pid_details"), "name");
 }
 
 } // namespace
@@ -155,59 +127,22 @@ std::vector<Client> chosen_clients(std::vector<Client> const& clients, ClientCho
     return chosen;
 }
 
-std::vector<TemporaryQueue> deleted_with(std::vector<Client> const& closed, std::vector<Client> const& all,
-                                         std::vector<TemporaryQueue> queues)
+std::vector<Connection> current_connections(session::Management& api, std::set<std::string> const& users,
+                                            std::string const& subject)
 {
+    auto connections = api.get("/api/connections?disable_stats=true", read_connections, subject);
     std::set<std::string> names;
-    for (auto const& client : closed) {
-        names.insert(client.connection.name);
-    }
-    std::set<QueueKey> left;
-    std::set<QueueKey> kept;
-    for (auto const& client : all) {
-        for (auto const& consumer : client.consumers.known()) {
-            (names.contains(client.connection.name) ? left : kept).insert(consumer.queue);
+    std::ranges::transform(connections, std::inserter(names, names.end()), &Connection::name);
+    for (auto const& user : users) {
+        auto const answer = read_connections(api.get("/api/connections/username/" + base::percent_encoded(user)));
+        if (auto const* const problem = problem_of(answer);
+            problem != nullptr && problem->kind == management::Problem::Kind::not_supported) {
+            continue;
         }
+        std::ranges::copy_if(api.value(answer, subject), std::back_inserter(connections),
+                             [&](Connection const& one) { return !names.contains(one.name); });
     }
-    // A connection is listed some seconds before its channels and consumers are.
-    bool const unknown = std::ranges::any_of(
-        closed, [](Client const& client) { return !client.consumers || client.channels.known().empty(); });
-    std::erase_if(queues, [&](TemporaryQueue const& queue) {
-        return kept.contains(queue.key) || (queue.exclusive ? !queue.owner.empty() && !names.contains(queue.owner)
-                                                            : !unknown && !left.contains(queue.key));
-    });
-    for (auto& queue : queues) {
-        queue.certain = left.contains(queue.key) || !queue.owner.empty();
-    }
-    return queues;
-}
-
-std::vector<TemporaryQueue> get_deleted_with(session::Management& api, std::vector<Client> const& closed,
-                                             std::vector<Client> const& all)
-{
-    std::set<std::string> vhosts;
-    for (auto const& client : closed) {
-        vhosts.insert(client.connection.vhost);
-    }
-    vhosts.erase(""); // of a connection that has not logged in yet
-    std::vector<TemporaryQueue> queues;
-    for (auto const& vhost : vhosts) {
-        auto const path =
-            fmt::format("/api/queues/{}?columns=vhost,name,exclusive,auto_delete", base::percent_encoded(vhost));
-        auto candidates = deleted_with(closed, all, api.get(path, read_temporary_queues, "queues"));
-        for (auto& queue : candidates) {
-            if (queue.exclusive && !queue.certain) {
-                queue.owner = get_owner(api, queue.key);
-            }
-        }
-        for (auto& queue : deleted_with(closed, all, std::move(candidates))) {
-            if (auto const depth = topology::get_depth(api, vhost, queue.key.second)) {
-                queue.messages = depth->total;
-                queues.push_back(std::move(queue));
-            }
-        }
-    }
-    return queues;
+    return connections;
 }
 
 void close_connection(session::Management& api, Connection const& connection)

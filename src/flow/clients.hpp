@@ -24,6 +24,11 @@ struct Client {
 /// The connections of all vhosts that the user may see, as of the last statistics. Throws as session::Management does.
 std::vector<Client> get_clients(session::Management& api);
 
+/// The connections of this moment, without the names that clients give themselves. From RabbitMQ 4.3 on, a connection
+/// of the last seconds is only listed if it belongs to one of `users`. Throws as session::Management does.
+std::vector<Connection> current_connections(session::Management& api, std::set<std::string> const& users,
+                                            std::string const& subject);
+
 /// A client must meet all the conditions that are given.
 struct ClientChoice {
     /// Any of them: the broker's name of the connection, the client's address and port, or the client's name for it.
@@ -37,23 +42,6 @@ struct ClientChoice {
 /// Throws Error(no) for a name that nothing has, Error(usage) for an address that several connections have, and
 /// Error(unavailable) if the choice is by queue and consumers are not known. Pure.
 std::vector<Client> chosen_clients(std::vector<Client> const& clients, ClientChoice const& choice);
-
-/// An exclusive or auto-delete queue.
-struct TemporaryQueue {
-    QueueKey key;
-    bool exclusive = false;
-    std::string owner{}; ///< the connection of an exclusive queue; empty: not known
-    base::Told<std::uint64_t> messages{};
-    bool certain = true; ///< false: its owner or its consumers are not known
-};
-
-/// Those of `queues` that the broker may delete when `closed`, some of `all`, are closed. Pure.
-std::vector<TemporaryQueue> deleted_with(std::vector<Client> const& closed, std::vector<Client> const& all,
-                                         std::vector<TemporaryQueue> queues);
-
-/// The same with the queues of their vhosts, each with its current length. Throws as session::Management does.
-std::vector<TemporaryQueue> get_deleted_with(session::Management& api, std::vector<Client> const& closed,
-                                             std::vector<Client> const& all);
 
 /// Asks the broker to close it; one that is gone is no error. Throws as session::Management does.
 void close_connection(session::Management& api, Connection const& connection);

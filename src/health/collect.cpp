@@ -278,6 +278,10 @@ Answers collect(CollectOptions options, http::Transport& transport, base::Stop c
         logins.push_back(std::async(std::launch::async, options.log_in, std::cref(node.node), until));
         ask_node(node, checks[i], options, questions);
     }
+    auto const logins_end = std::min(half_way_to(until), std::chrono::steady_clock::now() + std::chrono::seconds(1));
+    for (std::size_t i = 0; options.counts_clients && i < logins.size(); ++i) {
+        logins[i].wait_until(logins_end);
+    }
     answers.received += questions.perform(transport, until, stop);
     for (std::size_t i = 0; i < answers.nodes.size(); ++i) {
         answers.nodes[i].login = logins[i].get();

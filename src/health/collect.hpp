@@ -30,6 +30,7 @@ struct CollectOptions {
     /// The only queue that matters. While it and all nodes are running, no other is asked for.
     std::optional<management::QueueKey> only_queue{};
     base::Reach reach{}; ///< see Snapshot
+    bool counts_clients = false; ///< let the logins end before nodes are asked, so that they are not counted
 };
 
 /// Asks every node at once what it says of itself and its peers, then, with the time left, one of those that answered

@@ -43,18 +43,19 @@ std::optional<RollingDecision> halt_at_another(RollingFacts const& facts, Rollin
     return std::nullopt;
 }
 
-/// The reason is shown while the restart waits, so it names the one wait that does not end by itself.
-Stuck why_behind(health::Snapshot const& snapshot, std::string const& node, std::vector<std::string> const& behind)
+Stuck why_behind(std::string const& node, std::vector<std::string> const& behind)
 {
-    std::set<std::string> const labels(behind.begin(), behind.end());
-    bool const has_mirror = std::ranges::any_of(*snapshot.queues, [&](health::Queue const& queue) {
-        return queue.type == "classic" && labels.contains(health::queue_label(queue));
-    });
     return {node,
-            fmt::format("{} {} behind, for example in {}{}", base::format_count(behind.size()),
-                        behind.size() == 1 ? "replica is" : "replicas are", behind.front(),
-                        has_mirror ? "; unless ha-sync-mode is automatic, run: rmqha queue sync --all" : ""),
+            fmt::format("{} {} behind, for example in {}", base::format_count(behind.size()),
+                        behind.size() == 1 ? "replica is" : "replicas are", behind.front()),
             "Check them with: rmqha queue list"};
+}
+
+bool was_restarted(RollingFacts const& facts, RollingWanted const& wanted, std::string const& name)
+{
+    auto const& snapshot = facts.brokers.snapshot;
+    auto const* const node = node_named(snapshot, name);
+    return facts.restarted.contains(name) || (node != nullptr && is_restarted(*node, snapshot.taken, wanted) == true);
 }
 
 /// The first of the nodes that were restarted and do not have everything back yet.
@@ -63,8 +64,7 @@ std::optional<Hold> hold_for_returning(RollingFacts const& facts, RollingWanted 
     auto const& snapshot = facts.brokers.snapshot;
     for (auto const& name : wanted.nodes) {
         auto const* const node = node_named(snapshot, name);
-        bool const back =
-            facts.restarted.contains(name) || (node != nullptr && is_restarted(*node, snapshot.taken, wanted) == true);
+        bool const back = was_restarted(facts, wanted, name);
         if (back && !serves(node)) {
             return Hold{.why = {name, "it was started, but does not accept clients yet",
                                 fmt::format("Bring it back: rmqha failover recover {}", name)},
@@ -72,8 +72,16 @@ std::optional<Hold> hold_for_returning(RollingFacts const& facts, RollingWanted 
         }
         auto const behind = back ? behind_on(snapshot, name, wanted.lag_max) : std::vector<std::string>{};
         if (!behind.empty()) {
-            return Hold{.why = why_behind(snapshot, name, behind), .returning = true};
+            return Hold{.why = why_behind(name, behind), .returning = true};
         }
+    }
+    // A mirror that replaces one of a stopped node is on another node.
+    if (auto const weaker = safety::weaker_queues(facts.replicas, snapshot); !weaker.empty()) {
+        std::vector<std::string> behind;
+        for (auto const* const queue : weaker) {
+            behind.push_back(health::queue_label(*queue));
+        }
+        return Hold{.why = why_behind("cluster", behind), .returning = true};
     }
     return std::nullopt;
 }
@@ -86,6 +94,31 @@ procedure::Step step(char const* code, std::string const& node, char const* reas
 std::string what_it_runs(Node const& node)
 {
     return node.version.empty() ? "another version" : "RabbitMQ " + node.version;
+}
+
+Stuck why_not_spared(std::string const& name, safety::Objection const& objection)
+{
+    return {name,
+            fmt::format("the cluster cannot spare it{}: {}: {}", objection.lasting ? "" : " now", objection.object,
+                        objection.reason),
+            fmt::format("{}All reasons: rmqha failover can-stop {}",
+                        objection.remedy.empty() ? "" : fmt::format("To do: {}.\n", objection.remedy), name)};
+}
+
+/// A node that the restart could never get past, so that it is not begun in vain.
+std::optional<Stuck> barred_node(RollingFacts const& facts, RollingWanted const& wanted)
+{
+    for (auto const& name : wanted.nodes) {
+        if (was_restarted(facts, wanted, name)) {
+            continue;
+        }
+        auto const objections = safety::answer_of(facts.brokers, {.nodes = {name}}).objections;
+        if (auto const found = std::ranges::find(objections, true, &safety::Objection::lasting);
+            found != objections.end()) {
+            return why_not_spared(name, *found);
+        }
+    }
+    return std::nullopt;
 }
 
 RollingDecision decide_on(RollingFacts const& facts, RollingWanted const& wanted, std::string const& name)
@@ -102,18 +135,37 @@ RollingDecision decide_on(RollingFacts const& facts, RollingWanted const& wanted
                             "Check how the node is started and stopped on its host."},
                     .returning = true};
     }
+    if (auto const barred = barred_node(facts, wanted)) {
+        return *barred;
+    }
     safety::StopQuestion const question{.nodes = {name}, .strict = false, .lag_max = wanted.lag_max};
     auto const answer = safety::answer_of(facts.brokers, question);
     if (answer.verdict == safety::Verdict::yes) {
         return step("restart", name, "clients and leaders move to the other nodes");
     }
-    auto const& worst = answer.objections.front(); // a verdict that is not yes has one
-    return Hold{{name, fmt::format("the cluster cannot spare it now: {}: {}", worst.object, worst.reason),
-                 fmt::format("{}All reasons: rmqha failover can-stop {}",
-                             worst.remedy.empty() ? "" : fmt::format("To do: {}.\n", worst.remedy), name)}};
+    return Hold{why_not_spared(name, answer.objections.front())}; // a verdict that is not yes has one
 }
 
 } // namespace
+
+std::vector<health::Queue const*> queues_to_synchronise(RollingFacts const& facts, RollingWanted const& wanted)
+{
+    auto const& snapshot = facts.brokers.snapshot;
+    auto queues = safety::weaker_queues(facts.replicas, snapshot);
+    if (!snapshot.queues) {
+        return queues;
+    }
+    std::set<health::Queue const*> const weaker(queues.begin(), queues.end());
+    for (auto const& queue : *snapshot.queues) {
+        if (!weaker.contains(&queue) &&
+            std::ranges::any_of(health::unsynchronised_mirrors(queue), [&](auto const& node) {
+                return std::ranges::count(wanted.nodes, node) > 0 && was_restarted(facts, wanted, node);
+            })) {
+            queues.push_back(&queue);
+        }
+    }
+    return queues;
+}
 
 std::optional<bool> is_restarted(Node const& node, Wall now, RollingWanted const& wanted)
 {

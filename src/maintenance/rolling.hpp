@@ -2,6 +2,7 @@
 
 #include "procedure/decision.hpp"
 #include "release/releases.hpp"
+#include "safety/replicas.hpp"
 #include "safety/stop_answer.hpp"
 
 #include <chrono>
@@ -29,6 +30,7 @@ struct RollingFacts {
     std::set<std::string> restarted; ///< nodes that this very process has restarted
     std::set<std::string> started{}; ///< and those that it had started before it was interrupted
     std::set<std::string> alive{};   ///< of the stopped ones, those that do not serve, but have a process
+    safety::Replicas replicas{};     ///< that queues had before the last node was stopped
 };
 
 /// Time may mend this; when it takes too long, it is why the restart ends.
@@ -40,6 +42,9 @@ using RollingDecision = std::variant<procedure::Done, procedure::Step, Hold, pro
 
 /// What to do next, by what the brokers say: "restart" a node, or "start" one that was stopped. Pure.
 RollingDecision next_restart(RollingFacts const& facts, RollingWanted const& wanted);
+
+/// The queues whose mirrors the restart may have put out of step. Pure.
+std::vector<health::Queue const*> queues_to_synchronise(RollingFacts const& facts, RollingWanted const& wanted);
 
 /// Whether the node needs no restart any more; nothing when it does not say since when it runs, or which version.
 std::optional<bool> is_restarted(health::Node const& node, Wall now, RollingWanted const& wanted);

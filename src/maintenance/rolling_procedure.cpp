@@ -13,6 +13,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <utility>
 
 namespace rmqha::maintenance {
 namespace {
@@ -41,7 +42,8 @@ public:
         : m_wanted(wanted),
           m_rolling(world),
           m_world(world.world),
-          m_facts{.brokers = {}, .stopped = before.stopped, .restarted = {}, .started = before.started}
+          m_facts{.brokers = {}, .stopped = before.stopped, .restarted = {}, .started = before.started},
+          m_resumes(!before.stopped.empty() || !before.started.empty())
     {
     }
 
@@ -50,12 +52,13 @@ public:
         m_facts.brokers = m_rolling.brokers.ask();
         note_those_back();
         inspect_nodes();
+        synchronise_mirrors();
         auto const decision = next_restart(m_facts, m_wanted);
         if (auto const* const hold = std::get_if<Hold>(&decision)) {
             return wait_or_give_up(*hold);
         }
         if (auto const* const step = std::get_if<procedure::Step>(&decision)) {
-            return *step;
+            return step->code == "restart" ? pass_gate(*step) : *step;
         }
         auto const* const stuck = std::get_if<Stuck>(&decision);
         if (stuck != nullptr) {
@@ -82,6 +85,47 @@ public:
     }
 
 private:
+    bool may_stop(std::string const& node)
+    {
+        return m_rolling.bystanders.may_disturb(m_facts.brokers, {.nodes = {node}}, "stop " + node);
+    }
+
+    static Stuck declined(std::string const& node)
+    {
+        return {node, "it was not stopped, because that would lose messages", ""};
+    }
+
+    /// After a question that has stood for long, everything is checked again.
+    procedure::Decision pass_gate(procedure::Step const& step)
+    {
+        auto const asked = m_world.clock.now();
+        if (!may_stop(step.node)) {
+            return declined(step.node);
+        }
+        if (m_world.clock.now() - asked > k_election_time) {
+            return procedure::Wait{step.node, "checking the cluster again"};
+        }
+        m_facts.replicas = safety::replicas_of(m_facts.brokers.snapshot);
+        return step;
+    }
+
+    void synchronise_mirrors()
+    {
+        auto const& snapshot = m_facts.brokers.snapshot;
+        if (m_resumes && snapshot.queues) { // which mirrors the earlier run has put out of step is not known
+            m_resumes = false;
+            for (auto const& queue : *snapshot.queues) {
+                if (!health::unsynchronised_mirrors(queue).empty()) {
+                    m_facts.replicas[{queue.vhost, queue.name}] = queue.mirrors->size() + 1;
+                }
+            }
+        }
+        auto const failure = m_rolling.bystanders.mirrors().advance(queues_to_synchronise(m_facts, m_wanted));
+        if (!failure.empty() && failure != std::exchange(m_sync_failure, failure)) {
+            m_rolling.note("cannot synchronise mirrors: " + failure);
+        }
+    }
+
     void note_those_back()
     {
         for (auto const& node : m_facts.brokers.snapshot.nodes) {
@@ -196,14 +240,18 @@ private:
         auto const container = m_world.runner.container(node, m_world.clock.now() + k_stop_time, m_world.stop);
         m_facts.stopped.insert(node);
         if (container && container->drains_on_stop) {
+            m_rolling.bystanders.record(safety::Disturbance::stop);
             return replace_pod(node);
         }
         try {
+            m_rolling.bystanders.record(safety::Disturbance::drain);
             auto const load = drain(node, drain_world());
-            if (auto doubt = lasting_doubt_about(node, load)) {
+            auto doubt = lasting_doubt_about(node, load);
+            if (doubt || !may_stop(node)) { // its classic queues have gone on taking messages
                 give_back(node);
-                return doubt;
+                return doubt.value_or(declined(node));
             }
+            m_rolling.bystanders.record(safety::Disturbance::stop);
             m_rolling.note(node + ": stopping");
             m_world.runner.act(node, Act::stop, m_world.clock.now() + k_stop_time, m_world.stop);
         } catch (Error const& error) {
@@ -350,6 +398,8 @@ private:
     RollingWorld const& m_rolling;
     procedure::World const& m_world;
     RollingFacts m_facts;
+    bool m_resumes; ///< an earlier run, and has not yet seen the queues
+    std::string m_sync_failure;
     std::vector<std::string> m_restarted;
     std::set<release::Series> m_series;                        ///< that nodes were seen to run
     std::map<std::string, std::optional<logs::Time>> m_booted; ///< when each node had booted before it was stopped

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "maintenance/brokers.hpp"
+#include "maintenance/bystanders.hpp"
 #include "maintenance/rolling.hpp"
 #include "maintenance/running_links.hpp"
 #include "procedure/procedure.hpp"
@@ -25,6 +26,7 @@ struct Unfinished {
 struct RollingWorld {
     procedure::World world; ///< with a journal
     Brokers& brokers;
+    Bystanders& bystanders;
     base::milliseconds patience; ///< for one node to be spared, to come back, and to catch up
     /// Run while a node is stopped, by its name; empty: nothing is. An Error ends the restart, once the node runs
     /// again.

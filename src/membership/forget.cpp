@@ -224,7 +224,7 @@ std::vector<safety::Objection> objections_to_leaving(safety::StopFacts facts, st
     safety::add_queue_objections(facts, {.nodes = {node}, .strict = true}, objections);
     std::erase_if(objections, [](safety::Objection const& objection) {
         bool const counts = objection.severity == Severity::critical || objection.severity == Severity::unknown;
-        return !counts || objection.code == "STOP-QUEUE-DELETED"; // transient queues end with any restart, too
+        return !counts || objection.code == "STOP-QUEUE-DELETED"; // the step's question names their messages
     });
     return objections;
 }

@@ -22,7 +22,7 @@ public:
     {
         while (!m_outcome.stuck) {
             m_world.stop.throw_if_requested();
-            auto const decision = m_work.next();
+            auto const decision = with_costs(m_work.next());
             if (auto const* const wait = std::get_if<Wait>(&decision)) {
                 throw_if_late(m_world, wait->reason);
                 m_world.waits(wait->reason);
@@ -41,6 +41,9 @@ public:
                     return close(step->node, "declined: " + step->code);
                 }
             } else {
+                if (m_world.restore && !m_outcome.taken.empty()) {
+                    m_world.restore();
+                }
                 return close(m_world.subject, "");
             }
         }
@@ -48,6 +51,16 @@ public:
     }
 
 private:
+    Decision with_costs(Decision decision) const
+    {
+        auto* const step = std::get_if<Step>(&decision);
+        if (auto const cost = step != nullptr && m_world.costs_others ? m_world.costs_others(*step) : "";
+            !cost.empty()) {
+            step->loss += (step->loss.empty() ? "" : "; ") + cost;
+        }
+        return decision;
+    }
+
     bool is_agreed(Step const& step) const
     {
         return m_agreed && m_agreed->code == step.code && m_agreed->node == step.node && m_agreed->loss == step.loss;
@@ -161,6 +174,19 @@ private:
 Outcome run(Work& work, World const& world)
 {
     return Procedure(work, world).run();
+}
+
+std::set<std::string> nodes_stopped_by(Step const& step)
+{
+    using What = decltype(Command::what);
+    std::set<std::string> nodes;
+    for (auto const& command : step.commands) {
+        if (command.what == What(runner::Act::stop) ||
+            command.what == What(std::vector<std::string>{"rabbitmqctl", "stop_app"})) {
+            nodes.insert(command.node);
+        }
+    }
+    return nodes;
 }
 
 void throw_if_late(World const& world, std::string const& reason)

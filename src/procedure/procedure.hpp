@@ -6,6 +6,7 @@
 
 #include <functional>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -26,6 +27,10 @@ struct World {
     std::string done = "done";                                        ///< what it is at its good end: "recovered"
     int attempts = 1;     ///< at a step: a node that has just stopped is still a running one to its peers for a moment
     bool dry_run = false; ///< ends before the first step
+    /// Asked before each step: what it costs other clients, which is added to its loss. Null: not asked.
+    std::function<std::string(Step const&)> costs_others = {};
+    /// Called when all is done: undoes what the steps have done to other clients' queues. Throws Error. May be null.
+    std::function<void()> restore = {};
 };
 
 struct Taken {
@@ -62,6 +67,9 @@ public:
 /// step after the answer. Throws what a step ended with at its last attempt; Error(timeout) at the deadline; and
 /// Interrupted. Nothing is undone then: the same again goes on from there.
 Outcome run(Work& work, World const& world);
+
+/// The nodes on which the step stops RabbitMQ. Pure.
+std::set<std::string> nodes_stopped_by(Step const& step);
 
 /// Throws Error(timeout) at the deadline, with what was the matter then.
 void throw_if_late(World const& world, std::string const& reason);

@@ -1,6 +1,5 @@
 #include "queues/rebalance.hpp"
 
-#include "base/units.hpp"
 #include "output/console.hpp"
 #include "queues/view.hpp"
 #include "runner/tool.hpp"
@@ -23,40 +22,10 @@ constexpr auto k_leaders_settled = std::chrono::seconds(10);
 
 } // namespace
 
-RebalanceVerdict may_rebalance(health::Snapshot const& snapshot)
-{
-    if (!snapshot.queues) {
-        return {.refusal = "no node returned its queue list, so mirrors may be unsynchronised",
-                .remedy = "Check that this user can query the management API."};
-    }
-    if (!snapshot.hidden_vhosts.empty()) {
-        return {.refusal =
-                    fmt::format("this user may not see the queues of vhosts {}, so mirrors may be unsynchronised",
-                                fmt::join(snapshot.hidden_vhosts, ", ")),
-                .remedy = "Use a user with the tag administrator, or with any permission there."};
-    }
-    auto const& queues = *snapshot.queues;
-    auto const is_behind = [](health::Queue const& queue) { return !health::unsynchronised_mirrors(queue).empty(); };
-    auto const first = std::ranges::find_if(queues, is_behind);
-    if (first == queues.end()) {
-        return {};
-    }
-    auto const count = static_cast<std::size_t>(std::ranges::count_if(queues, is_behind));
-    return {.refusal = fmt::format(
-                "{} of the queues {} an unsynchronised mirror, such as {}: moving their leaders would lose messages",
-                base::format_count(count), count == 1 ? "has" : "have", health::queue_label(*first)),
-            .remedy = "Synchronise them first, in each vhost: rmqha queue sync --all"};
-}
-
 void rebalance(session::Management& api)
 {
     api.value(management::read_written(api.write({.method = "POST", .path = "/api/rebalance/queues", .body = "{}"})),
               "rebalance");
-}
-
-std::vector<std::string> rebalance_command(health::Snapshot const& snapshot)
-{
-    return {"rabbitmq-queues", "rebalance", may_rebalance(snapshot) ? "all" : "quorum"};
 }
 
 Rebalancer::Rebalancer(session::Session& session, base::TimePoint deadline, zones::Locator locate)
@@ -71,7 +40,6 @@ Rebalancer::Rebalancer(session::Session& session, base::TimePoint deadline, zone
 
 void Rebalancer::check()
 {
-    require_safe();
     auto const before = m_leaders;
     m_session.clock.sleep_until(m_session.clock.now() + k_rebalance_poll, m_session.stop);
     refresh(m_deadline);
@@ -84,8 +52,6 @@ void Rebalancer::check()
 
 Leaders Rebalancer::run(base::milliseconds default_timeout)
 {
-    refresh(m_deadline); // a question may have taken long
-    require_safe();
     session::Management api(m_session, default_timeout);
     rebalance(api);
     return await_settled(api.deadline(), [this] { return m_leaders.moves(); });
@@ -106,7 +72,6 @@ void Rebalancer::spread_over_zones(runner::Runner& runner, base::TimePoint deadl
 void Rebalancer::refresh(base::TimePoint deadline)
 {
     auto snapshot = m_snapshots.take(std::min(deadline, m_session.clock.now() + k_leaders_timeout));
-    m_verdict = may_rebalance(snapshot);
     if (m_locate) {
         m_layout = std::exchange(m_locate, nullptr)(snapshot);
     }
@@ -126,13 +91,6 @@ void Rebalancer::refresh(base::TimePoint deadline)
     std::erase_if(running, [&](auto const& node) { return m_drained.contains(node); });
     m_leaders = leaders_of(queues, running);
     m_transfers = zone_transfers(queues, m_leaders, m_layout);
-}
-
-void Rebalancer::require_safe() const
-{
-    if (!m_verdict) {
-        throw base::Error(base::ExitCode::unavailable, m_verdict.refusal, m_verdict.remedy);
-    }
 }
 
 Leaders Rebalancer::await_settled(base::TimePoint deadline, std::function<std::size_t()> const& to_move)

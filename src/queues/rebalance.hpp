@@ -17,31 +17,15 @@ class Management;
 
 namespace rmqha::queues {
 
-/// Answer of may_rebalance(); true when rebalancing is safe.
-struct RebalanceVerdict {
-    std::string refusal{}; ///< empty: safe
-    std::string remedy{};
-
-    explicit operator bool() const noexcept { return refusal.empty(); }
-};
-
-/// Whether the leaders of all queues can move without losing messages: every queue is listed, and every mirror is
-/// synchronised. RabbitMQ 3 promotes any mirror and drops the other replicas, so what the new leader lacks is gone
-/// (rabbit_mirror_queue_misc:transfer_leadership; measured with 3.10: four of six queues lost all their messages).
-/// Leaders of quorum queues can always move. Pure.
-RebalanceVerdict may_rebalance(health::Snapshot const& snapshot);
-
-/// Asks the broker to rebalance all queues; it continues in the background. Ask may_rebalance() first. Throws Error.
+/// Asks the broker to rebalance all queues; it continues in the background. Ask safety::may_rebalance() first.
+/// Throws Error.
 void rebalance(session::Management& api);
-
-/// Command that rebalances on a node's host: all queues if may_rebalance(), else only quorum queues. Pure.
-std::vector<std::string> rebalance_command(health::Snapshot const& snapshot);
 
 /// Rebalances leaders and waits for the result. Throws Error when the queues cannot be listed, or some are hidden from
 /// the user. Not thread-safe.
 class Rebalancer {
 public:
-    /// Reads the current leaders. `deadline` limits this, check(), and the last check in run().
+    /// Reads the current leaders. `deadline` limits this and check().
     /// Without `locate`, zones are ignored.
     Rebalancer(session::Session& session, base::TimePoint deadline, zones::Locator locate = {});
 
@@ -54,9 +38,9 @@ public:
     /// What spread_over_zones() would do now.
     std::vector<LeaderTransfer> const& transfers() const noexcept { return m_transfers; }
 
-    /// Throws Error(unavailable) unless may_rebalance(), and if leaders are moving already.
+    /// Throws Error(unavailable) if leaders are moving already.
     void check();
-    /// Checks may_rebalance() again, rebalances, and returns the leaders once they have stopped moving.
+    /// Calls rebalance(), and returns the leaders once they have stopped moving.
     /// `default_timeout` applies without --deadline. Throws Error(timeout) if they still move then.
     Leaders run(base::milliseconds default_timeout);
     /// Makes the transfers(), which the broker's rebalance does not, as it knows no zones. Afterwards leaders() is what
@@ -65,7 +49,6 @@ public:
 
 private:
     void refresh(base::TimePoint deadline);
-    void require_safe() const;
     Leaders await_settled(base::TimePoint deadline, std::function<std::size_t()> const& to_move);
 
     session::Session& m_session;
@@ -75,7 +58,6 @@ private:
     Leaders m_leaders;
     std::vector<std::string> m_down;
     std::set<std::string> m_drained;
-    RebalanceVerdict m_verdict;
     zones::Locator m_locate; ///< null once it was asked
     zones::Layout m_layout;
     std::vector<LeaderTransfer> m_transfers;

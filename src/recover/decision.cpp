@@ -99,7 +99,7 @@ Decision finish(Facts const& facts, Wanted const& wanted, Tried const& tried)
                     .node = first.name,
                     .reason = "spread the leaders of quorum queues over all nodes again",
                     .loss = {},
-                    // Not "all", which needs queues::may_rebalance(): a recovery sees hosts, not mirrors.
+                    // Not "all", which needs safety::may_rebalance(): a recovery sees hosts, not mirrors.
                     .commands = {{first.name, Words{"rabbitmq-queues", "rebalance", "quorum"}}},
                     .finishing = true};
     }

@@ -24,6 +24,7 @@ enum class Feature {
     denies_deprecated_features, ///< transient shared queues and global prefetch are refused by default
     // Queues
     mirroring,
+    drops_for_unavailable_queues, ///< messages for a classic queue whose node is down are confirmed, and dropped
     streams,
     stream_rebalancing,          ///< rebalancing moves the leaders of streams, too
     quorum_queue_expiry,         ///< x-expires

@@ -1,6 +1,7 @@
 #include "safety/stop_answer.hpp"
 
 #include "base/units.hpp"
+#include "safety/losses.hpp"
 
 #include <fmt/format.h>
 
@@ -21,7 +22,7 @@ struct Kind {
 };
 
 /// In the order they are told.
-constexpr std::array<Kind, 15> k_kinds{{
+constexpr std::array<Kind, 21> k_kinds{{
     {"STOP-NO-NODE-LEFT", "no node would be left", ""},
     {"STOP-METADATA-MAJORITY", "the metadata store would lose its majority", ""},
     {k_partition_handling, "the nodes left would be a minority", ""},
@@ -36,8 +37,14 @@ constexpr std::array<Kind, 15> k_kinds{{
     {"STOP-LAST-MIRROR", "1 queue would lose its last synchronised replica",
      "queues would lose their last synchronised replica"},
     {"STOP-QUEUE-CATCHING-UP", "1 queue's other members are catching up", "queues' other members are catching up"},
+    {k_messages_unsynchronised, "1 mirrored queue may lose messages", "mirrored queues may lose messages"},
+    {k_messages_transient, "1 queue would lose transient messages", "queues would lose transient messages"},
+    {k_messages_unroutable, "1 queue would miss new messages", "queues would miss new messages"},
+    {k_queue_exclusive, "1 exclusive queue would be deleted", "exclusive queues would be deleted"},
+    {k_queue_auto_delete, "1 auto-delete queue would be deleted", "auto-delete queues would be deleted"},
+    {k_delivery_limit, "1 queue may drop held messages", "queues may drop held messages"},
     {"STOP-QUEUE-OFFLINE", "1 unreplicated queue goes offline", "unreplicated queues go offline"},
-    {"STOP-QUEUE-DELETED", "1 transient queue would be deleted", "transient queues would be deleted"},
+    {k_queue_deleted, "1 transient queue would be deleted", "transient queues would be deleted"},
 }};
 
 std::size_t place_of(std::string const& code)
@@ -183,7 +190,9 @@ StopAnswer answer_of(StopFacts const& facts, StopQuestion const& question)
     add_unknown_objections(facts, answer.objections);
     add_present_objections(facts, question, answer.objections);
     add_cluster_objections(facts, question, answer.objections);
-    add_queue_objections(facts, question, answer.objections);
+    add_queue_harms(facts, question, answer.objections);
+    // Stopping::exclusive counts the empty ones.
+    std::erase_if(answer.objections, [](Objection const& one) { return one.code == k_queue_exclusive && !one.loss; });
     sort(answer.objections);
     answer.verdict = verdict_of(answer.objections);
     return answer;

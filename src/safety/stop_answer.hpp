@@ -1,6 +1,7 @@
 #pragma once
 
 #include "health/findings.hpp"
+#include "safety/disturbance.hpp"
 #include "safety/stop_facts.hpp"
 
 #include <cstdint>
@@ -26,14 +27,18 @@ struct Objection {
     std::string queue{};                 ///< its name; empty when it is about none
     std::optional<std::size_t> left{};   ///< copies or nodes that would be left
     std::optional<std::size_t> needed{}; ///< and how many it takes
+    std::optional<Loss> loss{};          ///< the messages that it costs
+    bool lasting = false;                ///< it stands however healthy the cluster is
 };
 
 struct StopQuestion {
     std::set<std::string> nodes; ///< to be stopped together, as health::Node::label() has them
-    bool strict = false;         ///< queues without a replica count as lost, too
+    bool strict = false;         ///< queues without a replica, and lost messages, are a no
     /// Log entries a member of a quorum queue may be behind its leader and still count. Members of busy queues seem
     /// behind by what passes between two looks at their figures, 5 s on RabbitMQ 3: thousands of messages.
     std::uint64_t lag_max = 100'000;
+    Disturbance disturbance = Disturbance::stop;
+    std::set<std::string> connections{}; ///< of close_connections: only these, which are on `nodes`
 };
 
 /// One of the nodes, and what its stop does in any case.
@@ -75,6 +80,8 @@ Survival survival_of(StopFacts const& facts, StopQuestion question);
 
 /// Queues that lose their majority, their last synchronised mirror, or the node they live on. Appends.
 void add_queue_objections(StopFacts const& facts, StopQuestion const& question, std::vector<Objection>& out);
+/// Those, and the queues that lose messages, or go with their clients. Appends.
+void add_queue_harms(StopFacts const& facts, StopQuestion const& question, std::vector<Objection>& out);
 /// What the cluster as a whole loses: all its nodes, or the majority its definitions take. Appends.
 void add_cluster_objections(StopFacts const& facts, StopQuestion const& question, std::vector<Objection>& out);
 /// What is wrong already: alarms, partitions, and other nodes gone. Appends.

@@ -2,6 +2,7 @@
 
 #include "health/collect.hpp"
 #include "health/snapshot.hpp"
+#include "safety/queue_use.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -21,6 +22,7 @@ struct StopFacts {
     /// What nodes of a Mnesia cluster do when they see only a minority: "ignore", "pause_minority", "autoheal", ...
     /// Nothing when nobody told: the management API does not.
     std::optional<std::string> partition_handling;
+    QueueUses uses{}; ///< see add_uses(); what a queue without an entry loses is not known
 };
 
 /// Asks every node as monitor status does, and then what is missing for this question: vhosts, and the members of

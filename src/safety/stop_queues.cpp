@@ -1,11 +1,13 @@
 #include "queues/members.hpp"
 
 #include "base/units.hpp"
+#include "safety/losses.hpp"
 #include "safety/stop_answer.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <iterator>
 
 namespace rmqha::safety {
 namespace {
@@ -21,12 +23,22 @@ bool has_members(Queue const& queue)
     return queue.type == "quorum" || queue.type == "stream";
 }
 
-/// The rules for one queue. What counts is the copies that are of use now: on nodes that run, online or synchronised.
+/// Whether the queue's replicas on the disturbed nodes stop working. Maintenance mode stops only those of quorum queues.
+bool stops_replicas(Disturbance kind, Queue const& queue)
+{
+    return kind == Disturbance::stop || kind == Disturbance::kill || kind == Disturbance::pause ||
+           kind == Disturbance::partition || (kind == Disturbance::drain && queue.type == "quorum");
+}
+
+/// Whether one queue stays available. What counts is the copies that are of use now: on nodes that run, online or synchronised.
 class QueueStop {
 public:
-    QueueStop(Queue const& queue, health::Snapshot const& snapshot, StopQuestion const& question,
+    QueueStop(Queue const& queue, StopFacts const& facts, StopQuestion const& question,
               std::set<std::string> const& stays)
-        : m_queue(queue), m_question(question), m_copies(queues::copies(queue, snapshot.running, {}))
+        : m_queue(queue),
+          m_facts(facts),
+          m_question(question),
+          m_copies(queues::copies(queue, facts.snapshot.running, {}))
     {
         for (queues::Copy const& copy : m_copies) {
             bool const stops = question.nodes.contains(copy.node);
@@ -47,7 +59,7 @@ public:
         }
     }
 
-    void judge(std::vector<Objection>& out) const
+    void judge(QueueLosses const& losses, std::vector<Objection>& out) const
     {
         if (has_members(m_queue) && m_queue.members.empty()) {
             out.push_back(make("STOP-NOT-KNOWN", Severity::unknown, "the nodes of its members are not known",
@@ -62,7 +74,7 @@ public:
             majority(out);
         } else if (m_queue.mirrors && m_queue.wanted_replicas.value_or(2) > 1) {
             mirrors(out);
-        } else {
+        } else if (!losses.is_deleted) {
             only_copy(out);
         }
     }
@@ -106,6 +118,7 @@ private:
                                       : fmt::format("{} of {} members would be left online, majority is {}{}",
                                                     m_left.size(), members, needed(), counted_out()),
                                   remedy_of_majority());
+            objection.lasting = needed() == members;
             objection.left = m_left.size();
             objection.needed = needed();
             out.push_back(std::move(objection));
@@ -181,24 +194,21 @@ private:
         if (m_queue.exclusive) {
             return;
         }
-        auto const severity = m_question.strict ? Severity::critical : Severity::warning;
-        auto const messages = m_queue.messages ? fmt::format("its messages ({})", base::format_count(*m_queue.messages))
-                                               : std::string("its messages");
-        auto objection =
-            m_queue.durable
-                ? make(
-                      "STOP-QUEUE-OFFLINE", severity,
-                      fmt::format("{} is its only node: {} are unavailable until it is back", m_queue.leader, messages),
-                      "declare it as a quorum queue, which is replicated")
-                : make("STOP-QUEUE-DELETED", severity,
-                       fmt::format("it is not durable: deleted with {}, and with {}", m_queue.leader, messages),
-                       "its clients must declare it again; make it durable if it should stay");
+        auto const use = use_of(m_queue, m_facts);
+        auto const kept = use.messages && use.transient ? *use.messages - std::min(*use.messages, *use.transient) : 0;
+        auto const what = kept == 0              ? std::string("the queue is")
+                          : use.transient == 0U ? fmt::format("its messages ({}) are", base::format_count(kept))
+                                                : fmt::format("its persistent messages ({}) are", base::format_count(kept));
+        auto objection = make("STOP-QUEUE-OFFLINE", m_question.strict ? Severity::critical : Severity::warning,
+                              fmt::format("{} is its only node: {} unavailable until it is back", m_queue.leader, what),
+                              "declare it as a quorum queue, which is replicated");
         objection.left = 0;
         objection.needed = 1;
         out.push_back(std::move(objection));
     }
 
     Queue const& m_queue;
+    StopFacts const& m_facts;
     StopQuestion const& m_question;
     std::vector<queues::Copy> const m_copies;
     std::size_t m_good = 0;       ///< copies of use, now
@@ -211,7 +221,7 @@ private:
 
 } // namespace
 
-void add_queue_objections(StopFacts const& facts, StopQuestion const& question, std::vector<Objection>& out)
+void add_queue_harms(StopFacts const& facts, StopQuestion const& question, std::vector<Objection>& out)
 {
     auto const& snapshot = facts.snapshot;
     if (!snapshot.queues) {
@@ -219,8 +229,20 @@ void add_queue_objections(StopFacts const& facts, StopQuestion const& question, 
     }
     auto const stays = staying(snapshot, question);
     for (Queue const& queue : *snapshot.queues) {
-        QueueStop(queue, snapshot, question, stays).judge(out);
+        auto losses = losses_at(queue, facts, question);
+        if (stops_replicas(question.disturbance, queue)) {
+            QueueStop(queue, facts, question, stays).judge(losses, out);
+        }
+        std::ranges::move(losses.objections, std::back_inserter(out));
     }
+}
+
+void add_queue_objections(StopFacts const& facts, StopQuestion const& question, std::vector<Objection>& out)
+{
+    std::vector<Objection> harms;
+    add_queue_harms(facts, question, harms);
+    std::ranges::copy_if(harms, std::back_inserter(out),
+                         [](Objection const& one) { return one.left || one.severity == Severity::unknown; });
 }
 
 } // namespace rmqha::safety

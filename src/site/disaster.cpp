@@ -154,7 +154,9 @@ Procedure plan_rejoin(Pair& pair, std::set<std::string> const& accepted)
         throw base::Error(base::ExitCode::no, fmt::format("the switch to {} is not finished", active.title()),
                           fmt::format("Run `{}`.", pair.command("switch --resume")));
     }
-    procedure.question = fmt::format("fence {}, set its messages aside, and make it the standby", lost.title());
+    procedure.question =
+        with_losses_of_fence(lost, fence_scope(pair.record(), pair.record().standby(), lost.user()),
+                             fmt::format("fence {}, set its messages aside, and make it the standby", lost.title()));
     procedure.steps = {fence_step(pair, lost),
                        {"set-aside", fmt::format("move its messages to queues named QUEUE{}", k_set_aside_suffix),
                         [&](Outcome& outcome) {

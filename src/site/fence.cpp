@@ -8,6 +8,7 @@
 #include "management/fields.hpp"
 #include "management/users.hpp"
 #include "output/console.hpp"
+#include "safety/gate.hpp"
 #include "site/site.hpp"
 
 #include <nlohmann/json.hpp>
@@ -52,11 +53,17 @@ bool is_internal(flow::Connection const& connection)
     return connection.name.starts_with('<');
 }
 
-/// Without statistics the list is current, but lacks the names that clients give themselves.
-std::vector<flow::Connection> current_connections(Site& site)
+std::vector<flow::Connection> current_connections(Site& site, std::set<std::string> const& users = {})
 {
-    return site.api().get("/api/connections?disable_stats=true", flow::read_connections,
-                          site.title() + ": connections");
+    return flow::current_connections(site.api(), users, site.title() + ": connections");
+}
+
+template <typename Item>
+std::set<std::string> users_of(std::vector<Item> const& items)
+{
+    std::set<std::string> users;
+    std::ranges::transform(items, std::inserter(users, users.end()), &Item::user);
+    return users;
 }
 
 std::vector<flow::Connection> named_connections(Site& site)
@@ -85,16 +92,17 @@ void close_connections(Site& site, std::vector<flow::Connection> connections)
         }
         pause(site.session(), std::chrono::milliseconds(100));
         std::set<std::string> open;
-        std::ranges::transform(current_connections(site), std::inserter(open, open.end()), &flow::Connection::name);
+        std::ranges::transform(current_connections(site, users_of(connections)), std::inserter(open, open.end()),
+                               &flow::Connection::name);
         std::erase_if(connections, [&](flow::Connection const& one) { return !open.contains(one.name); });
     }
     site.session().console.clear_progress();
 }
 
 /// A channel caches its permissions, so revoking them does not stop a client that is connected.
-void close_clients(Site& site, FenceScope const& scope)
+void close_clients(Site& site, FenceScope const& scope, std::set<std::string> const& users)
 {
-    auto connections = current_connections(site);
+    auto connections = current_connections(site, users);
     std::erase_if(connections,
                   [&](auto const& one) { return !scope.includes(one.vhost, one.user) || is_internal(one); });
     close_connections(site, std::move(connections));
@@ -207,13 +215,13 @@ void fence(Site& site, FenceScope const& scope)
                       permission_title(permission));
         }
     }
-    close_clients(site, scope);
+    close_clients(site, scope, users_of(open));
     if (auto const left = open_permissions(site, scope); !left.empty()) {
         throw base::Error(base::ExitCode::partial,
                           fmt::format("{}: the {} were granted again", site.title(), permission_title(left.front())),
                           "Stop whatever applies definitions to this site.");
     }
-    close_clients(site, scope); // those that were logging in meanwhile
+    close_clients(site, scope, users_of(open)); // those that were logging in meanwhile
 }
 
 std::set<std::string> unfence(Site& site, FenceScope const& scope, std::vector<Permission> const& permissions)
@@ -237,6 +245,13 @@ std::set<std::string> unfence(Site& site, FenceScope const& scope, std::vector<P
                    permission_title(*granted.begin()));
     }
     return missing;
+}
+
+std::string with_losses_of_fence(Site& site, FenceScope const& scope, std::string const& question)
+{
+    return safety::with_losses_of_closing(
+        site.session(), question, users_of(open_permissions(site, scope)),
+        [&](flow::Connection const& one) { return scope.includes(one.vhost, one.user) && !is_internal(one); });
 }
 
 Clients get_clients(Site& site, FenceScope const& scope)

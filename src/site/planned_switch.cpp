@@ -74,7 +74,8 @@ std::string check_readiness(Handover const& handover)
         refuse("shovels and federation links are not moved: " + first_and_more(plan.foreign_links),
                fmt::format("Move them in the hooks, and add --accept {}.", k_foreign_links_key));
     }
-    auto const clients = get_clients(handover.from, fence_scope(record, record.active, plan.active.user)).unfenceable;
+    auto const scope = fence_scope(record, record.active, plan.active.user);
+    auto const clients = get_clients(handover.from, scope).unfenceable;
     if (!clients.empty() && !accepted.contains(k_unfenced_key)) {
         refuse(
             fmt::format("{} has clients that cannot be fenced: {}", handover.from.title(),
@@ -88,8 +89,10 @@ std::string check_readiness(Handover const& handover)
     for (auto const& kept : kept_by_plugins(plan)) {
         pair.session().console.warn(fmt::format("{} stay at {}", kept, handover.from.title()));
     }
-    return fmt::format("disconnect the clients of {}, and move about {} to {}", handover.from.title(),
-                       base::counted(check_queues(handover, plan), "message"), handover.to.title());
+    return with_losses_of_fence(
+        handover.from, scope,
+        fmt::format("disconnect the clients of {}, and move about {} to {}", handover.from.title(),
+                    base::counted(check_queues(handover, plan), "message"), handover.to.title()));
 }
 
 /// Also declares what clients have declared since the last setup.

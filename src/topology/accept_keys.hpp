@@ -26,6 +26,7 @@ inline constexpr auto k_accept_keys = std::to_array<std::string_view>({"alternat
                                                                        "exchange-type",
                                                                        "excluded",
                                                                        "exclusive-consumer",
+                                                                       "exclusive-queues",
                                                                        "federation",
                                                                        "global-prefetch",
                                                                        "interrupted",
@@ -49,9 +50,14 @@ inline constexpr auto k_accept_keys = std::to_array<std::string_view>({"alternat
                                                                        "stream",
                                                                        "temporary",
                                                                        "transient",
+                                                                       "transient-messages",
+                                                                       "unchecked-queues",
+                                                                       "unconfirmed-messages",
                                                                        "unfenced-clients",
                                                                        "unknown-target",
                                                                        "unreadable-messages",
-                                                                       "unsaved-messages"});
+                                                                       "unroutable-messages",
+                                                                       "unsaved-messages",
+                                                                       "unsynchronised-mirrors"});
 
 } // namespace rmqha::topology

@@ -33,6 +33,13 @@ inline health::Queue classic_queue(std::string const& name)
     return queue;
 }
 
+/// Adds that queue, and that all its messages are persistent.
+inline void add_persistent_queue(safety::StopFacts& facts, std::string const& name)
+{
+    facts.snapshot.queues->push_back(classic_queue(name));
+    facts.uses[{"/", name}] = {.messages = 7U, .transient = 0U};
+}
+
 /// The one objection of this code, if there is exactly one.
 inline safety::Objection const* only(std::vector<safety::Objection> const& objections, std::string const& code)
 {

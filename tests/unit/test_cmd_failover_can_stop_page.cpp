@@ -106,7 +106,7 @@ TEST_CASE("when something is not known, that is the answer")
 TEST_CASE("without a name each node has a row, and what goes for all is told once")
 {
     auto facts = test::stop_facts();
-    facts.snapshot.queues->push_back(test::classic_queue("jobs"));
+    test::add_persistent_queue(facts, "jobs");
     auto report = report_of(facts, {});
     CHECK(cmd::verdict_of(report) == Verdict::yes);
     CHECK(cmd::can_stop_page(report, {}) == R"(prod: 3 of 3 nodes can be stopped, one at a time

@@ -78,3 +78,30 @@ TEST_CASE("totals count rounds in which somebody stood still until the mending",
     CHECK(totals.downtime == 300ms);
     CHECK(totals.leader_moved == 700ms);
 }
+
+TEST_CASE("only what the queue was seen not to hold is lost, and the rest keeps a drill from passing", "[drill]")
+{
+    auto one = round();
+    one.account.lost = 30;
+    one.account.publishers = {{.lost = 10}, {.lost = 20}};
+    auto const closed = [&](bench::QueueContents const& queue) {
+        auto counted = one;
+        drill::apply_closing_count(counted.account, queue);
+        CHECK(counted.account.publishers[0].lost + counted.account.publishers[1].lost == counted.account.lost);
+        return std::vector{counted};
+    };
+    CHECK(drill::totals_of(closed({.ready = 0, .total = 0})).lost == 30);
+    CHECK(drill::doubt_of(closed({.ready = 0, .total = 0}), {}).empty());
+    CHECK(drill::totals_of(closed({.ready = 5, .total = 12})).lost == 18);
+    for (auto const& rounds : {closed({.ready = 0, .total = 30}), closed({.ready = 0})}) {
+        CHECK(broken_limits(rounds, {}).empty());
+        CHECK_THAT(drill::doubt_of(rounds, {}), Contains("30 messages"));
+        CHECK(drill::doubt_of(rounds, {.lost = 30}).empty());
+    }
+}
+
+TEST_CASE("an election takes no longer than the shortest wait for a confirm", "[drill]")
+{
+    CHECK(drill::election_time(12s, round().outages) == 100ms);
+    CHECK(drill::election_time(80ms, round().outages) == 80ms);
+}

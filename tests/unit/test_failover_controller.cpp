@@ -243,6 +243,7 @@ TEST_CASE("one bad look at the last node in service lets in those that wait for 
     scene.tick({k_up, k_up, k_up});
     CHECK(scene.take().empty()); // the queue's messages are on n1 alone
     scene.queues->front().synchronised_mirrors = {"rabbit@n2", "rabbit@n3"};
+    scene.queues->front().messages = 0U;
     scene.tick({k_up, k_up, k_up});
     CHECK(scene.take() == Done{"rebalance"});
 }
@@ -278,6 +279,7 @@ TEST_CASE("leaders are spread once all mirrors are synchronised, and left where 
     scene.told.clear();
     if (in_time) {
         scene.queues->front().synchronised_mirrors = {"rabbit@n3"};
+        scene.queues->front().messages = 0U;
     } else {
         scene.now += 5s;
     }
@@ -288,6 +290,20 @@ TEST_CASE("leaders are spread once all mirrors are synchronised, and left where 
     scene.queues->front().synchronised_mirrors = {"rabbit@n3"};
     scene.tick({k_up, k_up, k_up});
     CHECK(scene.take().empty());
+}
+
+TEST_CASE("leaders are not spread if that leaves mirrors unsynchronised", "[failover]")
+{
+    Scene scene;
+    scene.options.wait_for_replicas = false;
+    scene.queues = {mirrored_queue({"rabbit@n3"})};
+    scene.queues->front().synchronised_mirrors = {"rabbit@n3"};
+    scene.queues->front().messages = 5U;
+    scene.tick({k_up, k_up, k_down});
+    scene.take();
+    scene.tick({k_up, k_up, k_up});
+    CHECK(scene.take() == Done{"n3 up", "hook n3 up"});
+    CHECK(scene.told.back() == "trouble trouble");
 }
 
 TEST_CASE("who does not lead does nothing", "[failover]")

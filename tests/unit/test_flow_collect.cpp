@@ -172,28 +172,3 @@ TEST_CASE("connections are chosen by address or name, and must meet every condit
     CHECK(flow::chosen_clients(clients, {.names = {"worker"}, .queue = flow::QueueKey("/", "r")}).size() == 1);
     CHECK_THROWS_WITH(flow::chosen_clients(clients, {.names = {"h:1", "h"}}), R"(no connection "h")");
 }
-
-TEST_CASE("closing deletes a connection's exclusive queues, and an auto-delete queue with its last consumer")
-{
-    std::vector const all{client_of("h:1", "", "shared"), client_of("h:2", "", "shared")};
-    std::vector<flow::TemporaryQueue> const queues{
-        {.key = {"/", "shared"}},
-        {.key = {"/", "own"}, .exclusive = true, .owner = "h:1 -> broker"},
-        {.key = {"/", "of somebody"}, .exclusive = true},
-    };
-    CHECK(flow::deleted_with({all[0]}, all, queues).size() == 2);
-    CHECK(flow::deleted_with({all[1]}, all, queues).size() == 1);
-    CHECK(flow::deleted_with(all, all, queues).size() == 3);
-}
-
-TEST_CASE("a connection without channels yet may be the last consumer of any auto-delete queue")
-{
-    auto fresh = client_of("h:1", "", "unseen");
-    fresh.channels = std::vector<flow::Channel>();
-    fresh.consumers = std::vector<flow::Consumer>();
-    std::vector const all{fresh, client_of("h:2", "", "shared")};
-    auto const deleted = flow::deleted_with({fresh}, all, {{.key = {"/", "shared"}}, {.key = {"/", "unseen"}}});
-    REQUIRE(deleted.size() == 1);
-    CHECK(deleted.front().key.second == "unseen");
-    CHECK_FALSE(deleted.front().certain);
-}

@@ -81,7 +81,20 @@ TEST_CASE("no node is stopped before the last one is back with its replicas", "[
         scene.queue().leader = k_r2;
         scene.queue().members.clear();
         scene.queue().mirrors = std::vector<std::string>{k_r1};
-        CHECK_THAT(scene.told(), Contains("unless ha-sync-mode is automatic, run: rmqha queue sync --all"));
+        CHECK_THAT(scene.told(), Contains("hold r1@h1: 1 replica is behind"));
+        CHECK(queues_to_synchronise(scene.facts, scene.wanted).size() == 1);
+        scene.queue().mirrors = std::vector<std::string>{"r3@h3"}; // not the restart's doing
+        CHECK(queues_to_synchronise(scene.facts, scene.wanted).empty());
+    }
+    SECTION("the mirror that replaces its own, on another node, is not synchronised")
+    {
+        scene.queue().type = "classic";
+        scene.queue().leader = k_r2;
+        scene.queue().members.clear();
+        scene.queue().mirrors = std::vector<std::string>{"r3@h3"};
+        scene.facts.replicas[{"/", "orders"}] = 2;
+        CHECK_THAT(scene.told(), Contains("hold cluster: 1 replica is behind"));
+        CHECK(queues_to_synchronise(scene.facts, scene.wanted).size() == 1);
     }
     SECTION("its member lags")
     {
@@ -90,6 +103,16 @@ TEST_CASE("no node is stopped before the last one is back with its replicas", "[
         scene.queue().lags[k_r1] = 100'000;
         CHECK(scene.told() == "restart r2@h2");
     }
+}
+
+TEST_CASE("a rolling restart does not begin if a queue bars one of its later nodes", "[maintenance]")
+{
+    Scene scene;
+    scene.queue().leader = k_r2;
+    scene.queue().online = scene.queue().members = {k_r2};
+    CHECK_THAT(scene.told(), Contains("stuck r2@h2: the cluster cannot spare it: queue \"orders\""));
+    scene.wanted.nodes = {k_r1};
+    CHECK(scene.told() == "restart r1@h1");
 }
 
 TEST_CASE("whatever nobody expected ends a rolling restart", "[maintenance]")
@@ -108,8 +131,10 @@ TEST_CASE("whatever nobody expected ends a rolling restart", "[maintenance]")
     }
     SECTION("the cluster cannot spare it")
     {
-        scene.queue().members = scene.queue().online.emplace() = {k_r1, k_r2};
+        scene.queue().online.emplace() = {k_r1, k_r2};
         CHECK_THAT(scene.told(), Contains("hold r1@h1: the cluster cannot spare it now"));
+        scene.queue().members = {k_r1, k_r2}; // no wait mends that
+        CHECK_THAT(scene.told(), Contains("stuck r1@h1: the cluster cannot spare it: "));
     }
     SECTION("it was started again, perhaps before an interruption, and its peers tell of the time before")
     {

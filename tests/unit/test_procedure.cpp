@@ -209,3 +209,18 @@ TEST_CASE("a dry run ends before the first step, and nothing begins after the de
     CHECK_THROWS_WITH(procedure::run(late, world), Contains("not done in time: rabbit@a: it is time"));
     CHECK(late.taken.empty());
 }
+
+TEST_CASE("what a step costs other clients is asked for like its own loss, and made good at the end", "[procedure]")
+{
+    WorkScene scene;
+    auto restart = step_of("restart");
+    restart.commands = {{"rabbit@a", runner::Act::stop}, {"rabbit@a", runner::Act::start}};
+    ScriptedWork work({step_of("start"), restart});
+    auto world = scene.world();
+    bool restored = false;
+    world.costs_others = [](Step const& step) { return procedure::nodes_stopped_by(step).empty() ? "" : "messages"; };
+    world.restore = [&] { restored = work.taken.size() == 2; };
+    CHECK(procedure::run(work, world).done());
+    CHECK(scene.asked == Lines{"messages"});
+    CHECK(restored);
+}

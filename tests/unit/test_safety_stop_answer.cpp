@@ -15,7 +15,8 @@ TEST_CASE("a healthy cluster bears the stop of any one node; what ends with it i
     facts.snapshot.queues->push_back(exclusive);
     auto const answer = answer_of(facts, {.nodes = {"r1@h1"}});
     CHECK(answer.verdict == Verdict::yes);
-    CHECK(answer.objections.empty());
+    REQUIRE(answer.objections.size() == 1);
+    CHECK(answer.objections[0].code == "STOP-QUEUE-EXCLUSIVE");
     REQUIRE(answer.nodes.size() == 1);
     CHECK(answer.nodes[0].name == "r1@h1");
     CHECK(answer.nodes[0].connections == 4U);
@@ -26,7 +27,7 @@ TEST_CASE("a healthy cluster bears the stop of any one node; what ends with it i
 TEST_CASE("one no is a no, something unknown is no yes, and warnings are neither")
 {
     auto facts = test::stop_facts();
-    facts.snapshot.queues->push_back(test::classic_queue("jobs"));
+    test::add_persistent_queue(facts, "jobs");
     CHECK(answer_of(facts, {.nodes = {"r1@h1"}}).verdict == Verdict::yes);
     CHECK(answer_of(facts, {.nodes = {"r1@h1"}, .strict = true}).verdict == Verdict::no);
     facts.hidden_vhosts = std::set<std::string>{"a"};

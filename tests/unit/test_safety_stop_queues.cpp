@@ -205,14 +205,16 @@ TEST_CASE("a mirrored queue whose policy asks for one copy is one without a repl
 TEST_CASE("a durable queue without a replica is a warning where it lives, and a no when asked strictly")
 {
     auto facts = test::stop_facts();
-    queue_of(facts) = test::classic_queue("jobs");
+    facts.snapshot.queues->clear();
+    test::add_persistent_queue(facts, "jobs");
     auto const one = the("STOP-QUEUE-OFFLINE", facts, k_first);
     CHECK(one.severity == Severity::warning);
     CHECK(one.reason == "r1@h1 is its only node: its messages (7) are unavailable until it is back");
     CHECK(the("STOP-QUEUE-OFFLINE", facts, {.nodes = {"r1@h1"}, .strict = true}).severity == Severity::critical);
     CHECK(objections(facts, k_r2).empty());
-    queue_of(facts).messages.reset();
-    CHECK_THAT(the("STOP-QUEUE-OFFLINE", facts, k_first).reason, Contains("its messages are unavailable"));
+    facts.uses.clear(); // nothing is promised of messages that may not be persistent
+    CHECK_THAT(test::only(objections(facts, k_first), "STOP-QUEUE-OFFLINE")->reason,
+               Contains("the queue is unavailable"));
     test::take_down(facts.snapshot, 1);
     CHECK(objections(facts, k_first).empty()); // out of reach already
 }

@@ -472,6 +472,28 @@ class TestSwitch:
         with scene.east.connect(VHOST):
             scene.assert_refused("cannot be fenced", "switch --yes --accept stream")
 
+    def test_queues_that_go_with_fenced_clients_are_named(self, scene):
+        def said_beside_replies(site, command):
+            channel = site.connect_application().channel()
+            channel.queue_declare("replies", exclusive=True)
+            channel.confirm_delivery()
+            channel.basic_publish("", "replies", b"a reply")
+            return scene.site(command, exits=64).flat
+
+        scene.set_up()
+        assert '1 message of queue "replies"' in said_beside_replies(scene.east, "switch")
+        scene.east.kill()
+        scene.declare_disaster()
+        scene.east.start()
+        assert '1 message of queue "replies"' in said_beside_replies(scene.east, "rejoin")
+
+    def test_a_client_that_has_just_connected_is_fenced(self, scene):
+        scene.set_up()
+        with pytest.raises(pika.exceptions.AMQPError):
+            connection = scene.east.connect_application()
+            scene.site("switch --yes")
+            connection.channel()
+
     def test_late_messages_arrive_once_and_the_rest_is_set_aside(self, scene):
         scene.set_up()
         scene.publish("orders", range(20))

@@ -1,0 +1,92 @@
+#include "safety/gate.hpp"
+
+#include "base/units.hpp"
+#include "output/console.hpp"
+#include "safety/losses.hpp"
+#include "safety/observation.hpp"
+#include "session/session.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <iterator>
+#include <ranges>
+
+namespace rmqha::safety {
+
+Gate::Gate(session::Session& session, std::set<management::QueueKey> own) : m_session(session), m_own(std::move(own)) {}
+
+StopFacts Gate::complete(StopFacts facts, std::vector<StopQuestion> const& steps)
+{
+    if (auto& queues = facts.snapshot.queues) {
+        std::erase_if(*queues, [&](health::Queue const& queue) { return m_own.contains({queue.vhost, queue.name}); });
+    }
+    add_uses(m_session, facts, steps);
+    for (auto const& [queue, count] : m_disconnections) {
+        if (auto const use = facts.uses.find(queue); use != facts.uses.end()) {
+            use->second.disconnections = count;
+        }
+    }
+    return facts;
+}
+
+Harms Gate::announce(Harms const& harms)
+{
+    Harms news;
+    std::ranges::copy_if(harms, std::back_inserter(news), [&](Objection const& harm) {
+        bool const deletes = harm.loss || is_deletion(harm) || harm.code == k_delivery_limit;
+        return deletes && m_announced.emplace(harm.object, harm.code, harm.loss.has_value()).second;
+    });
+    // There can be thousands of empty queues: a few stand for them.
+    constexpr std::size_t k_most_losses = 50;
+    constexpr std::size_t k_most_others = 3;
+    auto const others =
+        std::ranges::stable_partition(news, [](Objection const& harm) { return harm.loss.has_value(); });
+    auto const warn = [&](auto const& some, std::size_t most, char const* rest) {
+        for (auto const& harm : some | std::views::take(most)) {
+            m_session.console.warn(fmt::format("{}: {}", harm.object, harm.reason));
+        }
+        if (some.size() > most) {
+            m_session.console.warn(fmt::format("{} {}", base::counted(some.size() - most, "more queue"), rest));
+        }
+    };
+    warn(std::ranges::subrange(news.begin(), others.begin()), k_most_losses,
+         "may lose messages; rmqha failover can-stop NODE --format json lists them");
+    warn(others, k_most_others, "will be affected without a known loss of messages");
+    return losses_among(std::move(news));
+}
+
+void Gate::record(StopFacts const& facts, StopQuestion const& step)
+{
+    std::ranges::move(losses_among(harms_of(facts, step)), std::back_inserter(m_losses));
+    for (auto const& [queue, use] : facts.uses) {
+        if (step.disturbance != Disturbance::alarm && requeues_counted_messages(use, step)) {
+            ++m_disconnections[queue];
+        }
+    }
+}
+
+std::string with_losses_of_closing(session::Session& session, std::string const& question,
+                                   std::set<std::string> const& users,
+                                   std::function<bool(management::ClientConnection const&)> const& closes)
+{
+    return with_losses(question, Gate(session).announce(deletions_by_closing(session, users, closes)));
+}
+
+Harms unaccepted(Harms harms, std::set<std::string> const& accepted)
+{
+    std::erase_if(harms,
+                  [&](Objection const& harm) { return !harm.loss || accepted.contains(key_of(harm.loss->cause)); });
+    return harms;
+}
+
+std::string accept_option(Harms const& losses)
+{
+    std::set<std::string> keys;
+    for (auto const& harm : losses) {
+        keys.insert(key_of(harm.loss->cause));
+    }
+    return fmt::format("--accept {}", fmt::join(keys, ","));
+}
+
+} // namespace rmqha::safety

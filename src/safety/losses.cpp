@@ -1,0 +1,339 @@
+#include "safety/losses.hpp"
+
+#include "base/units.hpp"
+#include "management/own_queues.hpp"
+#include "queues/members.hpp"
+#include "release/features.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace rmqha::safety {
+namespace {
+
+enum class Chance { no, maybe, yes };
+
+/// Whether what the node keeps only in memory can be gone afterwards. It is, but for a partition, whose repair leaves
+/// some nodes running.
+bool restarts_node(StopQuestion const& question, std::string const& node)
+{
+    auto const kind = question.disturbance;
+    return kind == Disturbance::partition ||
+           ((kind == Disturbance::stop || kind == Disturbance::kill) && question.nodes.contains(node));
+}
+
+/// Whether a client loses its connection. That of a paused node ends if its heartbeat is short.
+Chance disconnects(StopQuestion const& question, ConsumerPlace const& client)
+{
+    auto const kind = question.disturbance;
+    if (kind == Disturbance::partition) {
+        return Chance::maybe;
+    }
+    if (!client.node.empty() && !question.nodes.contains(client.node)) {
+        return Chance::no;
+    }
+    if (!question.connections.empty()) {
+        return client.connection.empty()                          ? Chance::maybe
+               : question.connections.contains(client.connection) ? Chance::yes
+                                                                  : Chance::no;
+    }
+    return client.node.empty() || kind == Disturbance::pause ? Chance::maybe : Chance::yes;
+}
+
+std::vector<Chance> disconnected_consumers(QueueUse const& use, StopQuestion const& question)
+{
+    std::vector<Chance> chances;
+    for (auto const& consumer : use.consumers.known()) {
+        chances.push_back(disconnects(question, consumer));
+    }
+    if (!use.consumers) {
+        chances.push_back(Chance::maybe);
+    }
+    return chances;
+}
+
+bool disconnects_consumer(QueueUse const& use, StopQuestion const& question)
+{
+    return std::ranges::any_of(disconnected_consumers(use, question), [](Chance one) { return one != Chance::no; });
+}
+
+bool drops_while_unavailable(health::Snapshot const& snapshot)
+{
+    return std::ranges::any_of(snapshot.nodes, [](health::Node const& node) {
+        return release::is_known_to_have(node.version, release::Feature::drops_for_unavailable_queues);
+    });
+}
+
+bool synchronises_by_itself(health::Queue const& queue, health::Snapshot const& snapshot)
+{
+    return snapshot.policies && std::ranges::any_of(*snapshot.policies, [&](management::Policy const& policy) {
+               auto const mode = policy.definition.find("ha-sync-mode");
+               return policy.vhost == queue.vhost && policy.name == queue.policy && mode != policy.definition.end() &&
+                      mode->second == "\"automatic\"";
+           });
+}
+
+/// The rules for one queue.
+class LossRules {
+public:
+    LossRules(health::Queue const& queue, StopFacts const& facts, StopQuestion const& question)
+        : m_queue(queue), m_snapshot(facts.snapshot), m_question(question), m_use(use_of(queue, facts))
+    {
+    }
+
+    QueueLosses judge()
+    {
+        if (m_question.disturbance == Disturbance::move_leaders) {
+            moved_leader();
+        } else if (m_queue.type == "quorum") {
+            held_messages();
+        } else if (m_queue.exclusive) {
+            exclusive();
+        } else if (m_queue.type == "classic") {
+            classic();
+        }
+        return std::move(m_losses);
+    }
+
+private:
+    bool is_split() const { return m_question.disturbance == Disturbance::partition; }
+
+    void add(std::string const& code, std::string reason, std::string remedy, std::optional<Loss> loss)
+    {
+        bool const counts =
+            loss.has_value() || (code != k_queue_exclusive && restarts_node(m_question, m_queue.leader));
+        m_losses.objections.push_back(
+            {.code = code,
+             .severity = m_question.strict && counts ? health::Severity::critical : health::Severity::warning,
+             .object = health::queue_label(m_queue),
+             .reason = std::move(reason),
+             .remedy = std::move(remedy),
+             .vhost = m_queue.vhost,
+             .queue = m_queue.name,
+             .loss = loss});
+    }
+
+    /// Of all that the queue holds; nothing if it is empty.
+    std::optional<Loss> all_messages(LossCause cause, Chance chance) const
+    {
+        if (m_use.messages == 0U) {
+            return std::nullopt;
+        }
+        return Loss{.cause = cause, .messages = m_use.messages, .certain = chance == Chance::yes};
+    }
+
+    void add_deletion(std::string const& code, std::optional<Loss> const& loss, Chance chance, std::string remedy)
+    {
+        if (chance == Chance::no || (chance == Chance::maybe && !loss)) {
+            return;
+        }
+        add(code,
+            fmt::format("it is {} and {} be deleted, with {}", code == k_queue_exclusive ? "exclusive" : "auto-delete",
+                        chance == Chance::yes ? "will" : "may", amount_of({.messages = m_use.messages})),
+            std::move(remedy), loss);
+        m_losses.is_deleted = chance == Chance::yes;
+    }
+
+    /// It lives on the node of its connection, and only that connection can consume from it.
+    void exclusive()
+    {
+        auto const& consumers = m_use.consumers.known();
+        auto const owner = m_use.owner.empty() && !consumers.empty() ? consumers.front().connection : m_use.owner;
+        auto const chance = disconnects(m_question, {.connection = owner, .node = m_queue.leader});
+        add_deletion(k_queue_exclusive, all_messages(LossCause::exclusive, chance), chance,
+                     "wait until its client has consumed the messages");
+    }
+
+    /// It goes with its last consumer, wherever the queue itself lives.
+    void auto_delete()
+    {
+        auto const chances = disconnected_consumers(m_use, m_question);
+        auto chance = chances.empty() ? Chance::no : std::ranges::min(chances);
+        if (m_question.disturbance == Disturbance::kill && m_question.nodes.contains(m_queue.leader)) {
+            chance = std::min(chance, Chance::maybe); // a killed queue sees no client leave
+        }
+        auto loss = all_messages(LossCause::auto_delete, chance);
+        if (loss) {
+            loss->awaits_statistics = !m_use.consumers && m_use.has_statistics;
+        }
+        add_deletion(k_queue_auto_delete, loss, chance,
+                     "wait until it is empty, or start a consumer that stays connected");
+    }
+
+    void classic()
+    {
+        auto const copies = queues::copies(m_queue, m_snapshot.running, {});
+        auto const is_hit = [&](queues::Copy const& copy) { return restarts_node(m_question, copy.node); };
+        bool const is_lost =
+            std::ranges::any_of(copies, &queues::Copy::good) &&
+            std::ranges::all_of(copies, [&](auto const& copy) { return !copy.good() || is_hit(copy); });
+        if (is_lost && !m_queue.durable && copies.size() == 1) {
+            not_durable();
+            return;
+        }
+        if (m_queue.auto_delete) {
+            auto_delete();
+        }
+        if (!is_lost || m_losses.is_deleted) {
+            return;
+        }
+        if (copies.size() > 1) {
+            last_synchronised_copy();
+        } else {
+            transient_messages();
+            unconfirmed_messages();
+            unroutable_messages();
+        }
+    }
+
+    void not_durable()
+    {
+        add(k_queue_deleted,
+            fmt::format("it is not durable: deleted with {}, and with its messages{}", m_queue.leader,
+                        m_use.messages ? fmt::format(" ({})", base::format_count(*m_use.messages)) : ""),
+            "its clients must declare it again; make it durable if it should stay",
+            all_messages(LossCause::transient, is_split() ? Chance::maybe : Chance::yes));
+        m_losses.objections.back().left = 0;
+        m_losses.objections.back().needed = 1;
+        m_losses.is_deleted = true;
+    }
+
+    void transient_messages()
+    {
+        if (m_use.messages == 0U || m_use.transient == 0U) {
+            return;
+        }
+        bool const is_known = m_use.transient.has_value();
+        Loss const loss{.cause = LossCause::transient,
+                        .messages = is_known ? m_use.transient : m_use.messages,
+                        .certain = is_known && !is_split(),
+                        .awaits_statistics = !is_known && m_use.has_statistics};
+        add(k_messages_transient,
+            is_known
+                ? fmt::format("it {} {} when {} stops, because {} not persistent", loss.certain ? "loses" : "may lose",
+                              amount_of(loss), m_queue.leader, loss.messages == 1U ? "it is" : "they are")
+                : fmt::format("it may lose {} when {} stops: the broker has not reported how many are persistent",
+                              amount_of(loss), m_queue.leader),
+            "wait until they are consumed; publish with delivery mode 2, or use a quorum queue", loss);
+    }
+
+    /// Without a confirm to send, a classic queue writes its buffers only when they are full, or when it hibernates.
+    void unconfirmed_messages()
+    {
+        if (m_question.disturbance == Disturbance::kill && m_use.received_unconfirmed && m_use.messages != 0U &&
+            m_use.transient != m_use.messages) {
+            Loss const loss{.cause = LossCause::unconfirmed,
+                            .messages = m_use.messages,
+                            .certain = false,
+                            .awaits_statistics = m_use.awaits_counters};
+            add(k_messages_unconfirmed,
+                fmt::format("it may lose {} when {} is killed: it has received some within the last minute, and "
+                            "those that were published without confirms may not be on disk yet",
+                            amount_of(loss), m_queue.leader),
+                "turn on publisher confirms, or use a quorum queue", loss);
+        }
+    }
+
+    void unroutable_messages()
+    {
+        if (m_use.receives && drops_while_unavailable(m_snapshot)) {
+            add(k_messages_unroutable,
+                fmt::format("it is being published to, and while {} is down, RabbitMQ 3 confirms and drops new "
+                            "messages unless they are mandatory",
+                            m_queue.leader),
+                "stop its publishers meanwhile, or use a quorum queue",
+                Loss{.cause = LossCause::unroutable, .certain = false});
+        }
+    }
+
+    void last_synchronised_copy()
+    {
+        auto loss = all_messages(LossCause::unsynchronised, Chance::maybe);
+        if (!loss && is_split() && m_use.receives) {
+            loss = Loss{.cause = LossCause::unsynchronised, .certain = false};
+        }
+        if (loss) {
+            add(k_messages_unsynchronised,
+                fmt::format("it may lose {}: {}", amount_of(*loss),
+                            is_split() ? "both sides of a partition can lead it, and the repair discards one of them"
+                                       : "no synchronised mirror is left to take over"),
+                is_split() ? "use a quorum queue" : sync_command(), loss);
+        }
+    }
+
+    /// RabbitMQ 3 promotes any mirror and drops the other replicas, which then start again empty
+    /// (rabbit_mirror_queue_misc:transfer_leadership). Leaders of quorum queues and streams can always move.
+    void moved_leader()
+    {
+        if (!health::unsynchronised_mirrors(m_queue).empty()) {
+            add(k_messages_unsynchronised, "a mirror that lacks messages may become its leader", sync_command(),
+                Loss{.cause = LossCause::unsynchronised, .messages = m_use.messages, .certain = false});
+        } else if (!m_queue.mirrors.known().empty() && m_use.messages != 0U &&
+                   !synchronises_by_itself(m_queue, m_snapshot)) {
+            add(k_manual_sync, "moving its leader would leave its mirrors unsynchronised", {}, std::nullopt);
+        }
+    }
+
+    /// The delivery count of a message cannot be seen. A low limit is reached by an ordinary redelivery. The default
+    /// one is reached only by a message that fails again and again, or by this command's own disconnections.
+    void held_messages()
+    {
+        if (!m_use.delivery_limit || !disconnects_consumer(m_use, m_question)) {
+            return;
+        }
+        auto const limit = static_cast<std::uint64_t>(std::max<std::int64_t>(*m_use.delivery_limit, 0));
+        bool const is_low = *m_use.delivery_limit < release::k_default_delivery_limit;
+        bool const is_possible = m_use.redeliveries + m_use.disconnections >= limit;
+        bool const is_loss = (is_low && is_possible) || m_use.disconnections >= limit;
+        if (m_use.awaits_counters ? !is_loss : !(m_use.unacknowledged > 0U) || (!is_low && !is_possible)) {
+            return;
+        }
+        Loss const loss{.cause = LossCause::delivery_limit,
+                        .messages = m_use.awaits_counters ? base::Told<std::uint64_t>() : m_use.unacknowledged,
+                        .certain = false,
+                        .awaits_statistics = m_use.awaits_counters || (!m_use.consumers && m_use.has_statistics)};
+        add(k_delivery_limit,
+            fmt::format("its consumers hold {}; a disconnection counts as a failed delivery, and the queue drops a "
+                        "message that exceeds its delivery limit of {}",
+                        amount_of({.messages = loss.messages}), limit),
+            "give it a dead-letter exchange, or a higher delivery-limit", is_loss ? std::optional(loss) : std::nullopt);
+    }
+
+    std::string sync_command() const
+    {
+        return fmt::format("rmqha queue sync --vhost {} {}", health::shell_word(m_queue.vhost),
+                           health::shell_word(m_queue.name));
+    }
+
+    health::Queue const& m_queue;
+    health::Snapshot const& m_snapshot;
+    StopQuestion const& m_question;
+    QueueUse const m_use;
+    QueueLosses m_losses;
+};
+
+} // namespace
+
+QueueLosses losses_at(health::Queue const& queue, StopFacts const& facts, StopQuestion const& question)
+{
+    return management::is_own_queue(queue.name) ? QueueLosses{} : LossRules(queue, facts, question).judge();
+}
+
+QueueUse use_of(health::Queue const& queue, StopFacts const& facts)
+{
+    auto const found = facts.uses.find({queue.vhost, queue.name});
+    return found != facts.uses.end() ? found->second : QueueUse{.messages = queue.messages};
+}
+
+bool is_deletion(Objection const& harm)
+{
+    return harm.code == k_queue_deleted || harm.code == k_queue_exclusive || harm.code == k_queue_auto_delete;
+}
+
+bool requeues_counted_messages(QueueUse const& use, StopQuestion const& question)
+{
+    return use.delivery_limit && use.unacknowledged > 0U && disconnects_consumer(use, question);
+}
+
+} // namespace rmqha::safety
