@@ -31,7 +31,7 @@ foreach(suite flow moving sites)
 endforeach()
 
 # a part of these on the newest version only,
-foreach(suite applications causes everyday hosts)
+foreach(suite applications bystanders causes everyday hosts)
     add_pytest(${suite}.main ${suite}-main system/${suite} -m main --brokers=${newest})
     add_pytest(${suite} ${suite} system/${suite} -m "not current" -k "not (main and ${newest})")
 endforeach()
@@ -41,7 +41,7 @@ add_pytest(agreement-oracle agreement-oracle oracles/agreement -k "not (main and
 # and none of these.
 add_pytest(current-applications current-applications system/applications -m current)
 add_pytest(zones zones system/zones)
-foreach(suite applications flow sites upgrade)
+foreach(suite applications bystanders flow sites upgrade)
     add_pytest(${suite}-oracle ${suite}-oracle oracles/${suite})
 endforeach()
 foreach(platform docker kubernetes)

@@ -1,6 +1,7 @@
 """Running rmqha, and other programs. Each command is printed with its output; pytest shows that if the test fails."""
 import json
 import os
+import re
 import shlex
 import signal
 import subprocess
@@ -106,3 +107,12 @@ class Program:
     def start(self, line, *words, **options):
         print("$ rmqha", line, *words, "&", flush=True)
         return Process(self.argv(line, *words), **self.options | options)
+
+
+def commands_of(rmqha, path=()):
+    """The words of every command that has no subcommands."""
+    text = run(rmqha.argv("", *path, "--help")).out
+    listed = "".join(re.findall(r"^Commands.*:\n((?:  .*\n)+)", text, re.MULTILINE))
+    if not listed:
+        return [path]
+    return [leaf for name in re.findall(r"^  (\S+)", listed, re.MULTILINE) for leaf in commands_of(rmqha, (*path, name))]

@@ -6,7 +6,6 @@ and must then try to change something: that proves its arguments, and that the w
 import fcntl
 import os
 import pty
-import re
 import signal
 import struct
 import subprocess
@@ -15,7 +14,7 @@ import termios
 import pytest
 
 from lab.cluster import Cluster
-from lab.program import run
+from lab.program import commands_of
 from lab.proxy import in_background
 from lab.wait import wait_until
 from system.dry_run.cases import CASES
@@ -23,14 +22,6 @@ from system.dry_run.proxies import Witness, files_in
 from system.dry_run.scene import Scene
 
 pytestmark = pytest.mark.main
-
-
-def commands_of(rmqha, path=()):
-    text = run(rmqha.argv("", *path, "--help")).out
-    listed = "".join(re.findall(r"^Commands.*:\n((?:  .*\n)+)", text, re.MULTILINE))
-    if not listed:
-        return [path]
-    return [leaf for name in re.findall(r"^  (\S+)", listed, re.MULTILINE) for leaf in commands_of(rmqha, (*path, name))]
 
 
 def open_terminal():
