@@ -134,7 +134,7 @@ class TestDrills:
         plant(persistent=2)
         with Publisher(vhost, "sender", "", ["persistent"]):
             wait_until("it is seen to be published to", lambda: "STOP-MESSAGES-UNROUTABLE" in vhost.rmqha("failover can-stop 2"))
-            assert "--accept unroutable-messages" in vhost.rmqha("failover drill --on 2", exits=1).flat
+            assert "--accept unroutable-messages" in vhost.rmqha("failover drill --on 2 --fault restart", exits=1).flat
 
     @pytest.mark.parametrize("how", ["ack", "hold"])
     def test_only_messages_that_are_gone_are_lost(self, vhost, how):
