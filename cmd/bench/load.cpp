@@ -246,6 +246,9 @@ bench::Result run_load(Context& context, workload::Target const& target, BenchLo
         result.clock_error = crew->clock_error();
     }
     console.clear_progress();
+    if (result.discarded > 0) {
+        console.warn(fmt::format("consumed and discarded {} of other publishers", base::counted(result.discarded, "message")));
+    }
     brokers.describe(result);
     result.client_version = base::version();
     result.settings = settings_of(options, load);

@@ -96,6 +96,7 @@ struct Result {
     base::Duration duration{}; ///< without the warm-up
     std::string stopped_by;    ///< why it ended, in words: "the duration was over"
     bool late = false;         ///< the deadline passed before all was published, confirmed and consumed
+    std::uint64_t discarded = 0; ///< messages of other publishers; not stored
     bool met_foreign = false;  ///< a message of another publisher cut it short; not stored
 
     std::vector<Interval> intervals;

@@ -312,6 +312,7 @@ void Run::sum_up()
     for (auto const& part : m_found) {
         m_result.reconnects += part.reconnects;
     }
+    m_result.discarded = m_load.consuming.spares_foreign || m_load.consuming.streams ? 0 : sum([](auto const& state) { return state.foreign; });
     m_result.account = account_of(m_load, m_found, *m_claims, m_world, m_read_all);
     add_outages(m_result, m_found);
     auto const time = std::chrono::duration<double>(m_result.duration);
