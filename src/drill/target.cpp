@@ -27,6 +27,9 @@ constexpr auto k_settled = 30s; // before anything is broken: a busy node may mi
 std::string missing(health::Snapshot const& snapshot, std::string const& name, std::vector<std::string> const& all)
 {
     auto const node = std::ranges::find(snapshot.nodes, name, &health::Node::label);
+    if (node != snapshot.nodes.end() && node->state == health::NodeState::draining) {
+        return "in maintenance mode";
+    }
     if (node == snapshot.nodes.end() || node->state != health::NodeState::running) {
         return node == snapshot.nodes.end() || node->why.empty() ? "not running" : node->why;
     }
@@ -96,6 +99,13 @@ Target::Target(session::Session& session, TargetOptions const& options, std::uni
       m_bystanders(session, options.bystanders)
 {
     fail_unless_reached(m_cluster);
+    if (auto const drained = std::ranges::find(m_cluster.nodes, health::NodeState::draining, &health::Node::state);
+        drained != m_cluster.nodes.end()) { // no wait ends that
+        throw Error(ExitCode::unavailable,
+                    fmt::format("the cluster is already degraded; not injecting another fault: {}: in maintenance mode",
+                                drained->label()),
+                    "Bring it back first: rmqha cluster revive " + drained->label());
+    }
     require_whole(session.stop);
 }
 

@@ -107,6 +107,12 @@ class TestDrills:
         assert others.replicas() == before
         assert others.missing() == {}
 
+    def test_a_drill_names_a_node_in_maintenance(self, vhost, cleanup):
+        cleanup.callback(vhost.rmqha, "cluster revive 3")
+        vhost.rmqha("cluster drain 3")
+        said = vhost.rmqha("failover drill", exits=69).flat
+        assert f"{node_name(vhost.cluster, 3)}: in maintenance mode" in said and "rmqha cluster revive" in said
+
     def test_celery_finishes_its_work_after_a_drill_that_asks_nothing(self, vhost, tmp_path):
         with Celery(vhost, tmp_path, confirms=True) as celery:
             celery.start()
