@@ -129,15 +129,16 @@ either if they have crashed on a running node, or are non-voters.
 
 *STOP-MESSAGES-TRANSIENT*, *STOP-MESSAGES-UNSYNCHRONISED*, *STOP-MESSAGES-UNROUTABLE*
 	A classic queue would lose messages: those that are not persistent; all, because no synchronised mirror is left; or,
-	on RabbitMQ 3, those that are published while it is unavailable. See *OTHER CLIENTS' MESSAGES* in *rmqha*(1). These
+	without their publisher noticing, those that are published while it is unavailable. See *OTHER CLIENTS' MESSAGES* in *rmqha*(1). These
 	are warnings; with *--strict*, the answer is no.
 
 *STOP-MESSAGES-UNCONFIRMED*
 	Only for a kill, so only among the losses of a drill: a classic queue may not have written the messages that it has
 	just received without confirms.
 
-*STOP-QUEUE-EXCLUSIVE*, *STOP-QUEUE-AUTO-DELETE*, *STOP-DELIVERY-LIMIT*
-	The node's clients would be disconnected, and a queue would be deleted with them, or drop messages that they hold.
+*STOP-QUEUE-EXCLUSIVE*, *STOP-QUEUE-AUTO-DELETE*, *STOP-DELIVERY-LIMIT*, *STOP-CONSUMER-AUTO-ACK*
+	The node's clients would be disconnected, and a queue would be deleted with them, or drop messages that they hold; or
+	one of them consumes without acknowledgements.
 	These are warnings; with *--strict*, the answer is no if messages would be lost.
 
 *STOP-NO-NODE-LEFT*

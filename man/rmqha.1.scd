@@ -570,7 +570,7 @@ _unreadable-messages_
 	Some messages cannot be read, and are left out of the dump.
 
 _unroutable-messages_
-	RabbitMQ 3 would drop what is published to a classic queue during a fault of its node.
+	What is published to a classic queue during a fault of its node would be dropped unnoticed.
 
 _unsaved-messages_
 	Read the queue although no safety copy can be written.
@@ -604,7 +604,7 @@ would be deleted or lose messages. *rmqha failover can-stop* gives the same answ
 |  The messages of a mirrored queue
 :  A stop or kill of its last synchronised replica; a partition
 :  _unsynchronised-mirrors_
-|  On RabbitMQ 3, what is published to an unreplicated classic queue meanwhile
+|  What is published to an unreplicated classic queue meanwhile; from RabbitMQ 4 on, only if a publisher in its vhost uses no confirms
 :  A stop or kill of its node
 :  _unroutable-messages_
 |  Not known, because this user cannot see all queues
@@ -613,7 +613,8 @@ would be deleted or lose messages. *rmqha failover can-stop* gives the same answ
 
 A stop, a kill and a drain end the node's connections, and a pause may. A partition counts as a restart of all nodes,
 because its repair can take that. A queue that is empty, or only unavailable for a while, is no loss. What a client
-without confirms is sending when its connection ends can always be lost, and is not counted.
+without confirms is sending when its connection ends can always be lost, and is not counted. Nor is what a consumer without
+acknowledgements has not processed by then; rmqha warns of such a consumer.
 
 What happens then depends on the command:
 
@@ -642,7 +643,7 @@ rolling restart), the command stops.
 
 *Limits.* The counts are those of the last check: messages that arrive between the check and the step are not in them.
 Whether messages are persistent, and where consumers are connected, comes from the broker's statistics; rmqha waits up to
-20 seconds if these are behind, and then says "may". Messages whose TTL runs out during a step are not counted.
+20 seconds if these are behind, and then says "may". A publisher that has begun within the last 10 seconds can be missed. Messages whose TTL runs out during a step are not counted.
 
 The delivery count of a held message cannot be seen. It counts as a loss if the limit is below 20 and the queue has had
 that many redeliveries, or if the same command has disconnected the queue's consumers that often. In other cases where

@@ -36,12 +36,6 @@ safety::Harms check_losses(Context& context, std::vector<flow::Client> const& cl
     std::vector<flow::Connection> connections;
     std::ranges::transform(clients, std::back_inserter(connections), &flow::Client::connection);
     auto losses = safety::Gate(context).announce(safety::deletions_by_closing(context, connections));
-    for (auto const& client : clients) {
-        if (std::ranges::count(client.consumers.known(), false, &flow::Consumer::acknowledges) > 0) {
-            context.console.warn(flow::connection_text(client.connection) +
-                                 " consumes without acknowledgements: what it has not processed yet is lost");
-        }
-    }
     if (!options.force && !losses.empty()) {
         bool const certain = std::ranges::any_of(losses, [](auto const& harm) { return harm.loss->certain; });
         throw base::Error(

@@ -32,6 +32,12 @@ CauseWords const& words_for(LossCause cause)
 
 } // namespace
 
+bool can_restart_nodes(Disturbance disturbance)
+{
+    return disturbance == Disturbance::stop || disturbance == Disturbance::kill ||
+           disturbance == Disturbance::partition;
+}
+
 std::string key_of(LossCause cause)
 {
     return words_for(cause).key;

@@ -20,6 +20,9 @@ enum class Disturbance {
     move_leaders, ///< the broker's rebalance, of all queues
 };
 
+/// Whether it takes the classic queues of a node down.
+bool can_restart_nodes(Disturbance disturbance);
+
 /// How a disturbance loses messages.
 enum class LossCause {
     transient, ///< the messages are not persistent, or their queue is not durable

@@ -34,25 +34,33 @@ Harms Gate::announce(Harms const& harms)
 {
     Harms news;
     std::ranges::copy_if(harms, std::back_inserter(news), [&](Objection const& harm) {
-        bool const deletes = harm.loss || is_deletion(harm) || harm.code == k_delivery_limit;
-        return deletes && m_announced.emplace(harm.object, harm.code, harm.loss.has_value()).second;
+        bool const matters =
+            harm.loss || is_deletion(harm) || harm.code == k_delivery_limit || harm.code == k_consumer_auto_ack;
+        return matters && m_announced.emplace(harm.object, harm.code, harm.loss.has_value()).second;
     });
-    // There can be thousands of empty queues: a few stand for them.
-    constexpr std::size_t k_most_losses = 50;
-    constexpr std::size_t k_most_others = 3;
-    auto const others =
-        std::ranges::stable_partition(news, [](Objection const& harm) { return harm.loss.has_value(); });
-    auto const warn = [&](auto const& some, std::size_t most, char const* rest) {
-        for (auto const& harm : some | std::views::take(most)) {
-            m_session.console.warn(fmt::format("{}: {}", harm.object, harm.reason));
+    auto const warn = [&](auto const& is_one, std::size_t most, char const* rest) {
+        std::size_t count = 0;
+        for (auto const& harm : news | std::views::filter(is_one)) {
+            if (++count <= most) {
+                m_session.console.warn(fmt::format("{}: {}", harm.object, harm.reason));
+            }
         }
-        if (some.size() > most) {
-            m_session.console.warn(fmt::format("{} {}", base::counted(some.size() - most, "more queue"), rest));
+        if (count > most) {
+            m_session.console.warn(fmt::format("{} {}", base::counted(count - most, "more queue"), rest));
         }
     };
-    warn(std::ranges::subrange(news.begin(), others.begin()), k_most_losses,
+    constexpr std::size_t k_most_losses = 50;
+    constexpr std::size_t k_most_risks = 5;
+    warn([](Objection const& harm) { return harm.loss.has_value(); }, k_most_losses,
          "may lose messages; rmqha failover can-stop NODE --format json lists them");
-    warn(others, k_most_others, "will be affected without a known loss of messages");
+    warn([](Objection const& harm) { return !harm.loss && !is_deletion(harm); }, k_most_risks,
+         "will be affected without a known loss of messages");
+    auto empty = news | std::views::filter([](Objection const& harm) { return !harm.loss && is_deletion(harm); });
+    if (auto const count = static_cast<std::size_t>(std::ranges::distance(empty)); count > 0) {
+        m_session.console.note(
+            fmt::format("{}{} empty and temporary, and will be deleted", empty.front().object,
+                        count > 1 ? fmt::format(" and {} are", base::counted(count - 1, "other queue")) : " is"));
+    }
     return losses_among(std::move(news));
 }
 

@@ -18,9 +18,8 @@ enum class Chance { no, maybe, yes };
 /// some nodes running.
 bool restarts_node(StopQuestion const& question, std::string const& node)
 {
-    auto const kind = question.disturbance;
-    return kind == Disturbance::partition ||
-           ((kind == Disturbance::stop || kind == Disturbance::kill) && question.nodes.contains(node));
+    return can_restart_nodes(question.disturbance) &&
+           (question.disturbance == Disturbance::partition || question.nodes.contains(node));
 }
 
 /// Whether a client loses its connection. That of a paused node ends if its heartbeat is short.
@@ -93,6 +92,7 @@ public:
         } else if (m_queue.type == "classic") {
             classic();
         }
+        automatic_acknowledgements();
         return std::move(m_losses);
     }
 
@@ -101,8 +101,8 @@ private:
 
     void add(std::string const& code, std::string reason, std::string remedy, std::optional<Loss> loss)
     {
-        bool const counts =
-            loss.has_value() || (code != k_queue_exclusive && restarts_node(m_question, m_queue.leader));
+        bool const counts = loss.has_value() || (code != k_queue_exclusive && code != k_consumer_auto_ack &&
+                                                 restarts_node(m_question, m_queue.leader));
         m_losses.objections.push_back(
             {.code = code,
              .severity = m_question.strict && counts ? health::Severity::critical : health::Severity::warning,
@@ -189,11 +189,13 @@ private:
 
     void not_durable()
     {
+        auto const loss = all_messages(LossCause::transient, is_split() ? Chance::maybe : Chance::yes);
         add(k_queue_deleted,
-            fmt::format("it is not durable: deleted with {}, and with its messages{}", m_queue.leader,
-                        m_use.messages ? fmt::format(" ({})", base::format_count(*m_use.messages)) : ""),
-            "its clients must declare it again; make it durable if it should stay",
-            all_messages(LossCause::transient, is_split() ? Chance::maybe : Chance::yes));
+            fmt::format("it is not durable, and is deleted when {} stops, with {}", m_queue.leader,
+                        amount_of({.messages = m_use.messages})),
+            loss ? "wait until it is empty, or make it durable"
+                 : "its clients must declare it again; make it durable if it should stay",
+            loss);
         m_losses.objections.back().left = 0;
         m_losses.objections.back().needed = 1;
         m_losses.is_deleted = true;
@@ -235,15 +237,34 @@ private:
         }
     }
 
+    /// RabbitMQ 4 refuses them, which only a publisher with confirms notices.
     void unroutable_messages()
     {
-        if (m_use.receives && drops_while_unavailable(m_snapshot)) {
+        bool const drops_all = drops_while_unavailable(m_snapshot);
+        if (m_use.receives && (drops_all || m_use.received_unconfirmed)) {
             add(k_messages_unroutable,
-                fmt::format("it is being published to, and while {} is down, RabbitMQ 3 confirms and drops new "
-                            "messages unless they are mandatory",
-                            m_queue.leader),
-                "stop its publishers meanwhile, or use a quorum queue",
-                Loss{.cause = LossCause::unroutable, .certain = false});
+                fmt::format("it is being published to, and while {} is down, {}", m_queue.leader,
+                            drops_all ? "RabbitMQ 3 confirms and drops new messages unless they are mandatory"
+                                      : "messages that are published without confirms are dropped unnoticed"),
+                drops_all ? "stop its publishers meanwhile, or use a quorum queue"
+                          : "stop its publishers meanwhile, turn on publisher confirms, or use a quorum queue",
+                Loss{.cause = LossCause::unroutable, .certain = false, .awaits_statistics = m_use.awaits_counters});
+        }
+    }
+
+    /// The broker does not know what such a consumer still has to process, so this is never counted as a loss. The
+    /// temporary queues of frameworks all have one.
+    void automatic_acknowledgements()
+    {
+        bool const is_temporary = m_queue.exclusive || m_queue.auto_delete || !m_queue.durable;
+        if (m_question.disturbance != Disturbance::move_leaders && (!is_temporary || !m_question.connections.empty()) &&
+            std::ranges::any_of(m_use.consumers.known(), [&](ConsumerPlace const& consumer) {
+                return !consumer.acknowledges && disconnects(m_question, consumer) == Chance::yes;
+            })) {
+            add(k_consumer_auto_ack,
+                "a consumer without acknowledgements is disconnected: what it has received and not yet processed can "
+                "be lost",
+                "let it acknowledge messages", std::nullopt);
         }
     }
 
@@ -251,7 +272,8 @@ private:
     {
         auto loss = all_messages(LossCause::unsynchronised, Chance::maybe);
         if (!loss && is_split() && m_use.receives) {
-            loss = Loss{.cause = LossCause::unsynchronised, .certain = false};
+            loss =
+                Loss{.cause = LossCause::unsynchronised, .certain = false, .awaits_statistics = m_use.awaits_counters};
         }
         if (loss) {
             add(k_messages_unsynchronised,

@@ -15,6 +15,7 @@ inline constexpr char const* k_messages_unsynchronised = "STOP-MESSAGES-UNSYNCHR
 inline constexpr char const* k_messages_unroutable = "STOP-MESSAGES-UNROUTABLE";
 inline constexpr char const* k_messages_unconfirmed = "STOP-MESSAGES-UNCONFIRMED";
 inline constexpr char const* k_delivery_limit = "STOP-DELIVERY-LIMIT";
+inline constexpr char const* k_consumer_auto_ack = "STOP-CONSUMER-AUTO-ACK";
 inline constexpr char const* k_manual_sync = "STOP-MANUAL-SYNC";
 
 struct QueueLosses {

@@ -15,6 +15,7 @@ namespace rmqha::safety {
 struct ConsumerPlace {
     std::string connection{};
     std::string node{};
+    bool acknowledges = true;
 };
 
 /// What a queue holds, and who uses it.
@@ -25,8 +26,8 @@ struct QueueUse {
     base::Told<std::vector<ConsumerPlace>> consumers{};
     std::string owner{};         ///< the connection of an exclusive queue; empty: not known
     bool has_statistics = false; ///< the broker collects them, so what is missing here may come soon
-    bool receives = false;       ///< it is being published to; only read where RabbitMQ has mirrors
-    /// Within the last minute, from a publisher that is not known to wait for confirms; only read for a kill.
+    bool receives = false;       ///< it is being published to; only read for a step that restarts nodes
+    /// Within the last minute, from a publisher that is not known to wait for confirms.
     bool received_unconfirmed = false;
     /// Its next figures may differ: a classic queue has just grown, and the counters of its publishers are yet to come;
     /// or a quorum queue looks empty, as it does after an election until its next tick.

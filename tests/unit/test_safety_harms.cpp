@@ -153,13 +153,28 @@ TEST_CASE("a mirrored queue loses messages without a synchronised mirror, and in
     CHECK(one.harms(Disturbance::kill, "r2@h2").empty());
 }
 
-TEST_CASE("RabbitMQ 3 drops what is published to a classic queue whose node is down", "[safety]")
+TEST_CASE("what is published to a classic queue whose node is down is lost, on RabbitMQ 4 only without confirms",
+          "[safety]")
 {
     Bystander one;
     one.use().receives = true;
     CHECK(one.harms(Disturbance::stop) == "QUEUE-OFFLINE");
-    one.facts.snapshot.nodes.front().version = "3.13.7";
+    if (GENERATE(true, false)) {
+        one.facts.snapshot.nodes.front().version = "3.13.7";
+    } else {
+        one.use().received_unconfirmed = true;
+    }
     CHECK(one.harms(Disturbance::stop) == "QUEUE-OFFLINE, MESSAGES-UNROUTABLE ?");
+}
+
+TEST_CASE("a consumer without acknowledgements is a warning, but for a temporary queue", "[safety]")
+{
+    Bystander one;
+    one.use().consumers = Bystander::Places{{.connection = "a", .node = "r2@h2", .acknowledges = false}};
+    CHECK(one.harms(Disturbance::drain, "r2@h2") == "CONSUMER-AUTO-ACK");
+    CHECK(one.harms(Disturbance::drain, "r3@h3").empty());
+    one.queue().durable = false;
+    CHECK(one.harms(Disturbance::drain, "r2@h2").empty());
 }
 
 TEST_CASE("only a kill loses what a classic queue has received without confirms", "[safety]")

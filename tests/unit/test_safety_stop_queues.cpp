@@ -226,7 +226,7 @@ TEST_CASE("a queue that is not durable is deleted with its node; an exclusive on
     queue_of(facts).durable = false;
     auto const one = the("STOP-QUEUE-DELETED", facts, k_first);
     CHECK(one.severity == Severity::warning);
-    CHECK(one.reason == "it is not durable: deleted with r1@h1, and with its messages (7)");
+    CHECK(one.reason == "it is not durable, and is deleted when r1@h1 stops, with 7 messages");
     CHECK(the("STOP-QUEUE-DELETED", facts, {.nodes = {"r1@h1"}, .strict = true}).severity == Severity::critical);
     queue_of(facts).exclusive = true;
     CHECK(objections(facts, {.nodes = {"r1@h1"}, .strict = true}).empty());

@@ -11,7 +11,7 @@ from lab.program import ANY, ROOT, commands_of
 from lab.wait import wait_until
 from lab.witness import QUORUM, take_all
 from oracles.bystanders.commands import COMMANDS, NOT_DISTURBING, TESTED_ELSEWHERE
-from system.flow.clients import Consumer, Publisher
+from system.flow.clients import Application, Consumer
 
 
 @pytest.fixture(scope="module")
@@ -25,6 +25,19 @@ def plant(vhost, cleanup):
     """List it after `vhost`."""
     return lambda **places: cleanup.enter_context(
         Bystanders(vhost, {kind.replace("_", "-"): node for kind, node in places.items()}))
+
+
+class Sender(Application):
+    def __init__(self, vhost, queue, confirms):
+        super().__init__(vhost, "sender")
+        self.queue = queue
+        if confirms:
+            self.channel.confirm_delivery()
+        self.start()
+
+    def step(self):
+        self.channel.basic_publish("", self.queue, b"x", PERSISTENT)
+        self.connection.sleep(0.2)
 
 
 def node_name(cluster, number):
@@ -134,13 +147,25 @@ class TestDrills:
             celery.start()
             assert celery.unfinished() == set()
 
-    def test_a_drill_spares_what_rabbitmq_3_would_drop_for_a_queue_that_is_down(self, vhost, plant):
-        if vhost.cluster.version >= (4, 0):
-            pytest.skip("RabbitMQ 4 refuses such messages")
+    @pytest.mark.parametrize("confirms", [False, True])
+    def test_a_drill_spares_what_would_be_dropped_for_a_queue_that_is_down(self, vhost, plant, confirms):
         plant(persistent=2)
-        with Publisher(vhost, "sender", "", ["persistent"]):
-            wait_until("it is seen to be published to", lambda: "STOP-MESSAGES-UNROUTABLE" in vhost.rmqha("failover can-stop 2"))
-            assert "--accept unroutable-messages" in vhost.rmqha("failover drill --on 2 --fault restart", exits=1).flat
+        with Sender(vhost, "persistent", confirms):
+            wait_until("it is seen to be published to", lambda: vhost.cluster.api(
+                "GET", f"queues/{vhost.path}/persistent").get("message_stats", {}).get("publish", 0) > SIZE)
+            is_noticed = confirms and vhost.cluster.version >= (4, 0)
+            said = vhost.rmqha("failover drill --on 2 --fault restart --dry-run", exits=0 if is_noticed else 1)
+            assert is_noticed or "--accept unroutable-messages" in said.flat
+
+    def test_a_consumer_without_acknowledgements_is_warned_of(self, vhost, plant):
+        others = plant(persistent=2)
+        with Holder(others.connect(3)) as consumer:
+            consumer.channel.basic_consume("persistent", lambda *_: None, auto_ack=True)
+            consumer.start()
+            wait_until("it is listed", lambda: any(
+                one["channel_details"] for one in vhost.cluster.api("GET", f"consumers/{vhost.path}")))
+            for line in ("failover drill --on 3 --fault close-connections", f"client close {consumer.address}"):
+                assert "a consumer without acknowledgements" in vhost.rmqha(line + " --dry-run").flat
 
     @pytest.mark.parametrize("how", ["ack", "hold"])
     def test_only_messages_that_are_gone_are_lost(self, vhost, how):
