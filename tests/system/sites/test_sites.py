@@ -481,7 +481,7 @@ class TestSwitch:
             return scene.site(command, exits=64).flat
 
         scene.set_up()
-        assert '1 message of queue "replies"' in said_beside_replies(scene.east, "switch")
+        assert '1 message of queue "replies"' in said_beside_replies(scene.east, "switch --accept transient")
         scene.east.kill()
         scene.declare_disaster()
         scene.east.start()
