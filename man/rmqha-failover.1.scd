@@ -410,7 +410,7 @@ not passed.
 	lost, and counted. Downtimes and other times that depend on confirms are not known.
 
 *--no-mandatory*
-	@help. While a durable classic queue's node is down, RabbitMQ 3 drops messages for it, but still confirms them.
+	@help. While a durable classic queue's node is down, RabbitMQ before 3.13 can confirm and drop messages for it.
 
 *--confirm-timeout* _DURATION_
 	@help.

@@ -604,7 +604,7 @@ would be deleted or lose messages. *rmqha failover can-stop* gives the same answ
 |  The messages of a mirrored queue
 :  A stop or kill of its last synchronised replica; a partition
 :  _unsynchronised-mirrors_
-|  What is published to an unreplicated classic queue meanwhile; from RabbitMQ 4 on, only if a publisher in its vhost uses no confirms
+|  What is published to an unreplicated classic queue meanwhile; from RabbitMQ 3.13 on, only if a publisher in its vhost uses no confirms
 :  A stop or kill of its node
 :  _unroutable-messages_
 |  Not known, because this user cannot see all queues

@@ -237,14 +237,14 @@ private:
         }
     }
 
-    /// RabbitMQ 4 refuses them, which only a publisher with confirms notices.
+    /// From 3.13 on, RabbitMQ refuses them, which only a publisher with confirms notices.
     void unroutable_messages()
     {
         bool const drops_all = drops_while_unavailable(m_snapshot);
         if (m_use.receives && (drops_all || m_use.received_unconfirmed)) {
             add(k_messages_unroutable,
                 fmt::format("it is being published to, and while {} is down, {}", m_queue.leader,
-                            drops_all ? "RabbitMQ 3 confirms and drops new messages unless they are mandatory"
+                            drops_all ? "the broker confirms and drops new messages unless they are mandatory"
                                       : "messages that are published without confirms are dropped unnoticed"),
                 drops_all ? "stop its publishers meanwhile, or use a quorum queue"
                           : "stop its publishers meanwhile, turn on publisher confirms, or use a quorum queue",

@@ -1,4 +1,5 @@
 #include "release/features.hpp"
+#include "release/features.hpp"
 #include "support/brokers.hpp"
 #include "support/catch.hpp"
 #include "support/running_rmqha.hpp"
@@ -126,7 +127,7 @@ TEST_CASE("a drill reports what RabbitMQ 3 confirms and drops while a classic qu
     test::LiveCluster const cluster;
     std::vector<std::string> const options{"--queue-type", "classic", "--no-mandatory", "--hold", "3s",
                                            "--patience",   "10s"};
-    bool const drops = cluster.version() < "4";
+    bool const drops = release::has(cluster.version(), release::Feature::drops_for_unavailable_queues);
     auto const drilled = drops ? drill_with_losses(cluster, options) : drill(cluster, options);
     INFO(drilled.report.dump() << drilled.errors);
     REQUIRE(drilled.report.is_object());

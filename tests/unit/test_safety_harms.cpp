@@ -153,15 +153,17 @@ TEST_CASE("a mirrored queue loses messages without a synchronised mirror, and in
     CHECK(one.harms(Disturbance::kill, "r2@h2").empty());
 }
 
-TEST_CASE("what is published to a classic queue whose node is down is lost, on RabbitMQ 4 only without confirms",
+TEST_CASE("what is published to a classic queue whose node is down is lost, from 3.13 on only without confirms",
           "[safety]")
 {
     Bystander one;
     one.use().receives = true;
     CHECK(one.harms(Disturbance::stop) == "QUEUE-OFFLINE");
     if (GENERATE(true, false)) {
-        one.facts.snapshot.nodes.front().version = "3.13.7";
+        one.facts.snapshot.nodes.front().version = "3.10.8";
     } else {
+        one.facts.snapshot.nodes.front().version = "3.13.7";
+        CHECK(one.harms(Disturbance::stop) == "QUEUE-OFFLINE");
         one.use().received_unconfirmed = true;
     }
     CHECK(one.harms(Disturbance::stop) == "QUEUE-OFFLINE, MESSAGES-UNROUTABLE ?");

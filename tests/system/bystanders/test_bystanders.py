@@ -153,7 +153,7 @@ class TestDrills:
         with Sender(vhost, "persistent", confirms):
             wait_until("it is seen to be published to", lambda: vhost.cluster.api(
                 "GET", f"queues/{vhost.path}/persistent").get("message_stats", {}).get("publish", 0) > SIZE)
-            is_noticed = confirms and vhost.cluster.version >= (4, 0)
+            is_noticed = confirms and vhost.cluster.version >= (3, 13)
             said = vhost.rmqha("failover drill --on 2 --fault restart --dry-run", exits=0 if is_noticed else 1)
             assert is_noticed or "--accept unroutable-messages" in said.flat
 
