@@ -104,8 +104,9 @@ void Leadership::join(base::TimePoint deadline)
     amqp::QueueSpec spec{.name = management::k_failover_queue};
     spec.arguments = {{"x-queue-type", {"quorum"}}, {"x-single-active-consumer", {true}}};
     channel.declare_queue(spec, deadline);
-    m_writer.emplace(m_connector.connect_to(m_at.node, deadline), m_at.node, m_clock, m_post);
-    m_writer->select_confirms(deadline);
+    auto writing = m_connector.connect_to(m_at.node, deadline);
+    writing->select_confirms(deadline);
+    m_writer.emplace(std::move(writing), m_at.node, m_clock, m_post);
     if (auto const written = m_writer->write(token_text({.number = 0, .holder = m_holder, .nodes = {}}),
                                              std::min(deadline, m_clock.now() + m_times.record));
         written.outcome != Written::Outcome::confirmed) {

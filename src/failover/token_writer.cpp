@@ -62,11 +62,6 @@ TokenWriter::~TokenWriter()
     m_channel->listen(nullptr);
 }
 
-void TokenWriter::select_confirms(base::TimePoint deadline)
-{
-    m_channel->select_confirms(deadline);
-}
-
 void TokenWriter::on_confirm(amqp::Confirm const& confirm)
 {
     if (confirm.tag >= m_answered) {

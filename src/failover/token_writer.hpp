@@ -35,13 +35,12 @@ PostToken make_token_poster(session::Session& session);
 /// lost, and Interrupted. Not thread-safe.
 class TokenWriter final : private amqp::Listener {
 public:
+    /// `channel` is in confirm mode.
     TokenWriter(std::unique_ptr<amqp::Channel> channel, config::Node node, base::Clock const& clock, PostToken post);
     TokenWriter(TokenWriter const&) = delete;
     TokenWriter& operator=(TokenWriter const&) = delete;
     ~TokenWriter() override;
 
-    /// Call it first.
-    void select_confirms(base::TimePoint deadline);
     /// A token that runs into an alarm is posted, and its first copy arrives when the alarm is over. By then its number
     /// is out of date, or it is the same token.
     Written write(std::string const& body, base::TimePoint deadline);
