@@ -117,7 +117,7 @@ std::string drill_page(DrillReport const& report, output::Layout layout)
         text += fmt::format("longest time to elect another leader {}\n", base::format_duration(*totals.leader_moved));
     }
     if (totals.left > 0) {
-        text += fmt::format("{} still in the queue at the end, held by another consumer\n", base::format_count(totals.left));
+        text += fmt::format("{} still in the queue at the end\n", base::format_count(totals.left));
     }
     if (totals.unknown > 0) {
         text += fmt::format("{} missing from a queue that could not be counted\n", base::format_count(totals.unknown));
