@@ -166,7 +166,7 @@ ExitCode drain_node(Context& context, DrainOptions const& options)
     require_own_nodes(context, access.runner());
     auto& console = context.console;
     // --force has always meant a drain without checks.
-    std::erase_if(losses, [&](auto const& harm) { return options.force && harm.queue.empty(); });
+    std::erase_if(losses, [&](auto const& harm) { return options.force && safety::is_unchecked(harm); });
     if (!losses.empty() && !context.confirmed(safety::with_losses("drain " + node, losses))) {
         console.note("the node was not drained");
         return ExitCode::no;

@@ -51,7 +51,7 @@ void warn_of_losses(Context& context, local::LocalCluster const& cluster, std::v
         }
         session::OtherSession session(context, {.vhost = {}, .context = cluster.name}, context.stop);
         auto const harms = safety::deletions_by(session, step, {.timeout = std::chrono::seconds(2), .wait = {}});
-        if (!harms.empty() && harms.front().queue.empty()) {
+        if (std::ranges::any_of(harms, safety::is_unchecked)) {
             context.console.note("the queues could not be checked for losses");
         } else {
             safety::Gate(context).announce(harms);

@@ -19,6 +19,7 @@
 #include "maintenance/rolling_procedure.hpp"
 #include "output/text.hpp"
 #include "runner/tool.hpp"
+#include "safety/rebalance.hpp"
 #include "session/connection.hpp"
 
 #include <fmt/format.h>
@@ -171,7 +172,7 @@ std::string rebalance_leaders(Context& context, BrokerAccess& access)
     try {
         auto const snapshot = access.brokers().ask().snapshot;
         runner::run_well(access.runner(), access.names().front(),
-                         {.argv = {"rabbitmq-queues", "rebalance", safety::may_rebalance(snapshot) ? "all" : "quorum"},
+                         {.argv = safety::rebalance_command(snapshot),
                           .input = {},
                           .deadline = context.clock.now() + k_balance_time},
                          context.stop);

@@ -12,9 +12,10 @@ namespace rmqha::cmd {
 
 std::string bystander_loss_text(safety::Objection const& harm)
 {
-    return harm.queue.empty() ? fmt::format("{} were {}", harm.object, harm.reason)
-                              : fmt::format("{} {} {} ({})", harm.object, harm.loss->certain ? "lost" : "may have lost",
-                                            amount_of(*harm.loss), text_of(harm.loss->cause));
+    return safety::is_unchecked(harm)
+               ? fmt::format("{} were {}", harm.object, harm.reason)
+               : fmt::format("{} {} {} ({})", harm.object, harm.loss->certain ? "lost" : "may have lost",
+                             amount_of(*harm.loss), text_of(harm.loss->cause));
 }
 
 std::string bystander_losses_page(safety::Harms const& losses, output::Layout layout)

@@ -10,8 +10,7 @@
 #include "base/units.hpp"
 #include "output/json.hpp"
 #include "output/table.hpp"
-#include "safety/harms.hpp"
-#include "safety/replicas.hpp"
+#include "safety/rebalance.hpp"
 #include "session/connection.hpp"
 
 #include <fmt/format.h>
@@ -25,8 +24,6 @@ using queues::Leaders;
 
 constexpr base::milliseconds k_rebalance_time = std::chrono::minutes(2);       ///< when no --deadline says otherwise
 constexpr base::milliseconds k_zone_rebalance_time = std::chrono::minutes(10); ///< a tool runs for each leader
-
-constexpr auto k_queue_list_time = std::chrono::seconds(10);
 
 struct RebalanceOptions {
     bool ignore_zones = false;
@@ -95,32 +92,6 @@ void spread_leaders(Context& context, queues::Rebalancer& rebalancer)
     }
 }
 
-/// Returns the cluster as it is now. Throws Error(unavailable) if moving leaders can lose messages.
-health::Snapshot require_safe_move(Context& context)
-{
-    auto snapshot = health::Snapshots(context, {}).take(context.clock.now() + k_queue_list_time);
-    if (auto const verdict = safety::may_rebalance(snapshot); !verdict) {
-        throw base::Error(base::ExitCode::unavailable, verdict.refusal, verdict.remedy);
-    }
-    return snapshot;
-}
-
-/// A mirrored queue whose leader moves gets new, empty mirrors.
-void move_leaders(Context& context, queues::Rebalancer& rebalancer)
-{
-    auto const snapshot = require_safe_move(context); // the question may have taken long
-    try {
-        rebalancer.run(k_rebalance_time);
-        safety::restore_replicas(context, safety::replicas_of(snapshot));
-    } catch (...) {
-        if (!safety::may_rebalance(snapshot, {.synchronises = false})) {
-            context.console.warn("mirrored queues that have moved may lack a synchronised mirror; once the leaders "
-                                 "have stopped moving, run in each vhost: rmqha queue sync --all");
-        }
-        throw;
-    }
-}
-
 base::ExitCode rebalance(Context& context, RebalanceOptions const& options)
 {
     auto const deadline = deadline_after_login(context, k_rebalance_time);
@@ -167,7 +138,7 @@ base::ExitCode rebalance(Context& context, RebalanceOptions const& options)
         answer_rebalance(context, {before, expected, share + " would move", "AFTER (ABOUT)"}, layout);
         return success;
     }
-    require_safe_move(context);
+    safety::require_safe_move(context);
     rebalancer.check();
     console.note(share + " would move:\n" +
                  table_of({.width = console.width()}, before, expected.of_node, "AFTER (ABOUT)"));
@@ -176,7 +147,7 @@ base::ExitCode rebalance(Context& context, RebalanceOptions const& options)
         return base::ExitCode::no;
     }
     if (before.moves() > 0) {
-        move_leaders(context, rebalancer);
+        safety::move_leaders(context, rebalancer, k_rebalance_time);
     }
     if (!rebalancer.transfers().empty()) {
         spread_leaders(context, rebalancer);

@@ -2,7 +2,7 @@
 
 #include "base/units.hpp"
 #include "health/findings.hpp"
-#include "safety/harms.hpp"
+#include "safety/rebalance.hpp"
 
 #include <fmt/format.h>
 

@@ -31,12 +31,17 @@ void add_unchecked_queues(StopFacts const& facts, Harms& out)
 
 Objection unchecked_queues(std::string const& reason, std::string const& remedy)
 {
-    return {.code = "STOP-NOT-KNOWN",
+    return {.code = k_not_known,
             .severity = health::Severity::unknown,
             .object = "queues",
             .reason = "not checked for losses: " + reason,
             .remedy = remedy,
             .loss = Loss{.cause = LossCause::unchecked, .certain = false}};
+}
+
+bool is_unchecked(Objection const& harm)
+{
+    return harm.loss && harm.queue.empty();
 }
 
 Harms harms_of(StopFacts const& facts, StopQuestion const& step)
@@ -81,7 +86,7 @@ std::string losses_text(Harms const& losses)
     Objection const* largest = nullptr;
     Loss sum{.messages = 0U};
     for (auto const& harm : losses) {
-        if (harm.queue.empty()) {
+        if (is_unchecked(harm)) {
             continue;
         }
         bool const is_first = queues.insert(harm.object).second;
@@ -101,29 +106,6 @@ std::string losses_text(Harms const& losses)
 std::string with_losses(std::string const& action, Harms const& losses)
 {
     return losses.empty() ? action : fmt::format("{}, and lose {}", action, losses_text(losses));
-}
-
-RebalanceVerdict may_rebalance(health::Snapshot const& snapshot, RebalanceIntent intent)
-{
-    StopFacts const facts{.user = {}, .snapshot = snapshot, .members = {}, .hidden_vhosts = snapshot.hidden_vhosts};
-    auto const harms = harms_of(facts, {.nodes = {}, .disturbance = Disturbance::move_leaders});
-    auto const losses = losses_among(harms);
-    if (!losses.empty() && losses.front().queue.empty()) {
-        return {.refusal = "mirrors may be unsynchronised, as the queues were " + losses.front().reason,
-                .remedy = "Use a user with the tag administrator, who can query the management API."};
-    }
-    if (!losses.empty()) {
-        return {.refusal = fmt::format("{} of the queues {} an unsynchronised mirror, such as {}: moving their leaders "
-                                       "would lose messages",
-                                       base::format_count(losses.size()), losses.size() == 1 ? "has" : "have",
-                                       losses.front().object),
-                .remedy = "Synchronise them first, in each vhost: rmqha queue sync --all"};
-    }
-    if (!intent.synchronises && !harms.empty()) {
-        return {.refusal = fmt::format("{}: {}; rmqha queue rebalance synchronises them again", harms.front().object,
-                                       harms.front().reason)};
-    }
-    return {};
 }
 
 } // namespace rmqha::safety

@@ -21,23 +21,12 @@ Harms losses_among(Harms harms);
 bool is_outage(Objection const& harm);
 /// The harm that stands for queues which could not be checked. Pure.
 Objection unchecked_queues(std::string const& reason, std::string const& remedy = {});
+/// Whether it is that one. It comes first among the harms of a step. Pure.
+bool is_unchecked(Objection const& harm);
 
 /// `500 messages of queue "a" in vhost "/" and of 2 more queues`. There must be at least one loss. Pure.
 std::string losses_text(Harms const& losses);
 /// "ACTION, and lose ...", or only the action. Pure.
 std::string with_losses(std::string const& action, Harms const& losses);
-
-/// Why the broker must not rebalance the leaders of all queues; empty when it may.
-struct RebalanceVerdict {
-    std::string refusal{};
-    std::string remedy{};
-
-    explicit operator bool() const noexcept { return refusal.empty(); }
-};
-/// `synchronises`: the caller restores the mirrors afterwards, see restore_replicas(). Pure.
-struct RebalanceIntent {
-    bool synchronises = true;
-};
-RebalanceVerdict may_rebalance(health::Snapshot const& snapshot, RebalanceIntent intent = {});
 
 } // namespace rmqha::safety

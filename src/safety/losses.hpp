@@ -17,6 +17,7 @@ inline constexpr char const* k_messages_unconfirmed = "STOP-MESSAGES-UNCONFIRMED
 inline constexpr char const* k_delivery_limit = "STOP-DELIVERY-LIMIT";
 inline constexpr char const* k_consumer_auto_ack = "STOP-CONSUMER-AUTO-ACK";
 inline constexpr char const* k_manual_sync = "STOP-MANUAL-SYNC";
+inline constexpr char const* k_not_known = "STOP-NOT-KNOWN";
 
 struct QueueLosses {
     std::vector<Objection> objections{};

@@ -1,5 +1,6 @@
 #include "safety/gate.hpp"
 #include "safety/harms.hpp"
+#include "safety/rebalance.hpp"
 #include "safety/replicas.hpp"
 #include "support/catch.hpp"
 #include "support/stop_samples.hpp"
@@ -267,6 +268,7 @@ TEST_CASE("leaders may be rebalanced only when every mirror is known to be synch
     snapshot.queues->push_back(test::healthy_queue("quorum"));
     snapshot.queues->back().online = std::vector<std::string>{"r1@h1"};
     REQUIRE(safety::may_rebalance(snapshot));
+    CHECK(safety::rebalance_command(snapshot).back() == "all");
 
     std::string reason;
     SECTION("a mirror is behind")
@@ -287,6 +289,7 @@ TEST_CASE("leaders may be rebalanced only when every mirror is known to be synch
     auto const verdict = safety::may_rebalance(snapshot);
     CHECK_FALSE(verdict);
     CHECK_THAT(verdict.refusal, Catch::Contains(reason));
+    CHECK(safety::rebalance_command(snapshot).back() == "quorum");
 }
 
 TEST_CASE("who does not synchronise mirrors moves no leader that would need it", "[safety]")
