@@ -168,7 +168,8 @@ either if they have crashed on a running node, or are non-voters.
 *STOP-NOT-KNOWN*
 	UNKNOWN, for one of these reasons: queues, members, alarms or the nodes' views of each other could not be queried;
 	a quorum queue has no leader; this user may not see some vhosts; a node that may be running has no known Erlang
-	name; or a node does not answer, but its peers do not report it as down.
+	name; or a node does not answer, but its peers do not report it as down. A warning for a queue that holds messages
+	and is of a type that rmqha does not know.
 
 Empty exclusive queues are counted in the table, but raise no objection. A node that is already down, according to its peers, can be stopped.
 

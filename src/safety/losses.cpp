@@ -59,9 +59,11 @@ bool disconnects_consumer(QueueUse const& use, StopQuestion const& question)
 
 bool drops_while_unavailable(health::Snapshot const& snapshot)
 {
-    return std::ranges::any_of(snapshot.nodes, [](health::Node const& node) {
+    auto const drops = [](health::Node const& node) {
         return release::is_known_to_have(node.version, release::Feature::drops_for_unavailable_queues);
-    });
+    };
+    auto const has_version = [](health::Node const& node) { return release::parse_version(node.version).has_value(); };
+    return std::ranges::any_of(snapshot.nodes, drops) || std::ranges::none_of(snapshot.nodes, has_version);
 }
 
 bool synchronises_by_itself(health::Queue const& queue, health::Snapshot const& snapshot)
@@ -91,6 +93,8 @@ public:
             exclusive();
         } else if (m_queue.type == "classic") {
             classic();
+        } else if (m_queue.type != "stream") {
+            unknown_type();
         }
         automatic_acknowledgements();
         return std::move(m_losses);
@@ -184,6 +188,18 @@ private:
             transient_messages();
             unconfirmed_messages();
             unroutable_messages();
+        }
+    }
+
+    /// Of a plugin.
+    void unknown_type()
+    {
+        if (auto const loss = all_messages(LossCause::unchecked, Chance::maybe);
+            loss && restarts_node(m_question, m_queue.leader)) {
+            add(k_not_known,
+                fmt::format("it may lose {} when {} stops: rmqha does not know the queue type {}", amount_of(*loss),
+                            m_queue.leader, m_queue.type),
+                "wait until it is empty", loss);
         }
     }
 

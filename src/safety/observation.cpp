@@ -118,7 +118,8 @@ Harms deletions_by(session::Session& session, StopQuestion const& step, UseQuery
         add_owners(session, facts, step, session.clock.now() + query.timeout);
     }
     auto harms = harms_of(facts, step);
-    std::erase_if(harms, [](Objection const& harm) { return is_outage(harm) || harm.code == "STOP-NOT-KNOWN"; });
+    std::erase_if(harms,
+                  [](Objection const& harm) { return is_outage(harm) || (harm.code == k_not_known && !harm.loss); });
     return harms;
 }
 

@@ -86,6 +86,28 @@ TEST_CASE("messages are not taken for persistent until the broker says so", "[sa
     CHECK(one.harms(Disturbance::stop) == "QUEUE-OFFLINE, MESSAGES-TRANSIENT 7?");
 }
 
+TEST_CASE("a queue of an unknown type is not taken for one that keeps its messages", "[safety]")
+{
+    Bystander one;
+    one.queue().type = "delayed";
+    CHECK_THAT(one.harms(Disturbance::stop), Catch::Contains("NOT-KNOWN 7?"));
+    CHECK(one.harms(Disturbance::stop, "r2@h2").empty());
+    one.use().messages = 0U;
+    CHECK_THAT(one.harms(Disturbance::stop), !Catch::Contains("NOT-KNOWN"));
+}
+
+TEST_CASE("a broker of an unknown version may drop messages for a queue that is down", "[safety]")
+{
+    Bystander one;
+    one.use().receives = true;
+    for (auto& node : one.facts.snapshot.nodes) {
+        node.version.clear();
+    }
+    CHECK(one.harms(Disturbance::stop) == "QUEUE-OFFLINE, MESSAGES-UNROUTABLE ?");
+    one.facts.snapshot.nodes.back().version = "4.2.0";
+    CHECK(one.harms(Disturbance::stop) == "QUEUE-OFFLINE");
+}
+
 TEST_CASE("a queue that is not durable goes with its node, and costs nothing if it is empty", "[safety]")
 {
     Bystander one;
