@@ -464,8 +464,8 @@ You can also remove a node that is down, or whose host no longer exists; such a 
 its old data. If queues still list a node that was removed or reset earlier, this command removes it from their
 members. To replace the members that queues and streams lose, run *rmqha queue repair --all* afterwards.
 
-The question names the messages that go with the node's clients. At the end, the command synchronises the mirrors that
-replace those of the node: see *OTHER CLIENTS' MESSAGES* in *rmqha*(1).
+The question names the messages that go with the node's clients, or says that the queues could not be checked. At the
+end, the command synchronises the mirrors that replace those of the node: see *OTHER CLIENTS' MESSAGES* in *rmqha*(1).
 
 The command refuses if a queue would lose its majority or its only replica, or if that cannot be checked: see *rmqha
 failover can-stop*. Replicas on a node that is down count too, because the node could come back with them. If a Khepri

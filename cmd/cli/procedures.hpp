@@ -10,6 +10,10 @@
 #include <string>
 #include <vector>
 
+namespace rmqha::maintenance {
+class StepCosts;
+}
+
 // What commands share that work on a cluster in several steps.
 namespace rmqha::cmd {
 
@@ -27,9 +31,9 @@ struct ProcedureOptions {
     std::function<bool(procedure::Step const&)> agrees{};
     std::string subject{}; ///< node that it is about; empty: the cluster
     bool dry_run = false;  ///< takes no step, and no lock
-    /// Its steps may stop nodes that serve: what that costs their clients is a loss, too, and the queues get their
+    /// If its steps may stop nodes that serve: what that costs their clients is a loss, too, and the queues get their
     /// replicas back at the end. Needs `agrees`.
-    bool has_bystanders = false;
+    maintenance::StepCosts* costs = nullptr;
 };
 
 /// Calls `work` under lock_nodes() and after require_own_nodes(), with a World that reports steps, waits and failures

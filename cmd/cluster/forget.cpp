@@ -5,6 +5,7 @@
 
 #include "health/snapshots.hpp"
 #include "health/unreached.hpp"
+#include "maintenance/step_costs.hpp"
 #include "recover/look.hpp"
 
 #include <fmt/format.h>
@@ -101,6 +102,7 @@ ExitCode forget_node(Context& context, ForgetOptions const& options)
     auto const agrees = [&](procedure::Step const& step) {
         return context.confirmed(fmt::format("remove {} from its cluster, and lose {}", leaver, step.loss));
     };
+    maintenance::StepCosts costs(context, maintenance::UncheckedQueues::are_a_loss);
     procedure::Outcome outcome;
     run_procedure(
         context,
@@ -110,7 +112,7 @@ ExitCode forget_node(Context& context, ForgetOptions const& options)
          .agrees = agrees,
          .subject = leaver,
          .dry_run = plans,
-         .has_bystanders = true},
+         .costs = &costs},
         [&](procedure::World const& world) { outcome = membership::forget(look, {.force = options.force}, world); });
     if (!options.emit.empty() && outcome.done()) {
         auto script = script_of(outcome, *runner, fmt::format("{} leaves its cluster", leaver));

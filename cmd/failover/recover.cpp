@@ -6,6 +6,7 @@
 #include "cmd/page/steps.hpp"
 
 #include "base/error.hpp"
+#include "maintenance/step_costs.hpp"
 #include "output/text.hpp"
 #include "recover/given_up.hpp"
 #include "recover/health_check.hpp"
@@ -181,13 +182,14 @@ ExitCode recover_nodes(Context& context, RecoverOptions const& options)
     auto const runner = make_runner(context, known.names);
     auto const journal = journal_of(context, "recovery");
     auto code = ExitCode::ok;
+    maintenance::StepCosts costs(context, maintenance::UncheckedQueues::are_a_warning);
     run_procedure(context,
                   {.runner = *runner,
                    .journal = journal,
                    .timeout = k_recover_time,
                    .agrees = [&](procedure::Step const& step) { return context.confirmed(question_of(step)); },
                    .dry_run = context.dry_run(),
-                   .has_bystanders = true},
+                   .costs = &costs},
                   [&](procedure::World const& world) {
                       code = gives_up ? give_up(context, request, world) : bring_back(context, request, world);
                   });

@@ -14,7 +14,8 @@ namespace rmqha::test {
 /// A command's world with these nodes. It says only what is wrong, and no time passes there.
 class FakeContext : public cmd::Context {
 public:
-    explicit FakeContext(std::vector<config::Node> nodes) : Context(m_console, m_stop, m_clock)
+    explicit FakeContext(std::vector<config::Node> nodes, session::Network& connections = session::system_network())
+        : Context(m_console, m_stop, m_clock, connections)
     {
         m_settings.nodes = std::move(nodes);
         m_clock.advance(std::chrono::hours(1)); // no real wait meets a deadline made from it
