@@ -98,7 +98,7 @@ std::vector<health::Check> all_checks(RuleOptions const& options, bool queues)
 {
     auto checks = checks_of({}, options);
     std::erase_if(checks, [&](health::Check const& check) {
-        return !queues && check.name != "score" && health::needs_queues({check});
+        return !queues && check.name != "score" && health::needs({check}, codes::Source::queues);
     });
     return checks;
 }

@@ -63,20 +63,6 @@ base::milliseconds time_to_judge(Context& context, CheckOptions const& options)
     return std::chrono::duration_cast<base::milliseconds>(std::max(all, base::Duration::zero()) / k_share);
 }
 
-bool wants_certificates(Report const& report)
-{
-    return std::ranges::any_of(health::codes_of(report.checks), [](auto const& code) {
-        return code.starts_with("CERTIFICATE-") || code == health::k_score_low;
-    });
-}
-
-std::optional<health::ClientLimits> clients_asked(Report const& report)
-{
-    auto const codes = health::codes_of(report.checks);
-    bool const asked = std::ranges::any_of(codes, [](auto const& code) { return code.starts_with("CLIENT-"); });
-    return asked || codes.contains(health::k_score_low) ? std::optional(report.rules.clients) : std::nullopt;
-}
-
 std::vector<health::Finding> ask(Context& context, CheckOptions const& options, Report& report)
 {
     auto const& settings = context.settings();
@@ -91,18 +77,20 @@ std::vector<health::Finding> ask(Context& context, CheckOptions const& options, 
                                    .remembers = !options.state_file.empty(),
                                    .history = before.flow,
                                    .observe = options.observe};
-    auto snapshot =
-        health::take_snapshot(context, {.default_deadline = k_check_time,
-                                        .kept_back = time_for(options.alerts) + time_to_judge(context, options),
-                                        .queues = health::needs_queues(report.checks),
-                                        .traffic = wants_metrics(options),
-                                        .replica_lag = report.rules.replica_lag_max.has_value(),
-                                        .clients = clients_asked(report),
-                                        .end_to_end = health::codes_of(report.checks).contains("END-TO-END"),
-                                        .names = before.names,
-                                        .flow = health::needs_flow(report.checks) ? std::optional(flow) : std::nullopt,
-                                        .names_causes = true,
-                                        .certificates = wants_certificates(report)});
+    using codes::Source;
+    auto const needs = [&](Source source) { return health::needs(report.checks, source); };
+    auto snapshot = health::take_snapshot(
+        context, {.default_deadline = k_check_time,
+                  .kept_back = time_for(options.alerts) + time_to_judge(context, options),
+                  .queues = needs(Source::queues),
+                  .traffic = wants_metrics(options),
+                  .replica_lag = report.rules.replica_lag_max.has_value(),
+                  .clients = needs(Source::clients) ? std::optional(report.rules.clients) : std::nullopt,
+                  .end_to_end = needs(Source::test_message),
+                  .names = before.names,
+                  .flow = needs(Source::flow) ? std::optional(flow) : std::nullopt,
+                  .names_causes = true,
+                  .certificates = needs(Source::certificates)});
     snapshot.unsynced_since = health::unsynced_since(before);
     if (auto const why = why_not_reached(snapshot)) {
         std::vector findings{unreached(*why, snapshot, options.unreachable_as, report.checks)};

@@ -111,7 +111,8 @@ void check(CheckOptions const& options)
         throw Error(ExitCode::usage, "REPLICA-LAGGING: no limit to compare with",
                     "Add --replica-lag-max, the number of log entries by which a member may lag.");
     }
-    if (options.observe > base::milliseconds::zero() && !health::needs_flow(health::chosen_checks(names))) {
+    if (options.observe > base::milliseconds::zero() &&
+        !health::needs(health::chosen_checks(names), codes::Source::flow)) {
         throw Error(ExitCode::usage, "--observe: none of these checks compares counters",
                     "Add the check flow or links.");
     }

@@ -36,31 +36,11 @@ std::map<std::string, std::vector<Finding const*>> by_object(std::vector<Finding
 
 std::string in_short(Finding const& finding)
 {
-    static std::map<std::string, std::string> const k_words{
-        {"QUEUE-DOWN", "down"},
-        {"QUEUE-CRITICAL", "no spare replica"},
-        {"QUEUE-UNDER-REPLICATED", "too few replicas"},
-        {"MIRROR-UNSYNCED", "unsynced"},
-        {"STREAM-ONE-REPLICA", "only one replica"},
-        {"QUEUE-BACKLOG", "backlog"},
-        {"QUEUE-NO-CONSUMER", "no consumer"},
-        {"QUEUE-DEAD-LETTERS", "dead letters"},
-        {"CONSUMER-STUCK", "stuck consumer"},
-        {"CONSUMER-PREFETCH", "one consumer holds all"},
-        {"QUEUE-FULL", "full"},
-        {"QUEUE-POISON", "poison message"},
-        {"QUEUE-FILLS-DISK", "fills the disk"},
-        {"MESSAGE-OLD", "old message"},
-        {"MESSAGES-DROPPED", "drops messages"},
-        {"STREAM-LAG", "consumer behind"},
-        {"LINK-DOWN", "link down"},
-        {"LINK-STALLED", "link stalled"},
-    };
     if (finding.severity == Severity::unknown) {
         return "unknown";
     }
-    auto const found = k_words.find(finding.code);
-    return found == k_words.end() ? finding.code : found->second;
+    auto const* const row = codes::find(finding.code);
+    return row == nullptr ? finding.code : std::string(row->in_short);
 }
 
 std::string copies_text(health::Queue const& queue, std::set<std::string> const& running)

@@ -19,16 +19,11 @@ namespace rmqha::flow {
 
 namespace {
 
+using codes::Fact;
 using ProblemKind = management::Problem::Kind;
 
 constexpr std::uint64_t k_most_listed_channels = 5'000; ///< more take the broker too long to list with samples
 constexpr std::size_t k_most_named_connections = 50;
-
-std::vector<std::string> statistics_codes()
-{
-    return {k_consumer_stuck, k_consumer_prefetch, k_queue_poison, k_messages_unroutable,
-            k_link_stalled,   k_message_old,       k_queue_disk};
-}
 
 /// One collection, in rounds of requests: each round depends on the answers before it.
 class Examination {
@@ -104,14 +99,13 @@ private:
 
     /// The value; null after noting why `what` is not known. `plugin` is named where the broker lacks the path.
     template <typename Value>
-    Value const* value(Answer<Value> const& answer, std::vector<std::string> codes, std::string const& what,
-                       std::string const& plugin = {})
+    Value const* value(Answer<Value> const& answer, Fact fact, std::string const& what, std::string const& plugin = {})
     {
         if (auto const* const problem = problem_of(answer)) {
             bool const absent = problem->kind == ProblemKind::not_supported;
             bool const lasting = absent || problem->kind == ProblemKind::permission;
-            if (std::ranges::none_of(m_gaps, [&](Gap const& gap) { return gap.reason.starts_with(what); })) {
-                m_gaps.push_back({lasting ? Gap::Kind::unsupported : Gap::Kind::failed, std::move(codes),
+            if (m_unknown.insert(what).second) {
+                m_gaps.push_back({lasting ? Gap::Kind::unsupported : Gap::Kind::failed, fact,
                                   fmt::format("{} not known: {}", what, problem->reason),
                                   absent && !plugin.empty() ? "rabbitmq-plugins enable " + plugin : ""});
             }
@@ -131,7 +125,7 @@ private:
         for (auto const& node : m_request.remembers && !m_request.focus ? m_cluster.running : std::set<std::string>{}) {
             request(k_logins_path + base::percent_encoded(node), [this, node](auto const& result) {
                 auto const answer = read_failed_logins(result);
-                if (auto const* const failed = value(answer, {k_logins_failing}, "failed logins")) {
+                if (auto const* const failed = value(answer, Fact::logins, "failed logins")) {
                     m_facts.failed_logins[node] = *failed;
                 }
             });
@@ -144,8 +138,7 @@ private:
         if (m_may_hide_shovels) {
             request(k_plugins_path, [this](auto const& result) {
                 if (has_shovel_plugin(result)) {
-                    m_gaps.push_back({Gap::Kind::unsupported,
-                                      {k_link_down},
+                    m_gaps.push_back({Gap::Kind::unsupported, Fact::links,
                                       "shovels not known: their plugin runs without its management plugin",
                                       "rabbitmq-plugins enable rabbitmq_shovel_management"});
                 }
@@ -166,10 +159,9 @@ private:
                 m_may_hide_shovels = !m_facts.has_shovel_definitions;
                 return; // most clusters have neither shovels nor their plugin
             }
-            if (auto const* const running = value(answer, {k_link_down}, "shovels", "rabbitmq_shovel_management")) {
+            if (auto const* const running = value(answer, Fact::links, "shovels", "rabbitmq_shovel_management")) {
                 if (!m_facts.has_shovel_definitions) {
-                    m_gaps.push_back({Gap::Kind::unsupported,
-                                      {k_link_down},
+                    m_gaps.push_back({Gap::Kind::unsupported, Fact::links,
                                       "shovels that have no status, or are hidden from this user",
                                       "give it the tag policymaker, and permissions in their vhosts"});
                 }
@@ -184,7 +176,7 @@ private:
         request(k_federation_links_path, [this](auto const& result) {
             auto const answer = read_federation_links(result);
             if (auto const* const links =
-                    value(answer, {k_link_down}, "federation links", "rabbitmq_federation_management")) {
+                    value(answer, Fact::links, "federation links", "rabbitmq_federation_management")) {
                 m_facts.links.insert(m_facts.links.end(), links->begin(), links->end());
                 m_knows_federation = true;
             }
@@ -196,7 +188,7 @@ private:
     {
         auto const* const problem = problem_of(m_cluster.totals);
         m_gaps.push_back(
-            {Gap::Kind::unsupported, statistics_codes(),
+            {Gap::Kind::unsupported, Fact::statistics,
              "message rates not known: " + (problem != nullptr ? problem->reason : "management.rates_mode is none"),
              "stuck consumers and lost messages show only with management statistics and rates_mode = basic"});
         m_facts.has_statistics = false;
@@ -221,18 +213,16 @@ private:
             auto path = queue_details_path(queue.key);
             request(std::move(path), [this, listed = std::move(queue)](auto const& result) {
                 auto const answer = read_queue_details(result, listed);
-                auto codes = statistics_codes();
-                codes.emplace_back(k_queue_full);
                 if (is_gone(answer)) {
                     m_facts.unexamined.erase(listed.key);
-                } else if (auto const* const examined = value(answer, codes, "statistics of queues")) {
+                } else if (auto const* const examined = value(answer, Fact::queue_details, "statistics of queues")) {
                     m_facts.unexamined.erase(listed.key);
                     m_facts.queues[listed.key] = *examined;
                 }
             });
         }
         if (queues.size() > asked) {
-            m_gaps.push_back({Gap::Kind::undecided, statistics_codes(),
+            m_gaps.push_back({Gap::Kind::undecided, Fact::queue_details,
                               fmt::format("{} of {} queues with messages were examined in this run",
                                           base::format_count(asked), base::format_count(queues.size()))});
         }
@@ -244,7 +234,7 @@ private:
         if ((m_request.remembers || m_request.focus) && std::ranges::any_of(m_cluster.queues, is_stream)) {
             request(k_stream_consumers_path, [this](auto const& result) {
                 auto const answer = read_stream_consumers(result);
-                if (auto const* const consumers = value(answer, {k_stream_lag}, "consumers of streams")) {
+                if (auto const* const consumers = value(answer, Fact::stream_consumers, "consumers of streams")) {
                     m_facts.stream_consumers = *consumers;
                 }
             });
@@ -265,15 +255,14 @@ private:
             return;
         }
         if (m_totals->channels > k_most_listed_channels) {
-            m_gaps.push_back({Gap::Kind::unsupported,
-                              {k_messages_unroutable},
+            m_gaps.push_back({Gap::Kind::unsupported, Fact::publishers,
                               "publishers not known: too many channels to list",
                               "set a limit for all of them together with --unroutable-max"});
             return;
         }
         request(channels_path({}), [this](auto const& result) {
             auto const answer = read_channels(result);
-            auto const* const channels = value(answer, {k_messages_unroutable}, "publishers");
+            auto const* const channels = value(answer, Fact::publishers, "publishers");
             for (auto const& channel : channels != nullptr ? *channels : std::vector<Channel>{}) {
                 if (channel.traffic.published.rate > 0 || channel.traffic.unroutable.rate > 0) {
                     m_facts.channels[channel.name] = channel;
@@ -293,7 +282,7 @@ private:
                 nodes[{queue->vhost, queue->name}] = node_short_of_disk(*queue, m_cluster);
             }
             auto const answer = read_disk_use(result);
-            auto const* const uses = value(answer, {k_queue_disk}, "sizes of queues");
+            auto const* const uses = value(answer, Fact::disk_use, "sizes of queues");
             for (auto use : uses != nullptr ? *uses : std::vector<DiskUse>{}) {
                 use.node = nodes[use.queue];
                 if (!use.node.empty() && use.messages > 0) {
@@ -313,7 +302,7 @@ private:
             if (use.type == "quorum" && queue != m_facts.queues.end() && queue->second.unacknowledged > 0) {
                 request(log_status_path(use.queue), [this, &use](auto const& result) {
                     auto const answer = read_log_entries(result);
-                    if (auto const* const entries = value(answer, {k_queue_disk}, "logs of quorum queues")) {
+                    if (auto const* const entries = value(answer, Fact::disk_use, "logs of quorum queues")) {
                         use.log_entries = *entries;
                     }
                 });
@@ -346,8 +335,7 @@ private:
     {
         auto const answer = read_channel(result);
         if (auto const* const channel =
-                is_gone(answer) ? nullptr
-                                : value(answer, {k_consumer_stuck, k_link_stalled}, "channels of consumers")) {
+                is_gone(answer) ? nullptr : value(answer, Fact::progress, "channels of consumers")) {
             m_facts.channels[channel->name] = *channel;
         }
     }
@@ -366,7 +354,7 @@ private:
         for (auto const& vhost : vhosts) {
             request(exchanges_path(vhost), [this](auto const& result) {
                 auto const answer = read_exchanges(result);
-                if (auto const* const exchanges = value(answer, {k_link_down}, "exchanges")) {
+                if (auto const* const exchanges = value(answer, Fact::links, "exchanges")) {
                     m_facts.exchanges.insert(m_facts.exchanges.end(), exchanges->begin(), exchanges->end());
                 }
             });
@@ -472,7 +460,8 @@ private:
     Behaviors m_behaviors;
     Facts m_facts;
     std::vector<Gap> m_gaps;
-    std::vector<QueueKey> m_order; ///< of the queues asked for, the most urgent first
+    std::set<std::string> m_unknown; ///< what these are about
+    std::vector<QueueKey> m_order;   ///< of the queues asked for, the most urgent first
     std::vector<Link> m_defined_shovels;
     bool m_may_hide_shovels = false;
     bool m_knows_federation = false;

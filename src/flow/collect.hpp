@@ -33,7 +33,7 @@ struct Request {
     double unroutable_max = 0;    ///< per second: up to this, nobody asks who publishes them
 };
 
-/// Codes that could not be checked.
+/// A fact that is missing.
 struct Gap {
     enum class Kind {
         undecided,   ///< it takes more time, or a later collection
@@ -41,7 +41,7 @@ struct Gap {
         failed,      ///< a request went wrong
     };
     Kind kind = Kind::failed;
-    std::vector<std::string> codes{};
+    codes::Fact fact = codes::Fact::flow;
     std::string reason{};
     std::string remedy{};
 };

@@ -10,6 +10,8 @@
 namespace rmqha::flow {
 namespace {
 
+using codes::Fact;
+
 /// What the broker's figures cannot show.
 void add_unseen(Evidence const& evidence, Cluster const& cluster, Request const& request, std::vector<Gap>& gaps)
 {
@@ -39,27 +41,23 @@ void add_unseen(Evidence const& evidence, Cluster const& cluster, Request const&
             undated.push_back(listed->name);
         }
     }
-    auto const add = [&](char const* code, std::vector<std::string> const& queues, char const* reason,
-                         char const* remedy) {
+    auto const add = [&](Fact fact, std::vector<std::string> const& queues, char const* reason, char const* remedy) {
         if (!queues.empty()) {
             auto const more = queues.size() > 1 ? fmt::format(" and {} more", queues.size() - 1) : "";
-            gaps.push_back({Gap::Kind::unsupported,
-                            {code},
-                            fmt::format(R"(queue "{}"{}: {})", queues.front(), more, reason),
-                            remedy});
+            gaps.push_back({Gap::Kind::unsupported, fact,
+                            fmt::format(R"(queue "{}"{}: {})", queues.front(), more, reason), remedy});
         }
     };
-    add(k_consumer_stuck, uncounted,
+    add(Fact::acknowledgements, uncounted,
         "its consumers hold messages, and the broker does not count the acknowledgements of MQTT and AMQP 1.0",
         "check in the application that they work");
-    add(k_consumer_stuck, scheduling, "its workers hold tasks, probably until their ETA, and no other task waits",
+    add(Fact::acknowledgements, scheduling, "its workers hold tasks, probably until their ETA, and no other task waits",
         "with Celery, celery inspect scheduled lists them");
-    add(k_message_old, undated, "the age of its messages is not known",
+    add(Fact::timestamps, undated, "the age of its messages is not known",
         "the broker reports it only for classic queues whose publishers set the timestamp");
     if (std::ranges::any_of(evidence.facts.channels,
                             [&](auto const& one) { return may_send_replies(one.second, evidence); })) {
-        gaps.push_back({Gap::Kind::unsupported,
-                        {k_messages_unroutable},
+        gaps.push_back({Gap::Kind::unsupported, Fact::publishers,
                         "what consumers send to the default exchange: this release counts direct replies as dropped",
                         "RabbitMQ 4.2 tells them apart"});
     }
@@ -91,8 +89,7 @@ void add_undecided(Evidence const& evidence, Cluster const& cluster, Request con
         return;
     }
     auto const holders = fmt::format("the consumers of {} hold messages", base::counted(count, "queue"));
-    gaps.push_back({Gap::Kind::undecided,
-                    {k_consumer_stuck, k_link_stalled},
+    gaps.push_back({Gap::Kind::undecided, Fact::progress,
                     observed > Time::duration::zero()
                         ? fmt::format("{}; no acknowledgement for {}: too early to call them stuck (see stuck_after)",
                                       holders, span_text(observed))

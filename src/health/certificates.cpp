@@ -51,18 +51,16 @@ void add_certificate_gaps(Snapshot& snapshot)
             has_met = has_met || one.served;
             has_verified = has_verified || one.question.authorities;
             if (!one.served && node.up() && gaps.empty()) {
-                gaps.push_back({.code = k_certificate_expires,
-                                .object = node.object(),
-                                .reason = fmt::format("the certificate of {} on port {}: {}", one.protocol,
-                                                      one.question.port, one.why_unknown),
-                                .remedy = "rmqha cluster tls check",
-                                .skipped = true});
+                gaps.push_back(skipped_gap_of(codes::Fact::certificates, node.object(),
+                                              fmt::format("the certificate of {} on port {}: {}", one.protocol,
+                                                          one.question.port, one.why_unknown),
+                                              "rmqha cluster tls check"));
             }
         }
     }
     if (has_met && !has_verified) {
-        gaps.push_back({k_certificate_rejected, "cluster", "the names and the CA of its certificates",
-                        "set cacert in the context, beside tls = false if it uses the plain ports", true});
+        gaps.push_back(skipped_gap_of(codes::Fact::authorities, "cluster", "the names and the CA of its certificates",
+                                      "set cacert in the context, beside tls = false if it uses the plain ports"));
     }
     if (has_met || !gaps.empty()) {
         std::erase_if(snapshot.gaps, [](Gap const& gap) { return gap.code == k_certificate_expires; });

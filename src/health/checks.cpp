@@ -3,7 +3,7 @@
 #include "base/error.hpp"
 #include "base/spelling.hpp"
 #include "base/units.hpp"
-#include "flow/codes.hpp"
+#include "health/out_of_sight.hpp"
 
 #include <fmt/format.h>
 
@@ -25,20 +25,12 @@ bool has(std::vector<std::string> const& words, std::string const& word)
     return std::find(words.begin(), words.end(), word) != words.end();
 }
 
-/// Findings that rest on a node's own word: of a node that says nothing they cannot be looked for.
-std::vector<std::string> const& codes_told_by_nodes()
-{
-    static std::vector<std::string> const codes{"MEMORY-HIGH",  "DISK-LOW",   "FDS-HIGH",
-                                                "SOCKETS-HIGH", "VHOST-DOWN", "CERTIFICATE-EXPIRES"};
-    return codes;
-}
-
 /// A silent node is alive: it may well be short of memory, and nobody could ask. So may be one that is down for all we
 /// know, when no peer was there to say so.
 void add_unasked_nodes(Snapshot const& snapshot, std::set<std::string> const& codes, std::vector<Finding>& out)
 {
     std::vector<std::string> unasked;
-    auto const& own = codes_told_by_nodes();
+    auto const own = codes::needing(codes::Fact::own_report);
     std::copy_if(own.begin(), own.end(), std::back_inserter(unasked),
                  [&](auto const& code) { return codes.contains(code) && !is_skipped(code, out); });
     if (unasked.empty()) {
@@ -64,11 +56,8 @@ void add_unasked_nodes(Snapshot const& snapshot, std::set<std::string> const& co
 void add_uncounted_queues(Snapshot const& snapshot, std::set<std::string> const& codes, std::vector<Finding>& out)
 {
     std::vector<std::string> unknown;
-    for (char const* const code : {"QUEUE-BACKLOG", "QUEUE-NO-CONSUMER", k_dead_letters}) {
-        if (codes.contains(code)) {
-            unknown.emplace_back(code);
-        }
-    }
+    std::ranges::copy_if(codes::needing(codes::Fact::lengths), std::back_inserter(unknown),
+                         [&](std::string const& code) { return codes.contains(code) && needs_counts(code); });
     if (unknown.empty() || codes.contains("QUEUE-DOWN") || !snapshot.queues) {
         return;
     }
@@ -116,37 +105,19 @@ Finding const* why_told_nothing(Check const& check, std::vector<Finding> const& 
 
 std::vector<Check> const& checks()
 {
-    static std::vector<Check> const all{
-        {"nodes",
-         {"NODE-DOWN", "NODE-SILENT", "NODE-UNREACHABLE", "NODE-MAINTENANCE", "NODE-RESTARTED",
-          "METADATA-NO-MAJORITY"}},
-        {"partitions", {"PARTITION"}},
-        {"views", {"VIEWS-DISAGREE"}},
-        {"alarms", {"ALARM-MEMORY", "ALARM-DISK"}},
-        {"listeners", {"LISTENER-MISSING"}},
-        {"certificates", {"CERTIFICATE-EXPIRES", "CERTIFICATE-REJECTED"}},
-        {"vhosts", {"VHOST-DOWN"}},
-        {"queues", {"QUEUE-DOWN", "QUEUE-CRITICAL"}},
-        {"replicas",
-         {"QUEUE-UNDER-REPLICATED", "MIRROR-UNSYNCED", "REPLICA-LAGGING", "STREAM-ONE-REPLICA",
-          "STREAM-COORDINATOR-MISSING"}},
-        {"memory", {"MEMORY-HIGH", "ALARM-MEMORY"}},
-        {"disk", {"DISK-LOW", "ALARM-DISK"}},
-        {"descriptors", {"FDS-HIGH", "SOCKETS-HIGH"}},
-        {"backlog", {"QUEUE-BACKLOG", "QUEUE-DEAD-LETTERS"}},
-        {"consumers", {"QUEUE-NO-CONSUMER", "QUEUE-LEAK"}},
-        {"flow",
-         {"CONSUMER-STUCK", "CONSUMER-PREFETCH", "QUEUE-FULL", "QUEUE-POISON", "MESSAGE-OLD", "MESSAGES-UNROUTABLE", "MESSAGES-DROPPED",
-          "STREAM-LAG", "QUEUE-FILLS-DISK"}},
-        {"links", {"LINK-DOWN", "LINK-STALLED"}},
-        {"logins", {"LOGINS-FAILING"}},
-        {"leaders", {"LEADERS-SKEWED"}},
-        {"clients",
-         {"CLIENT-CONNECTIONS", "CLIENT-CHANNELS", "CLIENT-CHURN", "CLIENT-REDELIVERIES", "CLIENT-UNROUTABLE"}},
-        {"versions", {"VERSIONS-MIXED", "FEATURE-FLAGS-OFF"}},
-        {.name = "end-to-end", .codes = {"END-TO-END"}, .on_request = true},
-        {"score", {k_score_low}},
-    };
+    static std::vector<Check> const all = [] {
+        std::vector<Check> list;
+        for (auto const& topic : codes::topics()) {
+            auto& check =
+                list.emplace_back(Check{.name = std::string(topic.name), .codes = {}, .on_request = topic.on_request});
+            for (auto const& row : codes::rows()) {
+                if (std::ranges::count(row.topics, topic.name) > 0) {
+                    check.codes.emplace_back(row.code);
+                }
+            }
+        }
+        return list;
+    }();
     return all;
 }
 
@@ -194,21 +165,12 @@ std::set<std::string> codes_of(std::vector<Check> const& chosen)
 
 bool about_queues(std::string const& code)
 {
-    return code.starts_with("QUEUE-") || code.starts_with("MIRROR-") || code.starts_with("LEADERS-") ||
-           code.starts_with("REPLICA-") || code.starts_with("STREAM-") || code == k_score_low ||
-           flow::is_flow_code(code);
+    return codes::sources_of({code}).contains(codes::Source::queues);
 }
 
-bool needs_queues(std::vector<Check> const& chosen)
+bool needs(std::vector<Check> const& chosen, codes::Source source)
 {
-    auto const codes = codes_of(chosen);
-    return std::any_of(codes.begin(), codes.end(), about_queues);
-}
-
-bool needs_flow(std::vector<Check> const& chosen)
-{
-    return std::ranges::any_of(codes_of(chosen),
-                               [](auto const& code) { return flow::is_flow_code(code) || code == k_score_low; });
+    return codes::sources_of(codes_of(chosen)).contains(source);
 }
 
 bool concerns(Finding const& finding, std::set<std::string> const& codes)

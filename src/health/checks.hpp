@@ -13,7 +13,7 @@ struct Check {
     std::string name; ///< "nodes", "queues", ...; or a finding's code
     std::vector<std::string> codes;
     bool named = false;      ///< asked for by name, not just one of all
-    bool on_request = false; ///< it changes something on the broker: not one of all
+    bool on_request = false; ///< see codes::Topic
 };
 
 /// All topics, the most important first. Every code there is belongs to at least one.
@@ -25,10 +25,8 @@ std::vector<Check> chosen_checks(std::vector<std::string> const& names);
 
 std::set<std::string> codes_of(std::vector<Check> const& chosen);
 
-/// Whether one of these checks must know about queues.
-bool needs_queues(std::vector<Check> const& chosen);
-/// Whether one of them must know if messages flow.
-bool needs_flow(std::vector<Check> const& chosen);
+/// Whether it must be collected for one of these checks.
+bool needs(std::vector<Check> const& chosen, codes::Source source);
 
 /// Whether nobody can find this without a list of the queues.
 bool about_queues(std::string const& code);

@@ -44,7 +44,7 @@ Json finding_json(Finding const& finding)
               {"cause", finding.cause},
               {"points", 0}};
     if (finding.severity >= Severity::warning) {
-        json["points"] = points_of(finding.code);
+        json["points"] = codes::points_of(finding.code);
     }
     if (finding.severity == Severity::unknown) { // `monitor diff` reads them
         json["also"] = finding.also;

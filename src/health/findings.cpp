@@ -400,6 +400,7 @@ std::vector<Finding> findings_of(Snapshot const& snapshot, Rules const& rules)
         findings.back().also = gap.also;
         findings.back().partial = gap.partial;
         findings.back().nodes = gap.nodes;
+        findings.back().missing = gap.fact;
     }
     std::stable_sort(findings.begin(), findings.end(),
                      [](Finding const& a, Finding const& b) { return a.severity > b.severity; });

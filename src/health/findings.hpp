@@ -43,6 +43,7 @@ struct Finding {
     /// UNKNOWN: see Gap; leaves open only what was found on these.
     std::vector<std::string> nodes{};
     std::vector<std::string> covers{}; ///< codes of the findings that it explains, and stands for
+    std::optional<codes::Fact> missing{}; ///< UNKNOWN and SKIPPED: what is not known
 };
 
 /// Which of a figure's two levels it has reached.

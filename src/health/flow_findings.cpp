@@ -93,13 +93,15 @@ void add_flow_findings(Snapshot const& snapshot, std::vector<Finding>& findings)
     }
     auto const& report = *snapshot.flow;
     for (auto const& gap : report.gaps) {
-        findings.push_back({.code = gap.codes.front(),
+        auto const unchecked = codes::needing(gap.fact);
+        findings.push_back({.code = unchecked.front(),
                             .severity = gap.kind == flow::Gap::Kind::failed ? Severity::unknown : Severity::skipped,
                             .object = "message flow",
                             .evidence = gap.reason,
                             .remedy = gap.remedy,
-                            .cause = gap.codes.front(),
-                            .also = gap.codes});
+                            .cause = unchecked.front(),
+                            .also = unchecked,
+                            .missing = gap.fact});
     }
     std::ranges::transform(report.problems, std::back_inserter(findings), finding_of);
     absorb_symptoms(report.problems, findings);

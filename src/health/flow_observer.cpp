@@ -58,7 +58,7 @@ flow::Cluster flow_cluster_of(Snapshot const& snapshot, FlowAnswers const& answe
 std::shared_ptr<flow::Report const> not_examined(flow::History const& history, flow::Gap::Kind kind,
                                                  std::string const& reason)
 {
-    flow::Gap gap{kind, {flow::k_codes.begin(), flow::k_codes.end()}, "not known: " + reason};
+    flow::Gap gap{kind, codes::Fact::flow, "not known: " + reason};
     return std::make_shared<flow::Report>(flow::Report{.history = history, .gaps = {std::move(gap)}});
 }
 
@@ -125,14 +125,12 @@ std::shared_ptr<flow::Report const> FlowObserver::examine(Snapshot const& snapsh
     auto report = flow::examine(cluster, history, m_thresholds, request,
                                 [&](std::vector<std::string> const& paths) { return asker.ask(paths); });
     if (has_quorum_queue && cluster.dropped.empty()) {
-        report.gaps.push_back({flow::Gap::Kind::undecided,
-                               {flow::k_messages_dropped},
+        report.gaps.push_back({flow::Gap::Kind::undecided, codes::Fact::drops,
                                request.remembers ? "no node reported the messages dropped at a delivery limit"
                                                  : "a single run cannot show drops at a delivery limit"});
     }
     if (!request.remembers && !request.focus) {
-        report.gaps.push_back({flow::Gap::Kind::undecided,
-                               {flow::k_logins_failing},
+        report.gaps.push_back({flow::Gap::Kind::undecided, codes::Fact::logins,
                                "a single run cannot show whether logins keep failing: add --observe or --state-file"});
     }
     history = report.history;

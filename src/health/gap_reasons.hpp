@@ -31,24 +31,24 @@ std::string reason_of(management::Answer<Value> const& answer)
 /// Gathers the nodes that share a gap, so that three nodes without a permission make one line.
 class NodeGaps {
 public:
-    void add(char const* code, std::string const& reason, std::string const& remedy, Node const& node)
+    void add(codes::Fact fact, std::string const& reason, std::string const& remedy, Node const& node)
     {
-        m_nodes[{code, reason, remedy}].push_back(node.label());
+        m_nodes[{fact, reason, remedy}].push_back(node.label());
     }
 
     void move_to(std::vector<Gap>& gaps)
     {
         for (auto const& [key, nodes] : m_nodes) {
-            auto const& [code, reason, remedy] = key;
+            auto const& [fact, reason, remedy] = key;
             auto object = nodes.size() == 1 ? Object::of_node(nodes.front())
                                             : Object::described_as(fmt::format("{}", fmt::join(nodes, ", ")));
-            gaps.push_back({code, std::move(object), reason, remedy});
+            gaps.push_back(gap_of(fact, std::move(object), reason, remedy));
             gaps.back().nodes = nodes;
         }
     }
 
 private:
-    std::map<std::tuple<std::string, std::string, std::string>, std::vector<std::string>> m_nodes;
+    std::map<std::tuple<codes::Fact, std::string, std::string>, std::vector<std::string>> m_nodes;
 };
 
 /// What of the queues nobody told. Appends.

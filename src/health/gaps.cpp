@@ -29,16 +29,17 @@ void add_node_gaps(Snapshot const& snapshot, Answers const& answers, std::vector
             continue; // a finding of its own says so
         }
         if (node.amqp.outcome == Asked::Outcome::denied) {
-            shared.add(
-                "NODE-UNREACHABLE", "AMQP login refused: " + node.amqp.reason,
-                "set --vhost to a vhost that this user may access: " +
-                    base::tool_line({"rabbitmqctl", "list_user_permissions"}, {answers.user}),
-                node);
+            shared.add(codes::Fact::login, "AMQP login refused: " + node.amqp.reason,
+                       "set --vhost to a vhost that this user may access: " +
+                           base::tool_line({"rabbitmqctl", "list_user_permissions"}, {answers.user}),
+                       node);
         }
         if (node.end_to_end && node.end_to_end->asked.outcome == Asked::Outcome::denied) {
-            shared.add("END-TO-END", "no permission for the test message: " + node.end_to_end->asked.reason,
+            shared.add(codes::Fact::test_message,
+                       "no permission for the test message: " + node.end_to_end->asked.reason,
                        "extend the configure, write and read permissions to amq.default and rmqha.end-to-end.*; "
-                       "to list them: " + base::tool_line({"rabbitmqctl", "list_user_permissions"}, {answers.user}),
+                       "to list them: " +
+                           base::tool_line({"rabbitmqctl", "list_user_permissions"}, {answers.user}),
                        node);
         }
         // It has closed its ports, which is no reason to check plugins or passwords.
@@ -49,27 +50,29 @@ void add_node_gaps(Snapshot const& snapshot, Answers const& answers, std::vector
                            : remedy_for(answer, answers);
         };
         if (!node.memory_used) {
-            shared.add("MEMORY-HIGH", "memory, disk and descriptors not known: " + reason_of(told.nodes),
+            shared.add(codes::Fact::node_metrics, "memory, disk and descriptors not known: " + reason_of(told.nodes),
                        remedy(told.nodes), node);
         }
         if (auto const* problem = problem_of(told.stopped_vhosts); problem != nullptr) {
             if (problem->kind == Problem::Kind::not_supported) {
                 skipped_vhosts = true;
             } else {
-                shared.add("VHOST-DOWN", "vhosts not known: " + problem->reason, remedy(told.stopped_vhosts), node);
+                shared.add(codes::Fact::vhosts, "vhosts not known: " + problem->reason, remedy(told.stopped_vhosts),
+                           node);
             }
         }
         if (node.amqp.outcome == Asked::Outcome::refused && !node.listening && !drained) {
-            shared.add("LISTENER-MISSING", "listeners not known: " + reason_of(told.listening), remedy(told.listening),
-                       node);
+            shared.add(codes::Fact::listeners, "listeners not known: " + reason_of(told.listening),
+                       remedy(told.listening), node);
         }
         if (!node.memory_alarm) {
-            shared.add("ALARM-MEMORY", "alarms not known: " + reason_of(told.alarms), remedy(told.alarms), node);
+            shared.add(codes::Fact::alarms, "alarms not known: " + reason_of(told.alarms), remedy(told.alarms), node);
         }
     }
     shared.move_to(gaps);
     if (skipped_vhosts) {
-        gaps.push_back({"VHOST-DOWN", "cluster", "this broker does not report which vhosts are running", {}, true});
+        gaps.push_back(
+            skipped_gap_of(codes::Fact::vhosts, "cluster", "this broker does not report which vhosts are running"));
     }
 }
 
@@ -86,13 +89,13 @@ void add_figure_gaps(Snapshot const& snapshot, std::vector<Gap>& gaps)
         any_told = true;
         sockets_told = sockets_told || node.sockets_total > 0U;
         if (!node.disk_free) {
-            shared.add("DISK-LOW", "free disk space not known: the node's disk monitor reports none",
+            shared.add(codes::Fact::disk_space, "free disk space not known: the node's disk monitor reports none",
                        "check its log for messages of the disk monitor", node);
         }
     }
     shared.move_to(gaps);
     if (any_told && !sockets_told) {
-        gaps.push_back({"SOCKETS-HIGH", "cluster", "this broker does not count sockets", {}, true});
+        gaps.push_back(skipped_gap_of(codes::Fact::sockets, "cluster", "this broker does not count sockets"));
     }
 }
 
@@ -103,20 +106,16 @@ void add_alarm_gaps(Snapshot const& snapshot, Answers const& answers, std::vecto
     for (std::size_t i = 0; i < answers.nodes.size(); ++i) {
         auto const& told = answers.nodes[i].alarms;
         if (auto const* problem = problem_of(told); problem != nullptr && problem->kind == Problem::Kind::unreadable) {
-            gaps.push_back({"ALARM-MEMORY",
-                            snapshot.nodes[i].object(),
-                            "its list of alarms cannot be read: " + problem->reason,
-                            {}});
+            gaps.push_back(gap_of(codes::Fact::alarms, snapshot.nodes[i].object(),
+                                  "its list of alarms cannot be read: " + problem->reason));
         }
         auto const* alarms = value_of(told);
         for (auto const& alarm : alarms != nullptr ? *alarms : std::vector<management::Alarm>{}) {
             bool const known = std::ranges::find(snapshot.nodes, alarm.node, &Node::name) != snapshot.nodes.end();
             if (!known || (alarm.resource != "memory" && alarm.resource != "disk space")) {
                 gaps.push_back(
-                    {"ALARM-MEMORY",
-                     snapshot.nodes[i].object(),
-                     fmt::format("it reports an unknown alarm: \"{}\" on \"{}\"", alarm.resource, alarm.node),
-                     {}});
+                    gap_of(codes::Fact::alarms, snapshot.nodes[i].object(),
+                           fmt::format("it reports an unknown alarm: \"{}\" on \"{}\"", alarm.resource, alarm.node)));
             }
         }
     }
@@ -128,9 +127,9 @@ void add_flag_gaps(Snapshot const& snapshot, Answers const& answers, std::vector
     auto const* const problem = problem_of(answers.cluster.flags);
     if (problem != nullptr && std::ranges::any_of(snapshot.nodes, &Node::up)) {
         bool const may_not = problem->kind == Problem::Kind::permission;
-        gaps.push_back({"FEATURE-FLAGS-OFF", "cluster", "feature flags not known: " + problem->reason,
-                        may_not ? std::string() : remedy_for(problem, answers),
-                        may_not || problem->kind == Problem::Kind::not_supported});
+        gaps.push_back(gap_of(codes::Fact::feature_flags, "cluster", "feature flags not known: " + problem->reason,
+                              may_not ? std::string() : remedy_for(problem, answers)));
+        gaps.back().skipped = may_not || problem->kind == Problem::Kind::not_supported;
     }
 }
 
@@ -138,11 +137,12 @@ void add_metadata_gap(Snapshot const& snapshot, std::vector<Gap>& gaps)
 {
     auto const* const problem = problem_of(snapshot.khepri);
     if (auto const minority = minority_of(snapshot); minority && problem != nullptr) {
-        gaps.push_back({k_metadata_no_majority, "cluster",
-                        fmt::format("only {} of {} nodes are connected, too few if the metadata store is Khepri; that "
-                                    "is not known: {}",
-                                    minority->connected, minority->all, problem->reason),
-                        "bring back the other nodes"});
+        gaps.push_back(
+            gap_of(codes::Fact::metadata_store, "cluster",
+                   fmt::format("only {} of {} nodes are connected, too few if the metadata store is Khepri; that "
+                               "is not known: {}",
+                               minority->connected, minority->all, problem->reason),
+                   "bring back the other nodes"));
     }
 }
 
@@ -151,8 +151,8 @@ void add_client_gap(Answers const& answers, std::vector<Gap>& gaps)
 {
     auto const& totals = answers.cluster.client_totals;
     if (auto const* const problem = totals ? problem_of(*totals) : nullptr) {
-        gaps.push_back({k_client_connections, "clients", "client activity not known: " + problem->reason, {}, true});
-        gaps.back().also = {k_client_channels, k_client_churn, k_client_redeliveries, k_client_unroutable};
+        gaps.push_back(
+            skipped_gap_of(codes::Fact::client_totals, "clients", "client activity not known: " + problem->reason));
     }
 }
 
@@ -160,7 +160,7 @@ void add_certificate_gap(Snapshot const& snapshot, std::vector<Gap>& gaps)
 {
     if (std::none_of(snapshot.nodes.begin(), snapshot.nodes.end(),
                      [](Node const& node) { return node.amqp_certificate_days || node.management_certificate_days; })) {
-        gaps.push_back({"CERTIFICATE-EXPIRES", "cluster", "no connection uses TLS", {}, true});
+        gaps.push_back(skipped_gap_of(codes::Fact::certificates, "cluster", "no connection uses TLS"));
     }
 }
 
@@ -186,41 +186,44 @@ void add_view_gaps(Snapshot const& snapshot, Answers const& answers, std::vector
         }
     }
     if (views["management"] == 0 && quiet != nullptr) {
-        gaps.push_back({"PARTITION", "cluster", "partitions not known: " + reason_of(quiet->nodes),
-                        remedy_for(quiet->nodes, answers)});
+        gaps.push_back(gap_of(codes::Fact::partitions, "cluster", "partitions not known: " + reason_of(quiet->nodes),
+                              remedy_for(quiet->nodes, answers)));
     } else if (views["management"] > 0) {
         if (!partitions_told) {
-            gaps.push_back({"PARTITION", "cluster", "this broker does not report partitions", {}, true});
+            gaps.push_back(
+                skipped_gap_of(codes::Fact::partitions, "cluster", "this broker does not report partitions"));
         }
         if (!maintenance_told) {
-            gaps.push_back({"NODE-MAINTENANCE", "cluster", "this broker does not report maintenance mode", {}, true});
+            gaps.push_back(
+                skipped_gap_of(codes::Fact::maintenance, "cluster", "this broker does not report maintenance mode"));
         }
     }
     if (up > 1 && views["management"] < 2 && views["metrics"] < 2 && quiet != nullptr) {
-        gaps.push_back({"VIEWS-DISAGREE", "cluster",
-                        "fewer than two nodes reported which peers they see: " + reason_of(quiet->nodes),
-                        remedy_for(quiet->nodes, answers)});
+        gaps.push_back(gap_of(codes::Fact::views, "cluster",
+                              "fewer than two nodes reported which peers they see: " + reason_of(quiet->nodes),
+                              remedy_for(quiet->nodes, answers)));
     }
 }
 
-/// What nobody can look for either when this cannot be looked for: what comes from the same question.
-std::vector<std::string> from_the_same_question(std::string const& code)
+} // namespace
+
+Gap gap_of(codes::Fact fact, Object object, std::string reason, std::string remedy)
 {
-    static std::map<std::string, std::vector<std::string>> const k_codes{
-        {"MEMORY-HIGH", {"DISK-LOW", "FDS-HIGH", "SOCKETS-HIGH"}},
-        {"ALARM-MEMORY", {"ALARM-DISK"}},
-        {"CERTIFICATE-EXPIRES", {"CERTIFICATE-REJECTED"}},
-        {"QUEUE-DOWN",
-         {"QUEUE-CRITICAL", "QUEUE-UNDER-REPLICATED", "MIRROR-UNSYNCED", "QUEUE-BACKLOG", "QUEUE-NO-CONSUMER",
-          "LEADERS-SKEWED", "REPLICA-LAGGING", k_stream_one_replica, k_coordinator_missing, k_dead_letters}},
-        {"QUEUE-CRITICAL", {k_stream_one_replica}}, // where streams do not report their members
-        {"QUEUE-BACKLOG", {"QUEUE-NO-CONSUMER", k_dead_letters}},
-    };
-    auto const found = k_codes.find(code);
-    return found == k_codes.end() ? std::vector<std::string>{} : found->second;
+    auto const unchecked = codes::needing(fact);
+    return {.code = unchecked.front(),
+            .object = std::move(object),
+            .reason = std::move(reason),
+            .remedy = std::move(remedy),
+            .also = {unchecked.begin() + 1, unchecked.end()},
+            .fact = fact};
 }
 
-} // namespace
+Gap skipped_gap_of(codes::Fact fact, Object object, std::string reason, std::string remedy)
+{
+    auto gap = gap_of(fact, std::move(object), std::move(reason), std::move(remedy));
+    gap.skipped = true;
+    return gap;
+}
 
 std::vector<Gap> gaps_of(Snapshot const& snapshot, Answers const& answers)
 {
@@ -234,9 +237,6 @@ std::vector<Gap> gaps_of(Snapshot const& snapshot, Answers const& answers)
     add_metadata_gap(snapshot, gaps);
     add_client_gap(answers, gaps);
     add_certificate_gap(snapshot, gaps);
-    for (Gap& gap : gaps) {
-        gap.also = from_the_same_question(gap.code);
-    }
     return gaps;
 }
 

@@ -22,7 +22,7 @@ bool lacks_a_lag(Queue const& queue)
 
 bool needs_counts(std::string const& code)
 {
-    return code == k_backlog || code == "QUEUE-NO-CONSUMER" || code == k_dead_letters;
+    return codes::depends_on(code, codes::Fact::lengths) && !flow::is_flow_code(code);
 }
 
 OutOfSight::OutOfSight(Snapshot const& snapshot)
@@ -38,7 +38,8 @@ OutOfSight::OutOfSight(Snapshot const& snapshot)
         }
         for (auto const& gap : snapshot.flow->gaps) {
             if (gap.kind == flow::Gap::Kind::unsupported && !snapshot.flow->facts.has_statistics) {
-                m_unreported.insert(gap.codes.begin(), gap.codes.end());
+                auto const unchecked = codes::needing(gap.fact);
+                m_unreported.insert(unchecked.begin(), unchecked.end());
             }
         }
     }

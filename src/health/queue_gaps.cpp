@@ -21,9 +21,9 @@ void add_policy_gaps(Snapshot const& snapshot, Answers const& answers, std::vect
 {
     auto const& policies = answers.cluster.policies;
     if (problem_of(policies) != nullptr && snapshot.queues) {
-        gaps.push_back({"QUEUE-UNDER-REPLICATED", "queues",
-                        "number of replicas set by policies not known: " + reason_of(policies),
-                        remedy_for(policies, answers)});
+        gaps.push_back(gap_of(codes::Fact::policies, "queues",
+                              "number of replicas set by policies not known: " + reason_of(policies),
+                              remedy_for(policies, answers)));
     }
 }
 
@@ -52,11 +52,12 @@ void add_lag_gaps(Snapshot const& snapshot, Answers const& answers, std::vector<
             continue;
         }
         if (problem->kind == Problem::Kind::not_supported) {
-            gaps.push_back({"REPLICA-LAGGING", "cluster", "this broker does not report how far members lag", {}, true});
+            gaps.push_back(
+                skipped_gap_of(codes::Fact::raft_logs, "cluster", "this broker does not report how far members lag"));
             break;
         }
-        shared.add("REPLICA-LAGGING", "lag of its members not known: " + problem->reason, remedy_for(*raft, answers),
-                   snapshot.nodes[i]);
+        shared.add(codes::Fact::raft_logs, "lag of its members not known: " + problem->reason,
+                   remedy_for(*raft, answers), snapshot.nodes[i]);
     }
     shared.move_to(gaps);
     // Answered, and in a way nobody here understands: brokers have called these metrics by different names.
@@ -65,11 +66,12 @@ void add_lag_gaps(Snapshot const& snapshot, Answers const& answers, std::vector<
     auto const replicated = [](Queue const& queue) { return queue.type == "quorum" && queue.members.size() > 1; };
     if (asked && snapshot.queues && std::ranges::any_of(*snapshot.queues, replicated) &&
         std::ranges::all_of(*snapshot.queues, [](Queue const& queue) { return queue.lags.empty(); })) {
-        gaps.push_back({"REPLICA-LAGGING", "queues", "no node reported how far members lag", {}});
+        gaps.push_back(gap_of(codes::Fact::raft_logs, "queues", "no node reported how far members lag"));
     } else if (auto const count = asked && snapshot.queues ? count_unknown_lags(snapshot, answers) : 0; count > 0) {
-        gaps.push_back({"REPLICA-LAGGING", "queues",
-                        fmt::format("lag not known for {} without Raft metrics", base::counted(count, "quorum queue")),
-                        "rabbitmq-queues quorum_status NAME"});
+        gaps.push_back(
+            gap_of(codes::Fact::raft_logs, "queues",
+                   fmt::format("lag not known for {} without Raft metrics", base::counted(count, "quorum queue")),
+                   "rabbitmq-queues quorum_status NAME"));
         gaps.back().partial = true;
     }
 }
@@ -121,20 +123,20 @@ void add_depth_gap(Snapshot const& snapshot, Answers const& answers, std::vector
     }
     auto const& statistics = answers.cluster.statistics;
     gaps.push_back(
-        {"QUEUE-BACKLOG", "queues",
-         fmt::format("messages and consumers of {} of {} queues not known: {}", unknown, snapshot.queues->size(),
-                     statistics ? reason_of(*statistics) : "the nodes of their leaders were not queried"),
-         statistics ? remedy_for(*statistics, answers) : "add these nodes with --node"});
+        gap_of(codes::Fact::lengths, "queues",
+               fmt::format("messages and consumers of {} of {} queues not known: {}", unknown, snapshot.queues->size(),
+                           statistics ? reason_of(*statistics) : "the nodes of their leaders were not queried"),
+               statistics ? remedy_for(*statistics, answers) : "add these nodes with --node"));
 }
 
 void add_dead_letter_gap(Snapshot const& snapshot, Answers const& answers, std::vector<Gap>& gaps)
 {
     for (Queue const& queue : *snapshot.queues) {
         if (auto const* const problem = queue.dead_letters ? problem_of(*queue.dead_letters) : nullptr) {
-            gaps.push_back({k_dead_letters, "queues",
-                            fmt::format("cannot check whether dead letters are filling {}: {}", queue_label(queue),
-                                        problem->reason),
-                            remedy_for(problem, answers)});
+            gaps.push_back(gap_of(codes::Fact::dead_letters, "queues",
+                                  fmt::format("cannot check whether dead letters are filling {}: {}",
+                                              queue_label(queue), problem->reason),
+                                  remedy_for(problem, answers)));
             return;
         }
     }
@@ -146,10 +148,10 @@ void add_stream_replica_gap(Snapshot const& snapshot, std::vector<Gap>& gaps)
         return queue.type == "stream" && !queue.members.empty() && !queue.online;
     });
     if (count > 0) {
-        gaps.push_back({"QUEUE-CRITICAL", "queues",
-                        fmt::format("{}: the broker reports that replicas are offline, but not which",
-                                    base::counted(static_cast<std::uint64_t>(count), "stream")),
-                        "rabbitmq-streams stream_status NAME"});
+        gaps.push_back(gap_of(codes::Fact::stream_members, "queues",
+                              fmt::format("{}: the broker reports that replicas are offline, but not which",
+                                          base::counted(static_cast<std::uint64_t>(count), "stream")),
+                              "rabbitmq-streams stream_status NAME"));
         gaps.back().partial = true;
     }
 }
@@ -158,9 +160,9 @@ void add_coordinator_gap(Snapshot const& snapshot, std::vector<Gap>& gaps)
 {
     auto const is_stream = [](Queue const& queue) { return queue.type == "stream"; };
     if (!snapshot.stream_coordinator.has_majority && std::ranges::any_of(*snapshot.queues, is_stream)) {
-        gaps.push_back({"QUEUE-DOWN", "queues",
-                        "the nodes did not report whether the stream coordinator still has a majority",
-                        "bring back the nodes that are down"});
+        gaps.push_back(gap_of(codes::Fact::members, "queues",
+                              "the nodes did not report whether the stream coordinator still has a majority",
+                              "bring back the nodes that are down"));
         gaps.back().partial = true;
     }
 }
@@ -173,54 +175,56 @@ void add_list_gaps(Snapshot const& snapshot, Answers const& answers, std::vector
     }
     if (!snapshot.queues) {
         bool const listed = value_of(*cluster.queues) != nullptr;
-        gaps.push_back({"QUEUE-DOWN", "queues",
-                        listed ? "state of the queues not known: " + snapshot.queues_source
-                               : "location of the queues not known: " + snapshot.queues_source,
-                        listed ? remedy_for(cluster_nodes(answers), answers) : remedy_for(*cluster.queues, answers)});
+        gaps.push_back(
+            gap_of(codes::Fact::queue_list, "queues",
+                   listed ? "state of the queues not known: " + snapshot.queues_source
+                          : "location of the queues not known: " + snapshot.queues_source,
+                   listed ? remedy_for(cluster_nodes(answers), answers) : remedy_for(*cluster.queues, answers)));
         return;
     }
     if (auto const* const problem = problem_of(cluster.hidden_vhosts)) {
-        gaps.push_back({"QUEUE-DOWN", "queues",
-                        "cannot check whether queues are hidden from this user: " + problem->reason,
-                        remedy_for(cluster.hidden_vhosts, answers)});
+        gaps.push_back(gap_of(codes::Fact::queue_list, "queues",
+                              "cannot check whether queues are hidden from this user: " + problem->reason,
+                              remedy_for(cluster.hidden_vhosts, answers)));
         gaps.back().partial = true;
     } else if (auto const& hidden = *value_of(cluster.hidden_vhosts); !hidden.empty()) {
-        gaps.push_back({"QUEUE-DOWN", "queues",
-                        fmt::format("user may not list the queues of vhost \"{}\"{}", *hidden.begin(),
-                                    hidden.size() > 1 ? fmt::format(" and {} more", hidden.size() - 1) : ""),
-                        permission_remedy(answers.user)});
+        gaps.push_back(gap_of(codes::Fact::queue_list, "queues",
+                              fmt::format("user may not list the queues of vhost \"{}\"{}", *hidden.begin(),
+                                          hidden.size() > 1 ? fmt::format(" and {} more", hidden.size() - 1) : ""),
+                              permission_remedy(answers.user)));
         gaps.back().partial = true;
     } else if (snapshot.queues->empty() && !sees_everything(answers)) {
         // A list that is empty for want of permissions looks like a cluster without queues.
         std::uint64_t const count = queues_counted(answers);
         if (count > 0) {
             gaps.push_back(
-                {"QUEUE-DOWN", "queues",
-                 fmt::format("user sees no queues, but the nodes have {}: no permission on their vhosts", count),
-                 permission_remedy(answers.user)});
+                gap_of(codes::Fact::queue_list, "queues",
+                       fmt::format("user sees no queues, but the nodes have {}: no permission on their vhosts", count),
+                       permission_remedy(answers.user)));
         }
     }
     auto const untold = std::ranges::count_if(
         *snapshot.queues, [](Queue const& queue) { return queue.type == "stream" && queue.members.empty(); });
     if (untold > 0 && std::ranges::any_of(snapshot.nodes, [](Node const& node) { return !node.up(); })) {
-        gaps.push_back({"QUEUE-CRITICAL", "queues",
-                        fmt::format("{} {}: this broker does not report whether enough members are online", untold,
-                                    untold == 1 ? "stream" : "streams"),
-                        "rabbitmq-streams stream_status NAME"});
+        gaps.push_back(gap_of(codes::Fact::stream_members, "queues",
+                              fmt::format("{} {}: this broker does not report whether enough members are online",
+                                          untold, untold == 1 ? "stream" : "streams"),
+                              "rabbitmq-streams stream_status NAME"));
         gaps.back().partial = true;
     } else if (untold > 0) {
-        gaps.push_back({k_stream_one_replica, "queues", "this broker does not list the replicas of streams",
-                        "rabbitmq-streams stream_status NAME", true});
+        gaps.push_back(skipped_gap_of(codes::Fact::stream_replicas, "queues",
+                                      "this broker does not list the replicas of streams",
+                                      "rabbitmq-streams stream_status NAME"));
     }
     auto const unheard = std::ranges::count_if(*snapshot.queues, [](Queue const& queue) {
         return queue.type == "quorum" && !queue.members.empty() && !queue.online;
     });
     if (unheard > 0) {
-        gaps.push_back({"QUEUE-DOWN", "queues",
-                        fmt::format("cannot confirm that {} quorum {} a majority: the broker has no current "
-                                    "statistics of the members",
-                                    unheard, unheard == 1 ? "queue has" : "queues have"),
-                        "check again in a few seconds, or ask the members: rabbitmq-queues quorum_status NAME"});
+        gaps.push_back(gap_of(codes::Fact::members, "queues",
+                              fmt::format("cannot confirm that {} quorum {} a majority: the broker has no current "
+                                          "statistics of the members",
+                                          unheard, unheard == 1 ? "queue has" : "queues have"),
+                              "check again in a few seconds, or ask the members: rabbitmq-queues quorum_status NAME"));
         gaps.back().partial = true;
     }
     add_stream_replica_gap(snapshot, gaps);

@@ -1,71 +1,11 @@
 #include "health/score.hpp"
 
-#include "flow/codes.hpp"
-
 #include <algorithm>
-#include <array>
 #include <cmath>
-#include <utility>
 
 namespace rmqha::health {
 
-int points_of(std::string_view code)
-{
-    static constexpr auto k_points = std::to_array<std::pair<std::string_view, int>>({
-        {"NODE-DOWN", 0},
-        {"NODE-SILENT", 0},
-        {"NODE-UNREACHABLE", 10},
-        {"NODE-MAINTENANCE", 5},
-        {"VIEWS-DISAGREE", 20},
-        {"PARTITION", 30},
-        {"ALARM-MEMORY", 30},
-        {"ALARM-DISK", 30},
-        {"MEMORY-HIGH", 5},
-        {"DISK-LOW", 5},
-        {"FDS-HIGH", 5},
-        {"QUEUE-DOWN", 20},
-        {"QUEUE-CRITICAL", 5},
-        {"QUEUE-UNDER-REPLICATED", 3},
-        {"MIRROR-UNSYNCED", 5},
-        {"QUEUE-BACKLOG", 3},
-        {"QUEUE-NO-CONSUMER", 2},
-        {"QUEUE-LEAK", 3},
-        {flow::k_logins_failing, 2},
-        {k_dead_letters, 5},
-        {"VERSIONS-MIXED", 3},
-        {"LEADERS-SKEWED", 2},
-        {"LISTENER-MISSING", 15},
-        {"VHOST-DOWN", 20},
-        {"SOCKETS-HIGH", 5},
-        {"CERTIFICATE-EXPIRES", 5},
-        {"CERTIFICATE-REJECTED", 15},
-        {"FEATURE-FLAGS-OFF", 2},
-        {"REPLICA-LAGGING", 3},
-        {"END-TO-END", 15},
-        {k_stream_one_replica, 5},
-        {k_coordinator_missing, 5},
-        {k_metadata_no_majority, 20},
-        {k_client_connections, 3},
-        {k_client_channels, 3},
-        {k_client_churn, 3},
-        {k_client_redeliveries, 3},
-        {k_client_unroutable, 2},
-        {flow::k_consumer_stuck, 5},
-        {flow::k_consumer_prefetch, 3},
-        {flow::k_queue_full, 5},
-        {flow::k_queue_poison, 5},
-        {flow::k_queue_disk, 5},
-        {flow::k_message_old, 2},
-        {flow::k_messages_unroutable, 3},
-        {flow::k_messages_dropped, 5},
-        {flow::k_stream_lag, 3},
-        {flow::k_link_down, 10},
-        {flow::k_link_stalled, 10},
-    });
-    auto const* found =
-        std::find_if(k_points.begin(), k_points.end(), [&](auto const& entry) { return entry.first == code; });
-    return found == k_points.end() ? 0 : found->second;
-}
+using codes::points_of;
 
 Score score_of(Snapshot const& snapshot, std::vector<Finding> const& findings)
 {

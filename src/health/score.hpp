@@ -8,10 +8,6 @@
 
 namespace rmqha::health {
 
-/// What a finding of this code costs at most. The only table of points. A node that is down or silent costs nothing
-/// here: availability has counted it already.
-int points_of(std::string_view code);
-
 /// How the score came about, so that anybody can add it up again:
 ///
 ///     availability = 100 * (weight of nodes that are up) / (weight of all nodes)

@@ -5,6 +5,7 @@
 #include "base/error.hpp"
 #include "base/remedy.hpp"
 #include "base/told.hpp"
+#include "codes/table.hpp"
 #include "health/object.hpp"
 #include "management/answer.hpp"
 #include "management/clients.hpp"
@@ -192,7 +193,13 @@ struct Gap {
     bool partial = false;            ///< what this user has ever been shown could be looked at
     /// Labels of those that did not tell; empty: it may be about any.
     std::vector<std::string> nodes{};
+    std::optional<codes::Fact> fact{};
 };
+
+/// The gap that a missing fact leaves: all findings that need it are not checked. Pure.
+Gap gap_of(codes::Fact fact, Object object, std::string reason, std::string remedy = {});
+/// The same for a fact that this broker does not have.
+Gap skipped_gap_of(codes::Fact fact, Object object, std::string reason, std::string remedy = {});
 
 /// See health/stream_coordinator.hpp.
 struct StreamCoordinator {

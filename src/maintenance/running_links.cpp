@@ -23,7 +23,7 @@ LinkStatus ask_for_links(session::Session& session)
         ++(runs ? count.running : count.down);
     }
     for (auto const& gap : report->gaps) {
-        if (std::ranges::count(gap.codes, flow::k_link_down) > 0) {
+        if (codes::depends_on(flow::k_link_down, gap.fact)) {
             status.problem = gap.reason;
         }
     }

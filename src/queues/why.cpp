@@ -26,21 +26,8 @@ using Verdict = Explanation::Verdict;
 /// Of the findings that stop messages; nothing for the others.
 std::optional<Stage> stage_of(health::Finding const& finding)
 {
-    static std::map<std::string, Stage> const k_stages{{"QUEUE-DOWN", Stage::queue},
-                                                       {"ALARM-MEMORY", Stage::publishers},
-                                                       {"ALARM-DISK", Stage::publishers},
-                                                       {health::k_dead_letters, Stage::limits},
-                                                       {"QUEUE-NO-CONSUMER", Stage::consumers},
-                                                       {flow::k_messages_dropped, Stage::limits},
-                                                       {flow::k_consumer_stuck, Stage::consumers},
-                                                       {flow::k_consumer_prefetch, Stage::consumers},
-                                                       {flow::k_queue_poison, Stage::consumers},
-                                                       {flow::k_stream_lag, Stage::consumers},
-                                                       {flow::k_link_down, Stage::links},
-                                                       {flow::k_link_stalled, Stage::links}};
-    auto const found = k_stages.find(finding.code);
-    return found == k_stages.end() || finding.severity < health::Severity::warning ? std::nullopt
-                                                                                   : std::optional(found->second);
+    auto const* const row = codes::find(finding.code);
+    return row == nullptr || finding.severity < health::Severity::warning ? std::nullopt : row->stage;
 }
 
 bool is_about(health::Finding const& finding, QueuePath const& path)
@@ -365,13 +352,6 @@ QueuePath get_queue_path(session::Session& session, std::string const& name, con
         }
     }
     return path;
-}
-
-std::string_view to_string(Stage stage)
-{
-    static constexpr std::array<std::string_view, 6> k_names{"publishers", "bindings",  "queue",
-                                                             "limits",     "consumers", "links"};
-    return k_names.at(static_cast<std::size_t>(stage));
 }
 
 Explanation explanation_of(QueuePath const& path)

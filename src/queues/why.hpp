@@ -36,10 +36,7 @@ struct QueuePath {
 QueuePath get_queue_path(session::Session& session, std::string const& name, config::Thresholds const& thresholds,
                          base::milliseconds observe);
 
-/// Where messages can stop, in the order in which they pass.
-enum class Stage { publishers, bindings, queue, limits, consumers, links };
-
-std::string_view to_string(Stage stage);
+using codes::Stage;
 
 struct Explanation {
     enum class Verdict { flowing, stopped, unknown, idle };

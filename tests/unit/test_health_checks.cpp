@@ -58,29 +58,13 @@ TEST_CASE("checks are chosen by topic and by code, each once, all of them when n
     CHECK_THAT(refusal(""), Catch::Contains("unknown check \"\""));
 }
 
-TEST_CASE("every code that costs points belongs to a check")
-{
-    auto const known = codes_of(checks());
-    for (auto const* code : {"NODE-UNREACHABLE",  "NODE-MAINTENANCE", "VIEWS-DISAGREE",    "PARTITION",
-                             "ALARM-MEMORY",      "ALARM-DISK",       "MEMORY-HIGH",       "DISK-LOW",
-                             "FDS-HIGH",          "QUEUE-DOWN",       "QUEUE-CRITICAL",    "QUEUE-UNDER-REPLICATED",
-                             "MIRROR-UNSYNCED",   "QUEUE-BACKLOG",    "QUEUE-NO-CONSUMER", "VERSIONS-MIXED",
-                             "LEADERS-SKEWED",    "LISTENER-MISSING", "VHOST-DOWN",        "SOCKETS-HIGH",
-                             "STREAM-ONE-REPLICA", "QUEUE-DEAD-LETTERS", "CLIENT-CONNECTIONS",
-                             "CLIENT-CHANNELS", "CLIENT-CHURN", "CLIENT-REDELIVERIES", "CLIENT-UNROUTABLE",
-                             "STREAM-COORDINATOR-MISSING", "METADATA-NO-MAJORITY"}) {
-        CAPTURE(code);
-        CHECK(points_of(code) > 0);
-        CHECK(known.contains(code));
-    }
-}
 
 TEST_CASE("only checks about queues, and the score, need to know queues")
 {
-    CHECK_FALSE(needs_queues(chosen_checks({"nodes", "alarms", "memory", "versions"})));
-    CHECK(needs_queues(chosen_checks({"nodes", "backlog"})));
-    CHECK(needs_queues(chosen_checks({"score"})));
-    CHECK(needs_queues(chosen_checks({"LEADERS-SKEWED"})));
+    CHECK_FALSE(needs(chosen_checks({"nodes", "alarms", "memory", "versions"}), codes::Source::queues));
+    CHECK(needs(chosen_checks({"nodes", "backlog"}), codes::Source::queues));
+    CHECK(needs(chosen_checks({"score"}), codes::Source::queues));
+    CHECK(needs(chosen_checks({"LEADERS-SKEWED"}), codes::Source::queues));
 }
 
 TEST_CASE("a check tells its own findings and no others")

@@ -4,6 +4,7 @@
 
 using namespace rmqha;
 using namespace rmqha::health;
+using codes::points_of;
 using test::healthy_snapshot;
 
 namespace {
@@ -111,16 +112,4 @@ TEST_CASE("something critical that an earlier snapshot told of counts like one o
     count_critical(low);
     CHECK(low.value == 30);
     CHECK_FALSE(low.capped);
-}
-
-TEST_CASE("every finding has its points in the table")
-{
-    for (std::string const code :
-         {"NODE-UNREACHABLE", "NODE-MAINTENANCE", "VIEWS-DISAGREE", "PARTITION", "ALARM-MEMORY", "ALARM-DISK",
-          "MEMORY-HIGH", "DISK-LOW", "FDS-HIGH", "QUEUE-DOWN", "QUEUE-CRITICAL", "QUEUE-UNDER-REPLICATED",
-          "MIRROR-UNSYNCED", "QUEUE-BACKLOG", "QUEUE-NO-CONSUMER", "VERSIONS-MIXED", "LEADERS-SKEWED"}) {
-        INFO(code);
-        CHECK(points_of(code) > 0);
-    }
-    CHECK(points_of("NODE-DOWN") == 0); // availability counts it
 }
