@@ -127,6 +127,12 @@ Failure::Failure(FailureKind kind, std::string const& reason, std::uint16_t repl
 {
 }
 
+Failure::Failure(Cause cause, std::string const& reason, std::string hint)
+    : Failure(FailureKind::tls, reason, 0, std::move(hint))
+{
+    m_cause = cause;
+}
+
 Failure::Failure(FailureKind kind, std::string const& reason, std::uint16_t reply_code, std::string hint, Retry retry)
     : Error(exit_code_of(kind, reply_code, retry), reason, std::move(hint)),
       m_kind(kind),

@@ -22,12 +22,14 @@ enum class FailureKind {
     tunnel,         ///< the tunnel failed, so nothing is known about the node
 };
 
-/// Why the broker closed a channel, where one reply code stands for several things.
+/// What has happened, where one reply code or kind stands for several things.
 enum class Cause {
     other,
     no_queue,     ///< 404: it does not exist, unlike a queue whose node is down
     no_exchange,  ///< 404
     inequivalent, ///< 406: declared with other properties or arguments than it has
+    tls_server,   ///< tls: a server has answered, and it or its certificate is at fault
+    expired,      ///< tls: the server's own certificate has expired
 };
 
 /// What helps after a failure.
@@ -42,6 +44,9 @@ enum class Retry {
 class Failure : public base::Error {
 public:
     Failure(FailureKind kind, std::string const& reason, std::uint16_t reply_code = 0, std::string hint = {});
+
+    /// Of kind tls.
+    Failure(Cause cause, std::string const& reason, std::string hint);
 
     FailureKind kind() const noexcept { return m_kind; }
     /// AMQP reply code of a close, 0 when there was none.

@@ -42,21 +42,25 @@ Failure not_verified(SSL* session, long verified, std::string const& name)
     switch (verified) {
     case X509_V_ERR_HOSTNAME_MISMATCH:
     case X509_V_ERR_IP_ADDRESS_MISMATCH:
-        return {FailureKind::tls, fmt::format("the server's certificate is not for \"{}\"", name), 0,
-                fmt::format("Connect with a name in the certificate, or give that name with --server-name; or {}.", base::k_match_name)};
+        return {Cause::tls_server, fmt::format("the server's certificate is not for \"{}\"", name),
+                fmt::format("Connect with a name in the certificate, or give that name with --server-name; or {}.",
+                            base::k_match_name)};
     case X509_V_ERR_CERT_HAS_EXPIRED:
         if (own_has_expired(session)) {
-            return {FailureKind::tls, k_certificate_expired, 0, fmt::format("To let clients in again, {}.", base::k_renew_certificate)};
+            return {Cause::expired, "the server's certificate has expired",
+                    fmt::format("To let clients in again, {}.", base::k_renew_certificate)};
         }
-        return {FailureKind::tls, "the server's CA certificate has expired", 0,
-                fmt::format("To let clients in again, {}. Give a new root CA with --cacert.", base::k_renew_certificate)};
+        return {
+            Cause::tls_server, "the server's CA certificate has expired",
+            fmt::format("To let clients in again, {}. Give a new root CA with --cacert.", base::k_renew_certificate)};
     case X509_V_ERR_CERT_NOT_YET_VALID:
-        return {FailureKind::tls, "the server's certificate is not valid yet", 0,
+        return {Cause::tls_server, "the server's certificate is not valid yet",
                 "Compare the clocks of this host and the node."};
     default:
-        return {FailureKind::tls,
-                fmt::format("the server's certificate is not trusted: {}", X509_verify_cert_error_string(verified)), 0,
-                fmt::format("Give its CA certificate with --cacert. If other clients fail too, {}.", base::k_complete_chain)};
+        return {Cause::tls_server,
+                fmt::format("the server's certificate is not trusted: {}", X509_verify_cert_error_string(verified)),
+                fmt::format("Give its CA certificate with --cacert. If other clients fail too, {}.",
+                            base::k_complete_chain)};
     }
 }
 
@@ -81,15 +85,15 @@ Failure handshake_failure(SSL* session, std::string const& host, base::TlsOption
         code == SSL_R_SSLV3_ALERT_BAD_CERTIFICATE || code == SSL_R_TLSV1_ALERT_UNKNOWN_CA ||
         code == SSL_R_SSLV3_ALERT_CERTIFICATE_EXPIRED || code == SSL_R_SSLV3_ALERT_CERTIFICATE_REVOKED ||
         code == SSL_R_SSLV3_ALERT_CERTIFICATE_UNKNOWN || code == SSL_R_SSLV3_ALERT_UNSUPPORTED_CERTIFICATE) {
-        return {FailureKind::tls, fmt::format("the server refused the TLS handshake: {}", openssl_reason()), 0,
+        return {Cause::tls_server, fmt::format("the server refused the TLS handshake: {}", openssl_reason()),
                 "The server may require a valid client certificate that it trusts (--cert, --key)."};
     }
     if (code == SSL_R_BAD_SIGNATURE || code == SSL_R_WRONG_SIGNATURE_TYPE) {
-        return {FailureKind::tls, "the server's key does not belong to its certificate", 0,
+        return {Cause::tls_server, "the server's key does not belong to its certificate",
                 fmt::format("To let clients in again, {}.", base::k_match_key)};
     }
     if (code == SSL_R_TLSV1_ALERT_PROTOCOL_VERSION || code == SSL_R_UNSUPPORTED_PROTOCOL) {
-        return {FailureKind::tls, "the server supports neither TLS 1.2 nor 1.3", 0,
+        return {Cause::tls_server, "the server supports neither TLS 1.2 nor 1.3",
                 "Allow one of them on the node (ssl_options.versions)."};
     }
     return {FailureKind::tls, fmt::format("TLS handshake failed: {}", openssl_reason())};

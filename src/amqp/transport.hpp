@@ -53,11 +53,6 @@ void greet_any(std::vector<SocketAddress> addresses, Greet const& greet, base::T
 
 std::unique_ptr<Transport> make_tcp_transport(base::Fd connected);
 
-/// How the reason of a Failure(tls) begins if a TLS server has answered.
-inline constexpr char const* k_of_tls_server = "the server";
-/// Reason of the Failure(tls) when it is the server's own certificate that has expired.
-inline constexpr char const* k_certificate_expired = "the server's certificate has expired";
-
 /// Performs the TLS handshake, verifying peer and `host` (a name or an address) unless told not to. TLS 1.2 or later.
 /// Throws Failure (tls, timed_out, lost), Error(config) for unusable certificate files, Interrupted.
 std::unique_ptr<Transport> make_tls_transport(base::Fd connected, std::string const& host,

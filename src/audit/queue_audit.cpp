@@ -29,9 +29,8 @@ std::vector<health::Finding> harms_of(health::Queue const& queue, std::string co
     static std::set<std::string> const k_of_all{"POLICY-SHADOWED", "POLICY-KEY-UNUSED", "POLICY-NOT-APPLIED"};
     for (auto const& found : policy::lint(policy::Evaluator(policies, policy::rules_of(version)), alone, &targets)) {
         if (found.queue == queue.name && !k_of_all.contains(found.code)) {
-            constexpr std::string_view k_count = "on 1 queue: ";
             add(found.code, found.fills_queue ? Severity::critical : Severity::warning,
-                found.text.substr(found.text.starts_with(k_count) ? k_count.size() : 0), found.remedy);
+                found.pitfall.empty() ? found.text : found.pitfall, found.remedy);
         }
     }
     Facts facts{.version = version, .queues = alone, .policies = policies};

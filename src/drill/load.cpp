@@ -60,15 +60,12 @@ private:
                                std::string const&) { sample(ledger.confirmed + ledger.unconfirmed); },
             .failed = [this](messaging::Message const& message, messaging::Fate,
                              std::string const&) { m_failed.insert(mark_in(message.body).value_or(Mark{}).number); },
-            .note =
-                [this](std::string const& text) {
-                    // What is told while publishing is of alarms, and that others could not be told of.
-                    m_blocked = text.starts_with("the broker blocks");
-                },
+            .note = {},
             .silence =
                 [this](auto began, auto ended) {
                     m_trace.silences.push_back({began, ended});
-                }};
+                },
+            .blocked = [this](bool is_blocked) { m_blocked = is_blocked; }};
     }
 
     void sample(std::uint64_t done)

@@ -296,6 +296,7 @@ Asked asked_of(management::Problem const& problem)
     using Kind = Problem::Kind;
     Asked result;
     result.reason = problem.reason;
+    result.by_tls_server = problem.cause == Problem::Cause::certificate;
     switch (problem.kind) {
     case Kind::silent:
         result.outcome = Asked::Outcome::silent;

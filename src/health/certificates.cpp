@@ -76,11 +76,6 @@ bool is_secured(std::string const& protocol)
     return protocol.ends_with("/ssl") || protocol.starts_with("https");
 }
 
-bool blames_certificate(std::string const& reason)
-{
-    return reason.find("certificate ") != std::string::npos || reason.find("signature") != std::string::npos;
-}
-
 void meet(std::vector<TlsListener*> const& listeners, base::TimePoint deadline, base::Stop const& stop)
 {
     std::vector<std::future<void>> meetings;
@@ -155,7 +150,7 @@ void add_tls_listeners(Snapshot& snapshot, management::Answer<std::vector<manage
         if (value_of(listed) != nullptr) {
             node.tls_listeners = reported_listeners(node, settings.nodes[i], *value_of(listed), settings.tls);
         }
-        if (node.tls_listeners.empty() && (node.amqp.by_tls_server || blames_certificate(node.management.reason))) {
+        if (node.tls_listeners.empty() && (node.amqp.by_tls_server || node.management.by_tls_server)) {
             node.tls_listeners = own_listeners(settings.nodes[i], settings.tls);
         }
         for (auto& one : node.tls_listeners) {

@@ -18,9 +18,6 @@ inline constexpr char const* k_certificate_rejected = "CERTIFICATE-REJECTED";
 
 /// Whether a listener with this protocol, as the broker calls it, uses TLS.
 bool is_secured(std::string const& protocol);
-/// Whether an HTTP request failed for this reason at the certificate or key of the server.
-bool blames_certificate(std::string const& reason);
-
 /// Shakes hands with all of them at once, and fills in what it meets. Throws Error(config) for unusable authorities,
 /// and Interrupted.
 void meet(std::vector<TlsListener*> const& listeners, base::TimePoint deadline, base::Stop const& stop);

@@ -3,7 +3,6 @@
 #include "base/broker_tool.hpp"
 #include "base/units.hpp"
 #include "health/asker.hpp"
-#include "health/certificates.hpp"
 #include "health/members.hpp"
 
 #include <fmt/format.h>
@@ -53,7 +52,7 @@ std::string remedy_for(Problem const* problem, Answers const& answers)
     if (problem->cause == Problem::Cause::tunnel) {
         return problem->hint;
     }
-    if (problem->kind == Problem::Kind::unreachable && blames_certificate(problem->reason)) {
+    if (problem->cause == Problem::Cause::certificate) {
         return "rmqha cluster tls check";
     }
     switch (problem->kind) {
@@ -68,7 +67,7 @@ std::string remedy_for(Problem const* problem, Answers const& answers)
         if (somebody_hangs(answers)) {
             return "bring back the silent node first: while it hangs, the other nodes respond slowly";
         }
-        return problem->reason.starts_with("no TLS handshake") || problem->reason.starts_with("no connection within")
+        return problem->cause == Problem::Cause::not_connected
                    ? "allow more time with --connection-timeout and --deadline"
                    : more_time(queues_counted(answers));
     default:

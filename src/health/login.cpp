@@ -27,7 +27,7 @@ Asked asked_of_failure(amqp::Failure const& failure, amqp::Timings const& timing
     default:
         asked.outcome = Asked::Outcome::failed;
         asked.hint = failure.hint();
-        asked.by_tls_server = failure.kind() == amqp::FailureKind::tls && asked.reason.starts_with(amqp::k_of_tls_server);
+        asked.by_tls_server = failure.cause() == amqp::Cause::tls_server || failure.cause() == amqp::Cause::expired;
     }
     return asked;
 }
@@ -56,7 +56,7 @@ LogIn amqp_login(LogInOptions const& options, base::Stop const& stop)
             login.asked = asked_of_failure(failure, timings);
             login.no_tunnel = failure.kind() == amqp::FailureKind::tunnel;
             login.asked.took = std::chrono::steady_clock::now() - start;
-            if (failure.what() == std::string_view(amqp::k_certificate_expired)) {
+            if (failure.cause() == amqp::Cause::expired) {
                 login.certificate_days_left = -1; // how long ago a failed handshake does not tell
             }
             if (options.end_to_end) {

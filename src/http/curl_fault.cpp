@@ -89,6 +89,7 @@ std::string tls_reason(std::string const& details, CURLcode code)
 Fault timed_out(CURL* easy, std::string const& details, base::Duration waited)
 {
     std::string missing = "no answer";
+    auto detail = FaultDetail::none;
     if (info(easy, CURLINFO_PRETRANSFER_TIME_T) > 0) {
         if (received_header_bytes(easy) > 0 || info(easy, CURLINFO_SIZE_DOWNLOAD_T) > 0) {
             missing = "incomplete answer";
@@ -98,8 +99,10 @@ Fault timed_out(CURL* easy, std::string const& details, base::Duration waited)
     } else {
         // curl tells only in its text whether TCP was through when TLS was not
         missing = details.find("SSL") != std::string::npos ? "no TLS handshake" : "no connection";
+        detail = FaultDetail::not_connected;
     }
-    return {FaultKind::timed_out, fmt::format("{} within {}", missing, base::format_duration(waited)), waited};
+    return {
+        FaultKind::timed_out, fmt::format("{} within {}", missing, base::format_duration(waited)), waited, {}, detail};
 }
 
 Fault fault_of(CURL* easy, CURLcode code, std::string const& details, base::milliseconds limit)
@@ -145,7 +148,11 @@ Fault fault_of(CURL* easy, CURLcode code, std::string const& details, base::mill
     case CURLE_SSL_CRL_BADFILE:
     case CURLE_SSL_ISSUER_ERROR:
     case CURLE_SSL_CLIENTCERT:
-        return {FaultKind::tls, tls_reason(details, code), {}};
+        return {.kind = FaultKind::tls,
+                .reason = tls_reason(details, code),
+                .detail = code == CURLE_PEER_FAILED_VERIFICATION || details.find("signature") != std::string::npos
+                              ? FaultDetail::certificate
+                              : FaultDetail::none};
     default:
         return {FaultKind::protocol, lower_first(details.empty() ? curl_easy_strerror(code) : details), {}};
     }

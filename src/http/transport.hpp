@@ -46,11 +46,19 @@ struct Response {
 /// Why there is no response. `tunnel` says nothing about the server, nor whether the request has reached it.
 enum class FaultKind { unknown_host, refused, timed_out, tls, protocol, lost, tunnel };
 
+/// What callers act on, beyond the kind.
+enum class FaultDetail {
+    none,
+    certificate,   ///< tls: the server's certificate, or its key, is at fault
+    not_connected, ///< timed_out: before the connection, with its TLS handshake, was made
+};
+
 struct Fault {
     FaultKind kind = FaultKind::lost;
     std::string reason; ///< "refused", "no answer within 2.0s", ...: lower case, no final stop, no URL
     base::Duration took{};
     std::string hint{}; ///< for a tunnel
+    FaultDetail detail = FaultDetail::none;
 };
 
 using Result = std::variant<Response, Fault>;

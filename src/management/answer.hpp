@@ -32,6 +32,9 @@ struct Problem {
         not_administrator,   ///< permission: the user lacks the administrator tag
         tunnel,              ///< unreachable: the tunnel failed, so nothing is known about the node
         token,               ///< credentials: a token was refused, or has expired
+        certificate,         ///< unreachable: see http::FaultDetail
+        not_connected,       ///< silent: likewise
+        crash,               ///< failed: HTTP status 500, without a reason
     };
     Kind kind = Kind::failed;
     std::string reason; ///< lower case, no final stop: "refused", "user lacks the tag monitoring", ...

@@ -18,8 +18,11 @@ Problem problem_of_fault(http::Fault const& fault)
     auto const kind = fault.kind == http::FaultKind::timed_out      ? Problem::Kind::silent
                       : fault.kind == http::FaultKind::unknown_host ? Problem::Kind::unknown_host
                                                                     : Problem::Kind::unreachable;
-    return {kind, fault.reason, fault.kind == http::FaultKind::tunnel ? Problem::Cause::tunnel : Problem::Cause::other,
-            fault.hint};
+    auto const cause = fault.kind == http::FaultKind::tunnel              ? Problem::Cause::tunnel
+                       : fault.detail == http::FaultDetail::certificate   ? Problem::Cause::certificate
+                       : fault.detail == http::FaultDetail::not_connected ? Problem::Cause::not_connected
+                                                                          : Problem::Cause::other;
+    return {kind, fault.reason, cause, fault.hint};
 }
 
 std::string text_of(nlohmann::json const& body, char const* key)
@@ -90,7 +93,7 @@ std::optional<Problem> problem_in(http::Result const& result, int also_fine)
         return problem_of_404(text_of(body, "error"), reason);
     }
     return Problem{Problem::Kind::failed, reason.empty() ? fmt::format("HTTP status {}", response.status) : reason,
-                   cause_in(reason)};
+                   response.status == 500 && reason.empty() ? Problem::Cause::crash : cause_in(reason)};
 }
 
 std::optional<http::Response> denial_of(Whoami const& user, std::string_view path, std::string_view version)

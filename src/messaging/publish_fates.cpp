@@ -96,6 +96,9 @@ void PublishRun::on_blocked(std::string const& reason)
 {
     m_blocked_reason = reason;
     m_blocked_since = m_clock.now();
+    if (m_observer.blocked) {
+        m_observer.blocked(true);
+    }
     note(fmt::format("the broker blocks publishers ({}); waiting up to {}", reason,
                      base::format_duration(m_options.blocked_timeout)));
 }
@@ -107,6 +110,9 @@ void PublishRun::on_unblocked()
         m_timers_from = now; // the messages under way have only now a chance to be confirmed
         note(fmt::format("no longer blocked after {}", base::format_duration(now - *m_blocked_since)));
         end_block();
+        if (m_observer.blocked) {
+            m_observer.blocked(false);
+        }
     }
 }
 

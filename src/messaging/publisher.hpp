@@ -83,6 +83,7 @@ struct PublishObserver {
     std::function<void(base::TimePoint began, base::TimePoint ended)> silence = {};
     /// Every message's fate, by its place in the source, from 1.
     std::function<void(std::uint64_t sequence, Fate, std::string const& reason)> settled = {};
+    std::function<void(bool is_blocked)> blocked = {}; ///< by an alarm, and no longer
 };
 
 class Checkpoint;

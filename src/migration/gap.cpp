@@ -8,7 +8,7 @@ namespace rmqha::migration {
 
 Gap::Gap(topology::Model const& model, Facts const& facts) : m_model(model), m_facts(facts), m_sources(model) {}
 
-std::vector<Reason> Gap::reasons(std::string const& queue) const
+std::vector<Reason> Gap::reasons(std::string const& queue, std::string_view alternative) const
 {
     std::vector<Reason> found;
     auto const is_bound = [&](std::string const& name) {
@@ -21,7 +21,7 @@ std::vector<Reason> Gap::reasons(std::string const& queue) const
                          .text = fmt::format(
                              "{} through the default exchange; those sent while the queue is replaced would be lost",
                              bound ? "it may receive messages" : "it receives its messages"),
-                         .remedy = "Pause those publishers, or use --to-vhost."});
+                         .remedy = fmt::format("Pause those publishers{}.", alternative)});
     }
     auto feeders = m_sources.by_name(queue);
     feeders.merge(m_sources.by_name(""));
@@ -33,7 +33,7 @@ std::vector<Reason> Gap::reasons(std::string const& queue) const
              .text = fmt::format("dead letters of \"{}\" reach it through the default exchange; those that "
                                  "arrive while the queue is replaced would be lost",
                                  fmt::join(feeders, "\", \"")),
-             .remedy = "Choose a time when no message can expire or be rejected there, or use --to-vhost."});
+             .remedy = fmt::format("Choose a time when no message can expire or be rejected there{}.", alternative)});
     }
     return found;
 }

@@ -15,7 +15,8 @@ public:
     Gap(topology::Model const& model, Facts const& facts);
 
     /// Who may send to this queue that way; empty only when it is known that nobody does.
-    std::vector<Reason> reasons(std::string const& queue) const;
+    std::vector<Reason> reasons(std::string const& queue,
+                                std::string_view alternative = {}) const; ///< ends each remedy
 
 private:
     topology::Model const& m_model;

@@ -253,7 +253,7 @@ private:
             std::vector<std::string> texts;
             for (auto& one : topology::differences({Kind::queue, name}, after.behavior(queue), today.behavior(queue))) {
                 if (one.key != "delivery-limit" || m_plan.declarations.policies.empty()) {
-                    texts.push_back(one.text.substr(0, one.text.find(": ")));
+                    texts.push_back(one.change.empty() ? one.text : one.change);
                 }
             }
             reasons(name).push_back({.verdict = Verdict::configuration,
@@ -274,7 +274,7 @@ private:
             spare = spare_for(m_source, *queue.before,
                               {.successor = queue.after.arguments, .may_set_policies = m_facts.may_set_policies});
             add(spare.problems);
-            std::ranges::move(gap.reasons(name), std::back_inserter(reasons(name)));
+            std::ranges::move(gap.reasons(name, ", or use --to-vhost"), std::back_inserter(reasons(name)));
             for (auto const* const binding : m_source.bindings_to({Kind::queue, name})) {
                 exchanges.insert(binding->source);
             }

@@ -33,8 +33,7 @@ Plan plan_of_undoing(Facts const& facts, std::vector<std::string> const& begun, 
         std::ranges::copy(topology::differences(object, model.behavior(queue), model.behavior(classic)),
                           std::back_inserter(plan.differences));
         for (auto const& reason : gap.reasons(name)) {
-            auto const remedy = reason.remedy.substr(0, reason.remedy.find(", or use --to-vhost")) + ".";
-            plan.differences.push_back({topology::Impact::loss, object, reason.key, reason.text, remedy});
+            plan.differences.push_back({topology::Impact::loss, object, reason.key, reason.text, reason.remedy});
         }
     }
     plan.obstacles = topology::unaccepted(plan.differences, topology::Impact::unknown, accepted);

@@ -174,6 +174,7 @@ public:
     void move_to(std::vector<LintFinding>& findings)
     {
         for (auto& [place, finding] : m_findings) {
+            finding.pitfall = finding.text;
             finding.text = fmt::format("on {}: {}", queues_text(finding.queues), finding.text);
             findings.push_back(std::move(finding));
         }

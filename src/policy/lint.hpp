@@ -24,6 +24,7 @@ struct LintFinding {
     std::string queue{};      ///< the first that it is about, where it is about some
     std::size_t queues = 0;   ///< how many it is about
     bool fills_queue = false; ///< see Pitfall
+    std::string pitfall{};    ///< of a Pitfall: its text, without the number of queues
 };
 
 /// Findings on all of the evaluator's policies with these queues, by vhost, policy and code. Policies that apply to

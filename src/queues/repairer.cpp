@@ -292,7 +292,7 @@ void Repairer::advance(Work& work)
             throw;
         }
         // A run that was killed may have added a member that the queue's record lacks; the broker mends that in 5 s.
-        if (std::string_view(error.what()).ends_with("HTTP status 500") &&
+        if (dynamic_cast<session::RequestCrashed const*>(&error) != nullptr &&
             work.server_errors++ < k_errors_before_cleanup) {
             work.not_before = m_session.clock.now() + std::chrono::seconds(3);
             work.state = Work::State::waits;

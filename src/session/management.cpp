@@ -148,10 +148,13 @@ void Management::fail(management::Problem const& problem, std::string const& sub
     if (problem.cause == management::Problem::Cause::tunnel) {
         throw base::Error(base::ExitCode::unavailable, fmt::format("{}: {}", subject, problem.reason), problem.hint);
     }
-    throw base::Error(code_of(problem.kind),
-                      fmt::format("{}: {} answered: {}", subject, m_client.asked(), problem.reason),
-                      problem.cause == management::Problem::Cause::token ? base::k_token_hint
-                                                                         : hint_of(problem.kind, m_external));
+    base::Error const error(
+        code_of(problem.kind), fmt::format("{}: {} answered: {}", subject, m_client.asked(), problem.reason),
+        problem.cause == management::Problem::Cause::token ? base::k_token_hint : hint_of(problem.kind, m_external));
+    if (problem.cause == management::Problem::Cause::crash) {
+        throw RequestCrashed(error);
+    }
+    throw base::Error(error);
 }
 
 } // namespace rmqha::session

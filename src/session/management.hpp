@@ -15,6 +15,12 @@
 
 namespace rmqha::session {
 
+/// What Management throws for Problem::Cause::crash.
+class RequestCrashed : public base::Error {
+public:
+    explicit RequestCrashed(base::Error const& error) : Error(error) {}
+};
+
 /// The management API of the session's cluster, asked of one node until the command's deadline. Its answers are values;
 /// whatever else came is thrown as Error: `subject` is what messages begin with.
 class Management {

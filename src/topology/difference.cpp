@@ -62,11 +62,12 @@ private:
 
     void add(Impact impact, std::string const& key, Values const& values, std::string_view effect)
     {
+        auto const change = fmt::format("{} changes from {} to {}", key, values.before, values.after);
         m_found.push_back({.impact = impact,
                            .object = m_object,
                            .key = key,
-                           .text = fmt::format("{} changes from {} to {}{}{}", key, values.before, values.after,
-                                               effect.empty() ? "" : ": ", effect)});
+                           .text = fmt::format("{}{}{}", change, effect.empty() ? "" : ": ", effect),
+                           .change = change});
     }
 
     Impact impact_of_discarding() const { return m_after.dead_letter_exchange ? Impact::change : Impact::loss; }

@@ -27,6 +27,7 @@ struct Difference {
     std::string text;     ///< lower case, without the object's name, so that equal ones can be shown once
     std::string remedy{}; ///< a full sentence, or empty
     std::string vhost{};
+    std::string change{}; ///< of a setting: `text` without the effect
 
     bool operator==(Difference const&) const = default;
 };

@@ -422,9 +422,9 @@ TEST_CASE("a user that may log in but not monitor learns which tag is missing")
 
 TEST_CASE("after a timeout, the remedy names the limits that apply")
 {
-    auto const remedy_after = [](std::string const& reason) {
+    auto const remedy_after = [](Problem::Cause cause) {
         auto answers = three();
-        Problem const late{Problem::Kind::silent, reason};
+        Problem const late{Problem::Kind::silent, "too late", cause};
         for (NodeAnswers& node : answers.nodes) {
             node.nodes = late;
             node.alarms = late;
@@ -434,10 +434,8 @@ TEST_CASE("after a timeout, the remedy names the limits that apply")
         REQUIRE(gap(snapshot, "ALARM-MEMORY") != nullptr);
         return gap(snapshot, "ALARM-MEMORY")->remedy;
     };
-    CHECK(remedy_after("no answer within 3.0s") == "allow more time with --deadline");
-    for (char const* const reason : {"no TLS handshake within 3.0s", "no connection within 3.0s"}) {
-        CHECK(remedy_after(reason) == "allow more time with --connection-timeout and --deadline");
-    }
+    CHECK(remedy_after(Problem::Cause::other) == "allow more time with --deadline");
+    CHECK(remedy_after(Problem::Cause::not_connected) == "allow more time with --connection-timeout and --deadline");
 }
 
 TEST_CASE("a login refused for lack of permission tells that the node lives")
