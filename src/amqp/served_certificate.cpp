@@ -8,6 +8,7 @@
 
 #include <openssl/err.h>
 #include <openssl/x509v3.h>
+#include <sys/socket.h>
 
 #include <algorithm>
 #include <cerrno>
@@ -61,10 +62,9 @@ ServedCertificate certificate_of(SSL* session, std::string const& name)
             .not_trusted = verified == X509_V_OK ? "" : X509_verify_cert_error_string(verified)};
 }
 
-} // namespace
-
-ServedCertificate served_certificate(CertificateQuestion const& question, base::TimePoint deadline,
-                                     base::Stop const& stop)
+/// `preamble` is sent before the handshake.
+ServedCertificate shake_hands(CertificateQuestion const& question, std::string_view preamble, base::TimePoint deadline,
+                              base::Stop const& stop)
 {
     auto const context = question.authorities ? make_tls_context({.cacert = *question.authorities, .insecure = true})
                                               : TlsContext(SSL_CTX_new(TLS_client_method()));
@@ -78,6 +78,9 @@ ServedCertificate served_certificate(CertificateQuestion const& question, base::
             return {.failure = k_closed};
         }
         throw;
+    }
+    if (!preamble.empty() && ::send(fd.get(), preamble.data(), preamble.size(), MSG_NOSIGNAL) < 0) {
+        return {.failure = k_closed};
     }
     TlsSession const session(SSL_new(context.get()));
     SSL_set_fd(session.get(), fd.get());
@@ -104,6 +107,24 @@ ServedCertificate served_certificate(CertificateQuestion const& question, base::
             }
             served.failure = is_closed ? k_closed : text;
         }
+        return served;
+    }
+}
+
+} // namespace
+
+ServedCertificate served_certificate(CertificateQuestion const& question, base::TimePoint deadline,
+                                     base::Stop const& stop)
+{
+    auto served = shake_hands(question, {}, deadline, stop);
+    if (served.expires || served.failure != k_closed) {
+        return served;
+    }
+    // A listener behind a load balancer may close every connection that lacks the header of the PROXY protocol.
+    try {
+        auto proxied = shake_hands(question, "PROXY UNKNOWN\r\n", deadline, stop);
+        return proxied.expires ? proxied : served;
+    } catch (Failure const&) {
         return served;
     }
 }
