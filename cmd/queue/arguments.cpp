@@ -3,7 +3,9 @@
 #include "cmd/cli/options.hpp"
 
 #include "base/error.hpp"
+#include "base/units.hpp"
 #include "messaging/header.hpp"
+#include "policy/key.hpp"
 
 #include <fmt/format.h>
 
@@ -89,6 +91,26 @@ private:
     amqp::Table m_table;
 };
 
+/// The broker takes text for some of its numbers, and then ignores the argument.
+amqp::Field parse_argument(std::string const& text)
+{
+    auto const name = text.substr(0, text.find('='));
+    auto const* const key = name.starts_with("x-") ? policy::find_key(std::string_view(name).substr(2)) : nullptr;
+    using policy::ValueKind;
+    if (key == nullptr || name == text ||
+        (key->kind != ValueKind::whole && key->kind != ValueKind::count && key->kind != ValueKind::amount)) {
+        return messaging::parse_header(text);
+    }
+    auto const value = text.substr(name.size() + 1);
+    auto const number = base::parse_integer(value, INT64_MIN, INT64_MAX);
+    if (!number) {
+        throw base::Error(base::ExitCode::usage,
+                          fmt::format(R"(--argument {}: "{}" is not a whole number)", name, value),
+                          "Give times in milliseconds, and sizes in bytes.");
+    }
+    return {name, amqp::Value{*number}};
+}
+
 } // namespace
 
 std::string noun_of(std::string const& type)
@@ -126,7 +148,7 @@ amqp::Table table_of(QueueArguments const& arguments)
         collector.add("--single-active-consumer", k_queues, "x-single-active-consumer", amqp::Value{true});
     }
     for (auto const& other : a.others) {
-        collector.put(messaging::parse_header(other));
+        collector.put(parse_argument(other));
     }
     return std::move(collector).table();
 }
