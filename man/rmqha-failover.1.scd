@@ -695,6 +695,9 @@ The causes have these codes:
 *FEATURE-FLAG-MISSING*
 	A node does not start after an upgrade, because a required feature flag was not enabled before.
 
+*PLUGIN-SKIPPED*
+	A node started without a plugin that is enabled, such as one that was built for another release.
+
 *RELEASE-DOWNGRADED*
 	A node did not finish starting an older release series than the one that it last served with.
 

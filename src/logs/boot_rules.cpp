@@ -251,6 +251,18 @@ Causes cookie_mismatch(Case const& the_case)
     return causes;
 }
 
+Causes plugin_skipped(Case const& the_case)
+{
+    return by_node(the_case, {Kind::plugin_skipped}, "PLUGIN-SKIPPED",
+                   [&](Cause& cause, std::string const& node, auto const& episodes) {
+                       auto const& why = episodes.back()->detail;
+                       cause.summary = fmt::format("{} started without {}{}{}", node, listed(subjects(episodes)),
+                                                   why.empty() ? "" : ": ", why);
+                       cause.remedy = "install a build of the plugin for this release of RabbitMQ, and restart the "
+                                      "node; or disable the plugin";
+                   });
+}
+
 Causes feature_flag_missing(Case const& the_case)
 {
     return by_node(

@@ -18,7 +18,7 @@ namespace {
 
 using Rule = Causes (*)(Case const&);
 
-constexpr std::array<Rule, 39> k_rules{database_corrupt,
+constexpr std::array<Rule, 40> k_rules{database_corrupt,
                                        disk_full,
                                        port_taken,
                                        name_taken,
@@ -49,6 +49,7 @@ constexpr std::array<Rule, 39> k_rules{database_corrupt,
                                        mirrors_unsynchronised,
                                        queue_not_replicated,
                                        elections,
+                                       plugin_skipped,
                                        consumers_time_out,
                                        heartbeats_missed,
                                        clients_vanish,

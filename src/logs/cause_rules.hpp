@@ -66,6 +66,7 @@ Causes host_unknown(Case const& the_case);
 Causes cookie_exposed(Case const& the_case);
 Causes cookie_mismatch(Case const& the_case);
 Causes feature_flag_missing(Case const& the_case);
+Causes plugin_skipped(Case const& the_case);
 Causes release_downgraded(Case const& the_case);
 Causes node_renamed(Case const& the_case);
 Causes cluster_disagrees(Case const& the_case);

@@ -34,8 +34,8 @@ enum class Kind {
     node_revived,
     link_busy, ///< more for another node than the connection takes
     // this node's life
-    identity, ///< tells its own name; no row of a timeline
-    boot,     ///< its process has begun to log; no row of a timeline, see Lives
+    identity,   ///< tells its own name; no row of a timeline
+    boot,       ///< its process has begun to log; no row of a timeline, see Lives
     raft_start, ///< a step of its boot, before it waits for Khepri; no row of a timeline
     start,
     downgraded, ///< it starts an older series than the one that it last served with
@@ -48,6 +48,7 @@ enum class Kind {
     boot_unfinished,   ///< it has started RabbitMQ, and does not serve a minute later
     cookie_exposed,    ///< others may read its Erlang cookie, so Erlang does not start
     flag_missing,      ///< a feature flag that this release requires was not enabled before the upgrade
+    plugin_skipped,    ///< it starts without a plugin that is enabled
     setting_refused,   ///< its rabbitmq.conf has a key that this release does not know, or a wrong value
     no_default_user,   ///< it may have begun without data, and has created no user
     database_new,      ///< it begins without any data
@@ -70,7 +71,7 @@ enum class Kind {
     disk_full, ///< a write failed
     files_alarm,
     files_cleared,
-    files_out, ///< no file descriptor was left
+    files_out,   ///< no file descriptor was left
     files_short, ///< it has more queues to recover than file descriptors
     // queues
     queue_elected,       ///< a quorum queue has a new leader
@@ -89,7 +90,7 @@ enum class Kind {
     negotiation_refused, ///< its frame_max, channel_max or heartbeat is outside the node's limits
     client_refused,      ///< any other channel, connection or TLS error; the detail is the reason
     other_error,         ///< no pattern knows it; no row of a timeline, see Repeats
-    count_ ///< how many there are
+    count_               ///< how many there are
 };
 
 enum class Severity { info, warning, critical };

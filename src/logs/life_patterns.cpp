@@ -41,10 +41,39 @@ bool take_lager(Message const& message, Event& event)
     return take_early(message, event);
 }
 
+/// The beginning of an error, and the first plugin that it names if that comes later.
+std::string boot_error(std::string_view text)
+{
+    auto error = first_words(text);
+    for (auto at = text.find("rabbitmq_"); at != std::string_view::npos; at = text.find("rabbitmq_", at + 1)) {
+        auto const name = text.substr(at, text.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_", at) - at);
+        bool const is_part = at > 0 && (text[at - 1] == '/' || text[at - 1] == '_');
+        if (!is_part && name != "rabbitmq_prelaunch" && name != "rabbitmq_server") {
+            return error.find(name) == std::string::npos ? error + " (plugin " + std::string(name) + ")" : error;
+        }
+    }
+    return error;
+}
+
+/// "    rabbitmq_delayed_message_exchange:", and further indented, "Plugin doesn't support current server version. ..."
+bool take_skipped_plugins(Message const& message, Event& event)
+{
+    std::vector<std::string> plugins;
+    for (auto end = message.from.find(':'); end != std::string_view::npos; end = message.from.find(':', end + 1)) {
+        auto const begin = message.from.find_last_of(" \n", end) + 1;
+        if (auto const word = message.from.substr(begin, end - begin); word.find('_') != std::string_view::npos) {
+            plugins.emplace_back(word);
+            event.detail = event.detail.empty() ? first_words(message.from.substr(end + 1)) : event.detail;
+        }
+    }
+    event.subject = joined(plugins);
+    return !event.subject.empty();
+}
+
 /// What follows "BOOT FAILED" and a line of "===".
 bool take_reason(Message const& message, Event& event)
 {
-    event.detail = first_words(message.rest.empty() ? between(message.line, "===, ", "\n") : message.rest);
+    event.detail = boot_error(message.rest.empty() ? between(message.line, "===, ", "\n") : message.rest);
     return true;
 }
 
@@ -71,7 +100,7 @@ bool take_shortage(Message const& /*message*/, Event& event)
 
 bool take_startup_error(Message const& message, Event& event)
 {
-    event.detail = first_words(std::string(between(message.line, "startup:", "\n")) + '\n' + std::string(message.rest));
+    event.detail = boot_error(std::string(between(message.line, "startup:", "\n")) + '\n' + std::string(message.rest));
     return true;
 }
 
@@ -79,7 +108,7 @@ bool take_startup_error(Message const& message, Event& event)
 /// of those that failed without saying BOOT FAILED.
 bool take_exit(Message const& message, Event& event)
 {
-    event.detail = first_words(between(message.line, "reason: ", "\n"));
+    event.detail = boot_error(between(message.line, "reason: ", "\n"));
     return true;
 }
 
@@ -222,6 +251,7 @@ constexpr std::array k_life_patterns{
             take_shortage},
     Pattern{"Out of memory: Kill", "(beam.smp)", Kind::killed, take_shortage},
     Pattern{"Feature flags: `", "required feature flag not enabled", Kind::flag_missing, take_flag},
+    Pattern{"Failed to enable some plugins:", "", Kind::plugin_skipped, take_skipped_plugins},
     Pattern{"Node database directory at ", " is empty", Kind::database_new},
     Pattern{"DB: virgin node", "", Kind::database_new}, // from 3.13 on
     Pattern{"Will not seed default virtual host and user", "", Kind::no_default_user},

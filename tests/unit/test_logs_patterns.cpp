@@ -125,6 +125,8 @@ std::vector<Sample> const k_samples{
     {"error",
      "Feature flags: `stream_queue`: required feature flag not enabled! It must be enabled before upgrading RabbitMQ.",
      Kind::flag_missing, "stream_queue", ""},
+    {"warning", "Failed to enable some plugins: \n    rabbitmq_top:\n        Missing dependencies: [amqp_client]",
+     Kind::plugin_skipped, "rabbitmq_top", "Missing dependencies: [amqp_client]"},
     {"info",
      "Node database directory at /var/lib/a@h is empty. Assuming we need to join an existing cluster or initialise "
      "from "
@@ -257,7 +259,8 @@ std::vector<Sample> const k_samples{
     {"error", "Cookie file /var/lib/rabbitmq/.erlang.cookie must be accessible by owner only", Kind::cookie_exposed,
      "/var/lib/rabbitmq/.erlang.cookie", ""},
     {"warning",
-     "Recovering 1600 queues, available file handles: 927. Please increase max open file handles limit to at least 1600!",
+     "Recovering 1600 queues, available file handles: 927. Please increase max open file handles limit to at least "
+     "1600!",
      Kind::files_short, "", "927 for 1600 queues"},
 };
 
@@ -447,4 +450,12 @@ TEST_CASE("recorded logs tell what was done to their nodes")
             CHECK(kinds.contains(kind));
         }
     }
+}
+
+TEST_CASE("a boot error names its plugin, however late that comes")
+{
+    auto const found =
+        events_in(message("error", "Error during startup: {error," + std::string(200, 'x') + ",rabbitmq_top}"));
+    REQUIRE(found.size() == 1);
+    CHECK_THAT(found[0].detail, Catch::EndsWith("(plugin rabbitmq_top)"));
 }
