@@ -86,6 +86,10 @@ Causes node_died(Case const& the_case)
         }
         cause.remedy =
             exit_reason_hint(the_case, node) + (alarmed ? ". Check memory first: it had a memory alarm" : "");
+        if (container != nullptr && (container->out_of_memory || !alarmed)) {
+            cause.remedy += ". If its memory watermark is above the container's limit, it is killed without an alarm: "
+                            "set vm_memory_high_watermark.absolute to 60 % of that limit";
+        }
         causes.push_back(std::move(cause));
     }
     return causes;

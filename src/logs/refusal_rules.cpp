@@ -41,7 +41,7 @@ constexpr std::array k_reasons{
     Reason{{"global qos"},
            "consumers set a global prefetch, which quorum queues and streams do not support",
            "have them set the prefetch for each consumer"},
-    Reason{{"limit (", "maximum allowed"},
+    Reason{{"limit (", "maximum allowed", "queue limit in "},
            "a limit of a vhost, user or node is reached",
            "see who takes the connections or queues: rmqha monitor usage; then close them, or raise the limit"},
     Reason{{"access to vhost", "refused for user", "HTTP access denied"},

@@ -37,6 +37,8 @@ TEST_CASE("each reason for which the broker refuses clients has its own summary"
          "a type that the broker does not"},
         {"operation basic.publish" + failed + "message size 17000000 is larger than configured max size 16777216",
          "too large"},
+        {"operation queue.declare" + failed + "cannot declare queue 'q': queue limit in vhost '/' (5) is reached",
+         "a limit of a vhost"},
         {"operation basic.ack" + failed + "unknown delivery tag 5", "acknowledge a message twice"},
         {" operation queue.declare caused a connection exception internal_error: \"Feature `transient_nonexcl_queues` "
          "is "
