@@ -585,13 +585,28 @@ The codes of its findings:
 	A client's prefetch limit for a channel will apply to each consumer.
 
 *UPGRADE-AMQP-1.0*
-	AMQP 1.0 clients may use addresses that the new release refuses.
+	AMQP 1.0 clients may use addresses or annotations that the new release refuses, or send messages that are no longer
+	durable.
 
 *UPGRADE-DELIVERY-LIMIT*
 	A quorum queue gets the default delivery limit.
 
 *UPGRADE-MESSAGE-SIZE*
-	The default for the largest message falls to 16 MiB.
+	The default for the largest message, or MQTT packet, falls to 16 MiB.
+
+*UPGRADE-NACKS*, *UPGRADE-CONSUMER-TIMEOUT*, *UPGRADE-LENGTH-BYTES*
+	From 4.3 on, basic.nack does not count towards a delivery limit; only quorum queues have a consumer timeout, which
+	cancels the consumer; and their max-length-bytes also counts properties.
+
+*UPGRADE-X-DEATH*
+	From 4.0 on, the broker ignores the x-death header of a message that is published again.
+
+*UPGRADE-PRIORITIES*
+	A quorum queue with x-max-priority or a single active consumer treats priorities differently. So does any other
+	whose publishers set priorities, which the broker does not report.
+
+*UPGRADE-METRICS*
+	4.2 renames the Prometheus metrics of quorum queues.
 
 *UPGRADE-EXTRA-BCC*
 	A standby gets its copies through extra_bcc, which is no public interface.

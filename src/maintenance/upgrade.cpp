@@ -128,6 +128,7 @@ UpgradeStep known_step(Crossing const& crossing, release::Release const& release
     add_removed_features(crossing, step.findings);
     add_client_findings(crossing, step.findings);
     add_changed_defaults(crossing, step.findings);
+    add_changed_behavior(crossing, step.findings);
     return step;
 }
 

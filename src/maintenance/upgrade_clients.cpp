@@ -7,13 +7,6 @@ namespace {
 
 using health::Severity;
 
-std::string client_label(management::ClientConnection const& connection)
-{
-    auto const& title = connection.given_name.empty() ? connection.product : connection.given_name;
-    return fmt::format("connection {} ({}{}user {})", connection.name, title, title.empty() ? "" : ", ",
-                       connection.user);
-}
-
 void add_small_frames(Crossing const& step, audit::Findings& out)
 {
     constexpr auto* k_code = "UPGRADE-FRAME-MAX";
@@ -106,6 +99,13 @@ void add_amqp_1_0(Crossing const& step, audit::Findings& out)
 }
 
 } // namespace
+
+std::string client_label(management::ClientConnection const& connection)
+{
+    auto const& title = connection.given_name.empty() ? connection.product : connection.given_name;
+    return fmt::format("connection {} ({}{}user {})", connection.name, title, title.empty() ? "" : ", ",
+                       connection.user);
+}
 
 void add_client_findings(Crossing const& step, audit::Findings& out)
 {

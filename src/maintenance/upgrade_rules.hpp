@@ -40,6 +40,8 @@ struct OpenQuestion {
 /// UNKNOWN, or a warning once it is accepted.
 audit::Finding finding_of(OpenQuestion const& question, Accepted const& accepted);
 
+std::string client_label(management::ClientConnection const& connection);
+
 /// The remedy's last clause for a deprecated feature.
 std::string permitted_by(std::string_view feature);
 
@@ -53,5 +55,7 @@ void add_removed_features(Crossing const& step, audit::Findings& out);
 void add_client_findings(Crossing const& step, audit::Findings& out);
 /// Defaults that lose or refuse messages from the new release on.
 void add_changed_defaults(Crossing const& step, audit::Findings& out);
+/// What this cluster's queues and clients will meet differently.
+void add_changed_behavior(Crossing const& step, audit::Findings& out);
 
 } // namespace rmqha::maintenance

@@ -47,13 +47,17 @@ enum class Feature {
     active_consumer_priority,     ///< a consumer of a higher priority takes over as the single active one
     disconnected_consumer_grace,  ///< quorum queues wait for a node that is gone before they requeue its messages
     global_prefetch_per_consumer, ///< quorum queues apply a channel's prefetch limit to each consumer
+    timeouts_in_quorum_queues,    ///< only they have a consumer timeout, which cancels the consumer
     // Messages
-    message_containers, ///< messages of other protocols are stored in their own form
+    small_default_mqtt_packet, ///< 16 MiB, not 256 MiB
+    transient_amqp10_default,  ///< an AMQP 1.0 message without a header section is not durable
+    message_containers,        ///< messages of other protocols are stored in their own form
     native_amqp10,
     counted_direct_replies,     ///< replies of direct reply-to count as routed, not as dropped
     small_default_message_size, ///< max_message_size is 16 MiB, not 128 MiB
     large_minimum_frame,        ///< AMQP 0-9-1 clients need a frame_max of 8192, not 4096
     // Management
+    new_raft_metrics,       ///< many of rabbitmq_raft_* are renamed or gone
     federation_queue_type,  ///< queue-type and resource-cleanup-mode in federation upstreams
     vhost_metadata_updates, ///< the description and tags of a vhost can be changed
     vhost_default_queue_type,

@@ -132,6 +132,7 @@ TEST_CASE("a cluster is ready for the next release when all that it requires is 
         auto const upgrade = upgrade_of(facts, version("4.3"));
         CHECK(finding(upgrade.steps.at(0).findings, "UPGRADE-ERLANG").severity == Severity::warning);
         facts.erlang = "27.1";
+        facts.queues = std::vector<management::PolicyQueue>{};
         CHECK(upgrade_of(facts, version("4.3")).steps.at(0).findings.empty());
     }
 }
@@ -448,4 +449,24 @@ TEST_CASE("an upgrade may need a late patch of the release before", "[maintenanc
     };
     CHECK(codes("3.11.17") == 1);
     CHECK(codes("3.11.18") == 0);
+}
+
+TEST_CASE("a change of behaviour is named with the queues that meet it", "[maintenance]")
+{
+    auto facts = upgrade_facts("4.2.5", {4, 3});
+    auto orders = test::audited_queue("orders", "quorum");
+    orders.arguments.clear();
+    auto limited = test::audited_queue("limited", "quorum");
+    limited.arguments["x-delivery-limit"] = "-1";
+    facts.queues = std::vector{orders, test::audited_queue("reports", "classic"), limited};
+    auto const upgrade = upgrade_of(facts, version("4.3"));
+    for (auto const& [code, queue] : {std::pair{"UPGRADE-NACKS", "orders"},
+                                      {"UPGRADE-CONSUMER-TIMEOUT", "reports"},
+                                      {"UPGRADE-LENGTH-BYTES", "limited"}}) {
+        auto const& found = finding(upgrade.steps.at(0).findings, code);
+        CHECK(found.severity == Severity::warning);
+        REQUIRE(found.objects.size() == 1);
+        CHECK_THAT(found.objects.front(), Contains(queue));
+    }
+    CHECK(std::ranges::count(upgrade.steps.at(0).findings, "UPGRADE-X-DEATH", &audit::Finding::code) == 0);
 }
