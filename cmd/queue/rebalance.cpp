@@ -92,6 +92,18 @@ void spread_leaders(Context& context, queues::Rebalancer& rebalancer)
     }
 }
 
+void note_unmovable(output::Console& console, Leaders const& leaders)
+{
+    std::vector<std::string> counts;
+    for (auto const& [node, count] : leaders.unmovable) {
+        counts.push_back(fmt::format("{} on {}", base::format_count(count), node));
+    }
+    if (!counts.empty()) {
+        console.note(fmt::format("classic queues without mirrors cannot move, and are not counted: {}",
+                                 fmt::join(counts, ", ")));
+    }
+}
+
 base::ExitCode rebalance(Context& context, RebalanceOptions const& options)
 {
     auto const deadline = deadline_after_login(context, k_rebalance_time);
@@ -124,6 +136,7 @@ base::ExitCode rebalance(Context& context, RebalanceOptions const& options)
         if (is_skewed && rebalancer.transfers().empty()) {
             console.note("no quorum queue has an online member where a leader is missing: see rmqha queue repair");
         }
+        note_unmovable(console, after);
         answer_rebalance(context, {before, after, outcome, heading}, layout);
         return after.even() && !is_skewed ? success : base::ExitCode::partial;
     };

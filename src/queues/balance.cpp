@@ -47,6 +47,8 @@ Leaders leaders_of(std::vector<health::Queue const*> const& queues, std::set<std
         if (queue->rebalanced && running.contains(queue->leader)) {
             ++leaders.of_node[queue->leader];
             ++leaders.total;
+        } else if (queue->type == "classic" && !queue->exclusive && running.contains(queue->leader)) {
+            ++leaders.unmovable[queue->leader];
         }
     }
     return leaders;

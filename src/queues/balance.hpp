@@ -14,6 +14,7 @@ namespace rmqha::queues {
 struct Leaders {
     std::map<std::string, std::size_t> of_node; ///< every running node, also those that lead nothing
     std::size_t total = 0;
+    std::map<std::string, std::size_t> unmovable{}; ///< by node: classic queues without mirrors, but exclusive ones
 
     /// Leaders that would move for all nodes to lead as many, give or take one.
     std::size_t moves() const;
