@@ -57,6 +57,7 @@ struct ClusterAnswers {
     std::map<std::pair<std::string, std::string>, management::Answer<management::DeadLetters>> dead_letters{};
     std::optional<management::Answer<management::ClientTotals>> client_totals{};
     std::vector<Client> clients{};
+    std::optional<management::Problem> clients_unlisted{}; ///< why these are not known, although they matter
     /// By node name: whether it runs a member of the stream coordinator. Only of the nodes that reported it.
     std::map<std::string, bool> stream_coordinator{};
     /// Whose queues `queues` does not have, for want of permissions.

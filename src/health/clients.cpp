@@ -71,21 +71,28 @@ std::vector<Client> clients_of(std::vector<management::ConnectionUse> const& con
     return list;
 }
 
-std::vector<Client> ask_for_clients(ClusterAnswers const& cluster, ClientLimits const& limits, Asker& asker)
+void ask_for_clients(ClusterAnswers& cluster, ClientLimits const& limits, Asker& asker)
 {
     auto const* const totals = cluster.client_totals ? value_of(*cluster.client_totals) : nullptr;
-    if (totals == nullptr || !may_exceed(*totals, limits) || totals->connections > k_most_listed ||
-        totals->channels > k_most_listed) {
-        return {};
+    if (totals == nullptr || !may_exceed(*totals, limits)) {
+        return;
+    }
+    if (totals->connections > k_most_listed || totals->channels > k_most_listed) {
+        cluster.clients_unlisted = {management::Problem::Kind::not_supported, "they are too many to list"};
+        return;
     }
     auto const results = asker.ask({management::path::k_connection_use, management::path::k_channel_use});
     auto const connections = management::read_connection_use(results.front());
     auto const channels = management::read_channel_use(results.back());
+    if (problem_of(connections) != nullptr &&
+        (totals->connections > limits.connections || totals->channels > limits.channels)) {
+        cluster.clients_unlisted = *problem_of(connections);
+    }
     auto const listed = [](auto const& answer) {
         auto const* const list = value_of(answer);
         return list != nullptr ? *list : std::remove_cvref_t<decltype(*list)>{};
     };
-    auto clients = clients_of(listed(connections), listed(channels));
+    auto& clients = cluster.clients = clients_of(listed(connections), listed(channels));
     if (totals->opened > static_cast<double>(limits.opened)) {
         if (auto const churn =
                 usage::find_churn([&](auto const& paths) { return asker.ask(paths); }, totals->connections)) {
@@ -101,7 +108,6 @@ std::vector<Client> ask_for_clients(ClusterAnswers const& cluster, ClientLimits 
             channel.queues.push_back(consumer.queue.second);
         }
     }
-    return clients;
 }
 
 } // namespace rmqha::health

@@ -19,7 +19,7 @@ bool repeats_itself(management::ClientTotals const& totals, ClientLimits const& 
 std::vector<Client> clients_of(std::vector<management::ConnectionUse> const& connections,
                                std::vector<management::ChannelUse> const& channels);
 
-/// Who the clients are, when the totals leave something to explain. Throws Interrupted.
-std::vector<Client> ask_for_clients(ClusterAnswers const& cluster, ClientLimits const& limits, Asker& asker);
+/// Fills in who the clients are, when the totals leave something to explain. Throws Interrupted.
+void ask_for_clients(ClusterAnswers& cluster, ClientLimits const& limits, Asker& asker);
 
 } // namespace rmqha::health

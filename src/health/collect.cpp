@@ -321,7 +321,7 @@ Answers collect(CollectOptions options, http::Transport& transport, base::Stop c
     ask_for_metadata_store(answers, options, transport, stop);
     ask_for_dead_letters(answers, asker);
     if (options.clients) {
-        answers.cluster.clients = ask_for_clients(answers.cluster, *options.clients, asker);
+        ask_for_clients(answers.cluster, *options.clients, asker);
     }
     return answers;
 }

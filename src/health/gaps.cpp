@@ -154,6 +154,12 @@ void add_client_gap(Answers const& answers, std::vector<Gap>& gaps)
         gaps.push_back(
             skipped_gap_of(codes::Fact::client_totals, "clients", "client activity not known: " + problem->reason));
     }
+    if (auto const& problem = answers.cluster.clients_unlisted) {
+        gaps.push_back(gap_of(codes::Fact::client_list, "clients",
+                              "connections and channels of each client not known: " + problem->reason,
+                              remedy_for(&*problem, answers)));
+        gaps.back().skipped = problem->kind == Problem::Kind::not_supported;
+    }
 }
 
 void add_certificate_gap(Snapshot const& snapshot, std::vector<Gap>& gaps)

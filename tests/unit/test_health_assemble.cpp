@@ -438,6 +438,16 @@ TEST_CASE("after a timeout, the remedy names the limits that apply")
     CHECK(remedy_after(Problem::Cause::not_connected) == "allow more time with --connection-timeout and --deadline");
 }
 
+TEST_CASE("clients that could not be listed are not known to be within their limits")
+{
+    auto answers = three();
+    answers.cluster.clients_unlisted = Problem{Problem::Kind::silent, "no answer within 3.0s"};
+    auto const snapshot = assemble(answers);
+    REQUIRE(gap(snapshot, "CLIENT-CONNECTIONS") != nullptr);
+    CHECK_FALSE(gap(snapshot, "CLIENT-CONNECTIONS")->skipped);
+    CHECK(gap(snapshot, "CLIENT-CONNECTIONS")->also == std::vector<std::string>{"CLIENT-CHANNELS"});
+}
+
 TEST_CASE("a login refused for lack of permission tells that the node lives")
 {
     auto answers = three();
