@@ -106,7 +106,8 @@ void add_routes(Cluster const& cluster, Request const& request, std::string cons
                 wait.dead_letters_of = source;
             }
         }
-        if (auto const end = is_delay_queue(behavior) || wait.delays ? last_dead_end_of(model, *queue) : std::nullopt) {
+        auto const end = is_delay_queue(behavior) || wait.delays ? last_dead_end_of(model, *queue) : std::nullopt;
+        if (end && std::ranges::none_of(end->cycle, [&](auto const& name) { return consumed.contains(name); })) {
             wait.dead_end = end->target;
         }
     }

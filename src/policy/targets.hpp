@@ -3,6 +3,7 @@
 #include "management/types.hpp"
 
 #include <map>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -11,8 +12,10 @@ namespace rmqha::policy {
 
 /// Why the dead letters of a queue reach no queue.
 struct DeadEnd {
-    std::string key;    ///< whose value is to blame: "dead-letter-exchange"
-    std::string target; ///< `exchange "dlx", which has no bindings`
+    std::string key;               ///< whose value is to blame: "dead-letter-exchange"
+    std::string target;            ///< `exchange "dlx", which has no bindings`
+    bool is_partial = false;       ///< only with some of their keys
+    std::set<std::string> cycle{}; ///< the queues that they expire in, one after the other; rejected ones are kept
 };
 
 /// A federation policy that loses at an exchange.

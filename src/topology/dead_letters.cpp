@@ -5,6 +5,77 @@
 #include <algorithm>
 
 namespace rmqha::topology {
+namespace {
+
+bool has_wildcard(std::string const& key)
+{
+    return key.find_first_of("*#") != std::string::npos;
+}
+
+/// Whether no message that comes over this binding can leave `exchange` with its own key.
+bool loses_key(Model const& model, Binding const& binding, std::string const& exchange)
+{
+    auto const* const source = model.exchange(binding.source);
+    auto const is_routed = [&](std::string const& key) { return !model.route({exchange, key}).queues.empty(); };
+    if (source == nullptr || (source->type != "direct" && source->type != "topic") || is_routed(binding.routing_key)) {
+        return false;
+    }
+    if (source->type == "direct" || !has_wildcard(binding.routing_key)) {
+        return true;
+    }
+    auto const* const target = model.exchange(exchange);
+    return target != nullptr && !model.behavior(*target).alternate_exchange &&
+           std::ranges::none_of(model.bindings_from(exchange), [&](Binding const* next) {
+               return (target->type != "direct" && (target->type != "topic" || has_wildcard(next->routing_key))) ||
+                      topic_matches(binding.routing_key, next->routing_key);
+           });
+}
+
+/// Of dead letters that keep their key.
+std::optional<policy::DeadEnd> lost_keys(Model const& model, Queue const& queue, std::string const& exchange)
+{
+    std::set<std::string> keys;
+    for (auto const* const binding : model.bindings_to({Kind::queue, queue.name})) {
+        if (!exchange.empty() && loses_key(model, *binding, exchange)) {
+            keys.insert(binding->routing_key);
+        }
+    }
+    if (keys.empty()) {
+        return std::nullopt;
+    }
+    return policy::DeadEnd{.key = "dead-letter-exchange",
+                           .target = fmt::format(R"({}, which routes those with the key "{}"{} to no queue)",
+                                                 title_of({Kind::exchange, exchange}), *keys.begin(),
+                                                 keys.size() > 1 ? fmt::format(" and {} more", keys.size() - 1) : ""),
+                           .is_partial = true};
+}
+
+/// The broker drops a message that returns to a queue without having been rejected on the way.
+std::optional<policy::DeadEnd> expiry_cycle(Model const& model, Queue const& queue, char const* setting)
+{
+    std::vector<std::string> way;
+    std::set<std::string> seen;
+    for (auto const* current = &queue; seen.insert(current->name).second;) {
+        auto const next =
+            model.behavior(*current).message_ttl ? dead_letter_queues(model, *current) : std::set<std::string>{};
+        if (next.size() != 1) {
+            break;
+        }
+        if (*next.begin() == queue.name) {
+            return policy::DeadEnd{
+                .key = setting,
+                .target = way.empty()
+                              ? "the queue that they have just expired in"
+                              : fmt::format(R"(queue "{}", and from there back to the queue that they have expired in)",
+                                            fmt::join(way, R"(", then ")")),
+                .cycle = seen};
+        }
+        current = model.queue(way.emplace_back(*next.begin()));
+    }
+    return std::nullopt;
+}
+
+} // namespace
 
 bool is_delay_queue(QueueBehavior const& behavior)
 {
@@ -79,13 +150,12 @@ std::optional<policy::DeadEnd> dead_end_of(Model const& model, Queue const& queu
     auto const& key = behavior.dead_letter_routing_key;
     auto const letters = dead_letters_of(model, queue);
     if (!letters.front().routing_key && (exchange.empty() || !model.bindings_from(exchange).empty())) {
-        return std::nullopt; // they may have any key
+        return lost_keys(model, queue, exchange); // others may have any key
     }
     auto const* const setting = key ? "dead-letter-routing-key" : "dead-letter-exchange";
-    if (auto const reached = dead_letter_queues(model, queue); !reached.empty()) {
-        return behavior.message_ttl && reached == std::set{queue.name} // the broker drops what only expires in a cycle
-                   ? std::optional(policy::DeadEnd{setting, "the queue that they have just expired in"})
-                   : std::nullopt;
+    if (!dead_letter_queues(model, queue).empty()) {
+        auto const cycle = expiry_cycle(model, queue, setting);
+        return cycle || key ? cycle : lost_keys(model, queue, exchange);
     }
     if (exchange.empty()) {
         return policy::DeadEnd{
@@ -100,6 +170,14 @@ std::optional<policy::DeadEnd> dead_end_of(Model const& model, Queue const& queu
                                                 key ? fmt::format(R"( "{}")", *key) : "s")};
 }
 
+bool routes_every_dead_letter(Model const& model, Queue const& queue)
+{
+    return std::ranges::all_of(dead_letters_of(model, queue), [&](Message letter) {
+        letter.routing_key = letter.routing_key.value_or("a key that no binding names");
+        return !model.route(letter).queues.empty();
+    });
+}
+
 std::optional<policy::DeadEnd> last_dead_end_of(Model const& model, Queue const& queue)
 {
     std::set<std::string> seen;
@@ -108,7 +186,7 @@ std::optional<policy::DeadEnd> last_dead_end_of(Model const& model, Queue const&
         if (behavior.at_least_once || (current != &queue && !is_delay_queue(behavior))) {
             break;
         }
-        if (auto end = dead_end_of(model, *current)) {
+        if (auto end = dead_end_of(model, *current); end && !end->is_partial) {
             end->target = current == &queue
                               ? end->target
                               : fmt::format(R"(queue "{}", and from there to {})", current->name, end->target);

@@ -32,10 +32,14 @@ std::vector<Message> dead_letters_of(Model const& model, Queue const& queue);
 /// The queues that these can reach.
 std::set<std::string> dead_letter_queues(Model const& model, Queue const& queue);
 
-/// Nothing unless the queue has a dead-letter exchange, and it is certain that its dead letters reach no queue.
+/// Nothing unless the queue has a dead-letter exchange, and it is certain that its dead letters reach no queue: all of
+/// them, or those with one of the keys that the queue is bound with.
 std::optional<policy::DeadEnd> dead_end_of(Model const& model, Queue const& queue);
 
-/// The same for messages that expire in it, and go on through delay queues alone.
+/// Whether a dead letter reaches a queue, whichever way its message has come.
+bool routes_every_dead_letter(Model const& model, Queue const& queue);
+
+/// The dead end of all messages that expire in it, and go on through delay queues alone.
 std::optional<policy::DeadEnd> last_dead_end_of(Model const& model, Queue const& queue);
 
 /// The first of `wanted` that a message with this key reaches as it expires in `queue`, and in the delay queues after

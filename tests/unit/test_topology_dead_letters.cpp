@@ -75,6 +75,38 @@ TEST_CASE("dead letters are at a dead end only if no key of theirs leads on", "[
     CHECK(end_of("round") == "the queue that they have just expired in");
 }
 
+TEST_CASE("each key that can arrive is followed", "[topology]")
+{
+    auto const end_with = [](std::vector<std::string> const& bound, std::string const& routed) {
+        topology::Topology vhost{
+            .version = "4.2.5", .vhost = "/", .queues = {dead_lettering("q", "amq.direct"), {.name = "dead"}}};
+        vhost.bindings.push_back(
+            {.source = "amq.direct", .destination = {topology::Kind::queue, "dead"}, .routing_key = routed});
+        for (auto const& key : bound) {
+            vhost.bindings.push_back(
+                {.source = "amq.topic", .destination = {topology::Kind::queue, "q"}, .routing_key = key});
+        }
+        topology::Model const model(vhost);
+        return dead_end_of(model, *model.queue("q")).value_or(policy::DeadEnd{}).target;
+    };
+    CHECK_THAT(end_with({"order.*"}, "q.dead"), Catch::Contains(R"("order.*")"));
+    CHECK_THAT(end_with({"order.new", "order.paid"}, "order.paid"), Catch::Contains(R"("order.new")"));
+    CHECK(end_with({"order.*"}, "order.paid").empty());
+    CHECK(end_with({"order.paid"}, "order.paid").empty());
+}
+
+TEST_CASE("messages that only expire in a cycle are dropped, however long it is", "[topology]")
+{
+    topology::Topology vhost{.version = "4.2.5",
+                             .vhost = "/",
+                             .queues = {delaying("a", "", "b"), delaying("b", "", "c"), delaying("c", "", "a")}};
+    topology::Model const cycle(vhost);
+    CHECK(dead_end_of(cycle, *cycle.queue("a")).value_or(policy::DeadEnd{}).cycle == Names{"a", "b", "c"});
+    vhost.queues.back() = dead_lettering("c", "", "a");
+    topology::Model const retries(vhost);
+    CHECK_FALSE(dead_end_of(retries, *retries.queue("a")));
+}
+
 TEST_CASE("deleting a queue cuts off the dead letters that name it by the key that they came with", "[topology]")
 {
     Names cut_off;
