@@ -1,21 +1,24 @@
 #include "cmd/cli/options.hpp"
 #include "cmd/cli/rules.hpp"
 #include "cmd/page/parts.hpp"
+#include "cmd/queue/balance_json.hpp"
 #include "cmd/queue/commands.hpp"
 #include "cmd/queue/details_page.hpp"
-#include "queues/harms.hpp"
-#include "queues/members.hpp"
-#include "queues/raft.hpp"
-#include "session/connection.hpp"
-#include "session/management.hpp"
 
 #include "base/units.hpp"
+#include "flow/balance_text.hpp"
 #include "flow/collect.hpp"
 #include "health/finding_json.hpp"
 #include "health/snapshots.hpp"
 #include "output/json.hpp"
 #include "output/table.hpp"
 #include "output/text.hpp"
+#include "queues/counts.hpp"
+#include "queues/harms.hpp"
+#include "queues/members.hpp"
+#include "queues/raft.hpp"
+#include "session/connection.hpp"
+#include "session/management.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -45,7 +48,9 @@ struct StatusOptions {
 struct Shown {
     Listed listed;
     std::vector<queues::Copy> copies;
-    std::optional<queues::Details> details{}; ///< not with --wait
+    std::optional<queues::Details> details{}; ///< this and the next: not with --wait
+    flow::Queue examined{};
+    std::optional<flow::Balance> balance{};
 };
 
 output::Style style_of_copy(queues::Copy const& copy)
@@ -67,12 +72,18 @@ std::string page(Shown const& shown, output::Layout layout)
                        : complete        ? health::Severity::ok
                                          : health::Severity::warning;
     text += output::styled(std::string(to_string(state)), style_of(state), layout.color) + "\n";
-    text += fmt::format("  messages: {} ({} ready, {} unacknowledged), consumers: {}\n  policy: {}{}{}{}\n",
-                        count(queue.messages), count(queue.messages_ready), count(queue.messages_unacknowledged),
-                        count(queue.consumers), queue.policy.empty() ? "none" : output::escaped(queue.policy),
-                        queue.durable ? "" : "; not durable", queue.auto_delete ? "; auto-delete" : "",
-                        queue.exclusive ? "; exclusive" : "");
-    text += (shown.details ? statistics_lines(shown.details->statistics) : "") + "\n";
+    text +=
+        fmt::format("  messages: {} ({} ready, {} unacknowledged{}), consumers: {}\n  policy: {}{}{}{}\n",
+                    count(queue.messages), count(queue.messages_ready), count(queue.messages_unacknowledged),
+                    flow::withheld_text(shown.examined), count(queue.consumers),
+                    queue.policy.empty() ? "none" : output::escaped(queue.policy), queue.durable ? "" : "; not durable",
+                    queue.auto_delete ? "; auto-delete" : "", queue.exclusive ? "; exclusive" : "");
+    text += shown.details ? statistics_lines(shown.details->statistics) : "";
+    for (auto const& line :
+         shown.balance ? flow::balance_lines(*shown.balance, shown.examined) : std::vector<std::string>{}) {
+        text += "  " + wrapped(output::escaped(line), layout.width, 4) + "\n";
+    }
+    text += "\n";
     bool raft = false;
     for (auto const& copy : shown.copies) {
         raft = raft || !copy.raft.empty();
@@ -107,6 +118,7 @@ nlohmann::ordered_json json_of(Shown const& shown)
     auto json = declared_queue_json(shown.listed.queue);
     if (shown.details) {
         json.update(details_json(*shown.details));
+        json["balance"] = balance_json(shown.balance, shown.examined);
     }
     json["at_risk"] = shown.listed.at_risk();
     json["copies"] = nlohmann::ordered_json::array();
@@ -233,7 +245,7 @@ std::vector<Shown> await_whole(Context& context, StatusOptions const& options, q
 }
 
 /// With the flow of the queues meant; says what could not be checked of it.
-queues::View view_with_flow(Context& context, StatusOptions const& options)
+queues::View view_with_flow(Context& context, StatusOptions const& options, flow::Facts& facts)
 {
     health::Rules const rules{.thresholds = with_options(context.settings().thresholds, options.thresholds)};
     auto const meant = meant_by(context, options.choice);
@@ -245,6 +257,7 @@ queues::View view_with_flow(Context& context, StatusOptions const& options)
          .flow = health::FlowOptions{.thresholds = rules.thresholds, .observe = options.observe, .focus = meant},
          .only_queue = only_queue(context, options.choice)});
     auto const report = snapshot.flow;
+    facts = report->facts;
     auto view = queues::view_of(std::move(snapshot), rules);
     for (auto const& gap : report->gaps) {
         if (gap.kind == flow::Gap::Kind::failed || !gap.remedy.empty() || !report->facts.unexamined.empty()) {
@@ -252,6 +265,22 @@ queues::View view_with_flow(Context& context, StatusOptions const& options)
         }
     }
     return view;
+}
+
+void count_named(Context& context, std::vector<Listed>& chosen, queues::Choice const& choice)
+{
+    std::vector<health::Queue> named;
+    std::vector<health::Queue*> places;
+    for (auto& one : chosen) {
+        if (std::ranges::count(choice.names, one.queue.name) > 0 && one.queue.type != "stream" &&
+            !one.has("QUEUE-DOWN")) {
+            named.push_back(*places.emplace_back(&one.queue));
+        }
+    }
+    auto const counts = queues::count_now(context, named);
+    for (std::size_t i = 0; i < counts.size(); ++i) {
+        queues::set_lengths(*places[i], counts[i]);
+    }
 }
 
 bool stops_messages(Shown const& one)
@@ -268,16 +297,23 @@ base::ExitCode status(Context& context, StatusOptions const& options)
     queues::View view;
     std::vector<Shown> all;
     if (options.wait.empty()) {
-        view = view_with_flow(context, options);
+        flow::Facts facts;
+        view = view_with_flow(context, options, facts);
         auto chosen = asked_queues(context, view, options.choice);
         require_some(context, chosen);
         auto const policies = queues::add_harms(context, chosen);
+        count_named(context, chosen, options.choice);
         all = with_copies(context, chosen, view.running, context.deadline(k_status_time + options.observe));
         auto details = queues::get_details(context, chosen, policies);
         for (std::size_t i = 0; i < all.size(); ++i) {
             auto const& settings = all[i].details.emplace(std::move(details[i])).settings;
             if (settings && settings->effective.tied.empty()) { // the statistics take seconds to know
                 all[i].listed.queue.policy = settings->effective.policy;
+            }
+            if (auto const found = facts.queues.find({chosen[i].queue.vhost, chosen[i].queue.name});
+                found != facts.queues.end()) {
+                all[i].examined = found->second;
+                all[i].balance = flow::balance_of(found->second, facts);
             }
         }
     } else {

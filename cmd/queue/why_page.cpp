@@ -1,8 +1,10 @@
 #include "cmd/queue/why_page.hpp"
 
 #include "cmd/page/parts.hpp"
+#include "cmd/queue/balance_json.hpp"
 
 #include "base/units.hpp"
+#include "flow/balance_text.hpp"
 #include "flow/phrases.hpp"
 #include "health/finding_json.hpp"
 #include "output/json.hpp"
@@ -25,7 +27,8 @@ using WhyLines = std::vector<std::string>;
 
 bool has_rates(QueuePath const& path)
 {
-    return path.facts.queues.contains(path.queue.key) && !path.facts.unexamined.contains(path.queue.key);
+    return path.facts.queues.contains(path.queue.key) && !path.facts.unexamined.contains(path.queue.key) &&
+           path.queue.is_counted;
 }
 
 /// The broker does not report which queue a channel publishes to, so these are all of the vhost, the busiest first.
@@ -41,12 +44,19 @@ std::vector<flow::Channel const*> publishers_of(QueuePath const& path)
     return channels;
 }
 
+/// The broker does not count what is published over the stream protocol.
+double published_rate(flow::Queue const& queue)
+{
+    auto const counted = queue.traffic.published.rate;
+    return queue.type == "stream" && counted == 0 && queue.growth > 0.0 ? *queue.growth : counted;
+}
+
 WhyLines publisher_lines(QueuePath const& path)
 {
     if (!has_rates(path)) {
         return {"not known"};
     }
-    WhyLines lines{rate_text(path.queue.traffic.published.rate) + " into this queue"};
+    WhyLines lines{rate_text(published_rate(path.queue)) + " into this queue"};
     for (auto const* const channel : publishers_of(path)) {
         auto const dropped = channel->traffic.unroutable.rate;
         lines.push_back(fmt::format("in this vhost: {} from {}{}", rate_text(channel->traffic.published.rate),
@@ -150,7 +160,7 @@ WhyLines consumer_lines(QueuePath const& path)
     if (!queue.has_consumers && lines.empty()) {
         return {"none"};
     }
-    if (queue.type != "stream") {
+    if (queue.type != "stream" && (queue.counts_consumers() || queue.traffic.consumed().rate > 0)) {
         lines.insert(lines.begin(), fmt::format("{} consumed, {} redelivered", rate_text(queue.traffic.consumed().rate),
                                                 rate_text(queue.traffic.redelivered.rate)));
     }
@@ -208,8 +218,14 @@ std::string section(std::string_view heading, WhyLines lines, output::Layout lay
 std::string verdict_text(Explanation const& explanation, output::Layout layout)
 {
     auto const stage = explanation.stage ? to_string(*explanation.stage) : "";
+    bool const is_fine =
+        explanation.verdict == Explanation::Verdict::flowing || explanation.verdict == Explanation::Verdict::idle;
     auto const [title, style] =
         explanation.is_at_risk ? std::pair(std::string("At risk"), output::Style::warning)
+        : is_fine && explanation.caveat == Explanation::Caveat::losses
+            ? std::pair(std::string("Loses messages"), output::Style::plain)
+        : is_fine && explanation.caveat == Explanation::Caveat::repeats
+            ? std::pair(std::string("Repeats messages"), output::Style::plain)
         : explanation.verdict == Explanation::Verdict::flowing ? std::pair(std::string("OK"), output::Style::good)
         : explanation.verdict == Explanation::Verdict::idle    ? std::pair(std::string("Idle"), output::Style::good)
         : explanation.verdict == Explanation::Verdict::stopped
@@ -248,18 +264,17 @@ nlohmann::ordered_json consumers_json(QueuePath const& path)
 std::string why_page(QueuePath const& path, Explanation const& explanation, output::Layout layout)
 {
     auto const& queue = path.queue;
-    auto const depth = !path.facts.queues.contains(queue.key) ? "length not known"
-                       : queue.type == "stream"
-                           ? base::counted(queue.ready, "message")
-                           : fmt::format("{} ready, {} unacknowledged", base::format_count(queue.ready),
-                                         base::format_count(queue.unacknowledged));
+    auto const depth = !path.facts.queues.contains(queue.key) || !queue.is_counted ? "length not known"
+                       : queue.type == "stream" ? base::counted(queue.ready, "message")
+                                                : flow::length_text(queue);
     auto const title = fmt::format("{}: {}, {}", health::Object::of_queue(queue.key.first, queue.key.second).text(),
                                    queue.type, depth);
     return wrapped(output::escaped(title), layout.width, 2) + "\n\n" +
            section("Publishers", publisher_lines(path), layout) + section("Bindings", binding_lines(path), layout) +
            section("Limits", limit_lines(path), layout) + section("Consumers", consumer_lines(path), layout) +
-           section("Links", link_lines(path), layout) + section("Outlook", {outlook_text(path, explanation)}, layout) +
-           "\n" + verdict_text(explanation, layout);
+           section("Links", link_lines(path), layout) +
+           (path.balance ? section("Balance", flow::balance_lines(*path.balance, queue), layout) : "") +
+           section("Outlook", {outlook_text(path, explanation)}, layout) + "\n" + verdict_text(explanation, layout);
 }
 
 nlohmann::ordered_json why_json(QueuePath const& path, Explanation const& explanation)
@@ -279,7 +294,7 @@ nlohmann::ordered_json why_json(QueuePath const& path, Explanation const& explan
                                   {"next", explanation.next},
                                   {"messages_ready", measured(queue.ready)},
                                   {"messages_unacknowledged", measured(queue.unacknowledged)},
-                                  {"published_per_second", measured(queue.traffic.published.rate)},
+                                  {"published_per_second", measured(published_rate(queue))},
                                   {"consumed_per_second", measured(queue.traffic.consumed().rate)},
                                   {"redelivered_per_second", measured(queue.traffic.redelivered.rate)},
                                   {"growth_per_second", known(queue.growth)},
@@ -292,6 +307,7 @@ nlohmann::ordered_json why_json(QueuePath const& path, Explanation const& explan
                                     {"message_ttl_ms", known(queue.behavior.message_ttl)},
                                     {"delivery_limit", known(queue.behavior.delivery_limit)},
                                     {"dead_letter_exchange", known(queue.behavior.dead_letter_exchange)}}},
+                                  {"balance", balance_json(path.balance, queue)},
                                   {"consumers", measured(consumers_json(path))}});
     for (auto const* const key : {"vhost_publishers", "bindings", "links", "findings"}) {
         json[key] = Json::array();

@@ -2,6 +2,7 @@
 
 #include "base/encoding.hpp"
 #include "base/json.hpp"
+#include "flow/balance.hpp"
 #include "management/fields.hpp"
 #include "management/problem.hpp"
 #include "management/request.hpp"
@@ -90,14 +91,15 @@ std::vector<Consumer> consumers_in(json const& item)
 void add_trend(Queue& queue, json const& details)
 {
     constexpr std::size_t k_trend_samples = 4;
+    constexpr std::size_t k_minute_samples = 13;
     constexpr double k_sample_seconds = 5;
     auto const* const samples = member(details, "samples");
     if (samples == nullptr || !samples->is_array() || samples->size() <= k_trend_samples) {
         return;
     }
     auto const now = count_in(samples->front(), "sample");
-    for (auto const& sample : *samples) {
-        queue.shrunk = std::max(queue.shrunk, std::max(now, count_in(sample, "sample")) - now);
+    for (std::size_t age = 0; age < std::min(samples->size(), k_minute_samples); ++age) {
+        queue.shrunk = std::max(queue.shrunk, std::max(now, count_in(samples->at(age), "sample")) - now);
     }
     auto const length = [&](std::size_t age) { return static_cast<double>(count_in(samples->at(age), "sample")); };
     auto age = k_trend_samples;
@@ -119,10 +121,17 @@ Channel channel_of(json const& item)
 
 } // namespace
 
-std::string queue_details_path(QueueKey const& queue)
+std::string queue_details_path(Queue const& queue)
 {
-    return fmt::format("{}?{}&lengths_age=60&lengths_incr=5", management::queue_path(queue.first, queue.second),
-                       k_with_samples);
+    auto const age = queue.needs_balance ? k_balance_window : std::chrono::minutes(1);
+    return fmt::format("{0}?msg_rates_age={1}&msg_rates_incr={2}&lengths_age={1}&lengths_incr={2}",
+                       management::queue_path(queue.key.first, queue.key.second), age.count(),
+                       k_sample_interval.count());
+}
+
+std::string current_length_path(QueueKey const& queue)
+{
+    return management::queue_path(queue.first, queue.second) + "?disable_stats=true&enable_queue_totals=true";
 }
 
 Answer<Queue> read_queue_details(http::Result const& result, Queue listed)
@@ -131,10 +140,12 @@ Answer<Queue> read_queue_details(http::Result const& result, Queue listed)
         constexpr std::uint64_t k_year_2100 = 4'102'444'800; // some publishers stamp in milliseconds
         auto const ready = number(body, "messages_ready");
         auto const unacknowledged = number(body, "messages_unacknowledged");
-        listed.is_counted = (ready && unacknowledged) || listed.ready + listed.unacknowledged > 0;
+        listed.is_counted = (ready && unacknowledged) || listed.length() > 0;
         if (ready && unacknowledged) {
             listed.ready = *ready;
             listed.unacknowledged = *unacknowledged;
+            listed.delayed = count_in(body, "messages_delayed");
+            listed.dead_letters = count_in(body, "messages_dlx");
         }
         if (auto const stamp = number(body, "head_message_timestamp"); stamp > 0U && *stamp < k_year_2100) {
             listed.head_timestamp = Time(std::chrono::seconds(*stamp));
@@ -142,6 +153,7 @@ Answer<Queue> read_queue_details(http::Result const& result, Queue listed)
         listed.ready_bytes = number(body, "message_bytes_ready");
         add_trend(listed, object_in(body, "messages_details"));
         listed.traffic = traffic_in(body);
+        listed.samples = samples_in(body);
         listed.consumers = consumers_in(body);
         listed.has_consumers = listed.has_consumers || !listed.consumers.empty();
         return std::move(listed);

@@ -8,9 +8,12 @@ namespace rmqha::flow {
 
 using management::Answer;
 
-std::string queue_details_path(QueueKey const& queue);
+std::string queue_details_path(Queue const& queue);
 /// `listed`, with the statistics and consumers of the answer.
 Answer<Queue> read_queue_details(http::Result const& result, Queue listed);
+
+/// For management::read_queue(). A classic queue answers itself; others report their last tick.
+std::string current_length_path(QueueKey const& queue);
 
 std::string channel_path(std::string const& name);
 Answer<Channel> read_channel(http::Result const& result);

@@ -38,8 +38,13 @@ Queue Behaviors::queue_of(management::Queue const& listed)
     queue.has_consumers = listed.consumers > 0U;
     if (listed.messages && listed.messages_ready) {
         queue.ready = *listed.messages_ready;
-        queue.unacknowledged = *listed.messages - std::min(*listed.messages, queue.ready);
+        auto const others = *listed.messages - std::min(*listed.messages, queue.ready);
+        queue.unacknowledged = listed.type == "quorum" && listed.messages_unacknowledged
+                                   ? std::min(others, *listed.messages_unacknowledged)
+                                   : others;
+        (queue.behavior.at_least_once ? queue.dead_letters : queue.delayed) = others - queue.unacknowledged;
     }
+    queue.is_counted = listed.messages.has_value();
     return queue;
 }
 

@@ -3,6 +3,8 @@
 #include "base/encoding.hpp"
 #include "base/units.hpp"
 #include "flow/answers.hpp"
+#include "flow/balance.hpp"
+#include "flow/departures.hpp"
 #include "flow/gaps.hpp"
 #include "flow/phrases.hpp"
 #include "flow/selection.hpp"
@@ -38,6 +40,7 @@ public:
     {
         m_facts.time = cluster.time;
         m_facts.dropped = cluster.dropped;
+        m_facts.counted_for = cluster.counted_for;
         m_facts.counts_replies_as_dropped = !release::has(cluster.version, release::Feature::counted_direct_replies);
         for (auto const* const queue : cluster.queues) {
             if (queue->consumers == 0U && queue->messages_ready > 0U && queue->type != "stream") {
@@ -67,7 +70,10 @@ public:
         ask_for_shovel_plugin();
         send();
         add_missing_links();
-        m_facts.waits = examine_waits(m_cluster, m_thresholds, m_request, m_behaviors, m_ask);
+        Routes routes(m_cluster, m_request, m_ask);
+        m_facts.waits = examine_waits(m_cluster, m_thresholds, m_request, m_behaviors, routes, m_ask);
+        examine_departures(m_facts.queues, routes, m_ask);
+        confirm_drops();
 
         Report report{.history = advanced(before, m_facts)};
         ask_for_connections(diagnose({m_facts, report.history, m_thresholds}));
@@ -210,7 +216,7 @@ private:
             }
             ++asked;
             m_order.push_back(queue.key);
-            auto path = queue_details_path(queue.key);
+            auto path = queue_details_path(queue);
             request(std::move(path), [this, listed = std::move(queue)](auto const& result) {
                 auto const answer = read_queue_details(result, listed);
                 if (is_gone(answer)) {
@@ -225,6 +231,18 @@ private:
             m_gaps.push_back({Gap::Kind::undecided, Fact::queue_details,
                               fmt::format("{} of {} queues with messages were examined in this run",
                                           base::format_count(asked), base::format_count(queues.size()))});
+        }
+    }
+
+    /// The nodes' own count tells the delivery limit from a consumer that rejects a message at its last attempt.
+    void confirm_drops()
+    {
+        auto const seems_to_drop = [this](auto const& entry) {
+            auto const balance = balance_of(entry.second, m_facts);
+            return balance && balance->failed_at_limit && balance->dropped > 0;
+        };
+        if (m_facts.dropped.empty() && m_cluster.read_dropped && std::ranges::any_of(m_facts.queues, seems_to_drop)) {
+            m_facts.dropped = m_cluster.read_dropped();
         }
     }
 

@@ -1,10 +1,12 @@
 #pragma once
 
+#include "flow/samples.hpp"
 #include "management/clients.hpp"
 #include "management/counter.hpp"
 #include "management/types.hpp"
 #include "topology/behavior.hpp"
 
+#include <algorithm>
 #include <chrono>
 #include <cstdint>
 #include <map>
@@ -54,6 +56,14 @@ struct Channel {
 
 using Connection = management::ClientConnection;
 
+/// Where the dead letters of a queue go. Empty unless it may have lost messages.
+struct DeadLetterRoute {
+    std::set<std::string> targets{};
+    std::string dead_end{};       ///< where they, or some of them, can be lost: see policy::DeadEnd::target
+    bool reaches_nothing = false; ///< all of them are
+    Samples samples{};            ///< of the targets and of theirs, summed up; empty if they are not comparable
+};
+
 struct Queue {
     QueueKey key{};
     std::string type = "classic";
@@ -68,7 +78,21 @@ struct Queue {
     base::Told<Time> head_timestamp{}; ///< set by the publisher; classic queues only
     Traffic traffic{};
     std::vector<Consumer> consumers{};
-    bool is_counted = true; ///< false before its first statistics
+    bool is_counted = true;         ///< false before its first statistics, and while it is down
+    std::uint64_t delayed = 0;      ///< for a retry
+    std::uint64_t dead_letters = 0; ///< that their target has not confirmed
+    bool needs_balance = false;     ///< then its samples reach further back
+    Samples samples{};
+    base::Told<std::uint64_t> current_messages{}; ///< this and the next: asked of the queue itself, after the samples
+    base::Told<std::uint64_t> current_unacknowledged{};
+    DeadLetterRoute dead_letter_route{};
+
+    /// The broker counts deliveries and acknowledgements only of AMQP 0-9-1 channels.
+    bool counts_consumers() const
+    {
+        return std::ranges::none_of(consumers, [](Consumer const& one) { return one.channel.empty(); });
+    }
+    std::uint64_t length() const { return ready + unacknowledged + delayed + dead_letters; }
 };
 
 struct Exchange {
@@ -127,6 +151,7 @@ struct Wait {
     std::string dead_letters_of{}; ///< a queue with consumers that dead-letters into it
     std::string dead_end{};        ///< of a delay queue: see policy::DeadEnd::target
     bool expires_too_soon = false; ///< see the function of that name
+    bool is_idle = false;          ///< it is known to have received nothing in the last minute
 };
 
 /// What one collection saw. Only the queues that need a closer look are in it, with their channels.
@@ -149,6 +174,8 @@ struct Facts {
     std::map<std::string, std::uint64_t> dropped{};
     std::map<std::string, std::uint64_t> failed_logins{}; ///< by node, since its start
     bool counts_replies_as_dropped = false;               ///< those of direct reply-to
+    /// How far back the counters of all nodes reach. Each node counts for its own clients, and forgets at a restart.
+    std::chrono::seconds counted_for = std::chrono::hours(1);
 
     Wait wait_of(QueueKey const& queue) const { return waits.contains(queue) ? waits.at(queue) : Wait{}; }
 };

@@ -71,7 +71,7 @@ void add_undecided(Evidence const& evidence, Cluster const& cluster, Request con
     for (auto const* const listed : cluster.queues) {
         QueueKey const key{listed->vhost, listed->name};
         if (!(listed->consumers > 0U) || listed->messages <= listed->messages_ready ||
-            (request.focus && !request.focus(*listed))) {
+            listed->messages_unacknowledged == 0U || (request.focus && !request.focus(*listed))) {
             continue;
         }
         auto const examined = evidence.facts.queues.find(key);

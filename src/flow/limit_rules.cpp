@@ -87,15 +87,16 @@ std::optional<Problem> dropped_messages(Evidence const& evidence)
 std::string reached_limit(Queue const& queue)
 {
     auto const& behavior = queue.behavior;
-    if (queue.type == "stream" || queue.ready == 0) {
+    auto const waiting = queue.ready + queue.delayed;
+    if (queue.type == "stream" || waiting == 0) {
         return {};
     }
-    if (behavior.max_length && queue.ready >= static_cast<std::uint64_t>(*behavior.max_length)) {
+    if (behavior.max_length && waiting >= static_cast<std::uint64_t>(*behavior.max_length)) {
         return "max-length " + base::format_count(static_cast<std::uint64_t>(*behavior.max_length));
     }
     if (behavior.max_length_bytes && queue.ready_bytes) { // full when one more of the usual size does not fit
         auto const limit = static_cast<std::uint64_t>(*behavior.max_length_bytes);
-        if (*queue.ready_bytes + *queue.ready_bytes / queue.ready > limit) {
+        if (*queue.ready_bytes + *queue.ready_bytes / waiting > limit) {
             return "max-length-bytes " + base::format_size(limit);
         }
     }

@@ -5,6 +5,9 @@
 /// Parts of evidence and remedies. Pure.
 namespace rmqha::flow {
 
+/// Only the log shows why the broker has refused a client, or closed a channel.
+inline constexpr char const* k_read_the_log = "rmqha failover diagnose --since 10m";
+
 /// The client's end of a connection, "10.0.0.5:41234"; the whole name where that has no such part.
 std::string client_address(std::string const& connection);
 

@@ -20,7 +20,7 @@ struct Candidate {
 /// Only the statistics have its size in bytes.
 bool may_be_full(Queue const& queue)
 {
-    return queue.ready > 0 && queue.type != "stream" &&
+    return queue.ready + queue.delayed > 0 && queue.type != "stream" &&
            (!reached_limit(queue).empty() || queue.behavior.max_length_bytes);
 }
 
@@ -70,6 +70,7 @@ std::vector<Queue> queues_to_examine(SelectionBasis const& basis, Behaviors& beh
         if (basis.request.focus) {
             if (basis.request.focus(*listed)) {
                 candidates.push_back({.queue = behaviors.queue_of(*listed)});
+                candidates.back().queue.needs_balance = true;
             }
         } else if (auto candidate = candidate_of(*listed, basis, behaviors)) {
             candidates.push_back(std::move(*candidate));

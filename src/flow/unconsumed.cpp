@@ -1,96 +1,57 @@
 #include "flow/unconsumed.hpp"
 
-#include "base/encoding.hpp"
 #include "flow/answers.hpp"
 #include "management/batches.hpp"
-#include "management/fields.hpp"
 #include "management/request.hpp"
 #include "management/site_objects.hpp"
-#include "topology/collect.hpp"
 #include "topology/dead_letters.hpp"
-
-#include <fmt/format.h>
-#include <nlohmann/json.hpp>
 
 #include <algorithm>
 
 namespace rmqha::flow {
 namespace {
 
-constexpr std::size_t k_most_routed_vhosts = 20;
-constexpr std::size_t k_most_routed_queues = 5'000; ///< of one vhost: more take the broker too long to list
-
-/// The vhosts in which a queue may have a dead-letter exchange, and that are not too large.
+/// The vhosts in which a queue may have a dead-letter exchange.
 std::set<std::string> vhosts_with_dead_letters(Cluster const& cluster)
 {
     std::set<std::string> vhosts;
-    std::map<std::string, std::size_t> sizes;
     for (auto const& policy : cluster.policies) {
         if (policy.definition.contains("dead-letter-exchange")) {
             vhosts.insert(policy.vhost);
         }
     }
     for (auto const* const queue : cluster.queues) {
-        ++sizes[queue->vhost];
         if (queue->arguments.contains("x-dead-letter-exchange")) {
             vhosts.insert(queue->vhost);
         }
     }
-    std::erase_if(vhosts, [&](std::string const& vhost) { return sizes[vhost] > k_most_routed_queues; });
     return vhosts;
 }
 
-/// Only a queue that nobody has read since its start can be a delay queue without a TTL of its own.
+/// A delay queue without a TTL of its own is known by messages that leave it without ever being delivered. A look at
+/// its messages delivers some, and acknowledges none.
 Wait wait_by_statistics(Queue const& queue)
 {
     auto const& traffic = queue.traffic;
     Wait wait{.is_polled = traffic.polled.recent > 0 && (traffic.consumed().recent > 0 || queue.unacknowledged > 0)};
-    wait.may_delay = queue.behavior.dead_letter_exchange && !queue.behavior.message_ttl &&
-                     traffic.consumed().total == 0 && traffic.delivered.total == traffic.polled.total &&
-                     queue.unacknowledged == 0;
+    wait.is_idle = traffic.published.recent == 0 && !queue.samples.empty() &&
+                   queue.samples.back().messages <= std::ranges::min(queue.samples, {}, &Sample::messages).messages;
     // The counter may be newer than the length by the messages of one sample.
-    bool const has_lost_messages = queue.shrunk > 0 || traffic.published.total - traffic.published.recent > queue.ready;
-    wait.delays =
-        wait.may_delay && traffic.polled.total == 0 && has_lost_messages && !queue.behavior.has_length_limit();
+    auto const earlier = traffic.published.total - traffic.published.recent;
+    auto const left = std::max(queue.shrunk, earlier - std::min(earlier, queue.length()));
+    auto const delivered = traffic.delivered.total - std::min(traffic.delivered.total, traffic.redelivered.total);
+    bool const expire = left > delivered && !queue.behavior.has_length_limit();
+    wait.may_delay = queue.behavior.dead_letter_exchange && !queue.behavior.message_ttl &&
+                     traffic.consumed().total == 0 &&
+                     (expire || (traffic.delivered.total == traffic.polled.total && queue.unacknowledged == 0));
+    wait.delays = wait.may_delay && expire;
     return wait;
 }
 
-std::vector<topology::Queue> listed_queues(Cluster const& cluster, std::string const& vhost)
+void add_routes(std::string const& vhost, Routes::Vhost const& routes, std::map<QueueKey, Wait>& waits)
 {
-    std::vector<topology::Queue> queues;
-    for (auto const* const one : cluster.queues) {
-        if (one->vhost == vhost) {
-            queues.push_back({one->name, one->type, one->durable, one->auto_delete, one->exclusive, one->arguments});
-        }
-    }
-    return queues;
-}
-
-void add_routes(Cluster const& cluster, Request const& request, std::string const& vhost, Ask const& ask,
-                std::map<QueueKey, Wait>& waits)
-{
-    auto const path = [&](char const* list, char const* query = "disable_stats=true") {
-        return fmt::format("/api/{}/{}?{}", list, base::percent_encoded(vhost), query);
-    };
-    std::vector paths{path("exchanges"),
-                      path("bindings", "columns=source,destination,destination_type,routing_key,arguments"),
-                      path("consumers", "columns=queue.name")};
-    if (request.focus) { // then the others may not have been listed
-        paths.push_back(path("queues"));
-    }
-    auto const results = ask(paths);
-    auto const queues = request.focus ? topology::read_queues(results.at(3)) : listed_queues(cluster, vhost);
-    auto const exchanges = topology::read_exchanges(results.at(0));
-    auto const bindings = topology::read_bindings(results.at(1));
-    if (value_of(queues) == nullptr || value_of(exchanges) == nullptr || value_of(bindings) == nullptr) {
-        return;
-    }
-    std::set<std::string> consumed; // as far as the broker says
-    std::ignore = management::for_each_item(results.at(2), [&](nlohmann::json const& one) {
-        consumed.insert(management::text(management::object_in(one, "queue"), "name"));
-    });
-    topology::Model const model(
-        {cluster.version, vhost, *value_of(queues), *value_of(exchanges), *value_of(bindings), cluster.policies});
+    auto const& model = *routes.model;
+    auto const& consumed = routes.consumed;
     topology::DeadLetterSources const sources(model);
     for (auto& [key, wait] : waits) {
         auto const* const queue = key.first == vhost ? model.queue(key.second) : nullptr;
@@ -101,6 +62,7 @@ void add_routes(Cluster const& cluster, Request const& request, std::string cons
         wait.expires_too_soon = expires_too_soon(behavior);
         auto const targets = dead_letter_queues(model, *queue);
         for (auto const& source : sources.of(queue->name)) {
+            wait.is_idle = false; // more may come at any time
             if (consumed.contains(source)) {
                 wait.delays = wait.delays || (wait.may_delay && targets.contains(source)); // a retry loop
                 wait.dead_letters_of = source;
@@ -116,7 +78,7 @@ void add_routes(Cluster const& cluster, Request const& request, std::string cons
 } // namespace
 
 std::map<QueueKey, Wait> examine_waits(Cluster const& cluster, Thresholds const& thresholds, Request const& request,
-                                       Behaviors& behaviors, Ask const& ask)
+                                       Behaviors& behaviors, Routes& routes, Ask const& ask)
 {
     std::map<QueueKey, Wait> waits;
     std::vector<Queue> asked;
@@ -134,7 +96,7 @@ std::map<QueueKey, Wait> examine_waits(Cluster const& cluster, Thresholds const&
         }
         if (asked.size() < k_most_examined_queues && management::has_address(listed->name) && totals != nullptr &&
             totals->has_rates && thresholds.of(listed->vhost, listed->name).needs_consumers != false) {
-            paths.push_back(queue_details_path(queue.key));
+            paths.push_back(queue_details_path(queue));
             asked.push_back(std::move(queue));
         }
     }
@@ -147,12 +109,14 @@ std::map<QueueKey, Wait> examine_waits(Cluster const& cluster, Thresholds const&
     std::set<std::string> vhosts;
     auto const with_dead_letters = waits.empty() ? vhosts : vhosts_with_dead_letters(cluster);
     for (auto const& [key, wait] : waits) {
-        if (vhosts.size() < k_most_routed_vhosts && (request.focus || with_dead_letters.contains(key.first))) {
+        if (request.focus || with_dead_letters.contains(key.first)) {
             vhosts.insert(key.first);
         }
     }
     for (auto const& vhost : vhosts) {
-        add_routes(cluster, request, vhost, ask, waits);
+        if (auto const* const known = routes.of(vhost)) {
+            add_routes(vhost, *known, waits);
+        }
     }
     return waits;
 }

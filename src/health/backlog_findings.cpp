@@ -66,10 +66,16 @@ std::optional<Finding> backlog(Queue const& queue, flow::Limits const& limits)
     auto const ready = queue.messages_ready ? std::min(*queue.messages_ready, all) : all;
     auto const* const letters = dead_letters_of(queue);
     auto const dead = letters != nullptr ? std::min(letters->messages, all - ready) : 0;
-    auto const held = all - ready - dead;
+    auto const others = all - ready - dead;
+    auto const held = queue.type == "quorum" && queue.messages_unacknowledged
+                          ? std::min(others, *queue.messages_unacknowledged)
+                          : others;
     auto parts = ready == all ? std::string()
                               : fmt::format(": {} ready, {} unacknowledged", base::format_count(ready),
                                             base::format_count(held));
+    if (others > held) {
+        parts += fmt::format(", {} delayed", base::format_count(others - held));
+    }
     if (dead > 0) {
         parts += ", " + base::counted(dead, "dead letter");
     }
@@ -105,8 +111,11 @@ std::string unconsumed_remedy(flow::QueueKey const& queue, flow::Wait const& wai
                            wait.dead_letters_of, flow::queue_command("inspect", queue),
                            flow::queue_command("retry", queue));
     }
-    return "start its consumers; if it is no longer needed, save its messages and delete it: " +
-           flow::queue_command("delete", queue, "--save FILE");
+    auto const start = fmt::format("start its consumers; if they are running, the broker may have refused them: {}",
+                                   flow::k_read_the_log);
+    return wait.is_idle ? start + "; if it is no longer needed, save its messages and delete it: " +
+                              flow::queue_command("delete", queue, "--save FILE")
+                        : start;
 }
 
 } // namespace

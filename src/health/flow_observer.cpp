@@ -48,6 +48,11 @@ flow::Cluster flow_cluster_of(Snapshot const& snapshot, FlowAnswers const& answe
         if (node.disk_alarm == true || (usage && broken_level(*usage, limits.disk_usage_max))) {
             cluster.short_of_disk.insert(node.name);
         }
+        if (snapshot.nodes.size() > 1) {
+            auto const uptime = node.up() && node.uptime ? std::chrono::floor<std::chrono::seconds>(*node.uptime)
+                                                         : std::chrono::seconds(0);
+            cluster.counted_for = std::min(cluster.counted_for, uptime);
+        }
         if (node.counters && node.counters->dropped_at_limit) {
             cluster.dropped[node.label()] = *node.counters->dropped_at_limit;
         }
@@ -106,19 +111,24 @@ std::shared_ptr<flow::Report const> FlowObserver::examine(Snapshot const& snapsh
 
     // Only all of a node's metrics have this counter, and they take long on a large cluster.
     bool const has_quorum_queue = std::ranges::count(*snapshot.queues, "quorum", &Queue::type) > 0;
-    if (request.remembers && has_quorum_queue && !collecting.traffic) {
+    cluster.read_dropped = [&] {
+        std::map<std::string, std::uint64_t> dropped;
         Questions questions(collecting.access);
         for (auto const* const node : speakers_of(answers.nodes.nodes)) {
             questions.ask(node->node, management::path::k_metrics, [&](http::Result const& result) {
                 auto const answer = management::read_metrics(result);
                 auto const* const metrics = value_of(answer);
                 if (metrics != nullptr && metrics->counters && metrics->counters->dropped_at_limit) {
-                    cluster.dropped[metrics->node] = *metrics->counters->dropped_at_limit;
+                    dropped[metrics->node] = *metrics->counters->dropped_at_limit;
                 }
             });
         }
         auto const now = std::chrono::steady_clock::now();
         questions.perform(transport, now + (collecting.deadline - now) / 2, stop);
+        return dropped;
+    };
+    if (request.remembers && has_quorum_queue && !collecting.traffic) {
+        cluster.dropped = cluster.read_dropped();
     }
 
     Asker asker(answers.nodes, collecting, transport, stop);

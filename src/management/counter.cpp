@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <map>
+#include <ranges>
 #include <vector>
 
 namespace rmqha::management {
@@ -23,8 +24,11 @@ void add_growth(Counter& counter, CounterSamples const& samples)
         std::uint64_t growth = 0; ///< up to and including it
     };
     std::vector<Step> steps; // the latest first
-    std::uint64_t before = samples.begin()->second;
-    for (auto const& [time, value] : samples) {
+    constexpr std::uint64_t k_minute_ms = 60'000;
+    auto const latest = samples.rbegin()->first;
+    auto const oldest = samples.lower_bound(latest - std::min(latest, k_minute_ms));
+    std::uint64_t before = oldest->second;
+    for (auto const& [time, value] : std::ranges::subrange(oldest, samples.end())) {
         if (value > before) {
             counter.recent += value - before;
             steps.insert(steps.begin(), {time, counter.recent});

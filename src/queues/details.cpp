@@ -35,6 +35,11 @@ Statistics statistics_in(nlohmann::json const& queue, bool with_rates)
         statistics.publish_rate = management::counter_in(counters, "publish").rate;
         statistics.deliver_rate = management::counter_in(counters, "deliver_get").rate;
         statistics.ack_rate = management::counter_in(counters, "ack").rate;
+        for (auto* const rate : {&statistics.publish_rate, &statistics.deliver_rate, &statistics.ack_rate}) {
+            if (*rate == 0.0 && management::text(queue, "type") == "stream") { // the stream protocol is not counted
+                rate->reset();
+            }
+        }
     }
     return statistics;
 }

@@ -2,14 +2,15 @@
 
 #include "base/shell.hpp"
 #include "base/units.hpp"
+#include "flow/balance_text.hpp"
 #include "flow/behaviors.hpp"
 #include "flow/phrases.hpp"
 #include "health/snapshots.hpp"
 #include "queues/choice.hpp"
+#include "queues/counts.hpp"
 #include "queues/harms.hpp"
 #include "session/management.hpp"
 #include "topology/collect.hpp"
-#include "topology/counter.hpp"
 #include "topology/dead_letters.hpp"
 
 #include <fmt/format.h>
@@ -43,28 +44,58 @@ bool is_about(health::Finding const& finding, QueuePath const& path)
            });
 }
 
-/// The broker has no counter of rejected messages: they are delivered, and then neither held nor acknowledged.
-std::optional<Explanation> why_rejected(QueuePath const& path)
+/// Deliveries that have not yet failed for long enough to be a finding, or have stopped.
+std::optional<Explanation> why_failing(QueuePath const& path)
+{
+    auto const& queue = path.queue;
+    auto const recent = flow::balance_of(queue, path.facts, std::chrono::minutes(1));
+    if (!recent || queue.traffic.consumed().recent > 0 || !queue.counts_consumers()) {
+        return std::nullopt;
+    }
+    bool const all_wait = queue.delayed > 0 && queue.ready == 0;
+    if (!all_wait && (recent->failed == 0 || queue.traffic.delivered.rate == 0)) {
+        return std::nullopt;
+    }
+    return Explanation{
+        .verdict = Verdict::stopped,
+        .stage = Stage::consumers,
+        .reason = all_wait
+                      ? fmt::format("{} failed, and wait for a delayed retry; none was acknowledged in the last minute",
+                                    base::counted(queue.delayed, "message"))
+                      : fmt::format("they reject every message: {} delivered and none acknowledged in the last minute",
+                                    base::format_count(queue.traffic.delivered.recent)),
+        .next =
+            all_wait || recent->dropped == 0 ? "read the consumers' logs" : "stop the consumers, and read their logs"};
+}
+
+/// Nothing unless consumers were seen to take messages in the last minute.
+std::optional<Explanation> why_consumed(QueuePath const& path)
 {
     auto const& queue = path.queue;
     auto const& traffic = queue.traffic;
-    if (queue.type == "stream" || traffic.delivered.rate == 0 || traffic.consumed().recent > 0 ||
-        traffic.delivered.recent <= 2 * (queue.unacknowledged + traffic.redelivered.recent)) {
-        return std::nullopt;
+    auto const amount = [](flow::Counter const& counter, char const* what) {
+        return counter.rate > 0 ? fmt::format("{} at {}", what, flow::rate_text(counter.rate))
+                                : fmt::format("{} {} in the last minute", base::format_count(counter.recent), what);
+    };
+    if (traffic.acknowledged.recent > 0) {
+        return Explanation{.reason = "messages flow, " + amount(traffic.acknowledged, "acknowledged")};
     }
-    auto const dead_end = std::ranges::find_if(
-        path.findings, [](health::Finding const& one) { return one.evidence.ends_with("they are lost"); });
-    bool const kept = queue.behavior.dead_letter_exchange && dead_end == path.findings.end();
-    return Explanation{.verdict = Verdict::stopped,
-                       .stage = Stage::consumers,
-                       .reason = fmt::format("they reject every message: {} delivered and none acknowledged in the "
-                                             "last minute; {}",
-                                             base::format_count(traffic.delivered.recent),
-                                             kept ? "the messages are dead-lettered"
-                                             : dead_end != path.findings.end()
-                                                 ? dead_end->evidence
-                                                 : "the queue has no dead-letter exchange, so the messages are lost"),
-                       .next = kept ? "read the consumers' logs" : "stop the consumers, and read their logs"};
+    if (traffic.auto_acknowledged.recent > 0) {
+        return Explanation{
+            .reason = fmt::format(
+                "messages are {}; with automatic acknowledgement, the broker cannot tell whether they are processed",
+                amount(traffic.auto_acknowledged, "delivered"))};
+    }
+    if (queue.type != "stream" && !queue.counts_consumers() && traffic.published.recent > 0) {
+        return Explanation{
+            .verdict = Verdict::unknown,
+            .reason = fmt::format("messages are {}, and {} in the queue; the broker does not count the "
+                                  "acknowledgements of AMQP 1.0, MQTT and local shovels",
+                                  amount(traffic.published, "published"),
+                                  queue.length() == 0 ? "none stays" : base::format_count(queue.length()) + " are"),
+            .next = "check in the application that they are processed"};
+    }
+    return std::nullopt;
 }
 
 /// Messages wait, and no finding says why.
@@ -90,10 +121,11 @@ Explanation why_waiting(QueuePath const& path)
                               ? "it is a delay queue: messages wait until they expire, and are then dead-lettered"
                               : "it has no consumers, and the context says that it needs none"};
     }
-    if (traffic.consumed().rate > 0 || traffic.delivered.rate > 0) {
-        bool const behind = queue.ready > 0 && queue.growth > 0.0 && traffic.published.rate > traffic.consumed().rate;
-        if (!behind) {
-            return {.reason = "messages flow, consumed at " + flow::rate_text(traffic.consumed().rate)};
+    if (auto const consumed =
+            traffic.consumed().rate > 0 || !queue.counts_consumers() ? why_consumed(path) : std::nullopt) {
+        if (queue.ready == 0 || !(queue.growth > 0.0) || traffic.published.rate <= traffic.consumed().rate ||
+            !queue.counts_consumers()) {
+            return *consumed;
         }
         return {.verdict = Verdict::stopped,
                 .stage = Stage::consumers,
@@ -107,10 +139,15 @@ Explanation why_waiting(QueuePath const& path)
     }
     auto const holders = flow::idle_holders(queue, path.facts);
     auto const time = flow::span_text(path.limits.stuck_after);
+    if (holders.empty() && queue.ready == 0 && traffic.delivered.rate > 0 && traffic.acknowledged.recent > 0) {
+        return why_consumed(path).value(); // in batches
+    }
     if (holders.empty()) {
         return {.verdict = Verdict::unknown,
                 .stage = Stage::consumers,
-                .reason = "its consumers have taken too few messages in the last minute to show a rate",
+                .reason = traffic.consumed().recent == 0
+                              ? "its consumers have acknowledged no message in the last minute"
+                              : "its consumers have taken too few messages in the last minute to show a rate",
                 .next = flow::queue_command("why", queue.key) + " --observe 1m"};
     }
     return {.verdict = Verdict::unknown,
@@ -216,11 +253,11 @@ Explanation verdict_of(QueuePath const& path)
                 .reason = "the broker has no statistics of it yet",
                 .next = "ask again in ten seconds"};
     }
-    if (auto const rejected = why_rejected(path)) {
-        return *rejected;
+    if (auto const failing = why_failing(path)) {
+        return *failing;
     }
     auto const& traffic = queue.traffic;
-    if (queue.type != "stream" && queue.ready + queue.unacknowledged > 0) {
+    if (queue.type != "stream" && queue.length() > 0) {
         return why_waiting(path);
     }
     if (auto const unread = queue.type == "stream" ? why_unread(path) : std::nullopt) {
@@ -236,9 +273,11 @@ Explanation verdict_of(QueuePath const& path)
                                       base::format_count(arrived)),
                 .next = "start its consumers, or raise its message-ttl or max-length above 0"};
     }
-    if (arrived > 0 || queue.growth > 0.0) {
-        return {.reason = arrived > 0 ? fmt::format("messages flow: {} in the last minute", base::format_count(arrived))
-                                      : "messages arrive"};
+    if (auto const consumed = why_consumed(path)) {
+        return *consumed;
+    }
+    if (queue.type == "stream" && (arrived > 0 || queue.growth > 0.0)) {
+        return {.reason = "messages are appended; a stream keeps them, whether or not they are read"};
     }
     if (path.fresh > 0) {
         return {.verdict = Verdict::unknown,
@@ -246,7 +285,39 @@ Explanation verdict_of(QueuePath const& path)
                                       base::counted(path.fresh, "message")),
                 .next = "ask again in ten seconds"};
     }
+    if (arrived > 0 && path.balance && path.balance->dead_lettered > 0 && !queue.has_consumers) {
+        return {.reason = "it is a delay queue: messages expire, and are then dead-lettered"};
+    }
+    if (arrived > 0 || queue.growth > 0.0) {
+        return {.verdict = Verdict::unknown,
+                .stage = Stage::consumers,
+                .reason = "messages arrive, and none was acknowledged in the last minute",
+                .next = "ask again in ten seconds"};
+    }
     return why_empty(path);
+}
+
+/// No answer is given beside a loss that it does not mention.
+void add_losses(Explanation& explanation, QueuePath const& path)
+{
+    constexpr std::uint64_t k_least_repeats = 5;
+    if (!path.balance) {
+        return;
+    }
+    auto const& balance = *path.balance;
+    bool const is_fine = explanation.verdict == Verdict::flowing || explanation.verdict == Verdict::idle;
+    auto const is_loss = [](health::Finding const& one) {
+        return one.code == flow::k_messages_dropped || one.code == flow::k_queue_full;
+    };
+    if (balance.has_losses() && (is_fine || std::ranges::none_of(path.findings, is_loss))) {
+        explanation.caveat = Explanation::Caveat::losses;
+        explanation.reason +=
+            fmt::format("; {}, {}", flow::window_text(balance), flow::losses_text(balance, path.queue));
+    } else if (is_fine && balance.redelivered >= k_least_repeats) {
+        explanation.caveat = Explanation::Caveat::repeats;
+        explanation.reason +=
+            fmt::format("; {} redelivered {}", base::format_count(balance.redelivered), flow::window_text(balance));
+    }
 }
 
 base::Duration time_for(double messages, double per_second)
@@ -262,7 +333,7 @@ void add_outlook(Explanation& explanation, flow::Queue const& queue)
         return;
     }
     if (*queue.growth < 0) {
-        explanation.empty_in = time_for(ready + static_cast<double>(queue.unacknowledged), -*queue.growth);
+        explanation.empty_in = time_for(static_cast<double>(queue.length()), -*queue.growth);
     }
     if (*queue.growth <= 0 || !flow::reached_limit(queue).empty()) {
         return;
@@ -335,14 +406,11 @@ QueuePath get_queue_path(session::Session& session, std::string const& name, con
                                                                    : flow::Queue{.key = key, .type = listed.type},
                    .facts = report->facts,
                    .limits = flow::Thresholds(thresholds).of(key.first, key.second)};
+    path.balance = flow::balance_of(path.queue, path.facts);
     session::Management api(session, session.clock.now() + k_why_time);
     path.bindings = api.get(management::path_of(listed) + "/bindings", topology::read_bindings, "bindings");
-    if (auto& queue = path.queue;
-        queue.is_counted && queue.type != "stream" && queue.ready + queue.unacknowledged == 0) {
-        auto const tags = api.get(management::path::k_whoami, management::read_whoami, "user").tags;
-        bool const declares = std::ranges::count(tags, "administrator") > 0 && !queue.behavior.expires;
-        path.fresh =
-            topology::Counter(session).count(key.first, key.second, {.declares = declares}).total.lower_bound();
+    if (auto& queue = path.queue; queue.is_counted && queue.type != "stream" && queue.length() == 0) {
+        path.fresh = count_now(session, {listed}).front().total.lower_bound();
     }
     for (auto const& finding : findings) {
         if (finding.severity >= health::Severity::warning && is_about(finding, path)) {
@@ -358,6 +426,7 @@ Explanation explanation_of(QueuePath const& path)
 {
     auto explanation = verdict_of(path);
     add_outlook(explanation, path.queue);
+    add_losses(explanation, path);
     auto const own = health::Object::of_queue(path.queue.key.first, path.queue.key.second);
     auto const risk = std::ranges::find(path.findings, own, &health::Finding::object);
     if (risk != path.findings.end() &&

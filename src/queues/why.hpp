@@ -1,5 +1,6 @@
 #pragma once
 
+#include "flow/balance.hpp"
 #include "flow/collect.hpp"
 #include "health/findings.hpp"
 #include "topology/topology.hpp"
@@ -24,6 +25,7 @@ struct QueuePath {
     std::vector<health::Finding> gaps{};
     flow::Limits limits{};
     std::uint64_t fresh = 0; ///< messages that were counted just now in a queue whose statistics say that it is empty
+    std::optional<flow::Balance> balance{};
 
     /// The shovels and federation links that empty or feed it.
     std::vector<flow::Link const*> links() const;
@@ -40,6 +42,7 @@ using codes::Stage;
 
 struct Explanation {
     enum class Verdict { flowing, stopped, unknown, idle };
+    enum class Caveat { none, repeats, losses }; ///< which may be intended
 
     Verdict verdict = Verdict::flowing;
     std::optional<Stage> stage{}; ///< where they stop, or may
@@ -49,6 +52,7 @@ struct Explanation {
     std::string next{};
     std::optional<base::Duration> empty_in{}; ///< at the rate of the last 20 s
     std::optional<base::Duration> full_in{};
+    Caveat caveat = Caveat::none;
 };
 
 /// Pure.
