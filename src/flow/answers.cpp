@@ -258,6 +258,16 @@ Answer<std::uint64_t> read_failed_logins(http::Result const& result)
     return problem ? Answer<std::uint64_t>(*problem) : failed;
 }
 
+std::string permissions_path(std::string const& user)
+{
+    return fmt::format("/api/users/{}/permissions", base::percent_encoded(user));
+}
+
+Answer<std::vector<std::string>> read_permitted_vhosts(http::Result const& result)
+{
+    return management::list_of<std::string>(result, [](json const& item) { return text(item, "vhost"); });
+}
+
 std::string log_status_path(QueueKey const& queue)
 {
     return management::path_of("/api/queues/quorum", queue.first, queue.second) + "/status";

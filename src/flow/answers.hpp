@@ -54,6 +54,10 @@ std::string log_status_path(QueueKey const& queue);
 /// The most log entries that a member keeps beyond its last snapshot.
 Answer<std::uint64_t> read_log_entries(http::Result const& result);
 
+/// For administrators only.
+std::string permissions_path(std::string const& user);
+Answer<std::vector<std::string>> read_permitted_vhosts(http::Result const& result);
+
 /// Followed by a node.
 inline constexpr char const* k_logins_path = "/api/auth/attempts/";
 Answer<std::uint64_t> read_failed_logins(http::Result const& result);

@@ -1,5 +1,6 @@
 #include "flow/collect.hpp"
 
+#include "base/broker_tool.hpp"
 #include "base/encoding.hpp"
 #include "base/units.hpp"
 #include "flow/answers.hpp"
@@ -70,6 +71,7 @@ public:
         ask_for_shovel_plugin();
         send();
         add_missing_links();
+        leave_out_hidden_links();
         Routes routes(m_cluster, m_request, m_ask);
         m_facts.waits = examine_waits(m_cluster, m_thresholds, m_request, m_behaviors, routes, m_ask);
         examine_departures(m_facts.queues, routes, m_ask);
@@ -413,6 +415,36 @@ private:
                 !queue->arguments.contains("x-internal-purpose")) {
                 expect(queue->vhost, {topology::Kind::queue, queue->name}, m_behaviors.queue_of(*queue).behavior);
             }
+        }
+    }
+
+    /// An administrator is shown the definitions of all links, but their state only in vhosts with a permission.
+    void leave_out_hidden_links()
+    {
+        auto const is_missing = [](Link const& link) {
+            return link.state == Link::State::missing && link.error.empty();
+        };
+        if (!m_facts.has_shovel_definitions || m_cluster.user.empty() ||
+            std::ranges::none_of(m_facts.links, is_missing)) {
+            return;
+        }
+        auto const answer = read_permitted_vhosts(m_ask({permissions_path(m_cluster.user)}).front());
+        std::set<std::string> hidden;
+        std::erase_if(m_facts.links, [&](Link const& link) {
+            bool const is_hidden = is_missing(link) && value_of(answer) != nullptr &&
+                                   std::ranges::count(*value_of(answer), link.vhost) == 0;
+            if (is_hidden) {
+                hidden.insert(link.vhost);
+            }
+            return is_hidden;
+        });
+        if (!hidden.empty()) {
+            m_gaps.push_back(
+                {Gap::Kind::unsupported, Fact::links,
+                 fmt::format(R"(state of the links in vhost "{}" not known: this user has no permission there)",
+                             fmt::join(hidden, R"(", ")")),
+                 base::tool_line({"rabbitmqctl", "set_permissions", "-p", *hidden.begin()},
+                                 {m_cluster.user, "^$", "^$", "^$"})});
         }
     }
 

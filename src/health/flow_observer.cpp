@@ -103,6 +103,7 @@ std::shared_ptr<flow::Report const> FlowObserver::examine(Snapshot const& snapsh
         return not_examined(history, flow::Gap::Kind::failed, kept_waiting().reason);
     }
     auto cluster = flow_cluster_of(snapshot, answers, m_options.thresholds);
+    cluster.user = collecting.access.credentials.user;
     flow::Request const request{
         .remembers = m_options.remembers || m_options.observe > base::milliseconds::zero(),
         .focus = m_options.focus,
