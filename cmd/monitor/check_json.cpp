@@ -70,6 +70,8 @@ std::string check_json(health::Report const& report)
                           {"score_value", report.score ? Json(report.score->value) : Json(nullptr)},
                           {"checks", checks_json(report)},
                           {"findings", findings},
+                          {"observations", report.snapshot ? observations_json(*report.snapshot) : Json::array()},
+                          {"not_checked", report.unchecked()},
                           {"silenced", report.silenced},
                           {"pending", pending},
                           {"runs_wanted", report.runs_wanted},

@@ -19,5 +19,7 @@ nlohmann::ordered_json queue_json(health::Queue const& queue);
 
 /// The score and all it takes to add it up again.
 nlohmann::ordered_json score_json(health::Score const& score, int score_min);
+/// health::notes_of()
+nlohmann::ordered_json observations_json(health::Snapshot const& snapshot);
 
 } // namespace rmqha::cmd

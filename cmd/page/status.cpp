@@ -4,6 +4,7 @@
 
 #include "base/units.hpp"
 #include "health/node_scores.hpp"
+#include "health/summary.hpp"
 #include "output/table.hpp"
 #include "output/text.hpp"
 
@@ -67,9 +68,10 @@ std::string headline(Status const& status, PageOptions const& options)
     if (score.state == Severity::ok) {
         auto const& queues = status.snapshot.queues;
         why = fmt::format("{} up, {}", base::counted(status.snapshot.nodes.size(), "node"),
-                          queues ? base::counted(queues->size(), "queue") +
-                                       (status.silenced > 0 ? "" : " without problems")
-                                 : "queues not checked");
+                          queues ? base::counted(queues->size(), "queue") : "queues not checked");
+        if (auto const work = health::work_text(status.snapshot); !work.empty()) {
+            why += ", " + work;
+        }
     } else {
         std::vector<std::string> parts;
         std::set<std::string> seen;
@@ -83,7 +85,29 @@ std::string headline(Status const& status, PageOptions const& options)
         why = fmt::format("{}", fmt::join(parts, "; "));
     }
     why += status.silenced > 0 ? fmt::format("; {} silenced", base::counted(status.silenced, "finding")) : "";
-    return text + wrapped("  " + output::escaped(why), options.layout.width, 2) + "\n";
+    text += wrapped("  " + output::escaped(why), options.layout.width, 2) + "\n";
+    if (auto const unchecked = health::unchecked_in(status.findings);
+        !unchecked.empty() && score.state == Severity::ok) {
+        text += wrapped(fmt::format("  not checked: {}", fmt::join(unchecked, ", ")), options.layout.width, 2) + "\n";
+    }
+    return text;
+}
+
+std::string notes_list(Status const& status, PageOptions const& options)
+{
+    constexpr std::size_t k_indent = 10;
+    constexpr std::size_t k_most_notes = 8;
+    auto const notes = health::notes_of(status.snapshot);
+    std::string text;
+    for (std::size_t i = 0; i < std::min(notes.size(), k_most_notes); ++i) {
+        text += fmt::format(
+            "\n{:<{}}{}\n", "NOTE", k_indent,
+            wrapped(output::escaped(notes[i].object.text() + ": " + notes[i].text), options.layout.width, k_indent));
+    }
+    if (notes.size() > k_most_notes) {
+        text += fmt::format("\n… and {} more (--format json lists all)\n", notes.size() - k_most_notes);
+    }
+    return text;
 }
 
 /// What clients do, as far as it was asked for and told. A client counts only some seconds after it has connected: that
@@ -209,7 +233,7 @@ Cell alarms_cell(health::Node const& node)
 std::string status_page(Status const& status, PageOptions const& options)
 {
     std::string page = headline(status, options) + "\n" + nodes_table(status, options) + clients_line(status) +
-                       queues_table(status, options) + findings_list(status, options);
+                       queues_table(status, options) + findings_list(status, options) + notes_list(status, options);
     if (options.explain) {
         page += explanation(status, options);
     }

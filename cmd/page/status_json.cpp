@@ -1,5 +1,3 @@
-#include "output/json.hpp"
-
 #include "cmd/page/parts_json.hpp"
 #include "cmd/page/status.hpp"
 
@@ -7,6 +5,8 @@
 #include "health/finding_json.hpp"
 #include "health/node_scores.hpp"
 #include "health/out_of_sight.hpp"
+#include "health/summary.hpp"
+#include "output/json.hpp"
 #include "output/or_null.hpp"
 
 #include <nlohmann/json.hpp>
@@ -84,6 +84,15 @@ Json clients_json(health::Snapshot const& snapshot)
             {"unroutable_per_second", output::or_null<Json>(totals.unroutable)}};
 }
 
+Json observations_json(health::Snapshot const& snapshot)
+{
+    auto list = Json::array();
+    for (auto const& note : health::notes_of(snapshot)) {
+        list.push_back({{"object", note.object.text()}, {"text", note.text}});
+    }
+    return list;
+}
+
 std::string status_json(Status const& status, output::Format format)
 {
     health::Snapshot const& snapshot = status.snapshot;
@@ -120,6 +129,8 @@ std::string status_json(Status const& status, output::Format format)
                                              {"clients", clients_json(snapshot)},
                                              {"disabled_feature_flags", output::or_null<Json>(snapshot.disabled_flags)},
                                              {"findings", findings},
+                                             {"observations", observations_json(snapshot)},
+                                             {"not_checked", health::unchecked_in(status.findings)},
                                              {"silenced", status.silenced}}),
                            format == output::Format::json);
 }

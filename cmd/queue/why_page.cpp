@@ -124,6 +124,9 @@ std::string consumer_line(QueuePath const& path, flow::Consumer const& consumer)
 {
     auto const who = consumer.connection.empty() ? "a consumer without a channel"
                                                  : flow::connections_text({consumer.connection}, path.facts);
+    if (consumer.has_timed_out) {
+        return who + ": cancelled after a consumer timeout";
+    }
     if (!consumer.active || !consumer.acknowledges) {
         return who + (consumer.active ? ": automatic acknowledgement" : ": waits behind the active consumer");
     }

@@ -60,7 +60,12 @@ std::span<Row const> rows()
         {"STREAM-ONE-REPLICA", {"replicas"}, 5, "only one replica", {queue_list, stream_members, stream_replicas}},
         {"STREAM-COORDINATOR-MISSING", {"replicas"}, 5, "no coordinator", {queue_list, members}},
         {"QUEUE-BACKLOG", {"backlog"}, 3, "backlog", {queue_list, lengths, waits}},
-        {"QUEUE-DEAD-LETTERS", {"backlog"}, 5, "dead letters", {queue_list, lengths, dead_letters}, Stage::limits},
+        {"QUEUE-DEAD-LETTERS",
+         {"backlog"},
+         5,
+         "dead letters",
+         {queue_list, lengths, dead_letters, waits},
+         Stage::limits},
         {"QUEUE-NO-CONSUMER", {"consumers"}, 2, "no consumer", {queue_list, lengths, waits}, Stage::consumers},
         {"QUEUE-LEAK", {"consumers"}, 3, "leaked queues", {queue_list, lengths}},
         {"CONSUMER-STUCK",
@@ -75,6 +80,12 @@ std::span<Row const> rows()
          "one consumer holds all",
          {queue_list, lengths, flow, statistics, queue_details},
          Stage::consumers},
+        {"CONSUMER-FAILING",
+         {"flow"},
+         5,
+         "never acknowledged",
+         {queue_list, lengths, flow, statistics, queue_details, balances},
+         Stage::consumers},
         {"QUEUE-FULL", {"flow"}, 5, "full", {queue_list, lengths, flow, queue_details}, Stage::limits},
         {"QUEUE-POISON",
          {"flow"},
@@ -84,12 +95,13 @@ std::span<Row const> rows()
          Stage::consumers},
         {"MESSAGE-OLD", {"flow"}, 2, "old message", {queue_list, lengths, flow, statistics, queue_details, timestamps}},
         {"MESSAGES-UNROUTABLE", {"flow"}, 3, "unroutable", {flow, statistics, publishers}},
-        {"MESSAGES-DROPPED", {"flow"}, 5, "drops messages", {queue_list, flow, drops}, Stage::limits},
+        {"MESSAGES-DROPPED", {"flow"}, 5, "drops messages", {queue_list, flow, drops, balances}, Stage::limits},
         {"STREAM-LAG", {"flow"}, 3, "consumer behind", {queue_list, flow, stream_consumers}, Stage::consumers},
         {"QUEUE-FILLS-DISK", {"flow"}, 5, "fills the disk", {queue_list, flow, statistics, queue_details, disk_use}},
         {"LINK-DOWN", {"links"}, 10, "link down", {flow, links}, Stage::links},
         {"LINK-STALLED", {"links"}, 10, "link stalled", {flow, statistics, queue_details, progress}, Stage::links},
         {"LOGINS-FAILING", {"logins"}, 2, "logins fail", {flow, logins}},
+        {"LIMIT-REACHED", {"limits"}, 5, "limit reached", {flow, limits}},
         {"LEADERS-SKEWED", {"leaders"}, 2, "too many leaders", {queue_list}},
         {"CLIENT-CONNECTIONS", {"clients"}, 3, "many connections", {client_totals, client_list}},
         {"CLIENT-CHANNELS", {"clients"}, 3, "many channels", {client_totals, client_list}},
@@ -106,11 +118,12 @@ std::span<Row const> rows()
 
 std::span<Topic const> topics()
 {
-    static constexpr auto k_topics = std::to_array<Topic>(
-        {{"nodes"},  {"partitions"}, {"views"},  {"alarms"},  {"listeners"},   {"certificates"}, {"vhosts"},
-         {"queues"}, {"replicas"},   {"memory"}, {"disk"},    {"descriptors"}, {"backlog"},      {"consumers"},
-         {"flow"},   {"links"},      {"logins"}, {"leaders"}, {"clients"},     {"versions"},     {"end-to-end", true},
-         {"score"}});
+    static constexpr auto k_topics =
+        std::to_array<Topic>({{"nodes"},        {"partitions"},       {"views"},   {"alarms"},    {"listeners"},
+                              {"certificates"}, {"vhosts"},           {"queues"},  {"replicas"},  {"memory"},
+                              {"disk"},         {"descriptors"},      {"backlog"}, {"consumers"}, {"flow"},
+                              {"links"},        {"logins"},           {"limits"},  {"leaders"},   {"clients"},
+                              {"versions"},     {"end-to-end", true}, {"score"}});
     return k_topics;
 }
 

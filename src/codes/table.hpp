@@ -44,7 +44,7 @@ enum class Fact {
     client_list,
     // Of the flow of messages
     flow,  ///< any of the following
-    waits, ///< why a queue without consumers holds messages; it only excuses, so it leaves no gap
+    waits, ///< why messages wait in a queue; its findings can do without, so it leaves no gap
     statistics,
     queue_details,
     progress,

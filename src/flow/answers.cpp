@@ -46,19 +46,6 @@ Answer<Value> named_object_of(http::Result const& result, Read const& read)
     return read(body);
 }
 
-Traffic traffic_in(json const& item)
-{
-    auto const& statistics = object_in(item, "message_stats");
-    auto const counter = [&](char const* name) { return counter_in(statistics, name); };
-    return {.published = counter("publish"),
-            .delivered = counter("deliver") + counter("get"),
-            .auto_acknowledged = counter("deliver_no_ack") + counter("get_no_ack"),
-            .redelivered = counter("redeliver"),
-            .acknowledged = counter("ack"),
-            .unroutable = counter("drop_unroutable"),
-            .polled = counter("get") + counter("get_no_ack")};
-}
-
 QueueKey queue_key_in(json const& item)
 {
     return {text(item, "vhost"), text(item, "name")};
@@ -68,14 +55,17 @@ Consumer consumer_of(json const& item)
 {
     auto const consumer = management::consumer_in(item);
     auto const* const application = topology::application_of({.consumer_tag = text(item, "consumer_tag")});
+    auto const* const status = member(item, "activity_status");
+    bool const has_timed_out = status != nullptr && base::json_text(*status).find("timeout") != std::string::npos;
     return {.queue = {consumer.vhost, consumer.queue},
             .channel = consumer.channel,
             .connection = consumer.connection,
             .prefetch = consumer.prefetch.lower_bound(),
             .acknowledges = consumer.acknowledges,
-            .active = !consumer.is_waiting,
+            .active = !consumer.is_waiting && !has_timed_out,
             .may_hold_scheduled = (application != nullptr && application->holds_scheduled_work) ||
-                                  topology::keeps_scheduled_work(consumer.queue)};
+                                  topology::keeps_scheduled_work(consumer.queue),
+            .has_timed_out = has_timed_out};
 }
 
 std::vector<Consumer> consumers_in(json const& item)
@@ -120,6 +110,20 @@ Channel channel_of(json const& item)
 }
 
 } // namespace
+
+Traffic traffic_in(json const& item)
+{
+    auto const& statistics = object_in(item, "message_stats");
+    auto const counter = [&](char const* name) { return counter_in(statistics, name); };
+    return {.published = counter("publish"),
+            .delivered = counter("deliver") + counter("get"),
+            .auto_acknowledged = counter("deliver_no_ack") + counter("get_no_ack"),
+            .redelivered = counter("redeliver"),
+            .acknowledged = counter("ack"),
+            .unroutable = counter("drop_unroutable"),
+            .polled = counter("get") + counter("get_no_ack"),
+            .returned = counter("return_unroutable")};
+}
 
 std::string queue_details_path(Queue const& queue)
 {

@@ -8,6 +8,9 @@ namespace rmqha::flow {
 
 using management::Answer;
 
+/// Of a queue or a channel.
+Traffic traffic_in(nlohmann::json const& item);
+
 std::string queue_details_path(Queue const& queue);
 /// `listed`, with the statistics and consumers of the answer.
 Answer<Queue> read_queue_details(http::Result const& result, Queue listed);

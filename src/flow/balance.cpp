@@ -220,7 +220,7 @@ bool may_have_lost(Queue const& queue)
 {
     Window const window(queue.samples);
     return queue.type != "stream" && window.size() >= 2 * k_edge &&
-           (gone_from(window, 0) > 0 || given_up(window, queue, true) > 0);
+           (queue.dead_letters > 0 || gone_from(window, 0) > 0 || given_up(window, queue, true) > 0);
 }
 
 std::optional<FailedDeliveries> failed_deliveries(Queue const& queue)

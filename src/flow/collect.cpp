@@ -7,9 +7,12 @@
 #include "flow/balance.hpp"
 #include "flow/departures.hpp"
 #include "flow/gaps.hpp"
+#include "flow/logins.hpp"
 #include "flow/phrases.hpp"
 #include "flow/selection.hpp"
+#include "flow/suspects.hpp"
 #include "flow/unconsumed.hpp"
+#include "flow/usage_limits.hpp"
 #include "management/batches.hpp"
 #include "management/request.hpp"
 #include "release/features.hpp"
@@ -52,10 +55,12 @@ public:
 
     Report run(History const& before)
     {
-        auto queues = queues_to_examine({m_cluster, before, m_thresholds, m_request, new_drops(before, m_facts) > 0},
-                                        m_behaviors);
+        auto queues = queues_to_examine(
+            {m_cluster, before, m_thresholds, m_request, new_drops(before, m_facts) > 0, ask_for_suspects()},
+            m_behaviors);
         ask_for_links();
         ask_for_logins();
+        ask_for_usage_limits();
         if (m_totals == nullptr || !m_totals->has_rates) {
             go_without_statistics(queues);
         } else {
@@ -76,11 +81,13 @@ public:
         m_facts.waits = examine_waits(m_cluster, m_thresholds, m_request, m_behaviors, routes, m_ask);
         examine_departures(m_facts.queues, routes, m_ask);
         confirm_drops();
+        examine_clients();
 
         Report report{.history = advanced(before, m_facts)};
         ask_for_connections(diagnose({m_facts, report.history, m_thresholds}));
         send();
         report.problems = diagnose({m_facts, report.history, m_thresholds});
+        report.notes = notes_of({m_facts, report.history, m_thresholds}, report.problems);
         add_open_questions({m_facts, report.history, m_thresholds}, m_cluster, m_request, m_gaps);
         report.facts = std::move(m_facts);
         report.gaps = std::move(m_gaps);
@@ -126,6 +133,51 @@ private:
     static bool is_gone(Answer<Value> const& answer)
     {
         return problem_of(answer) != nullptr && problem_of(answer)->kind == ProblemKind::not_supported;
+    }
+
+    std::set<QueueKey> ask_for_suspects()
+    {
+        constexpr std::size_t k_most_suspects = 30;
+        if (m_request.focus || m_totals == nullptr || !m_totals->has_rates ||
+            !may_have_suspects(m_cluster, m_behaviors)) {
+            return {};
+        }
+        auto const answer = read_queue_counters(m_ask({k_queue_counters_path}).front());
+        auto const* const counters = value(answer, Fact::balances, "counters of queues");
+        auto suspects =
+            counters != nullptr ? suspects_among(*counters, m_cluster, m_behaviors) : std::vector<QueueKey>{};
+        if (suspects.size() > k_most_suspects) {
+            m_gaps.push_back({Gap::Kind::undecided, Fact::balances,
+                              fmt::format("{} of {} queues whose counters do not add up were examined", k_most_suspects,
+                                          base::format_count(suspects.size()))});
+            suspects.resize(k_most_suspects);
+        }
+        return {suspects.begin(), suspects.end()};
+    }
+
+    void ask_for_usage_limits()
+    {
+        if (m_request.focus) {
+            return;
+        }
+        for (auto const* const path : {k_vhost_limits_path, k_user_limits_path}) {
+            request(path, [this](auto const& result) {
+                auto const answer = read_usage_limits(result);
+                if (auto const* const limits = is_gone(answer) ? nullptr : value(answer, Fact::limits, "limits")) {
+                    m_facts.usage_limits.insert(m_facts.usage_limits.end(), limits->begin(), limits->end());
+                }
+            });
+        }
+    }
+
+    void examine_clients()
+    {
+        if (auto const problem = add_usage(m_facts.usage_limits, m_cluster, m_ask)) {
+            value(Answer<bool>(*problem), Fact::limits, "usage of limits");
+        }
+        if (!m_request.remembers && !m_request.focus) {
+            m_facts.are_logins_failing = examine_logins(m_cluster, m_request, m_ask);
+        }
     }
 
     void ask_for_logins()

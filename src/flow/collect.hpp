@@ -33,8 +33,9 @@ struct Request {
     bool remembers = false; ///< the history goes on to a later collection
     /// Only these queues are examined, each of them in full. Empty: those of all queues that need it.
     std::function<bool(management::Queue const&)> focus{};
-    bool with_publishers = false; ///< and the channels and exchanges of their vhosts
-    double unroutable_max = 0;    ///< per second: up to this, nobody asks who publishes them
+    bool with_publishers = false;                    ///< and the channels and exchanges of their vhosts
+    double unroutable_max = 0;                       ///< per second: up to this, nobody asks who publishes them
+    std::function<bool(base::milliseconds)> pause{}; ///< waits, unless the deadline is too near; may be null
 };
 
 /// A fact that is missing.
@@ -55,6 +56,7 @@ struct Report {
     History history{};
     std::vector<Problem> problems{};
     std::vector<Gap> gaps{};
+    std::vector<Note> notes{};
 };
 
 /// The cost of a collection does not grow with the cluster: beyond these numbers, queues take turns.

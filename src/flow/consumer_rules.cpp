@@ -57,7 +57,8 @@ public:
                                base::format_count(traffic.redelivered.total - loop->redelivered),
                                span_text(loop->stalled_for()));
         }
-        if (seen.empty() || m_queue.consumers.empty() || m_queue.ready + m_queue.unacknowledged == 0) {
+        if (seen.empty() || m_queue.consumers.empty() || m_queue.delayed > 0 ||
+            m_queue.ready + m_queue.unacknowledged == 0) {
             return std::nullopt;
         }
         bool const blocks = traffic.consumed().rate == 0 && m_queue.ready > 0;
@@ -315,8 +316,8 @@ void add_consumer_problems(Evidence const& evidence, std::vector<Problem>& out)
     };
     for (auto const& [key, queue] : evidence.facts.queues) {
         ConsumerRules const rules(queue, evidence);
-        if (!add(rules.poison()) && !add(rules.inactive()) && !add(rules.hoarding()) &&
-            !add(rules.stuck([](Consumer const&) { return false; }))) {
+        if (!add(rules.poison()) && !add(failing_consumers(queue, evidence)) && !add(rules.inactive()) &&
+            !add(rules.hoarding()) && !add(rules.stuck([](Consumer const&) { return false; }))) {
             undecided.push_back(&queue);
         }
     }

@@ -8,9 +8,11 @@ std::vector<Problem> diagnose(Evidence const& evidence)
     add_link_problems(evidence, problems);
     add_consumer_problems(evidence, problems);
     add_limit_problems(evidence, problems);
+    add_balance_problems(evidence, problems);
     add_routing_problems(evidence, problems);
     add_disk_problems(evidence, problems);
     add_login_problems(evidence, problems);
+    add_usage_problems(evidence, problems);
     return problems;
 }
 

@@ -18,6 +18,15 @@ struct Problem {
     std::string cause{};                    ///< equal for problems with one cause; empty: its own
     std::vector<std::string> connections{}; ///< that it names
     std::vector<std::string> symptoms{};    ///< codes of the findings about its queue that it explains
+    std::string brief{};                    ///< what it adds to a finding that explains it; empty: nothing
+    std::string vhost{};                    ///< of a subject
+};
+
+/// A plain fact: something that may be a loss, or may be intended.
+struct Note {
+    std::optional<QueueKey> queue{};
+    std::string subject{}; ///< what it is about, if that is no queue
+    std::string text{};
 };
 
 /// What the rules work on; it must outlive them. `history` includes this collection.
@@ -31,6 +40,9 @@ struct Evidence {
 
 /// All problems, causes before their symptoms. Pure.
 std::vector<Problem> diagnose(Evidence const& evidence);
+
+/// Expiry, overflow, rejections and returns that none of `problems` is about. Pure.
+std::vector<Note> notes_of(Evidence const& evidence, std::vector<Problem> const& problems);
 
 // The rules. Each appends.
 
@@ -51,6 +63,16 @@ void add_disk_problems(Evidence const& evidence, std::vector<Problem>& out);
 
 /// A rising count of failed logins.
 void add_login_problems(Evidence const& evidence, std::vector<Problem>& out);
+
+/// Vhosts and users that have used up a limit.
+void add_usage_problems(Evidence const& evidence, std::vector<Problem>& out);
+
+/// What the balance of a queue shows, unless `out` says so already: lost dead letters, drops at a delivery limit, and
+/// refused publishes.
+void add_balance_problems(Evidence const& evidence, std::vector<Problem>& out);
+
+/// Deliveries that keep ending without an acknowledgement.
+std::optional<Problem> failing_consumers(Queue const& queue, Evidence const& evidence);
 
 /// Whether what the channel seems to drop may be the replies of an RPC server.
 bool may_send_replies(Channel const& channel, Evidence const& evidence);

@@ -31,6 +31,7 @@ struct Traffic {
     Counter acknowledged{}; ///< without rejected messages, which the broker does not count
     Counter unroutable{};   ///< dropped without a word to the publisher; channels only
     Counter polled{};       ///< by basic.get; these are also among the delivered or auto-acknowledged
+    Counter returned{};     ///< unroutable, and sent back to the publisher; channels only
 
     Counter consumed() const { return acknowledged + auto_acknowledged; }
 };
@@ -43,6 +44,7 @@ struct Consumer {
     bool acknowledges = true;
     bool active = true;              ///< false: waits behind a single active consumer
     bool may_hold_scheduled = false; ///< see topology::Application::holds_scheduled_work
+    bool has_timed_out = false;      ///< from RabbitMQ 4.3 on, it is then cancelled and still listed
 };
 
 struct Channel {
@@ -154,6 +156,15 @@ struct Wait {
     bool is_idle = false;          ///< it is known to have received nothing in the last minute
 };
 
+/// max-connections, max-channels or max-queues.
+struct UsageLimit {
+    bool is_of_user = false; ///< else of a vhost
+    std::string owner{};
+    std::string key{};
+    std::uint64_t most = 0;
+    std::uint64_t used = 0; ///< at least
+};
+
 /// What one collection saw. Only the queues that need a closer look are in it, with their channels.
 struct Facts {
     Time time{};
@@ -173,7 +184,9 @@ struct Facts {
     /// By node: messages that quorum queues without a dead-letter exchange dropped at their delivery limit.
     std::map<std::string, std::uint64_t> dropped{};
     std::map<std::string, std::uint64_t> failed_logins{}; ///< by node, since its start
-    bool counts_replies_as_dropped = false;               ///< those of direct reply-to
+    bool are_logins_failing = false;                      ///< see examine_logins()
+    std::vector<UsageLimit> usage_limits{};
+    bool counts_replies_as_dropped = false; ///< those of direct reply-to
     /// How far back the counters of all nodes reach. Each node counts for its own clients, and forgets at a restart.
     std::chrono::seconds counted_for = std::chrono::hours(1);
 

@@ -29,18 +29,19 @@ std::optional<Problem> full_queue(Queue const& queue, Limits const& limits, Fact
     bool const unconsumed = !queue.has_consumers;
     auto const rates = fmt::format("; published {}, {}", rate_text(arriving),
                                    unconsumed ? "no consumers" : "consumed " + rate_text(leaving));
+    auto const state =
+        fmt::format("full ({}): it {}", limit, refuses ? "rejects new messages" : "drops its oldest messages");
     return Problem{.code = k_queue_full,
                    .critical = refuses && arriving > 0 && leaving == 0,
                    .queue = queue.key,
-                   .evidence = fmt::format("full ({}): it {}{}", limit,
-                                           refuses ? "rejects new messages" : "drops its oldest messages",
-                                           facts.has_statistics ? rates : ""),
+                   .evidence = state + (facts.has_statistics ? rates : ""),
                    .remedy = fmt::format("{}, or raise the limit; for details: {}",
                                          unconsumed     ? "start its consumers"
                                          : leaving == 0 ? "check its consumers"
                                                         : "add consumers",
                                          queue_command("why", queue.key)),
-                   .symptoms = {"QUEUE-BACKLOG", "QUEUE-NO-CONSUMER", k_message_old}};
+                   .symptoms = {"QUEUE-BACKLOG", "QUEUE-NO-CONSUMER", k_message_old},
+                   .brief = "the queue is " + state};
 }
 
 std::optional<Problem> old_message(Queue const& queue, Limits const& limits, Time now)

@@ -89,7 +89,8 @@ std::optional<Problem> unroutable(Channel const& channel, Evidence const& eviden
         .remedy = "restore the missing binding or queue, or correct the routing key: "
                   "rmqha setup list bindings --vhost " +
                   base::shell_word(channel.vhost),
-        .connections = {channel.connection}};
+        .connections = {channel.connection},
+        .vhost = channel.vhost};
 }
 
 } // namespace

@@ -29,20 +29,23 @@ std::optional<Candidate> candidate_of(management::Queue const& listed, Selection
 {
     bool const may_have_dropped = basis.has_new_drops && listed.type == "quorum";
     bool const consumed = listed.consumers > 0U;
-    if (!listed.messages || (listed.messages == 0U && !may_have_dropped)) {
+    bool const is_suspect = !basis.suspects.empty() && basis.suspects.contains({listed.vhost, listed.name});
+    if (!listed.messages || (listed.messages == 0U && !may_have_dropped && !is_suspect)) {
         return std::nullopt;
     }
     if (management::is_site_object(listed.name)) { // `site run` holds their messages on purpose
         return std::nullopt;
     }
     Candidate candidate{.queue = behaviors.queue_of(listed)};
-    auto const& queue = candidate.queue;
+    auto& queue = candidate.queue;
+    queue.needs_balance = is_suspect || queue.delayed + queue.dead_letters > 0;
     auto const limits = basis.thresholds.of(listed.vhost, listed.name);
     auto const* const totals = value_of(basis.cluster.totals);
     auto const* const progress = basis.history.find(queue_progress_key(queue.key));
     bool const pins_log = queue.type == "quorum" && queue.unacknowledged > 0 && consumed &&
                           !node_short_of_disk(listed, basis.cluster).empty();
     bool const suspected =
+        queue.needs_balance ||
         (may_have_dropped && queue.behavior.delivery_limit && !queue.behavior.dead_letter_exchange) ||
         (queue.behavior.overflow != topology::Overflow::drop_head && !reached_limit(queue).empty()) ||
         (progress != nullptr && progress->stalled_for() >= limits.stuck_after && consumed) || pins_log;

@@ -11,7 +11,8 @@ struct SelectionBasis {
     History const& history;
     Thresholds const& thresholds;
     Request const& request;
-    bool has_new_drops = false; ///< at a delivery limit
+    bool has_new_drops = false;    ///< at a delivery limit
+    std::set<QueueKey> suspects{}; ///< see suspects_among()
 };
 
 /// The queues whose statistics can show a problem, the most urgent first. Asks nothing.

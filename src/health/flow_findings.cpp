@@ -27,13 +27,13 @@ Finding finding_of(flow::Problem const& problem)
 }
 
 /// The cause already says how many messages wait; that some are refused or lost is news.
-void absorb(Finding& cause, Finding& symptom)
+void absorb(Finding& cause, Finding& symptom, std::string const& brief)
 {
     cause.severity = std::max(cause.severity, symptom.severity);
     cause.covers.push_back(symptom.code);
     cause.covers.insert(cause.covers.end(), symptom.covers.begin(), symptom.covers.end());
-    if (symptom.code == flow::k_queue_full) {
-        cause.evidence += "; the queue is " + symptom.evidence.substr(0, symptom.evidence.find(';'));
+    if (!brief.empty()) {
+        cause.evidence += "; " + brief;
     } else if (symptom.code == flow::k_messages_dropped || symptom.code == flow::k_queue_disk) {
         cause.evidence += "; " + symptom.evidence;
     }
@@ -56,7 +56,8 @@ void absorb_symptoms(std::vector<flow::Problem> const& problems, std::vector<Fin
             for (auto [one, end] = by_object.equal_range(object); one != end; ++one) {
                 auto& other = *one->second;
                 if (&other != &cause && other.severity != Severity::ok && std::ranges::count(codes, other.code) > 0) {
-                    absorb(cause, other);
+                    auto const place = static_cast<std::size_t>(&other - findings.data());
+                    absorb(cause, other, place < first ? "" : problems[place - first].brief);
                 }
             }
         };

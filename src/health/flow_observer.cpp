@@ -108,7 +108,16 @@ std::shared_ptr<flow::Report const> FlowObserver::examine(Snapshot const& snapsh
         .remembers = m_options.remembers || m_options.observe > base::milliseconds::zero(),
         .focus = m_options.focus,
         .with_publishers = m_options.with_publishers,
-        .unroutable_max = static_cast<double>(collecting.clients.value_or(ClientLimits{}).unroutable.value_or(0))};
+        .unroutable_max = static_cast<double>(collecting.clients.value_or(ClientLimits{}).unroutable.value_or(0)),
+        .pause = [&](base::milliseconds time) {
+            constexpr auto k_rest = std::chrono::seconds(2); // for the requests that follow
+            auto& clock = base::system_clock();
+            bool const has_time = clock.now() + time + k_rest < collecting.deadline;
+            if (has_time) {
+                clock.sleep_until(clock.now() + time, stop);
+            }
+            return has_time;
+        }};
 
     // Only all of a node's metrics have this counter, and they take long on a large cluster.
     bool const has_quorum_queue = std::ranges::count(*snapshot.queues, "quorum", &Queue::type) > 0;
@@ -135,12 +144,12 @@ std::shared_ptr<flow::Report const> FlowObserver::examine(Snapshot const& snapsh
     Asker asker(answers.nodes, collecting, transport, stop);
     auto report = flow::examine(cluster, history, m_thresholds, request,
                                 [&](std::vector<std::string> const& paths) { return asker.ask(paths); });
-    if (has_quorum_queue && cluster.dropped.empty()) {
+    if (has_quorum_queue && cluster.dropped.empty() && !report.facts.has_statistics) {
         report.gaps.push_back({flow::Gap::Kind::undecided, codes::Fact::drops,
                                request.remembers ? "no node reported the messages dropped at a delivery limit"
                                                  : "a single run cannot show drops at a delivery limit"});
     }
-    if (!request.remembers && !request.focus) {
+    if (!request.remembers && !request.focus && !report.facts.are_logins_failing) {
         report.gaps.push_back({flow::Gap::Kind::undecided, codes::Fact::logins,
                                "a single run cannot show whether logins keep failing: add --observe or --state-file"});
     }

@@ -5,6 +5,7 @@
 #include "health/flow_findings.hpp"
 #include "health/out_of_sight.hpp"
 #include "health/perfdata.hpp"
+#include "health/summary.hpp"
 
 #include <fmt/format.h>
 
@@ -52,6 +53,9 @@ std::string good_news(Report const& report)
                         " up");
         if (report.snapshot->queues) {
             parts.push_back(base::counted(report.snapshot->queues->size(), "queue"));
+        }
+        if (auto const& clients = report.snapshot->clients; !work_text(*report.snapshot).empty()) {
+            parts.push_back(fmt::format("{} acks/min", base::format_count(clients->totals.acknowledged)));
         }
     }
     if (report.silenced > 0) {
@@ -183,6 +187,13 @@ std::string long_output(Report const& report)
         if (is_flow_note(finding)) {
             text += plugin_text(fmt::format("not checked: {}; {}", finding.evidence, finding.remedy)) + "\n";
         }
+    }
+    auto const notes = report.snapshot ? notes_of(*report.snapshot) : std::vector<Note>{};
+    for (std::size_t i = 0; i < std::min(notes.size(), k_most_findings); ++i) {
+        text += plugin_text(fmt::format("note: {}: {}", notes[i].object.text(), notes[i].text)) + "\n";
+    }
+    if (auto const unchecked = report.unchecked(); !unchecked.empty() && report.state() == Severity::ok) {
+        text += fmt::format("OK does not cover: {}\n", fmt::join(unchecked, ", "));
     }
     if (report.silenced > 0 && report.state() != Severity::ok) {
         text += base::counted(report.silenced, "finding") + " silenced\n";

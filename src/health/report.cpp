@@ -1,8 +1,15 @@
 #include "health/report.hpp"
 
+#include "health/summary.hpp"
+
 #include <algorithm>
 
 namespace rmqha::health {
+
+std::vector<std::string> Report::unchecked() const
+{
+    return unchecked_in(findings);
+}
 
 Report make_report(Snapshot const& snapshot, std::vector<Check> checks, Rules const& rules)
 {

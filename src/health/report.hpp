@@ -34,6 +34,8 @@ struct Report {
     std::vector<std::string> notes; ///< about the check itself
 
     Severity state() const { return state_of(findings); }
+    /// What was skipped, in a few words each.
+    std::vector<std::string> unchecked() const;
     /// The cluster's own name, else the context.
     std::string const& label() const
     {

@@ -23,6 +23,21 @@ double unroutable_in(json const& counters)
     return rate_of(counters, "return_unroutable") + rate_of(counters, "drop_unroutable");
 }
 
+std::uint64_t minus(std::uint64_t a, std::uint64_t b)
+{
+    return a - std::min(a, b);
+}
+
+/// The most that it can be: lengths and counters are sampled at different moments.
+std::uint64_t unsettled_in(json const& messages, json const& lengths)
+{
+    auto const recent = [&](char const* name) { return counter_in(messages, name).recent; };
+    auto const held = samples_of(lengths, "messages_unacknowledged");
+    auto const before = held.empty() ? 0 : held.begin()->second;
+    auto const now = held.empty() ? 0 : held.rbegin()->second;
+    return std::max(recent("redeliver"), minus(recent("deliver") + recent("get") + before, recent("ack") + now));
+}
+
 } // namespace
 
 ClientConnection connection_in(json const& item)
@@ -96,13 +111,23 @@ Answer<ClientTotals> read_client_totals(http::Result const& result)
     }
     auto const& totals = object_in(body, "object_totals");
     auto const& messages = object_in(body, "message_stats");
+    auto const closed = counter_in(object_in(body, "churn_rates"), "connection_closed");
+    auto const created = counter_in(object_in(body, "churn_rates"), "connection_created");
+    auto const unopened = minus(closed.total + number(totals, "connections").lower_bound(), created.total);
     return ClientTotals{.connections = number(totals, "connections"),
                         .channels = number(totals, "channels"),
                         .opened = rate_of(object_in(body, "churn_rates"), "connection_created"),
                         .delivered = std::max(rate_of(messages, "deliver_get"), rate_of(messages, "redeliver")),
                         .redelivered = rate_of(messages, "redeliver"),
                         .unroutable = unroutable_in(messages),
-                        .has_rates = text(body, "rates_mode") != "none"};
+                        .has_rates = text(body, "rates_mode") != "none",
+                        .published = counter_in(messages, "publish").recent,
+                        .acknowledged = counter_in(messages, "ack").recent,
+                        .auto_acknowledged =
+                            (counter_in(messages, "deliver_no_ack") + counter_in(messages, "get_no_ack")).recent,
+                        .unsettled = unsettled_in(messages, object_in(body, "queue_totals")),
+                        .unopened = std::min(unopened, minus(closed.recent, created.recent)),
+                        .unopened_total = unopened};
 }
 
 Answer<std::vector<ConnectionUse>> read_connection_use(http::Result const& result)

@@ -87,8 +87,8 @@ inline constexpr char const* k_nodes =
     "disk_free_alarm,fd_used,fd_total,sockets_used,sockets_total,uptime";
 /// With statistics, and so with a word from every node.
 inline constexpr char const* k_client_totals =
-    "/api/overview?columns=object_totals,churn_rates,message_stats,rates_mode,rabbitmq_version"
-    "&msg_rates_age=60&msg_rates_incr=5";
+    "/api/overview?columns=object_totals,queue_totals,churn_rates,message_stats,rates_mode,rabbitmq_version"
+    "&msg_rates_age=60&msg_rates_incr=5&lengths_age=60&lengths_incr=5&node_stats_age=60&node_stats_incr=5";
 inline constexpr char const* k_connection_use =
     "/api/connections?columns=name,user,peer_host,channels,connected_at,user_provided_name";
 inline constexpr char const* k_channel_use =

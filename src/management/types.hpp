@@ -189,6 +189,14 @@ struct ClientTotals {
     base::Told<double> redelivered; ///< of them, again
     base::Told<double> unroutable;  ///< messages returned to their publisher, or dropped
     bool has_rates = true;          ///< false: management.rates_mode is none, so no message is counted
+    // In the last minute
+    std::uint64_t published = 0;
+    std::uint64_t acknowledged = 0;
+    std::uint64_t auto_acknowledged = 0;
+    std::uint64_t unsettled = 0; ///< at most: deliveries that were neither acknowledged nor are still held
+    std::uint64_t unopened =
+        0; ///< about: connections that ended before they were open, such as refused ones and probes
+    std::uint64_t unopened_total = 0; ///< the same since the nodes started
 };
 
 /// What a node's Prometheus endpoint says of the node itself. Answers at once even while a peer hangs.

@@ -31,13 +31,14 @@ std::optional<Stage> stage_of(health::Finding const& finding)
     return row == nullptr || finding.severity < health::Severity::warning ? std::nullopt : row->stage;
 }
 
-bool is_about(health::Finding const& finding, QueuePath const& path)
+bool is_about(health::Finding const& finding, QueuePath const& path, std::vector<flow::Problem> const& problems)
 {
     auto const& [vhost, name] = path.queue.key;
     auto const& object = finding.object;
-    return object == health::Object::of_queue(vhost, name) || finding.code.starts_with("ALARM-") ||
-           (finding.code == flow::k_messages_unroutable &&
-            object.text().ends_with(fmt::format(R"( in vhost "{}")", vhost))) ||
+    return object == health::Object::of_queue(vhost, name) || codes::depends_on(finding.code, codes::Fact::alarms) ||
+           std::ranges::any_of(
+               problems,
+               [&](flow::Problem const& one) { return one.vhost == vhost && one.subject == object.text(); }) ||
            std::ranges::any_of(path.links(), [&](flow::Link const* link) {
                return link->state != flow::Link::State::running &&
                       (object.text() == owner_label(*link) || finding.cause == owner_label(*link));
@@ -229,16 +230,45 @@ Explanation why_empty(QueuePath const& path)
                         : "if you expect messages, check that its publishers are running: rmqha client list"};
 }
 
+/// Its shovel acknowledges each message, which then reaches no queue.
+bool is_shovelled_nowhere(QueuePath const& path)
+{
+    auto const empties_queue = [&](flow::Connection const& connection) {
+        auto const shovel = flow::link_of(connection);
+        return shovel && std::ranges::any_of(path.links(), [&](flow::Link const* link) {
+                   return link->source == path.queue.key && link->name == shovel->name;
+               });
+    };
+    return std::ranges::any_of(path.facts.channels, [&](auto const& entry) {
+        auto const connection = path.facts.connections.find(entry.second.connection);
+        return entry.second.traffic.unroutable.rate > 0 && connection != path.facts.connections.end() &&
+               empties_queue(connection->second);
+    });
+}
+
 Explanation verdict_of(QueuePath const& path)
 {
+    bool const has_timed_out = std::ranges::any_of(path.queue.consumers, &flow::Consumer::has_timed_out);
     for (auto const& finding : path.findings) {
+        if (finding.code == "QUEUE-NO-CONSUMER" && has_timed_out) {
+            return {.verdict = Verdict::stopped,
+                    .stage = Stage::consumers,
+                    .reason = base::counted(path.queue.ready, "message") +
+                              " waiting, and the broker has cancelled its consumers after a consumer timeout",
+                    .next = "restart the consumers; if their jobs take that long, raise consumer-timeout in a policy"};
+        }
+        if (finding.code == flow::k_messages_unroutable && is_shovelled_nowhere(path)) {
+            return {
+                .verdict = Verdict::stopped, .stage = Stage::links, .reason = finding.evidence, .next = finding.remedy};
+        }
         if (finding.code == flow::k_queue_full) {
             return why_full(path, finding);
         }
         if (auto const stage = stage_of(finding)) {
             return {.verdict = Verdict::stopped,
                     .stage = stage,
-                    .partly = stage == Stage::consumers && path.queue.traffic.consumed().rate > 0,
+                    .partly =
+                        (stage == Stage::consumers || stage == Stage::limits) && path.queue.traffic.consumed().rate > 0,
                     .reason = finding.evidence,
                     .next = finding.remedy};
         }
@@ -413,7 +443,7 @@ QueuePath get_queue_path(session::Session& session, std::string const& name, con
         path.fresh = count_now(session, {listed}).front().total.lower_bound();
     }
     for (auto const& finding : findings) {
-        if (finding.severity >= health::Severity::warning && is_about(finding, path)) {
+        if (finding.severity >= health::Severity::warning && is_about(finding, path, report->problems)) {
             path.findings.push_back(finding);
         } else if (finding.severity < health::Severity::warning && flow::is_flow_code(finding.code)) {
             path.gaps.push_back(finding);

@@ -39,7 +39,7 @@ health::Snapshot troubled()
 TEST_CASE("the page of a healthy cluster is short")
 {
     CHECK(cmd::status_page(status_of(test::healthy_snapshot()), {}) == R"(prod: OK  score 100 of 100
-  3 nodes up, 1 queue without problems
+  3 nodes up, 1 queue
 
 NODE   STATE     AMQP  MEMORY  DISK FREE  ALARMS  VERSION  UPTIME
 r1@h1  running  2.0ms    10 %   48.8 GiB  none    4.0.5        3h

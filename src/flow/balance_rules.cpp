@@ -1,0 +1,160 @@
+// What the balances of queues show. A problem is only what no healthy workload looks like; the rest is a note.
+#include "base/shell.hpp"
+#include "base/units.hpp"
+#include "flow/balance_text.hpp"
+#include "flow/diagnosis.hpp"
+#include "flow/phrases.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace rmqha::flow {
+namespace {
+
+bool has_problem(std::vector<Problem> const& problems, QueueKey const& queue, std::string_view code)
+{
+    return std::ranges::any_of(problems, [&](Problem const& one) { return one.queue == queue && one.code == code; });
+}
+
+std::string target_remedy(QueueKey const& queue)
+{
+    return "create or bind the target, or correct dead-letter-exchange and dead-letter-routing-key: " +
+           queue_command("status", queue);
+}
+
+std::optional<Problem> dropped(Queue const& queue, Balance const& balance, Evidence const& evidence)
+{
+    auto const recent = balance_of(queue, evidence.facts, std::chrono::minutes(1));
+    bool const loses_dead_letters = queue.behavior.dead_letter_exchange && recent && recent->dropped > 0;
+    bool const reaches_limit = !queue.behavior.dead_letter_exchange && balance.failed_at_limit &&
+                               queue.traffic.redelivered.recent > 0 && evidence.history.drops.count == 0;
+    if (balance.dropped == 0 || (!loses_dead_letters && !reaches_limit)) {
+        return std::nullopt;
+    }
+    auto const text = fmt::format("{}, {}", window_text(balance), losses_text(balance, queue));
+    return Problem{.code = k_messages_dropped,
+                   .critical = reaches_limit,
+                   .queue = queue.key,
+                   .evidence = text,
+                   .remedy =
+                       loses_dead_letters
+                           ? target_remedy(queue.key)
+                           : "set a dead-letter exchange by policy, and check the log of the consumer that fails"};
+}
+
+/// At-least-once dead letters stay until their target confirms them.
+std::optional<Problem> stranded(Queue const& queue)
+{
+    auto const& route = queue.dead_letter_route;
+    auto const withheld = [](Sample const& one) { return one.messages > one.unacknowledged; };
+    constexpr std::ptrdiff_t k_lasting_samples = 4;
+    if (queue.dead_letters == 0 || route.dead_end.empty() ||
+        std::ranges::count_if(queue.samples, withheld) < k_lasting_samples) {
+        return std::nullopt;
+    }
+    return Problem{.code = "QUEUE-DEAD-LETTERS",
+                   .queue = queue.key,
+                   .evidence = fmt::format("it keeps {}, because they go to {}",
+                                           base::counted(queue.dead_letters, "dead letter"), route.dead_end),
+                   .remedy = target_remedy(queue.key),
+                   .symptoms = {"QUEUE-BACKLOG", "QUEUE-DEAD-LETTERS"}};
+}
+
+/// It was full between two looks at its length.
+std::optional<Problem> refusing(Queue const& queue, Evidence const& evidence)
+{
+    auto const recent = balance_of(queue, evidence.facts, std::chrono::minutes(1));
+    if (!recent || recent->refused == 0 || queue.traffic.published.rate == 0) {
+        return std::nullopt;
+    }
+    return Problem{.code = k_queue_full,
+                   .queue = queue.key,
+                   .evidence = fmt::format("full at times: it has refused at least {} in the last minute",
+                                           base::counted(recent->refused, "message")),
+                   .remedy = "add consumers, or raise the limit; for details: " + queue_command("why", queue.key),
+                   .brief = "the queue is full at times"};
+}
+
+void add_returns(Facts const& facts, std::vector<Note>& notes)
+{
+    constexpr std::uint64_t k_least_returned = 5;
+    std::map<std::string, std::pair<std::uint64_t, std::vector<std::string>>> by_vhost;
+    for (auto const& [name, channel] : facts.channels) {
+        if (channel.traffic.returned.recent > 0) {
+            by_vhost[channel.vhost].first += channel.traffic.returned.recent;
+            by_vhost[channel.vhost].second.push_back(channel.connection);
+        }
+    }
+    for (auto const& [vhost, returns] : by_vhost) {
+        if (returns.first >= k_least_returned) {
+            notes.push_back({.subject = fmt::format(R"(vhost "{}")", vhost),
+                             .text = fmt::format("in the last minute, {} reached no queue and were returned to {}",
+                                                 base::counted(returns.first, "message"),
+                                                 connections_text(returns.second, facts))});
+        }
+    }
+}
+
+} // namespace
+
+std::optional<Problem> failing_consumers(Queue const& queue, Evidence const& evidence)
+{
+    auto const failed = failed_deliveries(queue);
+    auto const balance = balance_of(queue, evidence.facts);
+    if (!failed || !balance) {
+        return std::nullopt;
+    }
+    auto const fate = queue.delayed > 0      ? base::counted(queue.delayed, "message") + " wait for a delayed retry"
+                      : balance->dropped > 0 ? losses_text(*balance, queue)
+                      : balance->dead_lettered > 0 ? dead_letters_text(*balance, queue)
+                      : failed->redelivered > 0    ? "the same messages are delivered again"
+                                                   : "the consumers give them back";
+    return Problem{.code = k_consumer_failing,
+                   .queue = queue.key,
+                   .evidence = fmt::format("{} deliveries in {}, and no acknowledgement; {}",
+                                           base::format_count(failed->count), span_text(failed->span), fate),
+                   .remedy = fmt::format("read the consumers' logs; if they lose their connection: {}", k_read_the_log),
+                   .symptoms = {"QUEUE-BACKLOG", "QUEUE-NO-CONSUMER", k_queue_full, k_message_old}};
+}
+
+void add_balance_problems(Evidence const& evidence, std::vector<Problem>& out)
+{
+    for (auto const& [key, queue] : evidence.facts.queues) {
+        auto const balance = balance_of(queue, evidence.facts);
+        if (!balance || evidence.limits_of(key).may_drop == true) {
+            continue;
+        }
+        for (auto const& problem : {dropped(queue, *balance, evidence), stranded(queue), refusing(queue, evidence)}) {
+            if (problem && !has_problem(out, key, problem->code)) {
+                out.push_back(*problem);
+            }
+        }
+    }
+}
+
+std::vector<Note> notes_of(Evidence const& evidence, std::vector<Problem> const& problems)
+{
+    std::vector<Note> notes;
+    for (auto const& [key, queue] : evidence.facts.queues) {
+        auto const balance = balance_of(queue, evidence.facts);
+        if (!balance || evidence.limits_of(key).may_drop == true ||
+            std::ranges::count(problems, std::optional(key), &Problem::queue) > 0) {
+            continue;
+        }
+        auto const text = balance->has_losses() ? losses_text(*balance, queue)
+                          : balance->failed > 0 ? dead_letters_text(*balance, queue)
+                                                : "";
+        if (!text.empty()) {
+            notes.push_back({.queue = key, .text = fmt::format("{}, {}", window_text(*balance), text)});
+        } else if (queue.delayed > 0 && queue.traffic.consumed().recent == 0) {
+            notes.push_back(
+                {.queue = key,
+                 .text = base::counted(queue.delayed, "message") + " failed, and wait for a delayed retry"});
+        }
+    }
+    add_returns(evidence.facts, notes);
+    return notes;
+}
+
+} // namespace rmqha::flow

@@ -1,0 +1,46 @@
+#include "health/summary.hpp"
+
+#include "base/units.hpp"
+#include "flow/collect.hpp"
+
+#include <algorithm>
+
+namespace rmqha::health {
+
+std::vector<Note> notes_of(Snapshot const& snapshot)
+{
+    std::vector<Note> notes;
+    for (auto const& note : snapshot.flow ? snapshot.flow->notes : std::vector<flow::Note>{}) {
+        notes.push_back(
+            {note.queue ? Object::of_queue(note.queue->first, note.queue->second) : Object::described_as(note.subject),
+             note.text});
+    }
+    return notes;
+}
+
+std::string work_text(Snapshot const& snapshot)
+{
+    if (!snapshot.flow || !snapshot.clients || !snapshot.clients->totals.has_rates) {
+        return {};
+    }
+    auto const& totals = snapshot.clients->totals;
+    auto const work = totals.acknowledged > 0        ? base::counted(totals.acknowledged, "message") + " acknowledged"
+                      : totals.auto_acknowledged > 0 ? base::counted(totals.auto_acknowledged, "message") + " delivered"
+                                                     : "no acknowledgement";
+    return work + " in the last minute";
+}
+
+std::vector<std::string> unchecked_in(std::vector<Finding> const& findings)
+{
+    std::vector<std::string> words;
+    for (auto const& finding : findings) {
+        auto const word =
+            finding.severity == Severity::skipped && finding.missing ? codes::unchecked_without(*finding.missing) : "";
+        if (!word.empty() && std::ranges::find(words, word) == words.end()) {
+            words.emplace_back(word);
+        }
+    }
+    return words;
+}
+
+} // namespace rmqha::health

@@ -1,0 +1,24 @@
+#pragma once
+
+#include "health/findings.hpp"
+
+#include <string>
+#include <vector>
+
+/// What an OK rests on, and what stands beside it. All of it is pure.
+namespace rmqha::health {
+
+/// A plain fact that may be a loss, or may be intended. It has no code, and costs nothing.
+struct Note {
+    Object object;
+    std::string text;
+};
+std::vector<Note> notes_of(Snapshot const& snapshot);
+
+/// "240 messages acknowledged in the last minute"; empty if the broker does not count them.
+std::string work_text(Snapshot const& snapshot);
+
+/// What `findings` say was skipped, in a few words each: "stuck consumers", "logs".
+std::vector<std::string> unchecked_in(std::vector<Finding> const& findings);
+
+} // namespace rmqha::health
