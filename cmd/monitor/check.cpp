@@ -1,9 +1,10 @@
-#include "alerts/notices.hpp"
 #include "cmd/cli/options.hpp"
+#include "cmd/cli/recent_logs.hpp"
 #include "cmd/monitor/check_json.hpp"
 #include "cmd/monitor/check_options.hpp"
 #include "cmd/monitor/commands.hpp"
 
+#include "alerts/notices.hpp"
 #include "base/file.hpp"
 #include "base/units.hpp"
 #include "health/check_state_file.hpp"
@@ -90,7 +91,8 @@ std::vector<health::Finding> ask(Context& context, CheckOptions const& options, 
                   .names = before.names,
                   .flow = needs(Source::flow) ? std::optional(flow) : std::nullopt,
                   .names_causes = true,
-                  .certificates = needs(Source::certificates)});
+                  .certificates = needs(Source::certificates),
+                  .logs = needs(Source::logs) ? std::optional(required_logs(context)) : std::nullopt});
     snapshot.unsynced_since = health::unsynced_since(before);
     if (auto const why = why_not_reached(snapshot)) {
         std::vector findings{unreached(*why, snapshot, options.unreachable_as, report.checks)};
@@ -242,6 +244,9 @@ ExitStatus check(Context& context, CheckOptions const& options)
     }
     Report report;
     report.checks = checks_of(options.checks, options.rules);
+    if (options.logs && !health::needs(report.checks, codes::Source::logs)) {
+        report.checks.push_back(health::chosen_checks({"logs"}).front());
+    }
     refuse_end_to_end_in_dry_run(context, health::codes_of(report.checks).contains("END-TO-END"));
     report.time = context.clock.wall();
     report.runs_wanted = options.runs;

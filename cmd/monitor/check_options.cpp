@@ -54,6 +54,9 @@ std::string purpose_of(CheckOptions const& options)
         }
     }
     std::set<std::string> checks(options.checks.begin(), options.checks.end());
+    if (options.logs) {
+        checks.insert("+logs");
+    }
     for (auto const& silence : rules.silences) {
         checks.insert("-" + silence);
     }
@@ -83,6 +86,8 @@ void add_check_options(Command command, CheckOptions& options)
     command.add_text("--state-file", options.state_file, "FILE", "remember results between runs in this file");
     command.add_number("--for", options.runs, {1, 1000}, "report a problem only after N runs in a row have seen it");
     command.add_flag("--changes-only", options.changes_only, "print nothing if nothing has changed since the last run");
+    command.add_flag("--logs", options.logs,
+                     "also read the last minutes of the nodes' logs, for clients that are refused");
     add_observe(command, options.observe);
     add_silence_option(command, options.rules);
     add_rule_options(command, options.rules);

@@ -24,6 +24,7 @@ struct CheckOptions {
     std::string textfile;
     std::string state_file;
     int runs = 1;
+    bool logs = false;
     bool changes_only = false;
 };
 

@@ -1,8 +1,10 @@
+#include "cmd/page/status.hpp"
+
 #include "cmd/cli/options.hpp"
+#include "cmd/cli/recent_logs.hpp"
 #include "cmd/cli/rules.hpp"
 #include "cmd/monitor/commands.hpp"
 #include "cmd/monitor/reports.hpp"
-#include "cmd/page/status.hpp"
 
 #include "health/prometheus.hpp"
 #include "health/snapshots.hpp"
@@ -20,6 +22,7 @@ struct StatusOptions {
     std::optional<StatusFormat> format; ///< nothing: as for all commands
     bool explain = false;
     bool no_queues = false;
+    bool no_logs = false;
     bool applies_silences = true;
     base::milliseconds observe{};
     RuleOptions rules;
@@ -58,14 +61,16 @@ Status status_of(Context& context, StatusOptions const& options)
     health::FlowOptions const flow{.thresholds = rules.thresholds, .observe = options.observe};
 
     Status status;
-    status.snapshot = health::take_snapshot(context, {.extends = true,
-                                                      .queues = !options.no_queues,
-                                                      .replica_lag = options.rules.defaults.replica_lag_max.has_value(),
-                                                      .clients = options.rules.defaults.clients,
-                                                      .end_to_end = options.rules.end_to_end,
-                                                      .flow = options.no_queues ? std::nullopt : std::optional(flow),
-                                                      .names_causes = true,
-                                                      .certificates = true});
+    status.snapshot =
+        health::take_snapshot(context, {.extends = true,
+                                        .queues = !options.no_queues,
+                                        .replica_lag = options.rules.defaults.replica_lag_max.has_value(),
+                                        .clients = options.rules.defaults.clients,
+                                        .end_to_end = options.rules.end_to_end,
+                                        .flow = options.no_queues ? std::nullopt : std::optional(flow),
+                                        .names_causes = true,
+                                        .certificates = true,
+                                        .logs = options.no_logs ? health::LogSource{} : available_logs(context)});
     fail_unless_reached(status.snapshot);
 
     status.context = settings.context;
@@ -94,6 +99,7 @@ Status collect_status(Context& context)
 {
     StatusOptions options;
     options.applies_silences = false;
+    options.no_logs = true;
     return status_of(context, options);
 }
 
@@ -110,6 +116,7 @@ void add_monitor_status(Command monitor)
     command.add_flag("--explain", options->explain,
                      "show how the score is calculated, the sources, and what was skipped");
     command.add_flag("--no-queues", options->no_queues, "do not check queues");
+    add_no_logs(command, options->no_logs);
     add_observe(command, options->observe);
     add_silence_option(command, options->rules);
     add_rule_options(command, options->rules);

@@ -88,7 +88,11 @@ std::string headline(Status const& status, PageOptions const& options)
     text += wrapped("  " + output::escaped(why), options.layout.width, 2) + "\n";
     if (auto const unchecked = health::unchecked_in(status.findings);
         !unchecked.empty() && score.state == Severity::ok) {
-        text += wrapped(fmt::format("  not checked: {}", fmt::join(unchecked, ", ")), options.layout.width, 2) + "\n";
+        auto const logs = std::ranges::find(status.findings, std::optional(codes::Fact::logs), &Finding::missing);
+        text += wrapped(fmt::format("  not checked: {}{}", fmt::join(unchecked, ", "),
+                                    logs == status.findings.end() ? "" : " (" + output::escaped(logs->remedy) + ")"),
+                        options.layout.width, 2) +
+                "\n";
     }
     return text;
 }

@@ -1,5 +1,6 @@
 #include "cmd/cli/flow_options.hpp"
 #include "cmd/cli/options.hpp"
+#include "cmd/cli/recent_logs.hpp"
 #include "cmd/queue/commands.hpp"
 #include "cmd/queue/why_page.hpp"
 
@@ -16,13 +17,15 @@ struct WhyOptions {
     std::string name;
     FlowThresholdOptions thresholds;
     base::milliseconds observe{};
+    bool no_logs = false;
 };
 
 base::ExitCode explain_queue(Context& context, WhyOptions const& options)
 {
     using enum queues::Explanation::Verdict;
-    auto const path = queues::get_queue_path(
-        context, options.name, with_options(context.settings().thresholds, options.thresholds), options.observe);
+    auto const path =
+        queues::get_queue_path(context, options.name, with_options(context.settings().thresholds, options.thresholds),
+                               options.observe, options.no_logs ? health::LogSource{} : available_logs(context));
     auto explanation = queues::explanation_of(path);
     explanation.next = base::as_typed(explanation.next, health::reach_of(context));
     answer(context, why_page(path, explanation, context.console.layout()), why_json(path, explanation));
@@ -38,6 +41,7 @@ void add_queue_why(Command queue)
     auto const options = std::make_shared<WhyOptions>();
     auto const sub = queue.add_command("why", "Show why a queue is not draining, or not filling");
     sub.add_text("queue", options->name, "QUEUE", "name of the queue").required();
+    add_no_logs(sub, options->no_logs);
     add_observe(sub, options->observe);
     add_flow_thresholds(sub, options->thresholds);
     sub.set_examples(

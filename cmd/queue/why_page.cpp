@@ -190,6 +190,18 @@ WhyLines link_lines(QueuePath const& path)
     return lines.empty() ? WhyLines{"none"} : lines;
 }
 
+WhyLines log_lines(QueuePath const& path)
+{
+    WhyLines lines;
+    for (auto const& error : path.logs.errors) {
+        lines.push_back(text_of(error, path.logs.time));
+    }
+    if (path.logs_gap) {
+        lines.push_back("not read; for refused clients and closed channels: " + path.logs_gap->remedy);
+    }
+    return lines.empty() ? WhyLines{"no errors of its clients in the last 5 minutes"} : lines;
+}
+
 std::string outlook_text(QueuePath const& path, Explanation const& explanation)
 {
     auto const& growth = path.queue.growth;
@@ -277,7 +289,8 @@ std::string why_page(QueuePath const& path, Explanation const& explanation, outp
            section("Limits", limit_lines(path), layout) + section("Consumers", consumer_lines(path), layout) +
            section("Links", link_lines(path), layout) +
            (path.balance ? section("Balance", flow::balance_lines(*path.balance, queue), layout) : "") +
-           section("Outlook", {outlook_text(path, explanation)}, layout) + "\n" + verdict_text(explanation, layout);
+           section("Log", log_lines(path), layout) + section("Outlook", {outlook_text(path, explanation)}, layout) +
+           "\n" + verdict_text(explanation, layout);
 }
 
 nlohmann::ordered_json why_json(QueuePath const& path, Explanation const& explanation)
@@ -325,6 +338,12 @@ nlohmann::ordered_json why_json(QueuePath const& path, Explanation const& explan
     }
     for (auto const* const link : path.links()) {
         json["links"].push_back({{"link", link_label(*link)}, {"state", link_state(*link)}, {"error", link->error}});
+    }
+    json["log"] = path.logs_gap && path.logs.errors.empty() ? Json() : Json::array();
+    for (auto const& error : path.logs.errors) {
+        json["log"].push_back({{"text", error.repeat.text},
+                               {"times", error.repeat.times},
+                               {"last", base::format_time(error.repeat.last)}});
     }
     for (auto const& finding : path.findings) {
         json["findings"].push_back(health::finding_json(finding));

@@ -111,6 +111,7 @@ std::span<Row const> rows()
         {"VERSIONS-MIXED", {"versions"}, 3, "mixed versions"},
         {"FEATURE-FLAGS-OFF", {"versions"}, 2, "flags disabled", {feature_flags}},
         {"END-TO-END", {"end-to-end"}, 15, "test message failed", {test_message}},
+        {"CLIENTS-REFUSED", {"logs"}, 3, "clients refused", {logs}},
         {"SCORE-LOW", {"score"}, 0, "score low"},
     };
     return k_rows;
@@ -119,11 +120,11 @@ std::span<Row const> rows()
 std::span<Topic const> topics()
 {
     static constexpr auto k_topics =
-        std::to_array<Topic>({{"nodes"},        {"partitions"},       {"views"},   {"alarms"},    {"listeners"},
-                              {"certificates"}, {"vhosts"},           {"queues"},  {"replicas"},  {"memory"},
-                              {"disk"},         {"descriptors"},      {"backlog"}, {"consumers"}, {"flow"},
-                              {"links"},        {"logins"},           {"limits"},  {"leaders"},   {"clients"},
-                              {"versions"},     {"end-to-end", true}, {"score"}});
+        std::to_array<Topic>({{"nodes"},        {"partitions"},       {"views"},      {"alarms"},    {"listeners"},
+                              {"certificates"}, {"vhosts"},           {"queues"},     {"replicas"},  {"memory"},
+                              {"disk"},         {"descriptors"},      {"backlog"},    {"consumers"}, {"flow"},
+                              {"links"},        {"logins"},           {"limits"},     {"leaders"},   {"clients"},
+                              {"versions"},     {"end-to-end", true}, {"logs", true}, {"score"}});
     return k_topics;
 }
 

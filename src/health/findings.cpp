@@ -5,6 +5,7 @@
 #include "base/units.hpp"
 #include "health/certificates.hpp"
 #include "health/flow_findings.hpp"
+#include "health/log_findings.hpp"
 #include "usage/causes.hpp"
 
 #include <fmt/format.h>
@@ -394,6 +395,7 @@ std::vector<Finding> findings_of(Snapshot const& snapshot, Rules const& rules)
     add_coordinator_findings(snapshot, findings);
     add_client_findings(snapshot, rules, findings);
     add_flow_findings(snapshot, findings);
+    add_log_findings(snapshot, findings);
     for (Gap const& gap : snapshot.gaps) {
         findings.push_back({gap.code, gap.skipped ? Severity::skipped : Severity::unknown, gap.object, gap.reason,
                             gap.remedy, gap.code});

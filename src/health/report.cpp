@@ -8,7 +8,11 @@ namespace rmqha::health {
 
 std::vector<std::string> Report::unchecked() const
 {
-    return unchecked_in(findings);
+    auto words = unchecked_in(findings);
+    if (snapshot && score && !needs(checks, codes::Source::logs)) {
+        words.emplace_back(codes::unchecked_without(codes::Fact::logs));
+    }
+    return words;
 }
 
 Report make_report(Snapshot const& snapshot, std::vector<Check> checks, Rules const& rules)

@@ -22,6 +22,9 @@
 namespace rmqha::flow {
 struct Report;
 }
+namespace rmqha::logs {
+struct RecentLogs;
+}
 namespace rmqha::usage {
 struct Facts;
 }
@@ -236,6 +239,7 @@ struct Snapshot {
     std::vector<Gap> gaps;
     std::shared_ptr<flow::Report const> flow{}; ///< null when it was not asked for
     std::shared_ptr<usage::Facts const> usage{}; ///< of the nodes that are short of memory or descriptors; may be null
+    std::shared_ptr<logs::RecentLogs const> logs{}; ///< null when they were not read
     base::Reach reach{}; ///< for the remedies of all findings about it
     /// Why the nodes could not be asked. They then look like nodes that nobody reached, but must not be shown as down.
     std::optional<base::Error> tunnel_failure{};

@@ -7,6 +7,7 @@
 #include "health/asker.hpp"
 #include "health/certificates.hpp"
 #include "health/findings.hpp"
+#include "health/log_findings.hpp"
 #include "health/members.hpp"
 #include "health/unreached.hpp"
 #include "management/users.hpp"
@@ -156,6 +157,12 @@ Snapshot take_snapshot(session::Session& session, SnapshotOptions const& options
         take_first(session, snapshots, observe, deadline);
     }
     auto snapshot = snapshots.take(deadline);
+    if (options.logs && !why_not_reached(snapshot)) {
+        constexpr auto k_log_time = std::chrono::seconds(3);
+        add_recent_logs(snapshot, *options.logs,
+                        options.logs->is_required ? deadline : std::min(deadline, session.clock.now() + k_log_time),
+                        session.stop);
+    }
     snapshot.took = session.clock.now() - start;
     session.console.detail(fmt::format("checked {} nodes: received {} in {}", session.settings().nodes.size(),
                                        base::format_size(snapshot.received), base::format_duration(snapshot.took)));

@@ -1,10 +1,10 @@
 #pragma once
 
-#include "session/session.hpp"
-
 #include "config/settings.hpp"
 #include "health/collect.hpp"
 #include "health/flow_observer.hpp"
+#include "health/log_source.hpp"
+#include "session/session.hpp"
 
 #include <functional>
 #include <map>
@@ -30,6 +30,7 @@ struct SnapshotOptions {
     std::optional<management::QueueKey> only_queue{}; ///< see CollectOptions
     bool names_causes = false; ///< of a shortage of memory or descriptors; `flow` implies it
     bool certificates = false; ///< shake hands with the TLS listeners
+    std::optional<LogSource> logs{}; ///< for take_snapshot(): read their last minutes
 };
 
 /// Kept back from a command's deadline for judging and showing what came.

@@ -2,6 +2,7 @@
 
 #include "base/units.hpp"
 #include "flow/collect.hpp"
+#include "health/log_findings.hpp"
 
 #include <algorithm>
 
@@ -14,6 +15,12 @@ std::vector<Note> notes_of(Snapshot const& snapshot)
         notes.push_back(
             {note.queue ? Object::of_queue(note.queue->first, note.queue->second) : Object::described_as(note.subject),
              note.text});
+    }
+    for (auto const& error : snapshot.logs ? snapshot.logs->errors : std::vector<logs::ClientError>{}) {
+        bool const is_fresh = snapshot.logs->time - error.repeat.last < std::chrono::minutes(2);
+        if (error.may_be_intended ? error.goes_on : is_fresh && !error.is_trouble()) {
+            notes.push_back({clients_object(error), text_of(error, snapshot.logs->time)});
+        }
     }
     return notes;
 }

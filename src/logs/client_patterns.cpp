@@ -1,4 +1,5 @@
 #include "logs/pattern.hpp"
+#include "logs/refusals.hpp"
 #include "logs/words.hpp"
 
 #include <algorithm>
@@ -13,6 +14,8 @@ constexpr std::size_t k_longest_reason = 300;
 bool take_client(Message const& message, Event& event)
 {
     event.subject = client_address(message.head);
+    event.vhost = between(message.head, "vhost: '", "'");
+    event.user = between(message.head, "user: '", "'");
     return true;
 }
 
@@ -46,6 +49,7 @@ bool take_refusal(Message const& message, Event& event)
         }
     }
     event.host = client_address(message.line);
+    event.vhost = between(message.line, "vhost: '", "'");
     event.user = between(message.line, "user: '", "'");
     event.user = event.user.empty() ? between(reason, "user '", "'") : event.user;
     // The broker closes connections when it is told to, and channels whose consumers time out.
@@ -75,7 +79,7 @@ bool take_tls_alert(Message const& message, Event& event)
 bool take_wrong_protocol(Message const& message, Event& event)
 {
     bool const is_tls = message.line.starts_with("TLS") || message.line.find("<<22,3,") != std::string_view::npos;
-    event.detail = is_tls ? "TLS client on a port without TLS" : "another protocol on the AMQP port: " + first_words(message.line);
+    event.detail = is_tls ? "TLS client on a port without TLS" : k_other_protocol + first_words(message.line);
     event.host = client_address(message.head);
     return true;
 }

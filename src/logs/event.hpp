@@ -119,8 +119,9 @@ struct Event {
     std::string subject;        ///< the node, queue, client ... it is about; may be empty
     std::string detail;         ///< "net_tick_timeout", "3.10.8"; may be empty
     std::optional<Time> before; ///< of the message before this one in the log
-    std::string user{};         ///< this and the next: of a refused client, as far as they are known
+    std::string user{};         ///< this and the next two: of a client, as far as they are known
     std::string host{};
+    std::string vhost{};
 };
 
 /// What happened in words, of one or several: "lost rabbit@b: net_tick_timeout". `subject` may list several.

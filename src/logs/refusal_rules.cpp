@@ -1,6 +1,7 @@
 // Why the broker refuses clients.
 #include "base/certificate_remedies.hpp"
 #include "logs/cause_rules.hpp"
+#include "logs/refusals.hpp"
 
 #include <fmt/format.h>
 
@@ -96,36 +97,19 @@ constexpr std::array k_reasons{
            "correct what the error names in these clients"},
 };
 
-std::size_t reason_of(Repeat const& refusal)
+std::size_t reason_of(std::string const& text)
 {
     auto const* const found = std::find_if(k_reasons.begin(), k_reasons.end() - 1, [&](Reason const& reason) {
-        return std::ranges::any_of(reason.marks, [&](std::string_view mark) {
-            return !mark.empty() && refusal.text.find(mark) != std::string::npos;
-        });
+        return std::ranges::any_of(
+            reason.marks, [&](std::string_view mark) { return !mark.empty() && text.find(mark) != std::string::npos; });
     });
     return static_cast<std::size_t>(found - k_reasons.begin());
 }
 
 /// A passive declaration is how a client asks whether something exists.
-bool is_probe(Repeat const& refusal)
+bool is_probe(std::string const& text)
 {
-    return refusal.times < k_persistent && (refusal.text.starts_with("queue.declare not_found") ||
-                                            refusal.text.starts_with("exchange.declare not_found"));
-}
-
-std::string clients_text(Repeat const& refusal)
-{
-    constexpr std::size_t k_named = 3;
-    std::vector<std::pair<Repeat::Client, std::uint64_t>> clients(refusal.clients.begin(), refusal.clients.end());
-    std::ranges::stable_sort(clients, std::greater(), [](auto const& one) { return one.second; });
-    std::string text;
-    for (std::size_t i = 0; i < std::min(clients.size(), k_named); ++i) {
-        auto const& [user, host] = clients[i].first;
-        text += fmt::format("{}{}{}{}{}", i == 0 ? ": " : ", ", user.empty() ? "" : fmt::format("user \"{}\"", user),
-                            user.empty() || host.empty() ? "" : " on ", host,
-                            clients.size() > 1 ? fmt::format(" ({})", clients[i].second) : "");
-    }
-    return text + (clients.size() > k_named ? ", ..." : "");
+    return text.starts_with("queue.declare not_found") || text.starts_with("exchange.declare not_found");
 }
 
 Cause cause_of_refusals(Case const& the_case, std::vector<Repeat const*> const& refusals, Reason const& reason)
@@ -158,6 +142,33 @@ Cause cause_of_refusals(Case const& the_case, std::vector<Repeat const*> const& 
 }
 
 } // namespace
+
+std::string clients_text(Repeat const& refusal)
+{
+    constexpr std::size_t k_named = 3;
+    std::vector<std::pair<Repeat::Client, std::uint64_t>> clients(refusal.clients.begin(), refusal.clients.end());
+    std::ranges::stable_sort(clients, std::greater(), [](auto const& one) { return one.second; });
+    std::string text;
+    for (std::size_t i = 0; i < std::min(clients.size(), k_named); ++i) {
+        auto const& [user, host] = clients[i].first;
+        text += fmt::format("{}{}{}{}{}", i == 0 ? ": " : ", ", user.empty() ? "" : fmt::format("user \"{}\"", user),
+                            user.empty() || host.empty() ? "" : " on ", host,
+                            clients.size() > 1 ? fmt::format(" ({})", clients[i].second) : "");
+    }
+    return text + (clients.size() > k_named ? ", ..." : "");
+}
+
+std::string remedy_for_refusal(std::string const& text)
+{
+    return std::string(k_reasons.at(reason_of(text)).remedy);
+}
+
+bool may_be_intended(std::string const& text)
+{
+    return is_probe(text) ||
+           std::ranges::any_of(std::array{"resource_locked", "in exclusive use", k_other_protocol},
+                               [&](char const* mark) { return text.find(mark) != std::string::npos; });
+}
 
 Causes logins_refused(Case const& the_case)
 {
@@ -192,8 +203,8 @@ Causes clients_refused(Case const& the_case)
 {
     std::map<std::size_t, std::vector<Repeat const*>> by_reason;
     for (auto const& refusal : the_case.facts.repeats) {
-        if (refusal.kind == Kind::client_refused && !is_probe(refusal)) {
-            by_reason[reason_of(refusal)].push_back(&refusal);
+        if (refusal.kind == Kind::client_refused && (refusal.times >= k_persistent || !is_probe(refusal.text))) {
+            by_reason[reason_of(refusal.text)].push_back(&refusal);
         }
     }
     Causes causes;

@@ -350,6 +350,21 @@ void add_losses(Explanation& explanation, QueuePath const& path)
     }
 }
 
+/// The log does not say which queue a client was going to use, unless its error names one. A refused login has not even
+/// a vhost, so it matters only where nothing arrives.
+void add_refusals(Explanation& explanation, QueuePath const& path)
+{
+    bool const is_idle = explanation.verdict == Verdict::idle;
+    auto const error = std::ranges::find_if(path.logs.errors, [&](logs::ClientError const& one) {
+        return one.is_trouble() && (is_idle || !one.vhost.empty());
+    });
+    if (error != path.logs.errors.end() && (is_idle || explanation.verdict == Verdict::flowing)) {
+        explanation.is_at_risk = true;
+        explanation.reason += "; but the broker keeps logging: " + text_of(*error, path.logs.time);
+        explanation.next = error->remedy;
+    }
+}
+
 base::Duration time_for(double messages, double per_second)
 {
     constexpr double k_longest_seconds = 1e9;
@@ -410,7 +425,7 @@ flow::Exchange const* QueuePath::exchange(std::string const& name) const
 }
 
 QueuePath get_queue_path(session::Session& session, std::string const& name, config::Thresholds const& thresholds,
-                         base::milliseconds observe)
+                         base::milliseconds observe, health::LogSource const& logs)
 {
     constexpr base::milliseconds k_why_time = std::chrono::seconds(20);
     Choice const choice{.names = {name}, .pattern = {}};
@@ -421,10 +436,14 @@ QueuePath get_queue_path(session::Session& session, std::string const& name, con
                                                                                 .observe = observe,
                                                                                 .focus = meant_by(session, choice),
                                                                                 .with_publishers = true},
-                                                    .only_queue = only_queue(session, choice)});
+                                                    .only_queue = only_queue(session, choice),
+                                                    .logs = logs});
     health::Rules const rules{.thresholds = thresholds};
     auto findings = health::findings_of(snapshot, rules);
     auto const report = snapshot.flow;
+    auto const recent = snapshot.logs;
+    auto const unread = std::ranges::find(snapshot.gaps, std::optional(codes::Fact::logs), &health::Gap::fact);
+    auto const logs_gap = unread != snapshot.gaps.end() ? std::optional(*unread) : std::nullopt;
     auto const listed = chosen_queues(session, view_of(std::move(snapshot), rules), choice).front().queue;
     std::vector<Listed> audited{{listed, {}}};
     add_harms(session, audited);
@@ -436,6 +455,10 @@ QueuePath get_queue_path(session::Session& session, std::string const& name, con
                                                                    : flow::Queue{.key = key, .type = listed.type},
                    .facts = report->facts,
                    .limits = flow::Thresholds(thresholds).of(key.first, key.second)};
+    path.logs_gap = logs_gap;
+    if (recent) {
+        path.logs = {.time = recent->time, .errors = health::errors_about(*recent, key.first, key.second)};
+    }
     path.balance = flow::balance_of(path.queue, path.facts);
     session::Management api(session, session.clock.now() + k_why_time);
     path.bindings = api.get(management::path_of(listed) + "/bindings", topology::read_bindings, "bindings");
@@ -457,6 +480,7 @@ Explanation explanation_of(QueuePath const& path)
     auto explanation = verdict_of(path);
     add_outlook(explanation, path.queue);
     add_losses(explanation, path);
+    add_refusals(explanation, path);
     auto const own = health::Object::of_queue(path.queue.key.first, path.queue.key.second);
     auto const risk = std::ranges::find(path.findings, own, &health::Finding::object);
     if (risk != path.findings.end() &&

@@ -3,6 +3,7 @@
 #include "flow/balance.hpp"
 #include "flow/collect.hpp"
 #include "health/findings.hpp"
+#include "health/log_findings.hpp"
 #include "topology/topology.hpp"
 
 #include <optional>
@@ -26,6 +27,8 @@ struct QueuePath {
     flow::Limits limits{};
     std::uint64_t fresh = 0; ///< messages that were counted just now in a queue whose statistics say that it is empty
     std::optional<flow::Balance> balance{};
+    logs::RecentLogs logs{};               ///< the errors of clients that may use it
+    std::optional<health::Gap> logs_gap{}; ///< why they were not read, or not all of them
 
     /// The shovels and federation links that empty or feed it.
     std::vector<flow::Link const*> links() const;
@@ -36,7 +39,7 @@ struct QueuePath {
 
 /// With `observe`, it looks twice. Throws Error(no) if there is no such queue, and as read_view() does.
 QueuePath get_queue_path(session::Session& session, std::string const& name, config::Thresholds const& thresholds,
-                         base::milliseconds observe);
+                         base::milliseconds observe, health::LogSource const& logs);
 
 using codes::Stage;
 

@@ -47,7 +47,7 @@ TEST_CASE("a check of the backlog alone is not OK while a queue's node is down")
 
 TEST_CASE("checks are chosen by topic and by code, each once, all of them when none is named")
 {
-    CHECK(chosen_checks({}).size() == checks().size() - 1); // end-to-end, which sends messages, is for who asks for it
+    CHECK(chosen_checks({}).size() == checks().size() - 2); // end-to-end and logs are for who asks for them
     CHECK_FALSE(codes_of(chosen_checks({})).contains("END-TO-END"));
     auto const chosen = chosen_checks({"memory", "NODE-DOWN", "memory"});
     REQUIRE(chosen.size() == 2);

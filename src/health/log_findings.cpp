@@ -1,0 +1,107 @@
+#include "health/log_findings.hpp"
+
+#include "base/units.hpp"
+#include "flow/codes.hpp"
+#include "flow/phrases.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace rmqha::health {
+namespace {
+
+constexpr auto const* k_clients_refused = "CLIENTS-REFUSED";
+
+/// The finding advises to start consumers that may well be running.
+void explain_missing_consumer(Finding& finding, logs::RecentLogs const& recent)
+{
+    auto const errors = errors_about(recent, finding.object.vhost(), finding.object.queue());
+    auto const cause = std::ranges::find_if(
+        errors, [](logs::ClientError const& one) { return !one.vhost.empty() && !one.may_be_intended; });
+    if (cause != errors.end()) {
+        finding.evidence += "; in its vhost, the broker has logged: " + text_of(*cause, recent.time);
+        finding.remedy = fmt::format("if that is its consumer: {}; else start its consumers", cause->remedy);
+    }
+}
+
+} // namespace
+
+void add_recent_logs(Snapshot& snapshot, LogSource const& source, base::TimePoint deadline, base::Stop const& stop)
+{
+    std::string problem = "--no-logs was given, or the context does not say how to reach the nodes' hosts";
+    try {
+        if (source.open) {
+            auto const now = std::chrono::floor<logs::Time::duration>(std::chrono::system_clock::now());
+            snapshot.logs =
+                std::make_shared<logs::RecentLogs>(logs::read_recent(source.open(snapshot), now, {deadline, stop}));
+            problem = snapshot.logs->unread.empty() ? "" : snapshot.logs->unread.front();
+        }
+    } catch (base::Error const& error) {
+        problem = error.what();
+    }
+    if (!problem.empty()) {
+        auto& gap = snapshot.gaps.emplace_back(gap_of(codes::Fact::logs, "logs", "not read: " + problem,
+                                                      base::as_typed(flow::k_read_the_log, snapshot.reach)));
+        gap.skipped = !source.is_required;
+    }
+}
+
+void add_log_findings(Snapshot const& snapshot, std::vector<Finding>& findings)
+{
+    if (!snapshot.logs) {
+        return;
+    }
+    auto const& recent = *snapshot.logs;
+    // They say more of logins than the counters, unless some are missing.
+    bool const sees_logins =
+        std::ranges::any_of(recent.errors, [](auto const& one) { return one.is_login() && one.is_trouble(); });
+    std::erase_if(findings, [&](Finding const& one) {
+        return one.code == flow::k_logins_failing &&
+               (sees_logins || (recent.unread.empty() && one.severity == Severity::skipped));
+    });
+    for (auto& finding : findings) {
+        if (finding.code == "QUEUE-NO-CONSUMER" && finding.severity >= Severity::warning) {
+            explain_missing_consumer(finding, recent);
+        }
+    }
+    std::map<std::pair<std::string, Object>, std::pair<logs::ClientError const*, std::size_t>> groups;
+    for (auto const& error : recent.errors) {
+        if (error.is_trouble()) {
+            ++groups
+                  .try_emplace({error.is_login() ? flow::k_logins_failing : k_clients_refused, clients_object(error)},
+                               &error, 0)
+                  .first->second.second;
+        }
+    }
+    for (auto const& [key, group] : groups) {
+        auto const& [first, count] = group;
+        findings.push_back(
+            {.code = key.first,
+             .severity = Severity::warning,
+             .object = key.second,
+             .evidence =
+                 text_of(*first, recent.time) + (count > 1 ? "; and " + base::counted(count - 1, "other error") : ""),
+             .remedy = first->remedy + (count > 1 ? fmt::format("; for all of them: {}", flow::k_read_the_log) : ""),
+             .cause = key.first + " " + key.second.text()});
+    }
+}
+
+std::vector<logs::ClientError> errors_about(logs::RecentLogs const& logs, std::string const& vhost,
+                                            std::string const& queue)
+{
+    std::vector<logs::ClientError> errors;
+    std::ranges::copy_if(logs.errors, std::back_inserter(errors), [&](logs::ClientError const& one) {
+        return (one.vhost.empty() ? one.goes_on : one.vhost == vhost) && (one.queue.empty() || one.queue == queue);
+    });
+    return errors;
+}
+
+Object clients_object(logs::ClientError const& error)
+{
+    return error.vhost.empty() || error.is_login()
+               ? "clients"
+               : Object::described_as(fmt::format(R"(clients of vhost "{}")", error.vhost));
+}
+
+} // namespace rmqha::health
