@@ -1,6 +1,5 @@
 #include "flow/collect.hpp"
 
-#include "base/broker_tool.hpp"
 #include "base/encoding.hpp"
 #include "base/units.hpp"
 #include "flow/answers.hpp"
@@ -8,6 +7,7 @@
 #include "flow/departures.hpp"
 #include "flow/gaps.hpp"
 #include "flow/logins.hpp"
+#include "flow/missing_links.hpp"
 #include "flow/phrases.hpp"
 #include "flow/selection.hpp"
 #include "flow/suspects.hpp"
@@ -75,8 +75,7 @@ public:
         ask_for_logs();
         ask_for_shovel_plugin();
         send();
-        add_missing_links();
-        leave_out_hidden_links();
+        complete_links();
         Routes routes(m_cluster, m_request, m_ask);
         m_facts.waits = examine_waits(m_cluster, m_thresholds, m_request, m_behaviors, routes, m_ask);
         examine_departures(m_facts.queues, routes, m_ask);
@@ -433,94 +432,13 @@ private:
         }
     }
 
-    /// What a policy federates has a link to each upstream, if only one in error.
-    void add_missing_links()
+    void complete_links()
     {
-        if (!m_knows_federation) {
-            return;
+        if (m_knows_federation) {
+            add_missing_links(m_facts, m_cluster, m_behaviors);
         }
-        std::set<std::pair<std::string, topology::Object>> linked;
-        for (auto const& link : m_facts.links) {
-            if (link.federated) {
-                linked.emplace(link.vhost, *link.federated);
-            }
-        }
-        auto const expect = [&](std::string const& vhost, topology::Object const& object, auto const& behavior) {
-            if (behavior.federation && !linked.contains({vhost, object})) {
-                m_facts.links.push_back({.kind = Link::Kind::federation,
-                                         .vhost = vhost,
-                                         .name = *behavior.federation,
-                                         .state = Link::State::missing,
-                                         .federated = object});
-            }
-        };
-        auto const& federated = m_behaviors.federated_vhosts();
-        for (auto const& [vhost, exchange, received, routed] : m_facts.exchanges) {
-            if (federated.contains(vhost) && !exchange.name.empty() && !exchange.internal) {
-                expect(vhost, {topology::Kind::exchange, exchange.name}, m_behaviors.in(vhost).behavior(exchange));
-            }
-        }
-        add_outranked_links();
-        for (auto const* const queue : m_cluster.queues) {
-            // One that is down or just declared has no length, and no link either.
-            if (federated.contains(queue->vhost) && queue->messages && !queue->exclusive && queue->type != "stream" &&
-                !queue->arguments.contains("x-internal-purpose")) {
-                expect(queue->vhost, {topology::Kind::queue, queue->name}, m_behaviors.queue_of(*queue).behavior);
-            }
-        }
-    }
-
-    /// An administrator is shown the definitions of all links, but their state only in vhosts with a permission.
-    void leave_out_hidden_links()
-    {
-        auto const is_missing = [](Link const& link) {
-            return link.state == Link::State::missing && link.error.empty();
-        };
-        if (!m_facts.has_shovel_definitions || m_cluster.user.empty() ||
-            std::ranges::none_of(m_facts.links, is_missing)) {
-            return;
-        }
-        auto const answer = read_permitted_vhosts(m_ask({permissions_path(m_cluster.user)}).front());
-        std::set<std::string> hidden;
-        std::erase_if(m_facts.links, [&](Link const& link) {
-            bool const is_hidden = is_missing(link) && value_of(answer) != nullptr &&
-                                   std::ranges::count(*value_of(answer), link.vhost) == 0;
-            if (is_hidden) {
-                hidden.insert(link.vhost);
-            }
-            return is_hidden;
-        });
-        if (!hidden.empty()) {
-            m_gaps.push_back(
-                {Gap::Kind::unsupported, Fact::links,
-                 fmt::format(R"(state of the links in vhost "{}" not known: this user has no permission there)",
-                             fmt::join(hidden, R"(", ")")),
-                 base::tool_line({"rabbitmqctl", "set_permissions", "-p", *hidden.begin()},
-                                 {m_cluster.user, "^$", "^$", "^$"})});
-        }
-    }
-
-    void add_outranked_links()
-    {
-        std::map<std::string, std::vector<topology::Exchange>> exchanges; // by vhost
-        for (auto const& one : m_facts.exchanges) {
-            exchanges[one.vhost].push_back(one.definition);
-        }
-        for (auto const& vhost : m_behaviors.federated_vhosts()) {
-            for (auto const& one : outranked_federations(m_behaviors.in(vhost), exchanges[vhost])) {
-                auto const feeds_queue = [&](Link const& link) { // the policy may be meant for queues
-                    return link.vhost == vhost && link.federated && link.federated->kind == topology::Kind::queue;
-                };
-                if (std::ranges::none_of(m_facts.links, feeds_queue)) {
-                    m_facts.links.push_back(
-                        {.kind = Link::Kind::federation,
-                         .vhost = vhost,
-                         .name = one.upstream,
-                         .state = Link::State::missing,
-                         .error = fmt::format(R"(policy "{}" is outranked by "{}")", one.policy, one.winner),
-                         .federated = topology::Object{topology::Kind::exchange, one.exchange}});
-                }
-            }
+        if (auto gap = leave_out_hidden_links(m_facts, m_cluster, m_ask)) {
+            m_gaps.push_back(std::move(*gap));
         }
     }
 
