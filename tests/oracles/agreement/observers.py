@@ -14,7 +14,7 @@ FINE = {"monitor check": r"^RABBITMQ OK",
         "failover can-stop": r"can be stopped",
         "cluster tls check": r"(?s)\A(?!.*(→ next|not known))(?=.* good$)",
         "policy lint": r"(?s)\A(?!.*POLICY-)",
-        "queue why": r"^(OK|Idle):",
+        "queue why": r"^(OK|Idle|Repeats messages):",
         "queue status": r"\Aqueue .*, OK$",
         "queue list": r"\A\Z"}
 
