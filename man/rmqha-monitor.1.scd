@@ -122,8 +122,17 @@ become critical at the second level.
 	Clients keep opening new connections, perhaps one per message. A client is named only if it was seen to open most of them.
 
 *LOGINS-FAILING* (logins)
-	Five or more logins have failed, each less than a minute or one run after the last. It compares counters over time: see
-	*MESSAGE FLOW*. *rmqha failover diagnose* names the users and hosts.
+	Five or more logins have failed, each less than a minute or one run after the last. A single run without the logs waits
+	up to 3s for the next failure, but only while connections keep ending before they are open. The logs name the users and
+	hosts.
+
+*CLIENTS-REFUSED* (logs)
+	The broker keeps refusing clients, or closing their channels, for one reason: five times or more in the last five
+	minutes, and the next time is not overdue. See *LOGS*.
+
+*LIMIT-REACHED* (limits)
+	A vhost or user has as many connections, channels or queues as its limit allows, so new ones are refused. A limit of
+	0 is taken to be intended.
 
 *CLIENT-REDELIVERIES* (clients)
 	Most deliveries are redeliveries: a consumer keeps requeuing messages. Its connection and queue are named.
@@ -146,7 +155,7 @@ become critical at the second level.
 *QUEUE-DEAD-LETTERS* (backlog)
 	A quorum queue with dead-letter-strategy at-least-once is holding dead letters that their target does not accept,
 	and they take up more than half of its max-length or max-length-bytes. Critical: the queue is full and rejects
-	publishers. In a queue without a limit, such dead letters count towards QUEUE-BACKLOG. Their size in bytes is
+	publishers. Also: it holds dead letters that its dead-letter exchange does not route. Their size in bytes is
 	known only if management statistics are enabled.
 
 *QUEUE-NO-CONSUMER* (consumers)
@@ -160,9 +169,13 @@ become critical at the second level.
 	A consumer has held messages for _stuck\_after_ without acknowledging or rejecting any. Critical: messages are
 	waiting, and no other consumer takes them.
 
+*CONSUMER-FAILING* (flow)
+	For 25 seconds or more, messages have been delivered and none acknowledged: the consumers reject them, give them back,
+	or lose their connection. Messages that are fetched with basic.get do not count, because somebody may be looking at them.
+
 *QUEUE-FULL* (flow)
-	The queue is at its max-length or max-length-bytes, and rejects or drops messages. Critical: it rejects what is
-	being published, and nothing is consumed.
+	The queue is at its max-length or max-length-bytes, and rejects or drops messages. Delayed messages count towards the
+	limit. Critical: it rejects what is being published, and nothing is consumed.
 
 *CONSUMER-PREFETCH* (flow)
 	One consumer without a prefetch limit holds all messages, and needs more than two minutes for them, while others are idle.
@@ -182,7 +195,8 @@ become critical at the second level.
 *MESSAGES-DROPPED* (flow)
 	Critical: quorum queues without a dead-letter exchange have dropped messages at their delivery limit. The broker
 	counts these by node; the queue named is the one with redeliveries. It is reported for a minute, or by the next run.
-	Also: messages wait in a delay queue whose dead letters reach no queue.
+	Also critical: messages wait in a delay queue whose dead letters reach no queue, or only expire in a cycle. A warning:
+	in the last minute, dead letters of the queue have reached no queue.
 
 *STREAM-LAG* (flow)
 	For _stuck\_after_, a consumer over the stream protocol has read nothing and given no credit, or has been falling
@@ -233,7 +247,15 @@ For example, to check only for queues that are unavailable, or close to it:
 The topics _flow_ and _links_ find the places where messages stop while all nodes are up. *rmqha queue why* explains one
 queue; the guide _/usr/share/doc/rmqha/messages-do-not-flow.md_ has an example.
 
-CONSUMER-STUCK, STREAM-LAG, MESSAGES-DROPPED, LOGINS-FAILING and most of LINK-STALLED compare counters over time. *watch*, *serve* and
+A queue's *balance* says where the messages of the last five minutes have gone: they were acknowledged, still wait, were
+dead-lettered, dropped or refused, or are not accounted for. The broker counts no rejected or expired message of a queue,
+so these are what is left over, and the figures say "at least". Fewer than five, or under 5 % of the acknowledged, can go
+unseen. Losses are not counted while a node is down, nor for a queue whose consumer uses AMQP 1.0 or MQTT, or is a local shovel.
+
+Only what no healthy workload looks like is a finding. Expiry, overflow, rejections and returned messages may be intended,
+so they are *notes*: they have no code, cost no points and change no exit code. JSON has them under _observations_.
+
+CONSUMER-STUCK, STREAM-LAG and most of LINK-STALLED compare counters over time. *watch*, *serve* and
 *check --state-file* do this by themselves; a single run needs *--observe*. Without either, these are SKIPPED, which
 leaves the result OK, and a line names how many queues may be affected. A consumer is reported _stuck\_after_ after the
 first run that saw it stand still. For a short test, use *--stuck-after 20s* or
@@ -250,8 +272,8 @@ polls with basic.get counts as a consumer if it has taken a message in the last 
 
 A queue with a message TTL, a dead-letter exchange and no consumers is a delay queue, and has neither QUEUE-NO-CONSUMER
 nor QUEUE-BACKLOG. If only its messages have a TTL, it looks like a queue whose consumers have not started. It then
-counts as a delay queue if nobody has read it since its node started, and either messages have left it all the same,
-or it forms a retry loop with a queue that has consumers. It can still have QUEUE-BACKLOG, because one long TTL at the
+counts as a delay queue if nobody has acknowledged a message of it since its node started, and either more have left
+it than were delivered, or it forms a retry loop with a queue that has consumers. It can still have QUEUE-BACKLOG, because one long TTL at the
 head holds back all others. rmqha asks this of up to 100 queues, and follows dead letters in up to 20 vhosts of at most
 5,000 queues each.
 
@@ -267,27 +289,42 @@ stuck_after = "2h"           # longer than the longest job
 message_age_max = "1d"
 queue_backlog_max = 500000
 needs_consumers = false      # no QUEUE-NO-CONSUMER
-may_drop = true              # may be full, and drop messages
+may_drop = true              # may be full, and drop messages; no notes
 ```
 
 Each key comes from the first matching entry that sets it, or else from the options and the thresholds of the context.
 _may\_drop = false_ reports any full queue that drops messages. For an exchange whose name matches, _may\_drop = true_
 allows unroutable messages.
 
-The cost does not grow with the cluster. A single run asks about single queues only if one is at its limit, a
-_message\_age\_max_ applies, messages are being redelivered, or a disk is running out. A run with a history also asks
+The counters of all queues are listed only if the cluster's totals do not add up, or messages wait for the consumers of a
+queue that can drop them. The 30 queues whose counters add up least then get a balance. Otherwise a single run asks about
+single queues only if one is at its limit, holds delayed messages, a _message\_age\_max_ applies, messages are being
+redelivered, or a disk is running out. A run with a history also asks
 about the queues that have both messages and consumers. At most 100 queues and 200 channels are asked in one run, those
 with waiting messages first; the others take turns in later runs.
 
-Without management statistics, only QUEUE-FULL and LINK-DOWN are checked. Consumers that have no channel (MQTT from
+Without management statistics, only QUEUE-FULL, LINK-DOWN and LIMIT-REACHED are checked. Consumers that have no channel (MQTT from
 RabbitMQ 3.12, AMQP 1.0 from 4.0) cannot be seen to be stuck. Before RabbitMQ 4.2, what a consumer sends to the default
 exchange is not checked, as direct replies count as dropped. *check* has a line "not checked" for each such case. *record* and *diff* do not check the flow.
+
+# LOGS
+
+Only the log shows why the broker has refused a client or closed a channel. *status* and *rmqha queue why* read the last five
+minutes of each node's log if the context says how to reach the hosts: a local cluster, Docker, Kubernetes, or a setting of
+*NODE HOSTS* in *rmqha*(1), such as _runner.user_. They read at most 1 MiB of each, for at most 3s. A log that cannot be read
+is listed as not checked, and changes no exit code. *check* reads the logs only with *--logs* or the topic _logs_; a log that
+cannot be read is then UNKNOWN.
+
+An error that goes on is a finding. One that is over is a note for two minutes. So are, while they go on, the errors that healthy
+clients cause too: a passive declaration, a wait for an exclusive queue, missed heartbeats and closed sockets. For a longer
+time and for all causes, use *rmqha failover diagnose*.
 
 # COMMANDS
 
 ## status
 
-Shows the score and the reasons for it, nodes, alarms and queues at risk.
+Shows the score and the reasons for it, nodes, alarms, queues at risk and notes. An OK says how many messages were acknowledged
+in the last minute, and what was not checked; JSON has that list as _not\_checked_.
 
 *--format* _table|json|ndjson|prometheus_
 	Output format (default: table, *RMQHA\_FORMAT*, or the _[output]_ table of the configuration file).
@@ -302,13 +339,16 @@ Shows the score and the reasons for it, nodes, alarms and queues at risk.
 *--no-queues*
 	@help.
 
+*--no-logs*
+	@help.
+
 ## check
 
 For Nagios and cron. It always exits with 0 OK, 1 WARNING, 2 CRITICAL or 3 UNKNOWN, even after wrong usage or
 configuration errors, and finishes within 9s (*--deadline*). Anything that could not be checked is UNKNOWN, never OK.
 
-_CHECK_ is one or more topics or codes from *FINDINGS* (default: all). Queues are queried only if a check
-needs them.
+_CHECK_ is one or more topics or codes from *FINDINGS* (default: all but _end-to-end_ and _logs_). Queues are queried only if a check
+needs them. After an OK, the last line says what it does not cover.
 
 *--format* _nagios|json|prometheus_
 	@help. _nagios_ first prints a line of at most 80 characters with the worst finding, the number of other findings,
@@ -346,6 +386,9 @@ needs them.
 
 *--changes-only*
 	@help. The exit code is not affected.
+
+*--logs*
+	@help: see *LOGS*.
 
 ## watch
 

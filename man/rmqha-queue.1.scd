@@ -100,7 +100,7 @@ queue through the management API.
 	@help.
 
 *--argument* _ARGUMENT_
-	@help.
+	@help. A value without a type is text, except for RabbitMQ's own numeric arguments, such as _x-delayed-retry-min_.
 
 *--transient*
 	@help.
@@ -168,10 +168,13 @@ _PATTERN_
 ## status
 
 Shows where a queue's replicas are, whether they are healthy, and what stops its messages: see *MESSAGE FLOW* in
-*rmqha-monitor*(1). It also shows its sizes and rates, the settings in force with their origin (an argument, a policy or the
+*rmqha-monitor*(1). It also shows its sizes, rates and balance, the settings in force with their origin (an argument, a policy or the
 broker's default), its bindings and its consumers. Of bindings and consumers it lists the first 20, or all with *--verbose*.
 Of a durable classic queue without a mirror, it shows how many messages are not persistent: a restart of its node deletes them.
 *--wait* leaves these parts out.
+
+A queue that is named is counted; *--pattern* and *list* show the broker's statistics, which are up to ten seconds old. So is the
+length of a quorum queue, unless the user is an administrator and the queue has no expiry.
 
 From RabbitMQ 3.13.7 on, it also shows the state of each quorum queue member, and how many log entries the member
 still has to apply. This requires the nodes of all members to be running. It reveals members that have crashed on a
@@ -197,17 +200,23 @@ seconds, and the stream does not count as healthy; *--wait* waits for them.
 
 ## why
 
-Shows the way of a queue's messages on one page: publishers, bindings, limits, consumers, shovels and federation links.
-It ends with the place where the messages stop, and the next command. Rates are from the broker's samples of the last
+Shows the way of a queue's messages on one page: publishers, bindings, limits, consumers, shovels and federation links, its
+balance, and the errors of its clients in the logs; see *MESSAGE FLOW* and *LOGS* in *rmqha-monitor*(1). It ends with the place where the messages stop, and the next command. Rates are from the broker's samples of the last
 minute; the time until the queue is empty or full is from the last 20 seconds. The broker does not report which queue a
 connection publishes to, so the busiest publishers of the vhost are shown.
 
 Before *why* or *status* call a queue fine, they run the rules of *monitor check*, and those of *monitor audit* and *policy
 lint* that are about lost or stranded messages. If messages flow despite such a finding, *why* says "At risk", and exits with 0.
-*monitor check* does not look for consumers that reject messages, nor for dead ends of queues that hold none.
+
+"Messages flow" means that acknowledgements were seen in the last minute. The broker does not count those of AMQP 1.0, MQTT and
+local shovels, so the answer is then "Not known". If messages flow while others are dropped or redelivered, the answer begins with
+"Loses messages" or "Repeats messages". That may be intended, so the exit code is 0.
 
 An empty queue that nothing is sent to is idle, which is no fault. A consumer that holds messages may be stuck, or at a long job. Without *--observe*, the answer is then "may stop". JSON
-has _verdict_ (flowing, idle, stopped, unknown), _stops\_at_, _reason_ and _next_.
+has _verdict_ (flowing, idle, stopped, unknown), _stops\_at_, _reason_, _next_, _balance_ and _log_.
+
+*--no-logs*
+	@help.
 
 *--observe* _DURATION_
 	@help. It must be at least _stuck\_after_.

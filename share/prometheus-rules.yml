@@ -284,7 +284,7 @@ groups:
   - name: rmqha-flow
     rules:
       - alert: RabbitmqMessagesStuck
-        expr: rmqha_flow_problem{code=~"CONSUMER-STUCK|CONSUMER-PREFETCH|QUEUE-POISON|QUEUE-FULL"}
+        expr: rmqha_flow_problem{code=~"CONSUMER-STUCK|CONSUMER-FAILING|CONSUMER-PREFETCH|QUEUE-POISON|QUEUE-FULL"}
         for: 2m
         labels: {severity: critical}
         annotations:
@@ -317,6 +317,13 @@ groups:
         annotations:
           summary: "{{ $labels.object }} takes the disk space that a node of {{ $labels.cluster }} is short of"
           description: Run "rmqha monitor check flow" for the remedy.
+      - alert: RabbitmqLimitReached
+        expr: rmqha_flow_problem{code="LIMIT-REACHED"}
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.object }} of {{ $labels.cluster }} has reached a limit"
+          description: New connections, channels or queues are refused. Run "rmqha monitor check limits".
       - alert: RabbitmqLoginsFailing
         expr: last_over_time(rmqha_flow_problem{code="LOGINS-FAILING"}[3m])
         for: 5m

@@ -217,6 +217,7 @@ tests:
       - {series: 'rmqha_flow_problem{cluster="a",code="STREAM-LAG",object="o",cause="c"}', values: 1x10}
       - {series: 'rmqha_flow_problem{cluster="a",code="QUEUE-FILLS-DISK",object="o",cause="c"}', values: 1x10}
       - {series: 'rmqha_flow_problem{cluster="a",code="LOGINS-FAILING",object="o",cause="c"}', values: 1x10}
+      - {series: 'rmqha_flow_problem{cluster="a",code="LIMIT-REACHED",object="o",cause="c"}', values: 1x10}
       - {series: 'rmqha_findings{cluster="a",code="QUEUE-POISON",severity="SKIPPED"}', values: 1x10}
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
@@ -230,6 +231,7 @@ tests:
           - {labels: '{alertname="RabbitmqLinkDown"}', value: 1}
           - {labels: '{alertname="RabbitmqConsumersBehind"}', value: 1}
           - {labels: '{alertname="RabbitmqQueueFillsDisk"}', value: 1}
+          - {labels: '{alertname="RabbitmqLimitReached"}', value: 1}
           - {labels: '{alertname="RabbitmqLoginsFailing"}', value: 1}
 
   - name: a backlog of half an hour alerts, though every third collection lacks the queues
