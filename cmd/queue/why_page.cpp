@@ -124,7 +124,7 @@ std::string consumer_line(QueuePath const& path, flow::Consumer const& consumer)
 {
     auto const who = consumer.connection.empty() ? "a consumer without a channel"
                                                  : flow::connections_text({consumer.connection}, path.facts);
-    if (consumer.has_timed_out) {
+    if (flow::has_timed_out(consumer, path.queue, path.facts)) {
         return who + ": cancelled after a consumer timeout";
     }
     if (!consumer.active || !consumer.acknowledges) {

@@ -55,17 +55,14 @@ Consumer consumer_of(json const& item)
 {
     auto const consumer = management::consumer_in(item);
     auto const* const application = topology::application_of({.consumer_tag = text(item, "consumer_tag")});
-    auto const* const status = member(item, "activity_status");
-    bool const has_timed_out = status != nullptr && base::json_text(*status).find("timeout") != std::string::npos;
     return {.queue = {consumer.vhost, consumer.queue},
             .channel = consumer.channel,
             .connection = consumer.connection,
             .prefetch = consumer.prefetch.lower_bound(),
             .acknowledges = consumer.acknowledges,
-            .active = !consumer.is_waiting && !has_timed_out,
+            .active = !consumer.is_waiting,
             .may_hold_scheduled = (application != nullptr && application->holds_scheduled_work) ||
-                                  topology::keeps_scheduled_work(consumer.queue),
-            .has_timed_out = has_timed_out};
+                                  topology::keeps_scheduled_work(consumer.queue)};
 }
 
 std::vector<Consumer> consumers_in(json const& item)
@@ -159,6 +156,7 @@ Answer<Queue> read_queue_details(http::Result const& result, Queue listed)
         listed.traffic = traffic_in(body);
         listed.samples = samples_in(body);
         listed.consumers = consumers_in(body);
+        listed.serves_nobody = number(body, "consumers") == 0U;
         listed.has_consumers = listed.has_consumers || !listed.consumers.empty();
         return std::move(listed);
     });

@@ -331,6 +331,13 @@ void add_consumer_problems(Evidence const& evidence, std::vector<Problem>& out)
     }
 }
 
+bool has_timed_out(Consumer const& consumer, Queue const& queue, Facts const& facts)
+{
+    auto const* const channel = channel_of(consumer, facts);
+    return queue.type == "quorum" && queue.serves_nobody && queue.ready > 0 && queue.unacknowledged == 0 &&
+           queue.traffic.delivered.rate == 0 && channel != nullptr && channel->unacknowledged > 0U;
+}
+
 bool may_hold_scheduled(Queue const& queue)
 {
     return queue.ready == 0 && !queue.consumers.empty() &&

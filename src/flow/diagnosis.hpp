@@ -80,6 +80,10 @@ bool may_send_replies(Channel const& channel, Evidence const& evidence);
 /// Whether what its consumers hold may only be waiting for its time, as Celery's ETA tasks do.
 bool may_hold_scheduled(Queue const& queue);
 
+/// From RabbitMQ 4.3 on, a quorum queue cancels a consumer that has timed out. The broker logs nothing, and goes on
+/// listing it; its channel still holds what the queue has taken back.
+bool has_timed_out(Consumer const& consumer, Queue const& queue, Facts const& facts);
+
 /// The limit that the queue has reached, such as "max-length 50"; empty if it has reached none.
 std::string reached_limit(Queue const& queue);
 

@@ -44,7 +44,6 @@ struct Consumer {
     bool acknowledges = true;
     bool active = true;              ///< false: waits behind a single active consumer
     bool may_hold_scheduled = false; ///< see topology::Application::holds_scheduled_work
-    bool has_timed_out = false;      ///< from RabbitMQ 4.3 on, it is then cancelled and still listed
 };
 
 struct Channel {
@@ -84,6 +83,7 @@ struct Queue {
     std::uint64_t delayed = 0;      ///< for a retry
     std::uint64_t dead_letters = 0; ///< that their target has not confirmed
     bool needs_balance = false;     ///< then its samples reach further back
+    bool serves_nobody = false;     ///< by its own count, whichever consumers are still listed
     Samples samples{};
     base::Told<std::uint64_t> current_messages{}; ///< this and the next: asked of the queue itself, after the samples
     base::Told<std::uint64_t> current_unacknowledged{};

@@ -228,7 +228,9 @@ bool is_shovelled_nowhere(QueuePath const& path)
 
 Explanation verdict_of(QueuePath const& path)
 {
-    bool const has_timed_out = std::ranges::any_of(path.queue.consumers, &flow::Consumer::has_timed_out);
+    bool const has_timed_out = std::ranges::any_of(path.queue.consumers, [&](flow::Consumer const& one) {
+        return flow::has_timed_out(one, path.queue, path.facts);
+    });
     for (auto const& finding : path.findings) {
         if (finding.code == "QUEUE-NO-CONSUMER" && has_timed_out) {
             return {.verdict = Verdict::stopped,
