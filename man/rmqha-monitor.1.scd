@@ -132,7 +132,7 @@ become critical at the second level.
 
 *LIMIT-REACHED* (limits)
 	A vhost or user has as many connections, channels or queues as its limit allows, so new ones are refused. A limit of
-	0 is taken to be intended.
+	0 is taken to be intended. From RabbitMQ 4.2.9 on, only administrators see the limits of users.
 
 *CLIENT-REDELIVERIES* (clients)
 	Most deliveries are redeliveries: a consumer keeps requeuing messages. Its connection and queue are named.

@@ -101,7 +101,7 @@ std::span<Row const> rows()
         {"LINK-DOWN", {"links"}, 10, "link down", {flow, links}, Stage::links},
         {"LINK-STALLED", {"links"}, 10, "link stalled", {flow, statistics, queue_details, progress}, Stage::links},
         {"LOGINS-FAILING", {"logins"}, 2, "logins fail", {flow, logins}},
-        {"LIMIT-REACHED", {"limits"}, 5, "limit reached", {flow, limits}},
+        {"LIMIT-REACHED", {"limits"}, 5, "limit reached", {flow, limits, user_limits}},
         {"LEADERS-SKEWED", {"leaders"}, 2, "too many leaders", {queue_list}},
         {"CLIENT-CONNECTIONS", {"clients"}, 3, "many connections", {client_totals, client_list}},
         {"CLIENT-CHANNELS", {"clients"}, 3, "many channels", {client_totals, client_list}},
@@ -198,6 +198,8 @@ std::string_view unchecked_without(Fact fact)
         return "failed logins";
     case Fact::limits:
         return "limits";
+    case Fact::user_limits:
+        return "limits of users";
     case Fact::logs:
         return "logs";
     default:

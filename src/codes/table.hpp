@@ -58,6 +58,7 @@ enum class Fact {
     links,
     logins,
     limits,
+    user_limits,
     // On the hosts
     logs,
 };

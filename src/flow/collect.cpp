@@ -159,7 +159,15 @@ private:
         if (m_request.focus) {
             return;
         }
-        for (auto const* const path : {k_vhost_limits_path, k_user_limits_path}) {
+        std::vector paths{k_vhost_limits_path};
+        if (m_cluster.is_administrator ||
+            !release::is_known_to_have(m_cluster.version, release::Feature::private_user_limits)) {
+            paths.push_back(k_user_limits_path);
+        } else { // the broker would log the request, and count it as a failed login
+            m_gaps.push_back({Gap::Kind::unsupported, Fact::user_limits,
+                              "limits of users not known: this release lists them only for administrators"});
+        }
+        for (auto const* const path : paths) {
             request(path, [this](auto const& result) {
                 auto const answer = read_usage_limits(result);
                 if (auto const* const limits = is_gone(answer) ? nullptr : value(answer, Fact::limits, "limits")) {

@@ -24,6 +24,7 @@ struct Cluster {
     std::set<std::string> short_of_disk{}; ///< nodes
     std::set<std::string> running{};
     std::string user{}; ///< who asks
+    bool is_administrator = false;
     std::chrono::seconds counted_for = Facts{}.counted_for;
     /// Reads `dropped` if that is empty, which takes long on a large cluster. May be null.
     std::function<std::map<std::string, std::uint64_t>()> read_dropped{};

@@ -142,6 +142,7 @@ std::shared_ptr<flow::Report const> FlowObserver::examine(Snapshot const& snapsh
     }
 
     Asker asker(answers.nodes, collecting, transport, stop);
+    cluster.is_administrator = asker.has_tag("administrator");
     auto report = flow::examine(cluster, history, m_thresholds, request,
                                 [&](std::vector<std::string> const& paths) { return asker.ask(paths); });
     if (has_quorum_queue && cluster.dropped.empty() && !report.facts.has_statistics) {

@@ -63,6 +63,7 @@ enum class Feature {
     vhost_default_queue_type,
     vhost_deletion_protection,
     complete_bindings_export,  ///< definitions have all bindings
+    private_user_limits,       ///< only administrators may list the limits of all users
     flags_for_monitoring,      ///< users who are not administrators may list the feature flags
     lists_dead_members,        ///< a member of a quorum queue is "online" while its node runs, even if it has died
     stream_coordinator_memory, ///< a node's memory breakdown shows whether it runs the stream coordinator

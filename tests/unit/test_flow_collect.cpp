@@ -113,6 +113,19 @@ TEST_CASE("shovels that run without their management plugin are a gap for a user
     }
 }
 
+TEST_CASE("the limits of users are not asked for where the broker would log that as a refusal")
+{
+    for (bool const is_administrator : {false, true}) {
+        bool is_asked = false;
+        flow::examine({.version = "4.3.6", .is_administrator = is_administrator}, {}, flow::Thresholds({}), {},
+                      [&](auto const& paths) {
+                          is_asked = is_asked || std::ranges::count(paths, "/api/user-limits") > 0;
+                          return std::vector(paths.size(), response_of("[]"));
+                      });
+        CHECK(is_asked == is_administrator);
+    }
+}
+
 TEST_CASE("with a history, queues take turns until each has been examined")
 {
     BusyCluster cluster(250);
