@@ -15,7 +15,8 @@ nlohmann::ordered_json balance_json(std::optional<flow::Balance> const& balance,
     };
     bool const counts_losses = balance->counts_losses && balance->counts_consumers;
     return {{"window_ms", std::chrono::milliseconds(balance->window).count()},
-            {"entered", balance->entered},
+            {"published", balance->published},
+            {"arrived", counted(balance->arrived, balance->counts_losses)},
             {"acknowledged", counted(balance->acknowledged, balance->counts_consumers)},
             {"auto_acknowledged", counted(balance->auto_acknowledged, balance->counts_consumers)},
             {"redelivered", counted(balance->redelivered, balance->counts_consumers)},

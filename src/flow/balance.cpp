@@ -72,6 +72,15 @@ std::int64_t gone_from(Window window, std::int64_t late)
     return gone >= std::max(k_least_gone, growth(window, &Sample::consumed) / k_lost_counts_share) ? gone : 0;
 }
 
+/// Consumed or still there, and not counted as published.
+std::int64_t surplus_of(Window window)
+{
+    auto const surplus =
+        least_growth(window, [](Sample const& one) { return one.consumed() + one.messages - one.published; }) -
+        skew(window, &Sample::published) - skew(window, &Sample::messages);
+    return surplus >= std::max(k_least_gone, growth(window, &Sample::published) / k_lost_counts_share) ? surplus : 0;
+}
+
 /// Delivered, and neither acknowledged nor still held.
 std::int64_t given_up(Window window, Queue const& queue, bool counts_redeliveries)
 {
@@ -96,6 +105,7 @@ public:
     void add_losses(Balance& balance) const
     {
         auto const gone = balance.counts_consumers ? gone_from(m_window, m_late) : 0;
+        balance.arrived = positive(surplus_of(m_window));
         add_failed(balance, gone);
         if (auto const rest = gone - static_cast<std::int64_t>(balance.failed); rest >= k_least_gone) {
             add_unread(balance, positive(rest));
@@ -201,6 +211,7 @@ std::optional<Balance> balance_of(Queue const& queue, Facts const& facts, std::c
         return std::nullopt;
     }
     Balance balance{.window = static_cast<int>(samples.size() - 1) * k_sample_interval,
+                    .published = positive(growth(samples, &Sample::published)),
                     .acknowledged = positive(growth(samples, &Sample::acknowledged)),
                     .auto_acknowledged = positive(growth(samples, &Sample::auto_acknowledged)),
                     .redelivered = positive(growth(samples, &Sample::redelivered)),
@@ -210,9 +221,6 @@ std::optional<Balance> balance_of(Queue const& queue, Facts const& facts, std::c
     if (balance.counts_losses) {
         Accounting(queue, facts, comparable).add_losses(balance);
     }
-    balance.entered = std::max(positive(growth(samples, &Sample::published)) -
-                                   std::min(balance.refused, positive(growth(samples, &Sample::published))),
-                               positive(growth(samples, &Sample::consumed) + growth(samples, &Sample::messages)));
     return balance;
 }
 

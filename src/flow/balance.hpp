@@ -13,7 +13,8 @@ inline constexpr std::chrono::seconds k_balance_window = std::chrono::minutes(5)
 
 struct Balance {
     std::chrono::seconds window{};
-    std::uint64_t entered = 0; ///< at least: dead letters that arrive are not counted
+    std::uint64_t published = 0; ///< over AMQP 0-9-1, refused ones included
+    std::uint64_t arrived = 0;   ///< besides those, at least: dead letters, and what other protocols have published
     std::uint64_t acknowledged = 0;
     std::uint64_t auto_acknowledged = 0;
     std::uint64_t redelivered = 0;

@@ -84,18 +84,21 @@ std::vector<std::string> balance_lines(Balance const& balance, Queue const& queu
     auto const if_any = [](std::uint64_t count, char const* what) {
         return count > 0 ? fmt::format(", {} {}", format_count(count), what) : "";
     };
-    std::vector lines{fmt::format("{}: {} entered, {}{}{}{}", window_text(balance), format_count(balance.entered),
-                                  balance.counts_consumers || balance.acknowledged > 0
-                                      ? format_count(balance.acknowledged) + " acknowledged"
-                                      : "acknowledgements not counted",
-                                  if_any(balance.auto_acknowledged, "delivered with automatic acknowledgement"),
-                                  if_any(balance.redelivered, "redelivered"),
-                                  if_any(queue.length(), "still in the queue")),
-                      dead_letters_text(balance, queue),
-                      !balance.counts_losses ? "losses not counted: a node is down, or has just started"
-                      : !balance.counts_consumers && !balance.has_losses()
-                          ? "losses not counted: a consumer uses AMQP 1.0 or MQTT, or is a local shovel"
-                          : losses_text(balance, queue)};
+    std::vector lines{
+        fmt::format("{}: {} published{}, {}{}{}{}", window_text(balance), format_count(balance.published),
+                    balance.arrived > 0 ? fmt::format(", at least {} arrived as dead letters or by other protocols",
+                                                      format_count(balance.arrived))
+                                        : "",
+                    balance.counts_consumers || balance.acknowledged > 0
+                        ? format_count(balance.acknowledged) + " acknowledged"
+                        : "acknowledgements not counted",
+                    if_any(balance.auto_acknowledged, "delivered with automatic acknowledgement"),
+                    if_any(balance.redelivered, "redelivered"), if_any(queue.length(), "still in the queue")),
+        dead_letters_text(balance, queue),
+        !balance.counts_losses ? "losses not counted: a node is down, or has just started"
+        : !balance.counts_consumers && !balance.has_losses()
+            ? "losses not counted: a consumer uses AMQP 1.0 or MQTT, or is a local shovel"
+            : losses_text(balance, queue)};
     std::erase(lines, "");
     return lines;
 }
