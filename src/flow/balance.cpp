@@ -192,7 +192,7 @@ private:
         // Two lower bounds differ by chance.
         missing = missing > 0 && left - missing <= left / 2 ? left : missing;
         balance.dead_lettered = left - missing;
-        (route.dead_end.empty() ? balance.unaccounted : balance.dropped) += missing;
+        (route.dead_end.empty() || !route.bounded.empty() ? balance.unaccounted : balance.dropped) += missing;
     }
 
     Queue const& m_queue;

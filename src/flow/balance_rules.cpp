@@ -19,8 +19,9 @@ bool has_problem(std::vector<Problem> const& problems, QueueKey const& queue, st
 
 std::string target_remedy(QueueKey const& queue)
 {
-    return "create or bind the target, or correct dead-letter-exchange and dead-letter-routing-key: " +
-           queue_command("status", queue);
+    return "create or bind the target, or correct dead-letter-exchange and dead-letter-routing-key: "
+           "rmqha policy lint --vhost " +
+           base::shell_word(queue.first);
 }
 
 std::optional<Problem> dropped(Queue const& queue, Balance const& balance, Evidence const& evidence)

@@ -58,11 +58,14 @@ std::string losses_text(Balance const& balance, Queue const& queue)
         parts.push_back(fmt::format("at least {} refused, because it was full", format_count(balance.refused)));
     }
     if (balance.unaccounted > 0) {
+        auto const& bounded = queue.dead_letter_route.bounded;
         bool const are_dead_letters = balance.failed + balance.unread > balance.dead_lettered + balance.dropped;
         parts.push_back(fmt::format(
             "at least {} not accounted for ({})", format_count(balance.unaccounted),
-            are_dead_letters ? "dead-lettered, and not found in the target"
-                             : "purged, expired by their own TTL, or taken by a client that is not counted"));
+            are_dead_letters && !bounded.empty()
+                ? fmt::format(R"(dead-lettered to "{}", which drops or refuses messages when it is full)", bounded)
+            : are_dead_letters ? "dead-lettered, and not found in the target"
+                               : "purged, expired by their own TTL, or taken by a client that is not counted"));
     }
     return fmt::format("{}", fmt::join(parts, "; "));
 }

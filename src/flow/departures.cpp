@@ -29,7 +29,7 @@ void ask_for_current_lengths(std::vector<Queue*> const& queues, Ask const& ask)
 }
 
 /// The other queues that its dead letters can reach, directly or not. Nothing if they are too many, or one of them
-/// drops messages itself.
+/// lets its messages expire.
 std::optional<std::set<std::string>> downstream_of(topology::Model const& model, topology::Queue const& source)
 {
     constexpr std::size_t k_most_targets = 10;
@@ -42,10 +42,8 @@ std::optional<std::set<std::string>> downstream_of(topology::Model const& model,
             if (!found.insert(name).second) {
                 continue;
             }
-            bool const drops = !behavior.dead_letter_exchange &&
-                               (behavior.message_ttl ||
-                                (behavior.has_length_limit() && behavior.overflow == topology::Overflow::drop_head));
-            if (drops || found.size() > k_most_targets || !management::has_address(name)) {
+            bool const expires = !behavior.dead_letter_exchange && behavior.message_ttl;
+            if (expires || found.size() > k_most_targets || !management::has_address(name)) {
                 return std::nullopt;
             }
             open.push_back(model.queue(name));
@@ -111,6 +109,10 @@ void examine_departures(std::map<QueueKey, Queue>& queues, Routes& routes, Ask c
         if (auto const names = downstream_of(*vhost->model, *declared)) {
             for (auto const& name : downstream[&queue] = *names) {
                 targets.emplace(key.first, name);
+                auto const behavior = vhost->model->behavior(*vhost->model->queue(name));
+                if (behavior.has_length_limit() && !behavior.dead_letter_exchange) {
+                    queue.dead_letter_route.bounded = name;
+                }
             }
         }
     }

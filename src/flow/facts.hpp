@@ -61,6 +61,7 @@ using Connection = management::ClientConnection;
 struct DeadLetterRoute {
     std::set<std::string> targets{};
     std::string dead_end{};       ///< where they, or some of them, can be lost: see policy::DeadEnd::target
+    std::string bounded{};        ///< one of the targets that has a length limit, and no dead-letter exchange
     bool reaches_nothing = false; ///< all of them are
     Samples samples{};            ///< of the targets and of theirs, summed up; empty if they are not comparable
 };

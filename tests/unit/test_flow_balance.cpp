@@ -178,6 +178,10 @@ TEST_CASE("dead letters are lost only if they are missing where they should arri
     CHECK(one.said() == "note");
     CHECK(one.balance().dead_lettered >= 50);
     route.samples = SampledQueue().queue().samples;
+    route.bounded = "dead";
+    CHECK(one.said() == "note");
+    CHECK_THAT(one.why().reason, Catch::Contains("when it is full"));
+    route.bounded.clear();
     CHECK(one.said() == "MESSAGES-DROPPED");
     CHECK(one.run(13, k_worked).said() == "note"); // it is over
 }
