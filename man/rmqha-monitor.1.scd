@@ -123,7 +123,8 @@ become critical at the second level.
 
 *LOGINS-FAILING* (logins)
 	Five or more logins have failed, each less than a minute or one run after the last. A single run without the logs waits
-	up to 3s for the next failure, but only while connections keep ending before they are open. The logs name the users and
+	up to 3s for the next failure, but only while connections keep ending before they are open; so it can miss a client
+	that tries less often. The logs name the users and
 	hosts.
 
 *CLIENTS-REFUSED* (logs)
@@ -250,10 +251,11 @@ queue; the guide _/usr/share/doc/rmqha/messages-do-not-flow.md_ has an example.
 A queue's *balance* says where the messages of the last five minutes have gone: they were acknowledged, still wait, were
 dead-lettered, dropped or refused, or are not accounted for. The broker counts no rejected or expired message of a queue,
 so these are what is left over, and the figures say "at least". Fewer than five, or under 5 % of the acknowledged, can go
-unseen. Losses are not counted while a node is down, nor for a queue whose consumer uses AMQP 1.0 or MQTT, or is a local shovel.
+unseen. Losses are not counted while a node is down, nor while a consumer uses AMQP 1.0 or MQTT, or is a local shovel; what
+such a consumer has taken before it left is not accounted for.
 
-Only what no healthy workload looks like is a finding. Expiry, overflow, rejections and returned messages may be intended,
-so they are *notes*: they have no code, cost no points and change no exit code. JSON has them under _observations_.
+Only what no healthy workload looks like is a finding. Expiry, overflow, rejections, some unroutable messages and a growing
+number of held ones may be intended, so they are *notes*: they have no code, cost no points and change no exit code. JSON has them under _observations_.
 
 CONSUMER-STUCK, STREAM-LAG and most of LINK-STALLED compare counters over time. *watch*, *serve* and
 *check --state-file* do this by themselves; a single run needs *--observe*. Without either, these are SKIPPED, which
@@ -348,7 +350,7 @@ For Nagios and cron. It always exits with 0 OK, 1 WARNING, 2 CRITICAL or 3 UNKNO
 configuration errors, and finishes within 9s (*--deadline*). Anything that could not be checked is UNKNOWN, never OK.
 
 _CHECK_ is one or more topics or codes from *FINDINGS* (default: all but _end-to-end_ and _logs_). Queues are queried only if a check
-needs them. After an OK, the last line says what it does not cover.
+needs them. After an OK, the last line names what was skipped, if anything.
 
 *--format* _nagios|json|prometheus_
 	@help. _nagios_ first prints a line of at most 80 characters with the worst finding, the number of other findings,

@@ -209,8 +209,9 @@ Before *why* or *status* call a queue fine, they run the rules of *monitor check
 lint* that are about lost or stranded messages. If messages flow despite such a finding, *why* says "At risk", and exits with 0.
 
 "Messages flow" means that acknowledgements were seen in the last minute. The broker does not count those of AMQP 1.0, MQTT and
-local shovels, so the answer is then "Not known". If messages flow while others are dropped or redelivered, the answer begins with
-"Loses messages" or "Repeats messages". That may be intended, so the exit code is 0.
+local shovels, so the answer is then "Not known". If messages flow while others are dropped, missing, redelivered or held in growing
+numbers, the answer begins with "Loses messages", "Does not add up", "Repeats messages" or "Holds messages". That may be intended, so
+the exit code is 0.
 
 An empty queue that nothing is sent to is idle, which is no fault. A consumer that holds messages may be stuck, or at a long job. Without *--observe*, the answer is then "may stop". JSON
 has _verdict_ (flowing, idle, stopped, unknown), _stops\_at_, _reason_, _next_, _balance_ and _log_.

@@ -71,7 +71,8 @@ std::string page(Shown const& shown, output::Layout layout)
     auto const state = !findings.empty() ? findings.front().severity
                        : complete        ? health::Severity::ok
                                          : health::Severity::warning;
-    text += output::styled(std::string(to_string(state)), style_of(state), layout.color) + "\n";
+    text += output::styled(std::string(to_string(state)), style_of(state), layout.color);
+    text += state == health::Severity::ok && shown.balance && shown.balance->has_losses() ? ", with losses\n" : "\n";
     text +=
         fmt::format("  messages: {} ({} ready, {} unacknowledged{}), consumers: {}\n  policy: {}{}{}{}\n",
                     count(queue.messages), count(queue.messages_ready), count(queue.messages_unacknowledged),

@@ -111,6 +111,9 @@ WhyLines limit_lines(QueuePath const& path)
     if (behavior.dead_letter_exchange) {
         parts.push_back(fmt::format(R"(dead-letter-exchange "{}")", *behavior.dead_letter_exchange));
     }
+    if (behavior.dead_letter_routing_key) {
+        parts.push_back(fmt::format(R"(dead-letter-routing-key "{}")", *behavior.dead_letter_routing_key));
+    }
     return {parts.empty() ? "none" : fmt::format("{}", fmt::join(parts, ", "))};
 }
 
@@ -233,14 +236,14 @@ std::string section(std::string_view heading, WhyLines lines, output::Layout lay
 std::string verdict_text(Explanation const& explanation, output::Layout layout)
 {
     auto const stage = explanation.stage ? to_string(*explanation.stage) : "";
+    static constexpr std::array k_caveats{"", "Holds messages", "Repeats messages", "Does not add up",
+                                          "Loses messages"};
     bool const is_fine =
         explanation.verdict == Explanation::Verdict::flowing || explanation.verdict == Explanation::Verdict::idle;
     auto const [title, style] =
         explanation.is_at_risk ? std::pair(std::string("At risk"), output::Style::warning)
-        : is_fine && explanation.caveat == Explanation::Caveat::losses
-            ? std::pair(std::string("Loses messages"), output::Style::plain)
-        : is_fine && explanation.caveat == Explanation::Caveat::repeats
-            ? std::pair(std::string("Repeats messages"), output::Style::plain)
+        : is_fine && explanation.caveat != Explanation::Caveat::none
+            ? std::pair(std::string(k_caveats.at(static_cast<std::size_t>(explanation.caveat))), output::Style::plain)
         : explanation.verdict == Explanation::Verdict::flowing ? std::pair(std::string("OK"), output::Style::good)
         : explanation.verdict == Explanation::Verdict::idle    ? std::pair(std::string("Idle"), output::Style::good)
         : explanation.verdict == Explanation::Verdict::stopped

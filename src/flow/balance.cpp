@@ -91,6 +91,22 @@ std::int64_t given_up(Window window, Queue const& queue, bool counts_redeliverie
            not_sampled(queue.current_unacknowledged, window.back().unacknowledged);
 }
 
+/// As with consumers that forget some acknowledgements, or keep tasks until they are due.
+std::int64_t steady_growth_of_held(Window minute)
+{
+    constexpr std::int64_t k_least_held = 10;
+    std::size_t rises = 0;
+    for (std::size_t i = 1; i < minute.size(); ++i) {
+        auto const step = growth(minute.subspan(i - 1, 2), &Sample::unacknowledged);
+        if (step < 0) {
+            return 0;
+        }
+        rises += step > 0 ? 1 : 0;
+    }
+    auto const held = growth(minute, &Sample::unacknowledged);
+    return 2 * rises > minute.size() && held >= k_least_held ? held : 0;
+}
+
 class Accounting {
 public:
     Accounting(Queue const& queue, Facts const& facts, Window window)
@@ -216,6 +232,7 @@ std::optional<Balance> balance_of(Queue const& queue, Facts const& facts, std::c
                     .auto_acknowledged = positive(growth(samples, &Sample::auto_acknowledged)),
                     .redelivered = positive(growth(samples, &Sample::redelivered)),
                     .counts_consumers = queue.counts_consumers()};
+    balance.piled_up = positive(steady_growth_of_held(last_of(queue.samples, std::chrono::minutes(1))));
     auto const comparable = last_of(queue.samples, std::min(window, facts.counted_for));
     balance.counts_losses = comparable.size() >= 2 * k_edge;
     if (balance.counts_losses) {

@@ -21,6 +21,8 @@ struct Balance {
     bool counts_consumers = true; ///< false: one uses a protocol whose acknowledgements the broker does not count
     bool counts_losses = true;    ///< false: a node's counters are missing
 
+    std::uint64_t piled_up = 0; ///< by which the held messages have grown in the last minute, if they did so steadily
+
     // Why messages have left without an acknowledgement
     std::uint64_t failed = 0;     ///< after a delivery
     bool failed_at_limit = false; ///< by the delivery limit, not by a rejection

@@ -77,22 +77,36 @@ std::optional<Problem> refusing(Queue const& queue, Evidence const& evidence)
                    .brief = "the queue is full at times"};
 }
 
-void add_returns(Facts const& facts, std::vector<Note>& notes)
+/// Some keys may be meant to have no subscriber, and a publisher may use returns to learn that.
+void add_unroutable(Evidence const& evidence, std::vector<Problem> const& problems, std::vector<Note>& notes)
 {
-    constexpr std::uint64_t k_least_returned = 5;
-    std::map<std::string, std::pair<std::uint64_t, std::vector<std::string>>> by_vhost;
-    for (auto const& [name, channel] : facts.channels) {
-        if (channel.traffic.returned.recent > 0) {
-            by_vhost[channel.vhost].first += channel.traffic.returned.recent;
-            by_vhost[channel.vhost].second.push_back(channel.connection);
+    constexpr std::uint64_t k_least_messages = 5;
+    struct Publishers {
+        std::uint64_t messages = 0;
+        std::vector<std::string> connections{};
+    };
+    std::map<std::pair<std::string, bool>, Publishers> groups; // by vhost, and whether the messages are returned
+    for (auto const& [name, channel] : evidence.facts.channels) {
+        bool const is_explained =
+            may_send_replies(channel, evidence) || std::ranges::count(problems, channel.vhost, &Problem::vhost) > 0;
+        for (bool const is_returned : {true, false}) {
+            auto const count = is_returned    ? channel.traffic.returned.recent
+                               : is_explained ? 0
+                                              : channel.traffic.unroutable.recent;
+            if (count > 0) {
+                auto& group = groups[{channel.vhost, is_returned}];
+                group.messages += count;
+                group.connections.push_back(channel.connection);
+            }
         }
     }
-    for (auto const& [vhost, returns] : by_vhost) {
-        if (returns.first >= k_least_returned) {
-            notes.push_back({.subject = fmt::format(R"(vhost "{}")", vhost),
-                             .text = fmt::format("in the last minute, {} reached no queue and were returned to {}",
-                                                 base::counted(returns.first, "message"),
-                                                 connections_text(returns.second, facts))});
+    for (auto const& [key, group] : groups) {
+        if (group.messages >= k_least_messages) {
+            notes.push_back({.subject = fmt::format(R"(vhost "{}")", key.first),
+                             .text = fmt::format("in the last minute, {} from {} reached no queue, and were {}",
+                                                 base::counted(group.messages, "message"),
+                                                 connections_text(group.connections, evidence.facts),
+                                                 key.second ? "returned" : "dropped")});
         }
     }
 }
@@ -148,13 +162,15 @@ std::vector<Note> notes_of(Evidence const& evidence, std::vector<Problem> const&
                                                 : "";
         if (!text.empty()) {
             notes.push_back({.queue = key, .text = fmt::format("{}, {}", window_text(*balance), text)});
+        } else if (balance->piled_up > 0 && !may_hold_scheduled(queue)) {
+            notes.push_back({.queue = key, .text = holding_text(*balance, queue)});
         } else if (queue.delayed > 0 && queue.traffic.consumed().recent == 0) {
             notes.push_back(
                 {.queue = key,
                  .text = base::counted(queue.delayed, "message") + " failed, and wait for a delayed retry"});
         }
     }
-    add_returns(evidence.facts, notes);
+    add_unroutable(evidence, problems, notes);
     return notes;
 }
 

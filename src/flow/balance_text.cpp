@@ -82,6 +82,13 @@ std::string dead_letters_text(Balance const& balance, Queue const& queue)
         balance.counts_arrivals ? "" : "; their arrival is not counted");
 }
 
+std::string holding_text(Balance const& balance, Queue const& queue)
+{
+    return balance.piled_up == 0 ? ""
+                                 : fmt::format("its consumers hold {} unacknowledged, {} more than a minute ago",
+                                               format_count(queue.unacknowledged), format_count(balance.piled_up));
+}
+
 std::vector<std::string> balance_lines(Balance const& balance, Queue const& queue)
 {
     auto const if_any = [](std::uint64_t count, char const* what) {

@@ -22,6 +22,9 @@ std::string losses_text(Balance const& balance, Queue const& queue);
 /// The same of its dead letters that were not lost.
 std::string dead_letters_text(Balance const& balance, Queue const& queue);
 
+/// The same of held messages that pile up.
+std::string holding_text(Balance const& balance, Queue const& queue);
+
 /// All of it, in up to three lines.
 std::vector<std::string> balance_lines(Balance const& balance, Queue const& queue);
 

@@ -18,7 +18,7 @@ constexpr double k_least_missing = 5;
 bool may_be_hoarded(management::Queue const& queue)
 {
     constexpr std::uint64_t k_many = 100;
-    return queue.consumers > 1U && queue.messages_ready == 0U && queue.messages >= k_many;
+    return queue.consumers > 0U && queue.messages_ready == 0U && queue.messages >= k_many;
 }
 
 bool can_lose_unread(topology::QueueBehavior const& behavior)
@@ -29,7 +29,7 @@ bool can_lose_unread(topology::QueueBehavior const& behavior)
 /// Above 0 if the counters do not add up: their share of the traffic, and one more if that is going on now.
 double suspicion_of(management::Queue const& listed, Traffic const& traffic, Behaviors& behaviors)
 {
-    constexpr double k_hoarding_seconds = 60;
+    constexpr double k_hoarding_seconds = 30;
     auto const total = [](Counter const& counter) { return static_cast<double>(counter.total); };
     auto const length = static_cast<double>(listed.messages.lower_bound());
     if (may_be_hoarded(listed) && traffic.acknowledged.rate > 0 &&

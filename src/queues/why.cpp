@@ -318,17 +318,29 @@ void add_losses(Explanation& explanation, QueuePath const& path)
     }
     auto const& balance = *path.balance;
     bool const is_fine = explanation.verdict == Verdict::flowing || explanation.verdict == Verdict::idle;
-    auto const is_loss = [](health::Finding const& one) {
-        return one.code == flow::k_messages_dropped || one.code == flow::k_queue_full;
+    auto const names_loss = [](health::Finding const& one) {
+        return one.code == flow::k_messages_dropped || one.code == flow::k_queue_full ||
+               one.code == flow::k_consumer_failing;
     };
-    if (balance.has_losses() && (is_fine || std::ranges::none_of(path.findings, is_loss))) {
-        explanation.caveat = Explanation::Caveat::losses;
-        explanation.reason +=
-            fmt::format("; {}, {}", flow::window_text(balance), flow::losses_text(balance, path.queue));
-    } else if (is_fine && balance.redelivered >= k_least_repeats) {
-        explanation.caveat = Explanation::Caveat::repeats;
-        explanation.reason +=
-            fmt::format("; {} redelivered {}", base::format_count(balance.redelivered), flow::window_text(balance));
+    using enum Explanation::Caveat;
+    auto const add = [&](Explanation::Caveat caveat, std::string const& text) {
+        explanation.caveat = caveat;
+        explanation.reason += "; " + text;
+    };
+    auto const window = flow::window_text(balance);
+    if (balance.has_losses() && (is_fine || std::ranges::none_of(path.findings, names_loss))) {
+        add(balance.dropped + balance.refused > 0 ? losses : unaccounted,
+            fmt::format("{}, {}", window, flow::losses_text(balance, path.queue)));
+    } else if (!is_fine) {
+        return;
+    } else if (balance.piled_up > 0 && !flow::may_hold_scheduled(path.queue)) {
+        add(holding, flow::holding_text(balance, path.queue));
+    } else if (balance.failed > 0) { // more than were published have been there before
+        add(balance.failed > balance.published + balance.arrived && path.queue.traffic.published.recent > 0 ? repeats
+                                                                                                            : none,
+            fmt::format("{}, {}", window, flow::dead_letters_text(balance, path.queue)));
+    } else if (balance.redelivered >= k_least_repeats) {
+        add(repeats, fmt::format("{} redelivered {}", base::format_count(balance.redelivered), window));
     }
 }
 

@@ -12,7 +12,7 @@ using codes::Stage;
 
 struct Explanation {
     enum class Verdict { flowing, stopped, unknown, idle };
-    enum class Caveat { none, repeats, losses }; ///< which may be intended
+    enum class Caveat { none, holding, repeats, unaccounted, losses }; ///< which may be intended
 
     Verdict verdict = Verdict::flowing;
     std::optional<Stage> stage{}; ///< where they stop, or may

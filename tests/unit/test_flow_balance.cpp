@@ -125,13 +125,18 @@ TEST_CASE("what may be intended is a note, and never goes unmentioned", "[flow]"
         one.run(12, k_half_unread).queue().behavior.message_ttl = 5000;
         cause = "expired";
     }
+    SECTION("forgotten acknowledgements")
+    {
+        one.run(12, {.published = 20, .delivered = 20, .acknowledged = 15, .messages = 5, .unacknowledged = 5});
+        cause = "60 more than a minute ago";
+    }
     SECTION("a purge")
     {
         one.run(1, {.published = 500, .messages = 500}).run(4, k_worked).run(1, {.messages = -500}).run(4, k_worked);
         cause = "not accounted for";
     }
     CHECK(one.said() == "note");
-    CHECK(one.why().caveat == queues::Explanation::Caveat::losses);
+    CHECK(one.why().caveat != queues::Explanation::Caveat::none);
     CHECK_THAT(one.why().reason, Catch::Contains("messages flow") && Catch::Contains(cause));
 }
 
@@ -210,12 +215,10 @@ TEST_CASE("deliveries without an acknowledgement are a problem once they go on",
     CHECK_FALSE(one.balance().has_losses());
     CHECK(one.run(1, k_worked).said().empty());
 
-    CHECK(SampledQueue()
-              .run(12, {.published = 20, .delivered = 20, .messages = 20, .unacknowledged = 20})
-              .said()
-              .empty());
-    CHECK(SampledQueue().run(12, {.delivered = 20, .polled = 20, .redelivered = 20}).said().empty()); // somebody looks
-                                                                                                      // at them
+    CHECK(SampledQueue().run(12, {.published = 20, .delivered = 20, .messages = 20, .unacknowledged = 20}).said() ==
+          "note");
+    // Somebody looks at them.
+    CHECK(SampledQueue().run(12, {.delivered = 20, .polled = 20, .redelivered = 20}).said().empty());
 }
 
 TEST_CASE("a queue that is full between two looks is known by what it has refused", "[flow]")
