@@ -333,9 +333,12 @@ void add_consumer_problems(Evidence const& evidence, std::vector<Problem>& out)
 
 bool has_timed_out(Consumer const& consumer, Queue const& queue, Facts const& facts)
 {
+    constexpr std::ptrdiff_t k_quiet_samples = 4; // the count lags behind a consumer that has just subscribed
     auto const* const channel = channel_of(consumer, facts);
+    auto const delivered = queue.samples.empty() ? 0 : queue.samples.back().delivered;
     return queue.type == "quorum" && queue.serves_nobody && queue.ready > 0 && queue.unacknowledged == 0 &&
-           queue.traffic.delivered.rate == 0 && channel != nullptr && channel->unacknowledged > 0U;
+           delivered > 0 && std::ranges::count(queue.samples, delivered, &Sample::delivered) >= k_quiet_samples &&
+           channel != nullptr && channel->unacknowledged > 0U;
 }
 
 bool may_hold_scheduled(Queue const& queue)

@@ -36,8 +36,11 @@ Wait wait_by_statistics(Queue const& queue)
     Wait wait{.is_polled = traffic.polled.recent > 0 && (traffic.consumed().recent > 0 || queue.unacknowledged > 0)};
     wait.is_idle = traffic.published.recent == 0 && !queue.samples.empty() &&
                    queue.samples.back().messages <= std::ranges::min(queue.samples, {}, &Sample::messages).messages;
-    // The counter may be newer than the length by the messages of one sample.
-    auto const earlier = traffic.published.total - traffic.published.recent;
+    // The counter may be newer than the length by the messages of two samples.
+    constexpr std::size_t k_lead = 2;
+    auto const& samples = queue.samples;
+    auto const earlier =
+        samples.size() > k_lead ? static_cast<std::uint64_t>(samples.at(samples.size() - 1 - k_lead).published) : 0;
     auto const left = std::max(queue.shrunk, earlier - std::min(earlier, queue.length()));
     auto const delivered = traffic.delivered.total - std::min(traffic.delivered.total, traffic.redelivered.total);
     bool const expire = left > delivered && !queue.behavior.has_length_limit();

@@ -239,6 +239,12 @@ Explanation verdict_of(QueuePath const& path)
                               " waiting, and the broker has cancelled its consumers after a consumer timeout",
                     .next = "restart the consumers; if their jobs take that long, raise consumer-timeout in a policy"};
         }
+        if (finding.code == "QUEUE-NO-CONSUMER" && !path.queue.consumers.empty()) {
+            return {.verdict = Verdict::unknown,
+                    .stage = Stage::consumers,
+                    .reason = "the broker lists a consumer that the queue does not count: it has just come or gone",
+                    .next = "ask again in ten seconds"};
+        }
         if (finding.code == flow::k_messages_unroutable && is_shovelled_nowhere(path)) {
             return {
                 .verdict = Verdict::stopped, .stage = Stage::links, .reason = finding.evidence, .next = finding.remedy};
@@ -353,9 +359,9 @@ void add_refusals(Explanation& explanation, QueuePath const& path)
         return one.is_trouble() && (is_idle || !one.vhost.empty());
     });
     if (error != path.logs.errors.end() && (is_idle || explanation.verdict == Verdict::flowing)) {
-        explanation.is_at_risk = true;
-        explanation.reason += "; but the broker keeps logging: " + text_of(*error, path.logs.time);
-        explanation.next = error->remedy;
+        explanation.is_at_risk = !error->vhost.empty();
+        explanation.reason += "; the broker keeps logging: " + text_of(*error, path.logs.time);
+        explanation.next = "if that is one of its clients: " + error->remedy;
     }
 }
 
