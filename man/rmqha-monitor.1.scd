@@ -121,7 +121,7 @@ become critical at the second level.
 *CLIENT-CHURN* (clients)
 	Clients keep opening new connections, perhaps one per message. A client is named only if it was seen to open most of them.
 
-*LOGINS-FAILING* (logins)
+*LOGINS-FAILING* (logins, logs)
 	Five or more logins have failed, each less than a minute or one run after the last. A single run without the logs waits
 	up to 3s for the next failure, but only while connections keep ending before they are open; so it can miss a client
 	that tries less often. The logs name the users and

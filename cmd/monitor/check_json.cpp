@@ -70,7 +70,7 @@ std::string check_json(health::Report const& report)
                           {"score_value", report.score ? Json(report.score->value) : Json(nullptr)},
                           {"checks", checks_json(report)},
                           {"findings", findings},
-                          {"observations", report.snapshot ? observations_json(*report.snapshot) : Json::array()},
+                          {"observations", observations_json(report.observations())},
                           {"not_checked", report.unchecked()},
                           {"silenced", report.silenced},
                           {"pending", pending},

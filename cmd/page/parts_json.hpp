@@ -2,6 +2,7 @@
 
 #include "health/check_state.hpp"
 #include "health/score.hpp"
+#include "health/summary.hpp"
 
 #include <nlohmann/json_fwd.hpp>
 
@@ -19,7 +20,6 @@ nlohmann::ordered_json queue_json(health::Queue const& queue);
 
 /// The score and all it takes to add it up again.
 nlohmann::ordered_json score_json(health::Score const& score, int score_min);
-/// health::notes_of()
-nlohmann::ordered_json observations_json(health::Snapshot const& snapshot);
+nlohmann::ordered_json observations_json(std::vector<health::Note> const& notes);
 
 } // namespace rmqha::cmd

@@ -84,10 +84,10 @@ Json clients_json(health::Snapshot const& snapshot)
             {"unroutable_per_second", output::or_null<Json>(totals.unroutable)}};
 }
 
-Json observations_json(health::Snapshot const& snapshot)
+Json observations_json(std::vector<health::Note> const& notes)
 {
     auto list = Json::array();
-    for (auto const& note : health::notes_of(snapshot)) {
+    for (auto const& note : notes) {
         list.push_back({{"object", note.object.text()}, {"text", note.text}});
     }
     return list;
@@ -129,7 +129,7 @@ std::string status_json(Status const& status, output::Format format)
                                              {"clients", clients_json(snapshot)},
                                              {"disabled_feature_flags", output::or_null<Json>(snapshot.disabled_flags)},
                                              {"findings", findings},
-                                             {"observations", observations_json(snapshot)},
+                                             {"observations", observations_json(health::notes_of(snapshot))},
                                              {"not_checked", health::unchecked_in(status.findings)},
                                              {"silenced", status.silenced}}),
                            format == output::Format::json);

@@ -100,7 +100,7 @@ std::span<Row const> rows()
         {"QUEUE-FILLS-DISK", {"flow"}, 5, "fills the disk", {queue_list, flow, statistics, queue_details, disk_use}},
         {"LINK-DOWN", {"links"}, 10, "link down", {flow, links}, Stage::links},
         {"LINK-STALLED", {"links"}, 10, "link stalled", {flow, statistics, queue_details, progress}, Stage::links},
-        {"LOGINS-FAILING", {"logins"}, 2, "logins fail", {flow, logins}},
+        {"LOGINS-FAILING", {"logins", "logs"}, 2, "logins fail", {flow, logins}},
         {"LIMIT-REACHED", {"limits"}, 5, "limit reached", {flow, limits, user_limits}},
         {"LEADERS-SKEWED", {"leaders"}, 2, "too many leaders", {queue_list}},
         {"CLIENT-CONNECTIONS", {"clients"}, 3, "many connections", {client_totals, client_list}},

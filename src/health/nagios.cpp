@@ -188,7 +188,7 @@ std::string long_output(Report const& report)
             text += plugin_text(fmt::format("not checked: {}; {}", finding.evidence, finding.remedy)) + "\n";
         }
     }
-    auto const notes = report.snapshot ? notes_of(*report.snapshot) : std::vector<Note>{};
+    auto const notes = report.observations();
     for (std::size_t i = 0; i < std::min(notes.size(), k_most_findings); ++i) {
         text += plugin_text(fmt::format("note: {}: {}", notes[i].object.text(), notes[i].text)) + "\n";
     }

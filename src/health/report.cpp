@@ -1,10 +1,14 @@
 #include "health/report.hpp"
 
-#include "health/summary.hpp"
-
 #include <algorithm>
 
 namespace rmqha::health {
+
+std::vector<Note> Report::observations() const
+{
+    auto const needs_balances = [](std::string const& code) { return codes::depends_on(code, codes::Fact::balances); };
+    return snapshot ? notes_of(*snapshot, std::ranges::any_of(codes_of(checks), needs_balances)) : std::vector<Note>{};
+}
 
 std::vector<std::string> Report::unchecked() const
 {

@@ -2,6 +2,7 @@
 
 #include "health/check_state.hpp"
 #include "health/checks.hpp"
+#include "health/summary.hpp"
 
 #include <optional>
 #include <string>
@@ -34,6 +35,8 @@ struct Report {
     std::vector<std::string> notes; ///< about the check itself
 
     Severity state() const { return state_of(findings); }
+    /// Those that concern its checks.
+    std::vector<Note> observations() const;
     /// What was skipped, in a few words each.
     std::vector<std::string> unchecked() const;
     /// The cluster's own name, else the context.

@@ -8,10 +8,10 @@
 
 namespace rmqha::health {
 
-std::vector<Note> notes_of(Snapshot const& snapshot)
+std::vector<Note> notes_of(Snapshot const& snapshot, bool of_flow)
 {
     std::vector<Note> notes;
-    for (auto const& note : snapshot.flow ? snapshot.flow->notes : std::vector<flow::Note>{}) {
+    for (auto const& note : of_flow&& snapshot.flow ? snapshot.flow->notes : std::vector<flow::Note>{}) {
         notes.push_back(
             {note.queue ? Object::of_queue(note.queue->first, note.queue->second) : Object::described_as(note.subject),
              note.text});

@@ -13,7 +13,8 @@ struct Note {
     Object object;
     std::string text;
 };
-std::vector<Note> notes_of(Snapshot const& snapshot);
+/// Without `of_flow`, only those from the logs.
+std::vector<Note> notes_of(Snapshot const& snapshot, bool of_flow = true);
 
 /// "240 messages acknowledged in the last minute"; empty if the broker does not count them.
 std::string work_text(Snapshot const& snapshot);
