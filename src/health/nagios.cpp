@@ -38,33 +38,44 @@ std::string shortened(std::string_view text, std::size_t most)
     return result + "...";
 }
 
-/// Why all is well: only what was looked at.
-std::string good_news(Report const& report)
+/// Why all is well: what was looked at, and what was not. Where `room` is short, it leaves out the counts that the
+/// performance data repeat.
+std::string good_news(Report const& report, std::size_t room)
 {
-    std::vector<std::string> parts;
-    if (report.score) {
-        parts.push_back(fmt::format("score {}", report.score->value));
-    }
+    std::vector<std::string> counts;
+    std::vector<std::string> rest;
     if (report.snapshot) {
-        auto const& nodes = report.snapshot->nodes;
-        parts.push_back(base::counted(static_cast<std::size_t>(std::count_if(nodes.begin(), nodes.end(),
-                                                                       [](Node const& node) { return node.up(); })),
-                                "node") +
-                        " up");
+        auto const up = std::ranges::count_if(report.snapshot->nodes, &Node::up);
+        counts.push_back(base::counted(static_cast<std::size_t>(up), "node") + " up");
         if (report.snapshot->queues) {
-            parts.push_back(base::counted(report.snapshot->queues->size(), "queue"));
+            counts.push_back(base::counted(report.snapshot->queues->size(), "queue"));
         }
         if (auto const& clients = report.snapshot->clients; !work_text(*report.snapshot).empty()) {
-            parts.push_back(fmt::format("{} acks/min", base::format_count(clients->totals.acknowledged)));
+            rest.push_back(fmt::format("{} acks/min", base::format_count(clients->totals.acknowledged)));
         }
     }
     if (report.silenced > 0) {
-        parts.push_back(fmt::format("{} silenced", report.silenced));
+        rest.push_back(fmt::format("{} silenced", report.silenced));
     }
     if (!report.pending.empty()) {
-        parts.push_back(base::counted(report.pending.size(), "problem") + " pending");
+        rest.push_back(base::counted(report.pending.size(), "problem") + " pending");
     }
-    return fmt::format("{}", fmt::join(parts, ", "));
+    auto unchecked = report.unchecked();
+    if (std::ranges::count(unchecked, codes::unchecked_without(codes::Fact::logs)) > 0) { // which would show them
+        std::erase(unchecked, codes::unchecked_without(codes::Fact::logins));
+    }
+    for (;; counts.pop_back()) {
+        auto parts = counts;
+        if (report.score) {
+            parts.insert(parts.begin(), fmt::format("score {}", report.score->value));
+        }
+        parts.insert(parts.end(), rest.begin(), rest.end());
+        auto text = fmt::format("{}{}{}", fmt::join(parts, ", "),
+                                unchecked.empty() ? "" : "; not checked: ", fmt::join(unchecked, ", "));
+        if (characters(text) <= room || counts.empty() || parts.size() == 1) {
+            return text;
+        }
+    }
 }
 
 /// The one to name: the first of the worst; of long queues the longest.
@@ -132,8 +143,9 @@ std::string first_line(Report const& report)
     if (!label.empty() && !names_address(report)) {
         start += label + ": ";
     }
-    return shortened(start + plugin_text(report.state() == Severity::ok ? good_news(report) : bad_news(report, start)),
-                     k_line);
+    auto const news =
+        report.state() == Severity::ok ? good_news(report, k_line - characters(start)) : bad_news(report, start);
+    return shortened(start + plugin_text(news), k_line);
 }
 
 std::string since(std::chrono::system_clock::time_point time)
@@ -191,9 +203,6 @@ std::string long_output(Report const& report)
     auto const notes = report.observations();
     for (std::size_t i = 0; i < std::min(notes.size(), k_most_findings); ++i) {
         text += plugin_text(fmt::format("note: {}: {}", notes[i].object.text(), notes[i].text)) + "\n";
-    }
-    if (auto const unchecked = report.unchecked(); !unchecked.empty() && report.state() == Severity::ok) {
-        text += fmt::format("OK does not cover: {}\n", fmt::join(unchecked, ", "));
     }
     if (report.silenced > 0 && report.state() != Severity::ok) {
         text += base::counted(report.silenced, "finding") + " silenced\n";

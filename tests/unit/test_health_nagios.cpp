@@ -46,8 +46,14 @@ TEST_CASE("a healthy cluster makes one line, with performance data")
 {
     CHECK(nagios_text(report_of(healthy_snapshot(), {"nodes", "queues"})) ==
           "RABBITMQ OK: prod: 3 nodes up, 1 queue | nodes_up=3;;;0;3 queues=1;;;0 queues_down=0;;0;0 time=0.12s;;;0\n");
-    CHECK_THAT(nagios_text(report_of(healthy_snapshot())),
-               Catch::StartsWith("RABBITMQ OK: prod: score 100, 3 nodes up, 1 queue | score=100;;80:;0;100 "));
+    auto report = report_of(healthy_snapshot());
+    CHECK_THAT(nagios_text(report),
+               Catch::StartsWith(
+                   "RABBITMQ OK: prod: score 100, 3 nodes up, 1 queue; not checked: logs | score=100;;80:;0;100 "));
+    report.snapshot->cluster_name = "production-frankfurt";
+    CHECK_THAT(nagios_text(report),
+               Catch::StartsWith("RABBITMQ OK: production-frankfurt: score 100, 3 nodes up; not checked: logs | "));
+    CHECK(std::ranges::count(nagios_text(report), '\n') == 1);
 }
 
 TEST_CASE("the worst findings are in the first line, all of them below it with what to do next")
