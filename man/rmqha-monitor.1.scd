@@ -128,8 +128,8 @@ become critical at the second level.
 	hosts.
 
 *CLIENTS-REFUSED* (logs)
-	The broker keeps refusing clients, or closing their channels, for one reason: five times or more in the last five
-	minutes, and the next time is not overdue. See *LOGS*.
+	The broker keeps refusing clients, closing their channels, or timing out their consumers, for one reason: five
+	times or more in the last five minutes, and the next time is not overdue. See *LOGS*.
 
 *LIMIT-REACHED* (limits)
 	A vhost or user has as many connections, channels or queues as its limit allows, so new ones are refused. A limit of

@@ -107,6 +107,9 @@ ClientError error_of(Repeat repeat, std::string const& vhost, Kind kind, Time no
         error.remedy = "check which client still uses an old password, and whether its user exists";
     } else if (kind == Kind::negotiation_refused) {
         error.remedy = "change this setting in these clients, or upgrade their library";
+    } else if (kind == Kind::consumer_timeout) {
+        error.remedy =
+            "acknowledge each message as soon as it is processed, and lower the prefetch, or raise consumer_timeout";
     } else {
         error.may_be_intended = true; // clients that are stopped, or are at a long job
     }

@@ -77,6 +77,24 @@ TEST_CASE("a queue without a consumer gets the error that may have ended it", "[
     CHECK(health::errors_about(*snapshot.logs, "other", "q").empty());
 }
 
+TEST_CASE("a consumer that has timed out is named as the cause, for its own queue alone", "[health]")
+{
+    auto const remedy_after_timeout_of = [](std::string const& name) {
+        auto snapshot = with_log(test::log_line(
+            k_now - 200, "warning",
+            fmt::format("Consumer 'c' on channel 1 and queue '{}' in vhost '/' has timed out waiting for a consumer "
+                        "acknowledgement of a delivery with delivery tag = 1. Timeout used: 60000 ms.",
+                        name)));
+        auto& queue = snapshot.queues->front();
+        queue.messages = queue.messages_ready = 50U;
+        queue.consumers = 0U;
+        return health::findings_of(snapshot, {}).at(0).remedy;
+    };
+    CHECK_THAT(remedy_after_timeout_of(test::healthy_snapshot().queues->front().name),
+               Catch::Contains("consumer_timeout"));
+    CHECK_THAT(remedy_after_timeout_of("another"), !Catch::Contains("consumer_timeout"));
+}
+
 TEST_CASE("logs that cannot be read are named as not checked, and UNKNOWN if they were asked for", "[health]")
 {
     bool const is_required = GENERATE(false, true);
