@@ -99,8 +99,9 @@ class TestCommands:
         eventually(vhost, "queue why q", lambda answer: (answer["verdict"], answer["stops_at"]) == ("stopped", "limits"))
 
     @pytest.mark.parametrize("arguments, reason", [
-        ({}, "the queue has no dead-letter exchange, so the messages are lost$"),
-        ({"dead_letter_exchange": "", "dead_letter_routing_key": "typo"}, 'dead letters go to .*"typo".*: they are lost$')])
+        ({}, r"at least \d+ dropped \(rejected by consumers\): it has no dead-letter exchange$"),
+        ({"dead_letter_exchange": "", "dead_letter_routing_key": "typo"},
+         r'at least \d+ dropped \(rejected by consumers\): dead letters go to queue "typo", which does not exist$')])
     def test_why_does_not_call_rejected_messages_consumed(self, scene, vhost, arguments, reason):
         scene.queue(kind="classic", **arguments)
         scene.run(Publisher, "sender", "", ["q"], 10)
