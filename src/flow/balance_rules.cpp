@@ -148,6 +148,19 @@ void add_balance_problems(Evidence const& evidence, std::vector<Problem>& out)
     }
 }
 
+void merge_failures_into_drops(std::vector<Problem>& problems)
+{
+    std::set<QueueKey> dropping;
+    for (auto const& one : problems) {
+        if (one.code == k_messages_dropped && one.critical && one.queue) {
+            dropping.insert(*one.queue);
+        }
+    }
+    std::erase_if(problems, [&](Problem const& one) {
+        return one.code == k_consumer_failing && one.queue && dropping.contains(*one.queue);
+    });
+}
+
 std::vector<Note> notes_of(Evidence const& evidence, std::vector<Problem> const& problems)
 {
     std::vector<Note> notes;

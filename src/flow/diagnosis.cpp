@@ -13,6 +13,7 @@ std::vector<Problem> diagnose(Evidence const& evidence)
     add_disk_problems(evidence, problems);
     add_login_problems(evidence, problems);
     add_usage_problems(evidence, problems);
+    merge_failures_into_drops(problems);
     return problems;
 }
 

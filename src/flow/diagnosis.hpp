@@ -70,6 +70,8 @@ void add_usage_problems(Evidence const& evidence, std::vector<Problem>& out);
 /// What the balance of a queue shows, unless `out` says so already: lost dead letters, drops at a delivery limit, and
 /// refused publishes.
 void add_balance_problems(Evidence const& evidence, std::vector<Problem>& out);
+/// Consumers that fail, and the messages that the delivery limit then drops, are one fault.
+void merge_failures_into_drops(std::vector<Problem>& problems);
 
 /// Deliveries that keep ending without an acknowledgement.
 std::optional<Problem> failing_consumers(Queue const& queue, Evidence const& evidence);

@@ -204,6 +204,13 @@ TEST_CASE("a drop at the delivery limit is known by its redeliveries, unless the
     CHECK(one.said() == "note");
 }
 
+TEST_CASE("consumers that fail until the delivery limit are one problem", "[flow]")
+{
+    SampledQueue one;
+    one.queue().behavior.delivery_limit = 2;
+    CHECK(one.run(12, {.published = 10, .delivered = 30, .redelivered = 20}).said() == "MESSAGES-DROPPED");
+}
+
 TEST_CASE("deliveries without an acknowledgement are a problem once they go on", "[flow]")
 {
     Sample const delayed{.published = 20, .delivered = 20, .messages = 20};
