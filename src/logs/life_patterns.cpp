@@ -224,6 +224,10 @@ bool take_setting(Message const& message, Event& event)
 {
     auto const until_key = message.line.substr(0, message.line.find(" invalid, "));
     event.subject = until_key.substr(until_key.rfind(' ') + 1);
+    // RabbitMQ 4.3 reports these by their new names, also when the file has the old ones.
+    event.subject += event.subject == "max_channels_per_connection" ? " (or channel_max)"
+                     : event.subject == "max_connections"           ? " (or connection_max)"
+                                                                    : "";
     return true;
 }
 

@@ -255,6 +255,8 @@ std::vector<Sample> const k_samples{
      Kind::client_refused, "", "AMQP 1.0 not_found: no queue 'q' in vhost '/'"},
     {"error", "  - Conf file attempted to set unknown variable: a.b", Kind::setting_refused, "a.b", ""},
     {"error", "  - Error transforming datatype for: heartbeat", Kind::setting_refused, "heartbeat", ""},
+    {"error", "  - Error transforming datatype for: max_channels_per_connection", Kind::setting_refused,
+     "max_channels_per_connection (or channel_max)", ""},
     {"info", "Will not seed default virtual host and user: have definitions to load...", Kind::no_default_user, "", ""},
     {"error", "Cookie file /var/lib/rabbitmq/.erlang.cookie must be accessible by owner only", Kind::cookie_exposed,
      "/var/lib/rabbitmq/.erlang.cookie", ""},
