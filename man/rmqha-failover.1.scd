@@ -782,6 +782,7 @@ The causes have these codes:
 	The broker closed channels or connections with an error, or TLS handshakes failed. There is one cause for each reason,
 	with the objects, users and hosts. A passive declaration of something that is missing counts from the tenth time.
 	With TLS 1.3 the log does not say why a client rejects the broker's certificate; *rmqha cluster tls check* does.
+	From RabbitMQ 4.3.1 on, handshakes that fail at the management and Prometheus listeners are not logged at all.
 
 *NEGOTIATION-REFUSED*
 	Clients could not connect because their _frame_max_ or _channel_max_ is outside the node's limits. From RabbitMQ

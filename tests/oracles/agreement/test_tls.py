@@ -32,7 +32,8 @@ def test_a_certificate_that_clients_reject(certificates, name, listeners):
         since = observers.now()
         assert not any(certificates.is_accepted(one, version) for one in listeners
                        for version in (ssl.TLSVersion.TLSv1_2, ssl.TLSVersion.TLSv1_3))
-        if cluster.version >= (3, 9):  # Debian's 3.8 logs no TLS alert: its log handler crashes on them
+        # Debian's 3.8 logs no TLS alert: its log handler crashes on them. From 4.3.1 on, only the AMQP listener does.
+        if cluster.version >= (3, 9) and ("amqp" in listeners or cluster.version < (4, 3)):
             causes = observers.causes(cluster.rmqha, since, "CLIENTS-REFUSED")
             assert all(one["summary"].startswith("clients reject the broker's") for one in causes), causes
             assert any(fault.remedy in one["remedy"] for one in causes), causes
