@@ -108,6 +108,9 @@ Cause cause_of(std::uint16_t code, std::string_view text)
     if (code == 404 && head.ends_with("no exchange ")) {
         return Cause::no_exchange;
     }
+    if (code == 530 && at_limit(text)) {
+        return Cause::limit;
+    }
     return code == 406 && contains(head, "inequivalent arg") ? Cause::inequivalent : Cause::other;
 }
 

@@ -28,6 +28,7 @@ enum class Cause {
     no_queue,     ///< 404: it does not exist, unlike a queue whose node is down
     no_exchange,  ///< 404
     inequivalent, ///< 406: declared with other properties or arguments than it has
+    limit,        ///< 530: too many connections or channels
     tls_server,   ///< tls: a server has answered, and it or its certificate is at fault
     expired,      ///< tls: the server's own certificate has expired
 };
