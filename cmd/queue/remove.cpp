@@ -69,7 +69,7 @@ Consequences consequences_of(Context& context, std::vector<Doomed> const& chosen
     }
     try {
         session::Management api(context, k_remove_time);
-        api.allow(context, k_topology_time);
+        api.limit(context, k_topology_time);
         auto found = topology::differences_by_deleting(topology::get_topology(api, chosen.front().queue.vhost), names);
         std::ranges::move(flow::link_losses(context, api, chosen.front().queue.vhost, {.queues = {names.begin(), names.end()}}),
                           std::back_inserter(found));

@@ -74,7 +74,7 @@ std::vector<Link> get_links_to_restart(session::Management& api, Link const& own
 std::vector<Link> restart_links(session::Session& session, session::Management& api, std::vector<Link> links)
 {
     using namespace std::chrono_literals;
-    api.allow(session, 1min);
+    api.limit(session, 1min);
     session.clock.sleep_until(session.clock.now() + 1s, session.stop); // so that a new start has another timestamp
     // The broker gives up on a shovel that takes 25 seconds to close a silent connection, but the restart goes on.
     std::optional<management::Problem> given_up;
@@ -89,7 +89,7 @@ std::vector<Link> restart_links(session::Session& session, session::Management& 
             api.value(answer, link_label(link));
         }
     }
-    api.allow(session, given_up ? 3min : 16s);
+    api.limit(session, given_up ? 3min : 16s);
     auto unchanged = links; // not yet seen to stop or start
     base::poll_until({session.clock, session.stop, api.deadline() - 1s, 500ms}, [&] {
         std::vector<Link> now;

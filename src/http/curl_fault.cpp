@@ -136,7 +136,7 @@ Fault fault_of(CURL* easy, CURLcode code, std::string const& details, base::mill
         return {FaultKind::protocol, "the peer does not use HTTP", {}};
     case CURLE_WRITE_ERROR:
     case CURLE_FILESIZE_EXCEEDED:
-        return {FaultKind::protocol, "answer larger than 128 MiB", {}};
+        return {FaultKind::protocol, k_too_large, {}, k_too_large_hint};
     case CURLE_SSL_CONNECT_ERROR:
     case CURLE_SSL_CERTPROBLEM:
     case CURLE_SSL_CIPHER:

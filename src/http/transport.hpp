@@ -61,6 +61,11 @@ struct Fault {
     FaultDetail detail = FaultDetail::none;
 };
 
+/// The reason of a Fault, and what helps.
+inline constexpr auto k_too_large = "answer larger than 128 MiB";
+inline constexpr auto k_too_large_hint =
+    "The cluster has too many objects to list at once. Commands about one vhost or one queue ask only for those.";
+
 using Result = std::variant<Response, Fault>;
 
 /// Speaks HTTP. One of the four seams: curl in the program, recorded answers in unit tests.

@@ -164,7 +164,9 @@ http::Result Client::perform(Make const& make, Repeat repeat, base::TimePoint de
         auto const now = m_world.clock.now();
         auto const left = std::max(base::TimePoint::duration::zero(), deadline - now);
         auto const share = repeat == Repeat::in_time ? left / static_cast<int>(tries) : left;
-        auto const until = now + std::min<base::TimePoint::duration>(share, k_longest);
+        auto const longest = std::max<base::Duration>(
+            k_longest, deadline == base::k_never ? base::Duration{} : left / static_cast<int>(tries));
+        auto const until = now + std::min<base::TimePoint::duration>(share, longest);
         std::vector<http::Request> requests{make(node)};
         if (names_slash(requests.front())) {
             requests.push_back(management::get(node, m_access, k_encoded_slash));

@@ -28,9 +28,9 @@ public:
     Client(std::vector<config::Node> nodes, Access access, World world);
 
     /// The answer of one node, whatever it says. What has no answer by `deadline` is a Fault; no node is given more
-    /// than 65 s. Throws Interrupted, Error(unavailable, timeout or protocol) naming each node and its reason when none
-    /// answers at all, and Error(data), before anything is sent, when a name in `path` has no address: see
-    /// has_address().
+    /// than 65 s, or its share of a later deadline. Throws Interrupted, Error(unavailable, timeout or protocol) naming
+    /// each node and its reason when none answers at all, and Error(data), before anything is sent, when a name in
+    /// `path` has no address: see has_address().
     http::Result get(std::string const& path, base::TimePoint deadline);
     /// PUT, which may be said twice when an answer got lost, and is: a node that is cut off from the majority reads but
     /// never writes (RabbitMQ 4 with Khepri), so none is given all the time. DELETE and POST may not, unless

@@ -140,6 +140,12 @@ nlohmann::json Management::find_json(std::string const& path, std::string const&
 
 void Management::allow(Session& session, base::milliseconds time)
 {
+    auto const given = session.deadline(base::milliseconds::max());
+    m_deadline = given == base::k_never ? m_clock.now() + time : given;
+}
+
+void Management::limit(Session& session, base::milliseconds time)
+{
     m_deadline = std::min<base::TimePoint>(session.deadline(base::milliseconds::max()), m_clock.now() + time);
 }
 
@@ -148,9 +154,11 @@ void Management::fail(management::Problem const& problem, std::string const& sub
     if (problem.cause == management::Problem::Cause::tunnel) {
         throw base::Error(base::ExitCode::unavailable, fmt::format("{}: {}", subject, problem.reason), problem.hint);
     }
-    base::Error const error(
-        code_of(problem.kind), fmt::format("{}: {} answered: {}", subject, m_client.asked(), problem.reason),
-        problem.cause == management::Problem::Cause::token ? base::k_token_hint : hint_of(problem.kind, m_external));
+    base::Error const error(code_of(problem.kind),
+                            fmt::format("{}: {} answered: {}", subject, m_client.asked(), problem.reason),
+                            problem.cause == management::Problem::Cause::token ? base::k_token_hint
+                            : problem.hint.empty()                             ? hint_of(problem.kind, m_external)
+                                                                               : problem.hint);
     if (problem.cause == management::Problem::Cause::crash) {
         throw RequestCrashed(error);
     }

@@ -66,8 +66,10 @@ public:
     [[noreturn]] void fail(management::Problem const& problem, std::string const& subject) const;
 
     base::TimePoint deadline() const noexcept { return m_deadline; }
-    /// Gives what follows `time` of its own, but no longer than a --deadline that was given.
+    /// Gives what follows `time` of its own, or the rest of a --deadline that was given.
     void allow(Session& session, base::milliseconds time);
+    /// For what the command can do without, or tries again: `time`, or less if --deadline comes first.
+    void limit(Session& session, base::milliseconds time);
 
 private:
     Management(Session& session, config::Settings const& settings, base::Credentials const& credentials,

@@ -82,7 +82,7 @@ session::Management& Site::api()
     if (!m_api) {
         m_api = std::make_unique<session::Management>(session(), m_timeout);
     }
-    m_api->allow(session(), m_timeout);
+    m_api->limit(session(), m_timeout);
     return *m_api;
 }
 
@@ -114,7 +114,7 @@ std::optional<std::string> Site::parameter(std::string const& name)
 {
     constexpr auto k_timeout = std::chrono::seconds(8); // this is how a dead site is noticed
     auto& client = api();
-    client.allow(session(), k_timeout);
+    client.limit(session(), k_timeout);
     auto const answer = client.find_json(parameter_path(name), fmt::format("global parameter \"{}\"", name));
     if (answer.is_null()) {
         return std::nullopt;

@@ -45,7 +45,7 @@ std::string Counter::ask_api(std::function<void(session::Management&)> const& re
 {
     try {
         if (m_silence.empty()) {
-            m_api.allow(m_session, m_timeout);
+            m_api.limit(m_session, m_timeout);
             request(m_api);
         }
         return m_silence;

@@ -66,7 +66,7 @@ std::vector<Waiting> messages_hit(session::Session& session, std::vector<Differe
     for (auto const& [vhost, queues] : cut_off) {
         try {
             session::Management api(session, k_waiting_time);
-            api.allow(session, k_waiting_time);
+            api.limit(session, k_waiting_time);
             Model const model(get_topology(api, vhost));
             Counter counter(session, k_waiting_time);
             std::ranges::move(count_waiting(counter, model, with_sources(model, queues)), std::back_inserter(hit));
