@@ -318,6 +318,8 @@ acknowledges newer ones. So a copy is deleted only in these cases:
 - The queue has moved past the message, nothing has been redelivered, and the delivery must have ended: there was a moment
   without unacknowledged messages, or the broker's consumer timeout has passed. That is 30 minutes by default, and RabbitMQ 4.3 has
   it only for quorum queues. There it counts only for consumers that came after *run* saw its current value.
+- The queue has a message-ttl, as a delay queue does: it held nothing unacknowledged when the message had expired, and has
+  moved past all that was ready then. Copies stay for about twice the TTL.
 - With *--max-hold*: the queue has moved past the message, and has had consumers for that long since.
 
 A queue that is never empty and often redelivers is therefore only trimmed with *--max-hold*. In a backlog, progress is measured

@@ -186,6 +186,9 @@ std::optional<Sample> VhostTrimmer::sample_of(Observation& seen, std::string con
                                          (queue->type == "quorum" && copies.older_consumers.empty()))) {
         sample.consumer_timeout = statistics.consumer_timeout;
     }
+    if (behavior.message_ttl) {
+        sample.message_ttl = base::milliseconds(*behavior.message_ttl);
+    }
     bool const refuses = behavior.has_length_limit() && behavior.overflow != topology::Overflow::drop_head;
     sample.in_order = is_understood && !refuses &&
                       (behavior.priorities == 1 || !copies.holder->has_mixed_priorities()) &&

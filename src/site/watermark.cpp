@@ -80,6 +80,11 @@ void Watermark::advance()
         if (promised || ((none_held || timed_out) && then.as_of >= m_redelivered)) {
             m_finished = std::max(m_finished, delivered);
         }
+        if (auto const& ttl = then.message_ttl; ttl && ttl == now.sample.message_ttl && then.total == then.ready &&
+                                                then.time <= now.delivered_before &&
+                                                now.sample.total == now.sample.ready) {
+            m_finished = std::max(m_finished, std::min(delivered, then.as_of - *ttl));
+        }
     }
 }
 
@@ -110,6 +115,9 @@ std::string_view Watermark::obstacle() const
     auto const& sample = m_history.back().sample;
     if (sample.total == 0) {
         return {};
+    }
+    if (!sample.has_consumers && sample.message_ttl && sample.in_order) {
+        return "its messages are kept for about twice their TTL";
     }
     if (!sample.has_consumers) {
         return "it has no consumers, and may hold old messages that were requeued";

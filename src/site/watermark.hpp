@@ -20,6 +20,8 @@ struct Sample {
     std::optional<std::uint64_t> redeliveries{};          ///< the broker's counter
     std::optional<base::milliseconds> consumer_timeout{}; ///< if the broker enforces it on all consumers
 
+    std::optional<base::milliseconds> message_ttl{};
+
     /// Whether each copy stands for a message that the queue has taken in, and the queue delivers them in order.
     bool in_order = false;
     std::uint64_t received = 0;                ///< copies so far, without possible duplicates
@@ -36,6 +38,9 @@ struct Sample {
 /// 1. It was delivered: the queue has no more ready messages than have come after it.
 /// 2. That delivery has ended: the queue had no unacknowledged message, or the longest hold has passed.
 /// 3. It was not requeued: all that was ready then has been delivered since, and nothing was redelivered.
+///
+/// Instead of 2 and 3, a TTL will do: nothing was held when the message had expired, so that it could not be delivered
+/// again, and all that was ready then has left since.
 ///
 /// `max_hold` is the operator's word on how long consumers take, redeliveries included. Pure; bounded in memory.
 class Watermark {

@@ -153,6 +153,23 @@ TEST_CASE("a backlog is trimmed by --max-hold only while its progress is known",
     CHECK(finished_after_a_minute(10s, [](auto& sample) { ++sample.total; }) == k_nothing);
 }
 
+TEST_CASE("a delay queue is trimmed by its TTL, unless it holds messages back or stands still", "[site]")
+{
+    auto const finished = [](std::function<void(site::Sample&)> const& change) {
+        return finished_after_a_minute({}, [&](site::Sample& sample) {
+            sample.has_consumers = false;
+            sample.unacknowledged = 0;
+            sample.total = sample.ready;
+            sample.message_ttl = 20s;
+            change(sample);
+        });
+    };
+    CHECK(finished([](auto&) {}) == at_second(28));
+    CHECK(finished([](auto& sample) { sample.message_ttl.reset(); }) == base::TimePoint{});
+    CHECK(finished([](auto& sample) { ++sample.total; }) == base::TimePoint{});
+    CHECK(finished([](auto& sample) { sample.total = sample.ready = sample.received + 1; }) == base::TimePoint{});
+}
+
 TEST_CASE("a hold that is longer than the history has room for still ends", "[site]")
 {
     site::Watermark watermark(1h);
