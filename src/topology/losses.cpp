@@ -6,6 +6,7 @@
 #include "policy/losses.hpp"
 #include "policy/requests.hpp"
 #include "topology/counter.hpp"
+#include "topology/stream_age.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -18,14 +19,24 @@ namespace {
 
 constexpr base::milliseconds k_losses_timeout = std::chrono::seconds(10);
 
-/// Only the statistics have these. They count only if they are not behind.
-void add_statistics(session::Management& api, std::string const& vhost, policy::Contents& contents)
+/// By queue: its messages and bytes in the first answer.
+using FirstFigures = std::map<std::string, std::pair<base::Told<std::uint64_t>, base::Told<std::uint64_t>>>;
+
+/// Only the statistics have these. They count if they have as many messages as the count, or are newer than it: the
+/// length of a busy queue goes up and down.
+void add_statistics(session::Management& api, std::string const& vhost, policy::Contents& contents, FirstFigures& first)
 {
     auto const path = fmt::format("/api/queues/{}?columns=name,messages_ready,message_bytes_ready,segments,consumers",
                                   base::percent_encoded(vhost));
     management::for_each_item(api.get(path, k_losses_timeout), [&](nlohmann::json const& queue) {
         auto const found = contents.find({vhost, management::text(queue, "name")});
-        if (found != contents.end() && management::number(queue, "messages_ready") >= found->second.messages) {
+        if (found == contents.end()) {
+            return;
+        }
+        std::pair const figures(management::number(queue, "messages_ready"),
+                                management::number(queue, "message_bytes_ready"));
+        auto const& earlier = first.try_emplace(found->first.second, figures).first->second;
+        if (figures.first >= found->second.messages || (earlier.first && figures != earlier)) {
             auto& content = found->second;
             content.bytes = management::number(queue, "message_bytes_ready");
             content.segments = management::number(queue, "segments");
@@ -70,13 +81,19 @@ std::vector<policy::Loss> count_losses(session::Session& session, session::Manag
             return limit.key == "max-length-bytes" && limit.vhost == vhost && !limit.of_stream &&
                    content != contents.end() && content->second.messages > 0U && !content->second.bytes;
         };
-        base::poll_until({session.clock, session.stop, session.clock.now() + 2 * k_tick_time, k_tick_time / 3}, [&] {
+        FirstFigures first;
+        base::poll_until({session.clock, session.stop, session.clock.now() + 2 * k_tick_time, k_tick_time / 6}, [&] {
             api.allow(session, policy::k_policy_time);
-            add_statistics(api, vhost, contents);
+            add_statistics(api, vhost, contents, first);
             return std::ranges::none_of(limits, lacks_bytes);
         });
     }
-    return policy::losses_of(std::move(limits), contents);
+    auto losses = policy::losses_of(std::move(limits), contents);
+    std::erase_if(losses, [&](policy::Loss const& one) {
+        auto const age = one.key == "max-age" ? max_age_seconds(string_in(one.limit)) : std::nullopt;
+        return age && is_younger_than(session, one.vhost, one.queue, std::chrono::seconds(*age));
+    });
+    return losses;
 }
 
 } // namespace rmqha::topology

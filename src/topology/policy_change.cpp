@@ -2,6 +2,7 @@
 
 #include "base/error.hpp"
 #include "base/units.hpp"
+#include "topology/stream_age.hpp"
 
 #include <algorithm>
 #include <array>
@@ -13,18 +14,9 @@ namespace {
 
 using Limit = std::optional<std::int64_t>;
 
-/// The max-age of a stream, such as "7D", in seconds. Source: check_max_age() in rabbit_amqqueue.erl.
 Limit max_age_of(QueueBehavior const& behavior)
 {
-    constexpr std::string_view k_units = "smhDMY";
-    constexpr std::array<std::int64_t, 6> k_seconds{1, 60, 3'600, 86'400, 2'592'000, 31'536'000};
-    auto const age = behavior.max_age.value_or("");
-    auto const unit = age.empty() ? std::string_view::npos : k_units.find(age.back());
-    if (unit == std::string_view::npos) {
-        return std::nullopt;
-    }
-    auto const number = base::parse_integer(std::string_view(age).substr(0, age.size() - 1), 0, INT32_MAX);
-    return number ? Limit(*number * k_seconds.at(unit)) : std::nullopt;
+    return max_age_seconds(behavior.max_age.value_or(""));
 }
 
 /// A limit above which a queue discards messages.
