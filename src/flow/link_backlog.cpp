@@ -35,16 +35,16 @@ public:
     {
     }
 
-    void stop_shovel(std::string const& name)
+    void stop_shovel(std::string const& name, StoppedLinks const& stopped)
     {
         Link const shovel{.vhost = m_vhost, .name = name};
         auto const settings = settings_of(shovel);
         auto const exchange = management::text(settings, "src-exchange");
-        if (exchange.empty() || settings.contains("src-queue") ||
-            is_stopped(shovel, read_shovels(m_api.get(k_shovels_path), {}))) {
+        if (exchange.empty() || settings.contains("src-queue")) {
             return;
         }
-        std::set<std::string> queues; // the broker has named it
+        auto const lasting = "local.shovel.src.exchange." + name; // from RabbitMQ 4.3 on
+        std::set<std::string> queues;                             // the broker has named it
         auto const source = local_vhost(settings, "src-uri", m_addresses);
         auto const bindings =
             source ? topology::read_bindings(
@@ -54,6 +54,23 @@ public:
             if (one.destination.kind == Kind::queue && one.destination.name.starts_with("amq.gen-")) {
                 queues.insert(one.destination.name);
             }
+        }
+        if (value_of(bindings) != nullptr &&
+            std::ranges::count(*value_of(bindings), topology::Object{Kind::queue, lasting},
+                               &topology::Binding::destination) > 0) {
+            if (stopped.deleted_shovels.contains(name)) {
+                m_found.push_back(
+                    {.object = {Kind::queue, lasting},
+                     .key = "links",
+                     .text = fmt::format(R"(it stays bound to exchange "{}", and grows without shovel "{}")", exchange,
+                                         name),
+                     .remedy = "Delete it with `rmqha queue delete`, unless another shovel will take its messages.",
+                     .vhost = source.value_or(m_vhost)});
+            }
+            return;
+        }
+        if (is_stopped(shovel, read_shovels(m_api.get(k_shovels_path), {}))) {
+            return;
         }
         add(shovel, exchange, count(source, [&](std::string const& queue) { return queues.contains(queue); }),
             "Wait until that queue is empty. A shovel keeps its messages if it has a src-queue, which you bind to the "
@@ -194,7 +211,7 @@ std::vector<Difference> link_losses(session::Session& session, session::Manageme
 {
     LinkBacklogs backlogs(session, api, vhost);
     for (auto const& name : stopped.shovels) {
-        backlogs.stop_shovel(name);
+        backlogs.stop_shovel(name, stopped);
     }
     if (stopped.all_federation || !stopped.upstreams.empty() || !stopped.exchanges.empty()) {
         backlogs.stop_federation(stopped);

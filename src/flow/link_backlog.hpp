@@ -20,6 +20,7 @@ struct StoppedLinks {
     std::set<std::string> exchanges{}; ///< that are deleted, or whose policy changes
     std::set<std::string> queues{};    ///< that are deleted
     bool all_federation = false;
+    std::set<std::string> deleted_shovels{}; ///< of `shovels`
 };
 
 /// The federation link of an exchange, and a shovel from an exchange, have a queue of their own at their source, and

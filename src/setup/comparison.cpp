@@ -87,6 +87,9 @@ std::map<std::string, flow::StoppedLinks> stopped_links(SetupComparison const& c
         }
         if (component == "shovel" && !is_new) {
             stopped[id.vhost].shovels.insert(id.names.back());
+            if (is_deleted) {
+                stopped[id.vhost].deleted_shovels.insert(id.names.back());
+            }
         } else if (id.kind == Kind::exchange && is_deleted && federated.contains(id.vhost)) {
             stopped[id.vhost].exchanges.insert(id.names.front());
         }
