@@ -115,9 +115,13 @@ base::ExitCode dump_queue(Context& context, DumpOptions const& options)
     }
     bool const lacks_some = report.unreadable > 0 && !reading.accepted.contains(transfer::Scan::k_unreadable_key);
     if (lacks_some) {
-        context.console.error(
-            "the file lacks " + scan.unreadable_text(),
-            fmt::format("It has all others. If that is expected, add --accept {}.", transfer::Scan::k_unreadable_key));
+        context.console.error("the file lacks " + scan.unreadable_text(),
+                              fmt::format("It has all the others, and can be used. Where that is expected, --accept {} "
+                                          "makes later dumps exit with 0.",
+                                          transfer::Scan::k_unreadable_key));
+    }
+    if (report.has_stored_offsets) {
+        context.console.note("the offsets that consumers have stored in the stream are not in the file");
     }
     return report.missed > 0 || report.dropped.messages > 0 || lacks_some ? base::ExitCode::partial
                                                                           : base::ExitCode::ok;

@@ -1,5 +1,6 @@
 #include "amqp/property_list.hpp"
 
+#include "amqp/big_endian.hpp"
 #include "amqp/codec.hpp"
 #include "amqp/nesting.hpp"
 #include "base/digest.hpp"
@@ -34,15 +35,6 @@ std::string_view cut_sized(std::string_view& bytes, std::size_t width)
 {
     auto const size = cut_number(bytes, width);
     return cut(bytes, size);
-}
-
-std::string big_endian(std::size_t number, std::size_t width)
-{
-    std::string bytes(width, '\0');
-    for (auto byte = bytes.rbegin(); byte != bytes.rend(); ++byte, number >>= 8U) {
-        *byte = static_cast<char>(number);
-    }
-    return bytes;
 }
 
 } // namespace

@@ -6,6 +6,7 @@
 #include "release/features.hpp"
 #include "session/connection.hpp"
 #include "transfer/room.hpp"
+#include "transfer/stream_count.hpp"
 #include "transfer/target_rules.hpp"
 
 #include <fmt/format.h>
@@ -82,11 +83,11 @@ void Scan::run(Visitor const& visitor, std::optional<StreamProgress> earlier)
 
 std::string Scan::unreadable_text() const
 {
-    return m_facts.is_stream()
-               ? fmt::format("{} that AMQP 0-9-1 does not deliver (compressed batches, or offsets stored by consumers)",
-                             base::counted(m_report.unreadable, "message"))
-               : fmt::format("{} waiting for a delayed retry or for a dead-letter queue",
-                             base::counted(m_report.unreadable, "message"));
+    return m_facts.is_stream() ? fmt::format("{} that AMQP 0-9-1 does not deliver (compressed batches{})",
+                                             base::counted(m_report.unreadable, "message"),
+                                             m_report.has_stored_offsets ? "" : ", or offsets stored by consumers")
+                               : fmt::format("{} waiting for a delayed retry or for a dead-letter queue",
+                                             base::counted(m_report.unreadable, "message"));
 }
 
 /// The last tick may be from before they became ready.
@@ -336,6 +337,17 @@ void Scan::read_stream(Visitor const& visitor, StreamProgress const& earlier)
             m_report.bookkeeping = segments > 1 ? segments : 0;
         }
         m_report.unreadable = rest_of(length, read + m_report.bookkeeping);
+        // Without a last chunk that could be read, there may be messages after the last one that was.
+        auto const messages =
+            m_report.unreadable > 0 && last_chunk && read_earlier == 0
+                ? count_stream(m_session,
+                               {.stream = m_options.queue, .end = end.value_or(next_offset), .completes_chunk = !end})
+                : std::nullopt;
+        if (messages >= read) {
+            m_report.unreadable = messages.value() - read;
+            m_report.bookkeeping = rest_of(length, messages.value());
+            m_report.has_stored_offsets = m_report.bookkeeping > 0;
+        }
     }
 }
 

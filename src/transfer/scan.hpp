@@ -30,10 +30,11 @@ struct ScanReport {
     ScanTally tally{};
     std::uint64_t missed = 0; ///< of those that were ready at the start; of a stream 1 if its end was not reached
     bool in_use = false;      ///< consumers or publishers were seen, so what was read is not a point in time
-    /// That AMQP 0-9-1 does not deliver: those that a quorum queue withholds, and a stream's compressed batches and
-    /// stored offsets.
+    /// That AMQP 0-9-1 does not deliver: those that a quorum queue withholds, and a stream's compressed batches. Its
+    /// stored offsets count too, unless a stream listener has told them apart.
     std::uint64_t unreadable = 0;
-    std::uint64_t bookkeeping = 0; ///< at most so many entries that a stream counts as messages begin its segments
+    std::uint64_t bookkeeping = 0; ///< at most so many entries that a stream counts as messages are none
+    bool has_stored_offsets = false;
     Dropped dropped{};
     base::Duration elapsed{};
 };

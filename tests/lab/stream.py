@@ -14,7 +14,7 @@ class StreamReader(threading.Thread):
     """Logs in, and reads `stream` from its beginning. Unless it `keeps_up`, it never renews its credit."""
     PEER_PROPERTIES, SASL_HANDSHAKE, SASL_AUTHENTICATE, TUNE, OPEN = range(0x11, 0x16)
     DECLARE_PUBLISHER, PUBLISH, CONFIRM = 0x01, 0x02, 0x03
-    SUBSCRIBE, DELIVER, CREDIT, CLOSE = 0x07, 0x08, 0x09, 0x16
+    SUBSCRIBE, DELIVER, CREDIT, STORE_OFFSET, CLOSE = 0x07, 0x08, 0x09, 0x0A, 0x16
 
     def __init__(self, address, user, password, vhost="/", name="", stream=None, keeps_up=True):
         super().__init__(daemon=True)
@@ -41,6 +41,9 @@ class StreamReader(threading.Thread):
         self.send(self.DECLARE_PUBLISHER, struct.pack(">IB", 1, 0) + self.string("") + self.string(stream))
         self.send(self.PUBLISH, struct.pack(">BIQBHII", 0, 1, 1, 0x90, len(bodies), len(plain), len(packed)) + packed)
         assert self.confirmed.wait(60)
+
+    def store_offset(self, stream, offset):
+        self.send(self.STORE_OFFSET, self.string("reader") + self.string(stream) + struct.pack(">Q", offset))
 
     @staticmethod
     def string(text):
