@@ -280,6 +280,13 @@ base::ExitCode explain_rest(output::Console& console, MoveReport const& report)
                       "moving with --idle-timeout or --follow.");
         return base::ExitCode::partial;
     }
+    if (report.withheld > 0) {
+        console.error(
+            fmt::format("{} still has {} waiting for a delayed retry or for a dead-letter queue", title_of(report.from),
+                        messages(report.withheld)),
+            "Run the same command again when they are ready. To leave them, add --accept unreadable-messages.");
+        return base::ExitCode::partial;
+    }
     return report.dropped.messages > 0 ? base::ExitCode::partial : base::ExitCode::ok;
 }
 

@@ -51,12 +51,15 @@ Move::Run::Run(session::Session& here, session::Session& there, MoveOrder order)
     m_source_amqp.disconnect();
 }
 
-void Move::Run::check_source() const
+void Move::Run::check_source()
 {
     if (m_source.is_stream() && !m_order.copy) {
         throw base::Error(base::ExitCode::usage,
                           fmt::format("queue \"{}\" is a stream, which keeps its messages", m_order.from),
                           "Copy them with `rmqha queue copy`.");
+    }
+    if (m_source.is_stream()) {
+        m_here.console.note("the offsets that consumers have stored in the stream are not copied");
     }
     if (m_source.consumers > 0 && !m_source.is_stream()) {
         bool const single = m_source.behavior && m_source.behavior->single_active_consumer;
@@ -74,6 +77,7 @@ void Move::Run::check_source() const
                                         m_order.verb()));
     }
     if (count.withheld > 0U) {
+        m_report.withheld = *count.withheld;
         m_here.console.warn(fmt::format("queue \"{}\" also has {} waiting for a delayed retry or for a dead-letter "
                                         "queue, which rmqha cannot {}",
                                         m_order.from, base::counted(*count.withheld, "message"), m_order.verb()));
@@ -209,6 +213,11 @@ std::uint64_t Move::messages() const
 bool Move::empty() const
 {
     return m_run->empty();
+}
+
+std::string Move::why_target_unknown() const
+{
+    return m_run->why_target_unknown();
 }
 
 std::vector<topology::Difference> Move::obstacles() const

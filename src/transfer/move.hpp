@@ -75,6 +75,7 @@ struct MoveReport {
     std::vector<std::string> where{}; ///< the conditions of the selection
     std::uint64_t without_age = 0;    ///< not selected because their age is not known
     Dropped dropped{};                ///< by the source
+    std::uint64_t withheld = 0;       ///< by the source, though they were wanted: see topology::QueueCount
 
     /// Whether messages may have had AMQP 1.0 fields, which are neither moved nor verified.
     bool may_lack_amqp10_fields() const;
@@ -97,6 +98,8 @@ public:
     std::uint64_t messages() const;
     /// Whether there is nothing to move. Of a quorum queue that says so this is not sure: it may have no leader.
     bool empty() const;
+    /// Why the limits of the target are not known; empty if they are.
+    std::string why_target_unknown() const;
     /// Those of the report's differences that keep run() from starting.
     std::vector<topology::Difference> obstacles() const;
     /// What was done so far.

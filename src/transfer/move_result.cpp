@@ -44,9 +44,24 @@ void Move::Run::check_result(bool kept_by_other)
     } else {
         count_remaining();
     }
+    count_withheld();
     warn_if_crowded();
     if (m_order.verify && m_report.tally.failed == 0 && m_report.tally.ending != Ending::target_drops) {
         verify();
+    }
+}
+
+/// The tick that showed them may have been from before they became ready.
+void Move::Run::count_withheld()
+{
+    if (m_report.tally.done == m_order.count || accepts("unreadable-messages")) {
+        m_report.withheld = 0;
+    }
+    if (m_report.withheld > 0 && m_report.remaining == 0) {
+        m_here.clock.sleep_until(m_here.clock.now() + topology::k_tick_time, m_here.stop);
+        if (auto const now = last_count(m_here, m_source).withheld) {
+            m_report.withheld = *now;
+        }
     }
 }
 

@@ -19,6 +19,7 @@ public:
 
     std::uint64_t messages() const { return std::min(m_source.ready, m_order.count.value_or(m_source.ready)); }
     bool empty() const { return m_source.ready == 0 && m_source.queue.type == "classic"; }
+    std::string why_target_unknown() const { return m_target ? m_target->why_unknown : ""; }
     std::vector<topology::Difference> obstacles() const
     {
         return obstacles_among(m_report.differences, m_order.accepted);
@@ -39,7 +40,7 @@ private:
     topology::Model const* model();
     /// Only with a target.
     Comparison comparison();
-    void check_source() const;
+    void check_source();
     std::optional<std::string> key_without_exchange();
     void find_differences();
     void find_source_differences();
@@ -62,6 +63,7 @@ private:
     void check_result(bool kept_by_other);
     void warn_if_crowded();
     void count_remaining();
+    void count_withheld();
     void count_unread();
     void verify();
 

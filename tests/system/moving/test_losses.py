@@ -110,6 +110,32 @@ def test_a_stream_with_compressed_batches_is_not_deleted_as_saved(scene):
     assert "events" in scene.vhost.queue_types()
 
 
+def test_stored_offsets_are_not_missing_messages(scene):
+    cluster = scene.cluster
+    if cluster.version < (4, 0):
+        pytest.skip("it closes the connection of a consumer that meets a compressed batch")
+    scene.queue("events", STREAM)
+    client = StreamReader((cluster.host, cluster.port_of("stream")), cluster.user, cluster.password, scene.vhost.name)
+    for length in (2, 4):
+        scene.client.channel.basic_publish("", "events", "text")
+        client.store_offset("events", length)
+        wait_until("the offset is stored", lambda: scene.client.ready("events") == length)
+    assert "dumped 2 messages" in scene.rmqha(f"queue dump events -o {scene.folder}/whole")
+    client.publish_compressed("events", [b"alone"])  # it leaves the same gap as an offset
+    client.stop()
+    scene.client.channel.basic_publish("", "events", "text")
+    wait_until("both are counted", lambda: scene.client.ready("events") == 6)
+    assert "lacks 1 message " in scene.rmqha(f"queue dump events -o {scene.folder}/part", 3).flat
+
+
+def test_max_age_asks_only_about_messages_that_may_be_so_old(scene):
+    scene.queue("events", {**STREAM, "x-stream-max-segment-size-bytes": 1000})
+    for _ in range(20):
+        scene.client.channel.basic_publish("", "events", "x" * 500)
+    scene.rmqha("policy set week ^events$ max-age=7D --apply-to queues")
+    assert "drop " in scene.rmqha("policy set week ^events$ max-age=1s --apply-to queues", 64).flat
+
+
 def test_a_dump_counts_the_messages_that_wait_for_a_delayed_retry(scene):
     if scene.cluster.version < (4, 3):
         pytest.skip("delayed retries need RabbitMQ 4.3")
@@ -118,6 +144,9 @@ def test_a_dump_counts_the_messages_that_wait_for_a_delayed_retry(scene):
     scene.holds({"q": 2})
     said = scene.rmqha(f"queue dump q -o {scene.folder}/dump --accept delayed-retry", 3)
     assert "lacks 1 message waiting for a delayed retry" in said.flat
+    scene.queue("other", QUORUM)
+    assert re.search(r"still has \d messages? waiting for a delayed retry", scene.rmqha("queue move q other", 3).flat)
+    scene.rmqha("queue move q other --accept unreadable-messages")
     scene.rmqha(f"queue delete q --yes --save {scene.folder}/file", 1)
     assert "q" in scene.vhost.queue_types()
 
