@@ -289,9 +289,11 @@ base::ExitCode list(Context& context, ListOptions const& options)
     if (!options.all_vhosts) {
         filter.vhost = context.settings().vhost;
     }
-    Listing listing{.view = queues::read_view(context, std::chrono::seconds(10), [&](management::Queue const& queue) {
-                        return queues::needs_members(filter) && queues::is_named_by(queue, filter);
-                    })};
+    auto const needs_members = [&](management::Queue const& queue) {
+        return queues::needs_members(filter) && queues::is_named_by(queue, filter);
+    };
+    Listing listing{.view = options.all_vhosts ? queues::read_view(context, std::chrono::seconds(10), needs_members)
+                                               : queues::read_vhost_view(context, needs_members)};
     auto& view = listing.view;
     if (!options.all_vhosts) {
         check_visible(context, view);
@@ -303,7 +305,8 @@ base::ExitCode list(Context& context, ListOptions const& options)
         filter.node = member_called(*view.members, filter.node);
     }
     warn_of_unknown(context, view, filter);
-    auto const all = view.queues.size();
+    auto const all = static_cast<std::size_t>(std::ranges::count_if(
+        view.queues, [&](Listed const& one) { return !filter.vhost || one.queue.vhost == *filter.vhost; }));
     std::erase_if(view.queues, [&](Listed const& one) { return !queues::matches(one, filter); });
     listing.fetched = std::max(sorted.needs, std::ranges::max(columns, {}, &Column::needs).needs);
     if (listing.fetched != Needs::nothing && !view.queues.empty()) {
@@ -319,9 +322,10 @@ base::ExitCode list(Context& context, ListOptions const& options)
         return base::ExitCode::ok;
     }
     if (view.queues.empty()) {
-        console.note(all == 0 ? "there are no queues, or none that this user may see"
-                              : fmt::format("none of the {} queues in the cluster match{}", base::format_count(all),
-                                            options.all_vhosts ? "" : " in vhost \"" + *filter.vhost + "\""));
+        auto const place = filter.vhost ? fmt::format("vhost \"{}\"", *filter.vhost) : "the cluster";
+        console.note(all > 0        ? fmt::format("none of the {} in {} match", base::counted(all, "queue"), place)
+                     : filter.vhost ? fmt::format("there are no queues in {}; --all-vhosts lists those of all", place)
+                                    : "there are no queues, or none that this user may see");
         return base::ExitCode::ok;
     }
     std::vector<output::Table::Column> layout;

@@ -254,9 +254,11 @@ queues::View view_with_flow(Context& context, StatusOptions const& options, flow
         context,
         {.default_deadline = k_status_time,
          .extends = true,
+         .traffic = false,
          .stream_members = meant,
          .flow = health::FlowOptions{.thresholds = rules.thresholds, .observe = options.observe, .focus = meant},
-         .only_queue = only_queue(context, options.choice)});
+         .only_queue = only_queue(context, options.choice),
+         .only_vhost = context.settings().vhost});
     auto const report = snapshot.flow;
     facts = report->facts;
     auto view = queues::view_of(std::move(snapshot), rules);

@@ -119,7 +119,7 @@ base::ExitCode sync(Context& context, SyncOptions const& options)
     constexpr auto k_endless = base::milliseconds::max(); // as long as it takes
     session::Management api(context, k_endless);
     refuse_without_mirroring(api);
-    auto chosen = chosen_queues(context, queues::read_view(context), options.choice);
+    auto chosen = chosen_queues(context, queues::read_vhost_view(context), options.choice);
     auto& console = context.console;
     if (options.choice.names.empty()) { // all, or by pattern: those it is about
         std::erase_if(chosen, [](auto const& one) { return !mirrored(one.queue); });

@@ -29,6 +29,7 @@ using codes::Fact;
 using ProblemKind = management::Problem::Kind;
 
 constexpr std::uint64_t k_most_listed_channels = 5'000; ///< more take the broker too long to list with samples
+constexpr std::uint64_t k_few_channels = 1'000;
 constexpr std::size_t k_most_named_connections = 50;
 
 /// One collection, in rounds of requests: each round depends on the answers before it.
@@ -333,21 +334,31 @@ private:
         if (!m_request.with_publishers && (m_request.focus || !(m_totals->unroutable > m_request.unroutable_max))) {
             return;
         }
+        // The broker collects the samples of all channels, also when it is asked for those of one vhost.
+        bool const is_needed = m_totals->unroutable > m_request.unroutable_max;
+        if (!is_needed && m_totals->channels > k_few_channels) {
+            m_gaps.push_back({Gap::Kind::unsupported, Fact::publishers,
+                              "publishers not listed: the cluster has too many channels, and no unroutable messages",
+                              "rmqha client list"});
+            return;
+        }
         if (m_totals->channels > k_most_listed_channels) {
             m_gaps.push_back({Gap::Kind::unsupported, Fact::publishers,
                               "publishers not known: too many channels to list",
                               "set a limit for all of them together with --unroutable-max"});
             return;
         }
-        request(channels_path({}), [this](auto const& result) {
-            auto const answer = read_channels(result);
-            auto const* const channels = value(answer, Fact::publishers, "publishers");
-            for (auto const& channel : channels != nullptr ? *channels : std::vector<Channel>{}) {
-                if (channel.traffic.published.rate > 0 || channel.traffic.unroutable.rate > 0) {
-                    m_facts.channels[channel.name] = channel;
-                }
-            }
-        });
+        request(channels_path({.vhost = m_request.focus && !m_order.empty() ? std::optional(m_order.front().first)
+                                                                            : std::nullopt}),
+                [this](auto const& result) {
+                    auto const answer = read_channels(result);
+                    auto const* const channels = value(answer, Fact::publishers, "publishers");
+                    for (auto const& channel : channels != nullptr ? *channels : std::vector<Channel>{}) {
+                        if (channel.traffic.published.rate > 0 || channel.traffic.unroutable.rate > 0) {
+                            m_facts.channels[channel.name] = channel;
+                        }
+                    }
+                });
     }
 
     void ask_for_disk_use()

@@ -1,10 +1,14 @@
 #include "flow/unconsumed.hpp"
 
+#include "base/encoding.hpp"
 #include "flow/answers.hpp"
 #include "management/batches.hpp"
+#include "management/fields.hpp"
 #include "management/request.hpp"
 #include "management/site_objects.hpp"
 #include "topology/dead_letters.hpp"
+
+#include <nlohmann/json.hpp>
 
 #include <algorithm>
 
@@ -26,6 +30,17 @@ std::set<std::string> vhosts_with_dead_letters(Cluster const& cluster)
         }
     }
     return vhosts;
+}
+
+/// For a vhost whose queues have not been listed. Its bindings would take longer. True if that is not known.
+bool has_dead_letter_argument(std::string const& vhost, Ask const& ask)
+{
+    bool found = false;
+    auto const path = "/api/queues/" + base::percent_encoded(vhost) + "?disable_stats=true&columns=arguments";
+    auto const problem = management::for_each_item(ask({path}).front(), [&](nlohmann::json const& queue) {
+        found = found || management::object_in(queue, "arguments").contains("x-dead-letter-exchange");
+    });
+    return found || problem;
 }
 
 /// A delay queue without a TTL of its own is known by messages that leave it without ever being delivered. A look at
@@ -111,8 +126,11 @@ std::map<QueueKey, Wait> examine_waits(Cluster const& cluster, Thresholds const&
     });
     std::set<std::string> vhosts;
     auto const with_dead_letters = waits.empty() ? vhosts : vhosts_with_dead_letters(cluster);
-    for (auto const& [key, wait] : waits) {
-        if (request.focus || with_dead_letters.contains(key.first)) {
+    for (std::set<std::string> seen; auto const& [key, wait] : waits) {
+        if (!seen.insert(key.first).second) {
+            continue;
+        }
+        if (with_dead_letters.contains(key.first) || (request.focus && has_dead_letter_argument(key.first, ask))) {
             vhosts.insert(key.first);
         }
     }

@@ -1,5 +1,6 @@
 #include "health/collect.hpp"
 
+#include "base/encoding.hpp"
 #include "base/stop.hpp"
 #include "health/asker.hpp"
 #include "health/dead_letters.hpp"
@@ -40,9 +41,16 @@ void ask_all_metrics(NodeAnswers& answers, Questions& questions)
     });
 }
 
-void ask_figures(NodeAnswers& answers, bool with_depths, Questions& questions)
+std::string figures_and_depths(CollectOptions const& options)
 {
-    auto const* const figures = with_depths ? path::k_figures_and_depths : path::k_figures;
+    return path::k_figures_and_depths +
+           (options.only_vhost ? "&vhost=" + base::percent_encoded(*options.only_vhost) : "");
+}
+
+void ask_figures(NodeAnswers& answers, CollectOptions const& options, Questions& questions)
+{
+    bool const with_depths = options.queues && !options.only_queue;
+    auto const figures = with_depths ? figures_and_depths(options) : path::k_figures;
     questions.ask(answers.node, figures, [&answers, with_depths](http::Result const& result) {
         answers.metrics_took = took(result);
         answers.metrics = management::read_metrics(result);
@@ -72,7 +80,7 @@ void ask_node(NodeAnswers& answers, NodeChecks& checks, CollectOptions const& op
     questions.ask(node, path::k_stopped_vhosts, answers.stopped_vhosts, management::read_stopped_vhosts);
     questions.ask(node, path::k_port_listener + std::to_string(node.port), answers.listening,
                   management::read_listening);
-    ask_figures(answers, options.queues && !options.only_queue, questions);
+    ask_figures(answers, options, questions);
     if (options.traffic) {
         ask_all_metrics(answers, questions);
     }
@@ -140,6 +148,34 @@ bool ask_for_only_queue(Answers& answers, CollectOptions const& options, http::T
     answers.cluster.queues = std::move(queues);
     answers.cluster.statistics = std::vector{*queue};
     answers.cluster.queues_asked = config::label(answers.nodes.front().node);
+    return true;
+}
+
+/// Leaves a node that hangs, and a user who may not see the vhost, to the questions about the whole cluster.
+bool ask_for_only_vhost(Answers& answers, CollectOptions const& options, http::Transport& transport,
+                        base::Stop const& stop)
+{
+    if (one_hangs(answers.nodes) || speakers_of(answers.nodes).empty() ||
+        !management::has_address(*options.only_vhost)) {
+        return false;
+    }
+    auto const within = [&](std::string list) {
+        return list.insert(list.find('?'), "/" + base::percent_encoded(*options.only_vhost));
+    };
+    std::vector paths{within(path::k_queues)};
+    if (lacks_depths(answers.nodes, false)) {
+        paths.push_back(within(path::k_queue_statistics));
+    }
+    auto const results = Asker(answers, options, transport, stop).ask(paths);
+    auto queues = management::read_queues(results.front());
+    if (value_of(queues) == nullptr) {
+        return false;
+    }
+    answers.cluster.queues = std::move(queues);
+    if (results.size() > 1) {
+        answers.cluster.statistics = management::read_queues(results.back());
+    }
+    answers.cluster.queues_asked = config::label(speakers_of(answers.nodes).front()->node);
     return true;
 }
 
@@ -290,7 +326,7 @@ Answers collect(CollectOptions options, http::Transport& transport, base::Stop c
     Questions more(options.access);
     for (std::size_t i = 0; i < answers.nodes.size(); ++i) {
         if (auto& node = answers.nodes[i]; needs_depths && value_of(node.metrics) != nullptr) {
-            more.ask(node.node, path::k_figures_and_depths,
+            more.ask(node.node, figures_and_depths(options),
                      [&node](http::Result const& result) { node.depths = management::read_queue_depths(result); });
         }
         answers.nodes[i].streams_need_it = is_coordinator_critical(checks[i]);
@@ -312,15 +348,19 @@ Answers collect(CollectOptions options, http::Transport& transport, base::Stop c
         answers.added += for_queues;
         options.deadline += for_queues;
     }
+    bool const has_vhost =
+        options.only_vhost && (answers.cluster.queues || ask_for_only_vhost(answers, options, transport, stop));
     ask_cluster(answers, options, transport, stop);
-    ask_for_hidden_vhosts(answers, options, transport, stop);
+    if (!has_vhost) {
+        ask_for_hidden_vhosts(answers, options, transport, stop);
+    }
     ask_for_stream_members(answers, options, transport, stop);
     Asker asker(answers, options, transport, stop);
     hear_members(answers, checks, asker);
     ask_for_stream_coordinator(answers, checks, asker);
     ask_for_metadata_store(answers, options, transport, stop);
     ask_for_dead_letters(answers, asker);
-    if (options.clients) {
+    if (options.clients && options.lists_clients) {
         ask_for_clients(answers.cluster, *options.clients, asker);
     }
     return answers;

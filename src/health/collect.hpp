@@ -29,6 +29,9 @@ struct CollectOptions {
     std::function<bool(management::Queue const&)> stream_members{};
     /// The only queue that matters. While it and all nodes are running, no other is asked for.
     std::optional<management::QueueKey> only_queue{};
+    /// The only vhost that matters. The queues of others are asked for only if its own cannot be listed.
+    std::optional<std::string> only_vhost{};
+    bool lists_clients = true; ///< see `clients`
     base::Reach reach{}; ///< see Snapshot
     bool counts_clients = false; ///< let the logins end before nodes are asked, so that they are not counted
 };

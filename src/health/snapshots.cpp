@@ -88,6 +88,8 @@ CollectOptions collect_options(session::Session& session, SnapshotOptions const&
     collecting.clients = options.flow ? options.clients.value_or(ClientLimits{}) : options.clients;
     collecting.stream_members = options.stream_members;
     collecting.only_queue = options.only_queue;
+    collecting.only_vhost = options.only_vhost;
+    collecting.lists_clients = !options.flow || !options.flow->focus;
     collecting.reach = reach_of(session);
     return collecting;
 }

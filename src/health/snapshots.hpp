@@ -28,6 +28,7 @@ struct SnapshotOptions {
     std::map<std::string, std::string> names{};                     ///< of nodes by "host:port", as known from before
     std::optional<FlowOptions> flow{};                              ///< check whether messages flow; needs `queues`
     std::optional<management::QueueKey> only_queue{}; ///< see CollectOptions
+    std::optional<std::string> only_vhost{};          ///< likewise
     bool names_causes = false; ///< of a shortage of memory or descriptors; `flow` implies it
     bool certificates = false; ///< shake hands with the TLS listeners
     std::optional<LogSource> logs{}; ///< for take_snapshot(): read their last minutes

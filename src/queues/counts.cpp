@@ -50,7 +50,8 @@ std::vector<topology::QueueCount> count_now(session::Session& session, std::vect
     std::vector<topology::QueueCount> counts;
     counts.reserve(queues.size());
     for (auto const& queue : queues) {
-        counts.push_back(counter.count(queue.vhost, queue.name, {.declares = names.contains(queue.name)}));
+        counts.push_back(
+            counter.count(queue.vhost, queue.name, {.declares = names.contains(queue.name), .lists = false}));
     }
     return counts;
 }

@@ -66,6 +66,7 @@ QueuePath get_queue_path(session::Session& session, std::string const& name, con
                                                                                 .focus = meant_by(session, choice),
                                                                                 .with_publishers = true},
                                                     .only_queue = only_queue(session, choice),
+                                                    .only_vhost = session.settings().vhost,
                                                     .logs = logs});
     health::Rules const rules{.thresholds = thresholds};
     auto findings = health::findings_of(snapshot, rules);

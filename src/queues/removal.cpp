@@ -32,12 +32,37 @@ std::string why_not_found_now(session::Management& api, management::Queue const&
     return why_not_found(queue, running);
 }
 
+/// Those of many queues that one list counts exactly. The others, and a few, are asked one by one.
+topology::Counter::Counts count_listed(topology::Counter& counter, std::vector<Listed> const& chosen,
+                                       topology::CountOptions const& options)
+{
+    constexpr std::size_t k_few = 3;
+    std::set<std::string> names;
+    for (auto const& one : chosen) {
+        if (one.queue.type != "stream" && !one.has("QUEUE-DOWN")) {
+            names.insert(one.queue.name);
+        }
+    }
+    if (names.size() <= k_few) {
+        return {};
+    }
+    auto counts = counter
+                      .count_all(chosen.front().queue.vhost, options,
+                                 [&](std::string const& name) { return names.contains(name); })
+                      .value_or(topology::Counter::Counts{});
+    std::erase_if(counts, [&](auto const& one) { return !(one.second.*options.needed).exact; });
+    return counts;
+}
+
 } // namespace
 
 View read_removable(session::Session& session, Choice const& choice)
 {
-    auto snapshot = health::take_snapshot(
-        session, {.default_deadline = k_remove_time, .extends = true, .only_queue = only_queue(session, choice)});
+    auto snapshot = health::take_snapshot(session, {.default_deadline = k_remove_time,
+                                                    .extends = true,
+                                                    .traffic = false,
+                                                    .only_queue = only_queue(session, choice),
+                                                    .only_vhost = session.settings().vhost});
     fail_unless_reached(snapshot);
     bool const nodes_known =
         std::ranges::any_of(snapshot.nodes, [](health::Node const& node) { return node.view.has_value(); });
@@ -58,6 +83,7 @@ std::vector<Doomed> count_doomed(session::Session& session, std::vector<Listed> 
     constexpr auto k_timeout = std::chrono::seconds(5); // queues have to be deleted on a cluster in trouble, too
     topology::Counter counter(session, k_timeout);
     topology::CountOptions options{.needed = removal.doomed(), .since = session.clock.now(), .probes = !for_question};
+    auto const listed = count_listed(counter, chosen, options);
     std::vector<Doomed> all;
     for (auto const& one : chosen) {
         management::Queue const& queue = one.queue;
@@ -66,7 +92,8 @@ std::vector<Doomed> count_doomed(session::Session& session, std::vector<Listed> 
             continue;
         }
         options.wait = !for_question ? Wait::no : queue.type == "stream" ? Wait::for_exact : Wait::if_behind;
-        auto const count = counter.count(queue.vhost, queue.name, options);
+        auto const found = listed.find(queue.name);
+        auto const count = found != listed.end() ? found->second : counter.count(queue.vhost, queue.name, options);
         doomed.messages = count.*removal.doomed();
         if (!doomed.messages.exact) {
             doomed.messages.number =

@@ -20,6 +20,9 @@ std::string way_to_queues(health::Snapshot const& snapshot)
     if (snapshot.queues_denied) {
         return "This requires a user with the tag monitoring.";
     }
+    if (snapshot.queues_source.ends_with(http::k_too_large)) {
+        return http::k_too_large_hint;
+    }
     bool const any = std::ranges::any_of(snapshot.nodes, [](auto const& node) { return node.management.answered(); });
     return any ? "If a node hangs, allow more time with --deadline."
                : "Check that the plugin rabbitmq_management is enabled and which port it uses (--node "
@@ -74,6 +77,15 @@ View read_view(session::Session& session, base::milliseconds default_deadline, T
     auto view = view_of(std::move(snapshot), health::rules_of(session.settings()));
     view.zones = std::move(layout);
     return view;
+}
+
+View read_vhost_view(session::Session& session, Test stream_members)
+{
+    return view_of(health::take_snapshot(session, {.extends = true,
+                                                   .traffic = false,
+                                                   .stream_members = std::move(stream_members),
+                                                   .only_vhost = session.settings().vhost}),
+                   health::rules_of(session.settings()));
 }
 
 void check_visible(session::Session& session, View const& view)

@@ -32,6 +32,8 @@ struct View {
 /// when nobody could be asked, or no node reported queues. `stream_members`: see health::CollectOptions.
 View read_view(session::Session& session, base::milliseconds default_deadline = std::chrono::seconds(10),
                Test stream_members = {}, zones::Locator const& locate = {});
+/// The same of the session's vhost. It may have the queues of others, too.
+View read_vhost_view(session::Session& session, Test stream_members = {});
 /// The same from a snapshot taken.
 View view_of(health::Snapshot&& snapshot, health::Rules const& rules);
 /// Whether nodes answer and do not report queues yet, as while they start: a refusal is not final then. Pure.

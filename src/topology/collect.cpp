@@ -194,7 +194,7 @@ std::optional<Queue> get_queue(session::Management& api, std::string const& vhos
     return object.is_null() ? std::nullopt : std::optional(queue_in(object));
 }
 
-std::optional<Depth> get_depth(session::Management& api, std::string const& vhost, std::string const& name)
+std::optional<Depth> get_depth(session::Management& api, std::string const& vhost, std::string const& name, Zero zero)
 {
     std::optional<Depth> unlisted;
     if (management::has_address(name)) {
@@ -202,6 +202,9 @@ std::optional<Depth> get_depth(session::Management& api, std::string const& vhos
         // A node answers for a quorum queue from its own metrics, so with 0 unless it is the leader.
         if (depth.type == "quorum" && depth.total == 0U) {
             unlisted = Depth{.type = depth.type, .state = depth.state, .leader = depth.leader};
+            if (zero == Zero::not_known) {
+                return unlisted;
+            }
         } else if (depth.total) {
             return depth;
         }

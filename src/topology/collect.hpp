@@ -23,8 +23,11 @@ Topology get_topology(session::Management& api, std::string const& vhost);
 /// One queue; nothing when there is none.
 std::optional<Queue> get_queue(session::Management& api, std::string const& vhost, std::string const& name);
 
+/// What becomes of the 0 that any node but the leader reports for a quorum queue.
+enum class Zero { confirmed, not_known };
 /// Nothing when there is no such queue. Decisions on messages go by Counter.
-std::optional<Depth> get_depth(session::Management& api, std::string const& vhost, std::string const& name);
+std::optional<Depth> get_depth(session::Management& api, std::string const& vhost, std::string const& name,
+                               Zero zero = Zero::confirmed);
 /// The same of all queues of a vhost, by name; none when there is no such vhost.
 std::map<std::string, Depth> get_depths(session::Management& api, std::string const& vhost);
 

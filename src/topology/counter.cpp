@@ -117,7 +117,9 @@ QueueCount Counter::count(std::string const& vhost, std::string const& queue, Co
     base::poll_until({m_session.clock, m_session.stop, since + 2 * k_tick_time, k_count_interval}, [&] {
         auto const ticks = ticks_since(since);
         std::optional<Depth> depth;
-        auto const problem = ask_api([&](auto& api) { depth = get_depth(api, vhost, queue); });
+        auto const problem = ask_api([&](auto& api) {
+            depth = get_depth(api, vhost, queue, options.lists ? Zero::confirmed : Zero::not_known);
+        });
         if (!depth && problem.empty()) {
             Count const none{0U, true};
             count = {none, none, none, 0U, 0U, 0U, false, true};
@@ -128,6 +130,13 @@ QueueCount Counter::count(std::string const& vhost, std::string const& queue, Co
         return !is_worth_waiting(count, options);
     });
     return count;
+}
+
+QueueCount Counter::count_listed(std::string const& vhost, std::string const& queue, Depth const& depth,
+                                 CountOptions const& options)
+{
+    m_amqp.use_vhost(vhost);
+    return complete(queue, {.depth = depth}, options);
 }
 
 std::optional<Counter::Counts> Counter::count_all(std::string const& vhost, CountOptions const& options,

@@ -22,6 +22,8 @@ struct CountOptions {
     bool probes = false;
     /// A passive declaration has current figures; but it needs a permission, and renews the time of x-expires.
     bool declares = true;
+    /// Only the list of the whole vhost shows that a quorum queue is empty. Without it, that count is not exact.
+    bool lists = true;
 };
 
 /// Counts the messages of queues and streams, over HTTP and AMQP. Everything that deletes or drops messages asks here.
@@ -32,6 +34,10 @@ public:
     explicit Counter(session::Session& session, base::milliseconds timeout = std::chrono::seconds(30));
 
     QueueCount count(std::string const& vhost, std::string const& queue, CountOptions const& options = {});
+
+    /// Of a queue that the caller has from get_depths(), with what AMQP knows now. It does not wait for a tick.
+    QueueCount count_listed(std::string const& vhost, std::string const& queue, Depth const& depth,
+                            CountOptions const& options = {});
 
     using Counts = std::map<std::string, QueueCount>;
     using Filter = std::function<bool(std::string const& queue)>;
