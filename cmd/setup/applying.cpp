@@ -61,11 +61,13 @@ void note_unlisted(Context& context, SetupRun const& run)
 
 } // namespace
 
-SetupRun begin_run(Context& context, session::Management& api, setup::PlanOptions options)
+SetupRun begin_run(Context& context, session::Management& api, setup::PlanOptions options,
+                   std::optional<setup::Scope> const& scope)
 {
     options.user = api.get(management::path::k_whoami, management::read_whoami, "login").name;
     options.within_counts = !context.assumes_yes();
-    SetupRun run{.actual = setup::get_setup(api, policy::checkpoint_of(context, api)), .options = std::move(options)};
+    SetupRun run{.actual = setup::get_setup(api, scope, policy::checkpoint_of(context, api)),
+                 .options = std::move(options)};
     run.actual.abilities = setup::get_abilities(api);
     return run;
 }

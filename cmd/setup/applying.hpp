@@ -20,7 +20,8 @@ struct SetupRun {
 };
 
 /// Reads the cluster, and who is logged in.
-SetupRun begin_run(Context& context, session::Management& api, setup::PlanOptions options);
+SetupRun begin_run(Context& context, session::Management& api, setup::PlanOptions options,
+                   std::optional<setup::Scope> const& scope = {});
 
 /// Shows the plan. Partial when something is not possible, or still needs --accept.
 base::ExitCode show_run(Context& context, SetupRun const& run, Accepted const& accepted);

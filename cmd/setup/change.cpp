@@ -94,7 +94,7 @@ base::ExitCode set_object(Context& context, ObjectOptions const& options)
     auto const selector = options.selector(context);
     setup::assigned(selector, {});
     session::Management api(context, setup::k_setup_time);
-    auto run = begin_run(context, api, options.planning);
+    auto run = begin_run(context, api, options.planning, setup::scope_of(selector));
     if (selector.kind.is_limits) {
         setup::select_one({.kind = selector.kind, .name = selector.name}, run.actual.setup);
     }
@@ -127,7 +127,7 @@ base::ExitCode delete_limits(Context& context, ObjectOptions options)
     }
     auto selector = options.selector(context);
     session::Management api(context, setup::k_setup_time);
-    auto run = begin_run(context, api, {});
+    auto run = begin_run(context, api, {}, setup::scope_of(selector));
     auto with_values = selector;
     std::erase_if(with_values.assignments, [](auto const& one) { return one.text.empty(); });
     auto const limits = setup::shown_entry(setup::select_one(with_values, run.actual.setup)).at("limits");
@@ -155,7 +155,9 @@ base::ExitCode delete_object(Context& context, ObjectOptions const& options)
         warn_of_unused_vhost(context, fmt::format("the {} is deleted from the whole cluster", form.word));
     }
     session::Management api(context, setup::k_setup_time);
-    auto run = begin_run(context, api, {});
+    // A vhost takes its queues along, and the links of others may lead there.
+    auto run = begin_run(context, api, {},
+                         selector.kind.kind == setup::Kind::vhost ? std::nullopt : setup::scope_of(selector));
     run.options.removed = setup::select_one(selector, run.actual.setup).id;
     if (auto const field =
             std::ranges::find(selector.assignments, false, [](auto const& one) { return one.member->identifies; });

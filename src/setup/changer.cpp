@@ -122,7 +122,7 @@ std::vector<Refusal> carry_out(session::Session& session, session::Management& a
     auto const refresh = [&] {
         api.allow(session, k_setup_time);
         auto abilities = std::move(state.abilities);
-        state = get_setup(api, policy::checkpoint_of(session, api));
+        state = get_setup(api, state.scope, policy::checkpoint_of(session, api));
         state.abilities = std::move(abilities);
         add_clients(session, api, state, compared.inspected_vhosts);
     };

@@ -21,7 +21,6 @@ void count_deletions(session::Session& session, session::Management& api, Plan& 
     if (std::ranges::none_of(plan.changes, is_deletion)) {
         return;
     }
-    add_usage(plan, get_usage(api));
     topology::Counter counter(session);
     std::map<std::string, std::map<std::string, Change*>> queues; // by vhost and name
     for (auto& change : plan.changes) {
@@ -32,6 +31,14 @@ void count_deletions(session::Session& session, session::Management& api, Plan& 
             change.messages = count_messages(counter, id);
         }
     }
+    auto const deletes_owner = [](Change const& one) {
+        return is_deletion(one) && (one.before.id.kind == Kind::user || one.before.id.kind == Kind::vhost);
+    };
+    api.allow(session, k_setup_time);
+    add_usage(plan,
+              get_usage(api, {.consumers = !queues.empty(),
+                              .connections = std::ranges::any_of(plan.changes, deletes_owner),
+                              .vhost = queues.size() == 1 ? std::optional(queues.begin()->first) : std::nullopt}));
     for (auto const& entry : queues) {
         auto const& changes = entry.second;
         auto const counts =

@@ -10,6 +10,7 @@
 #include "setup/binding_types.hpp"
 #include "setup/form.hpp"
 #include "setup/ownership.hpp"
+#include "setup/pending.hpp"
 #include "setup/topologies.hpp"
 #include "topology/collect.hpp"
 
@@ -35,6 +36,11 @@ constexpr char const* k_plugins = "/api/nodes?columns=enabled_plugins";
 constexpr char const* k_exchange_types = "/api/overview?columns=exchange_types.name";
 constexpr base::milliseconds k_patience = std::chrono::seconds(10);
 
+std::string list_path(std::string path, std::optional<std::string> const& vhost)
+{
+    return vhost ? path.insert(path.find('?'), "/" + base::percent_encoded(*vhost)) : path;
+}
+
 /// Definitions with this one list.
 Setup list_of(std::string const& version, char const* list, json items)
 {
@@ -43,14 +49,16 @@ Setup list_of(std::string const& version, char const* list, json items)
 }
 
 /// Definitions leave them out.
-Setup internal_exchanges(session::Management& api, std::string const& version)
+Setup internal_exchanges(session::Management& api, std::string const& version,
+                         std::optional<std::string> const& vhost = {})
 {
     auto list = json::array();
-    auto const problem = management::for_each_item(api.get(k_exchanges), [&list](json const& exchange) {
-        if (management::truth(exchange, "internal") == true) {
-            list.push_back(exchange);
-        }
-    });
+    auto const problem =
+        management::for_each_item(api.get(list_path(k_exchanges, vhost)), [&list](json const& exchange) {
+            if (management::truth(exchange, "internal") == true) {
+                list.push_back(exchange);
+            }
+        });
     if (problem) {
         api.fail(*problem, "exchanges");
     }
@@ -113,7 +121,89 @@ void add_empty_limits(Desired& setup)
     }
 }
 
+/// With the keys that definitions have. Source: rw_state() in rabbit_mgmt_wm_definitions.erl.
+json with_keys(json const& items, std::initializer_list<char const*> keys)
+{
+    auto list = json::array();
+    for (auto const& item : items) {
+        auto& entry = list.emplace_back(json::object());
+        for (auto const* const key : keys) {
+            if (item.contains(key)) {
+                entry[key] = item.at(key);
+            }
+        }
+    }
+    return list;
+}
+
+/// Adds to definitions. Returns false if there is no such vhost.
+bool add_vhost(session::Management& api, Scope const& scope, json& root)
+{
+    auto const& name = scope.vhost.value();
+    auto const within = base::percent_encoded(name);
+    auto const vhost = api.find_json(fmt::format("/api/vhosts/{}?disable_stats=true", within), "vhost");
+    if (vhost.is_null()) {
+        return false;
+    }
+    root["vhosts"] = with_keys(json::array({vhost}), {"name", "description", "tags", "default_queue_type", "metadata"});
+    root["permissions"] = api.get_json(fmt::format("/api/vhosts/{}/permissions", within), "permissions");
+    root["topic_permissions"] = api.get_json(fmt::format("/api/vhosts/{}/topic-permissions", within), "permissions");
+    root["policies"] = api.get_json("/api/policies/" + within, "policies");
+    auto& parameters = root["parameters"] = json::array();
+    for (auto const& one : api.get_json("/api/parameters", "parameters")) {
+        if (management::text(one, "vhost") == name) {
+            parameters.push_back(one);
+        }
+    }
+    if (scope.has_routing) {
+        auto const exported = api.get_json(fmt::format("{}/{}", k_definitions, within), "definitions");
+        for (auto const* const list : {"exchanges", "queues", "bindings"}) {
+            if (!exported.contains(list)) {
+                api.fail(management::unreadable("definitions with queues, exchanges and bindings"), "definitions");
+            }
+            for (auto& one : root[list] = exported.at(list)) {
+                one["vhost"] = name;
+            }
+        }
+    }
+    return true;
+}
+
 } // namespace
+
+ClusterState get_setup(session::Management& api, std::optional<Scope> const& scope,
+                       policy::Checkpoint const& checkpoint)
+{
+    if (!scope || (scope->vhost && !management::has_address(*scope->vhost))) {
+        return get_setup(api, checkpoint);
+    }
+    json root{{"users", with_keys(api.get_json("/api/users", "users"),
+                                  {"name", "password_hash", "hashing_algorithm", "tags", "limits"})}};
+    ClusterState state{.version = api.get(management::path::k_overview, management::read_overview, "overview").version,
+                       .id = api.get(management::path::k_cluster_id, management::read_cluster_id, "cluster ID"),
+                       .scope = scope};
+    root["rabbitmq_version"] = state.version;
+    bool has_vhost = false;
+    try {
+        if (!read_pending(state).empty()) {
+            return get_setup(api, checkpoint);
+        }
+        has_vhost = scope->vhost && add_vhost(api, *scope, root);
+    } catch (session::RequestCrashed const&) { // see read_clients()
+        return get_setup(api, checkpoint);
+    }
+    auto read = parse_setup(base::json_text(root),
+                            {.path = "definitions of the cluster", .of_cluster = true, .checkpoint = checkpoint});
+    if (has_vhost && scope->has_routing) {
+        add(read, internal_exchanges(api, state.version, scope->vhost));
+    } else if (scope->vhost && !has_vhost) { // for names that are like it
+        add(read, list_of(state.version, "vhosts", api.get_json(k_vhosts, "vhosts")));
+    }
+    state.setup = expanded(read, {});
+    set_aside_unmanaged(state.setup, Listing::complete);
+    add_empty_limits(state.setup);
+    return state;
+}
 
 ClusterState get_setup(session::Management& api, policy::Checkpoint const& checkpoint)
 {
@@ -135,6 +225,21 @@ ClusterState get_setup(session::Management& api, policy::Checkpoint const& check
     set_aside_unmanaged(state.setup, Listing::complete);
     add_empty_limits(state.setup);
     return state;
+}
+
+std::optional<Scope> scope_of(Selector const& selector)
+{
+    switch (auto const kind = selector.kind.kind) {
+    case Kind::parameter:
+    case Kind::global_parameter:
+        return std::nullopt;
+    case Kind::user:
+        return Scope{};
+    case Kind::vhost:
+        return Scope{.vhost = selector.name};
+    default:
+        return Scope{.vhost = selector.vhost, .has_routing = is_routing(kind)};
+    }
 }
 
 bool is_visible_to_all(Kind kind)
@@ -237,11 +342,12 @@ Abilities get_abilities(session::Management& api)
     return abilities;
 }
 
-Usage get_usage(session::Management& api)
+Usage get_usage(session::Management& api, UsageQuery const& query)
 {
     Usage usage;
     Usage::Queues queues;
-    if (!management::for_each_item(api.get(k_queues, k_patience), [&queues](json const& queue) {
+    if (query.consumers &&
+        !management::for_each_item(api.get(list_path(k_queues, query.vhost), k_patience), [&queues](json const& queue) {
             queues[{management::text(queue, "vhost"), management::text(queue, "name")}] =
                 management::number(queue, "consumers");
         })) {
@@ -249,7 +355,8 @@ Usage get_usage(session::Management& api)
     }
     Usage::Counts by_vhost;
     Usage::Counts by_user;
-    if (!management::for_each_item(api.get(k_connections, k_patience), [&](json const& connection) {
+    if (query.connections &&
+        !management::for_each_item(api.get(k_connections, k_patience), [&](json const& connection) {
             ++by_vhost[management::text(connection, "vhost")];
             ++by_user[management::text(connection, "user")];
         })) {

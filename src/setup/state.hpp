@@ -3,6 +3,7 @@
 #include "session/management.hpp"
 #include "setup/plan.hpp"
 #include "setup/plugins.hpp"
+#include "setup/selector.hpp"
 
 #include <set>
 #include <string>
@@ -12,17 +13,32 @@ namespace rmqha::setup {
 /// For a plan; what changes a cluster gets time of its own for each request.
 inline constexpr base::milliseconds k_setup_time = std::chrono::minutes(1);
 
+/// The part of a cluster that a change of one object depends on. All users are part of it.
+struct Scope {
+    std::optional<std::string> vhost{}; ///< with its permissions, limits, policies and parameters
+    bool has_routing = false;           ///< and its exchanges, queues and bindings
+};
+
+/// Nothing for parameters, which may restart the links of any vhost. Pure.
+std::optional<Scope> scope_of(Selector const& selector);
+
 /// What a cluster is set up with.
 struct ClusterState {
     Desired setup{};
     std::string version{};
-    std::string id{};      ///< its internal_cluster_id; empty when it has none
-    Abilities abilities{}; ///< for plans only, see get_abilities()
+    std::string id{};             ///< its internal_cluster_id; empty when it has none
+    Abilities abilities{};        ///< for plans only, see get_abilities()
+    std::optional<Scope> scope{}; ///< nothing: it is complete
 };
 
 /// Takes the tag administrator.
 ClusterState get_setup(
     session::Management& api, policy::Checkpoint const& checkpoint = [] {});
+
+/// The same for a scope; but all of it without one, when the broker fails to export the vhost, and while an earlier
+/// replacement has left objects missing.
+ClusterState get_setup(session::Management& api, std::optional<Scope> const& scope,
+                       policy::Checkpoint const& checkpoint);
 
 /// Whether the management API lists objects of this kind to users who are not administrators.
 bool is_visible_to_all(Kind kind);
@@ -40,7 +56,12 @@ ClusterState get_exact_setup(session::Session& session, session::Management& api
 /// What its nodes can take; what is not known is left out.
 Abilities get_abilities(session::Management& api);
 
+struct UsageQuery {
+    bool consumers = true;
+    bool connections = true;
+    std::optional<std::string> vhost{}; ///< of the consumers; nothing: all
+};
 /// Clients, to say what deletions would hit; what is not known is left out.
-Usage get_usage(session::Management& api);
+Usage get_usage(session::Management& api, UsageQuery const& query = {});
 
 } // namespace rmqha::setup
