@@ -56,11 +56,21 @@ private:
 
     void judge_priorities()
     {
+        bool const is_strict = release::has(m_version, release::Feature::strict_quorum_priorities);
         if (!m_queue.before->arguments.contains("x-max-priority")) {
             if (m_behavior.priorities > 1) {
-                add({.key = "priority", .text = "messages with a higher priority property will be delivered first"});
+                add({.key = "priority",
+                     .text = is_strict ? "messages with a higher priority property will be delivered first, and those "
+                                         "without one count as 4"
+                                       : "messages with a priority of 5 or higher will be preferred"});
             }
-        } else if (!release::has(m_version, release::Feature::strict_quorum_priorities)) {
+        } else if (is_strict) { // source: DEFAULT_PRIORITY in rabbit_fifo.erl
+            add({.verdict = Verdict::meaning,
+                 .key = "x-max-priority",
+                 .text = "a message without a priority counts as 4 instead of 0, so it would overtake those with a "
+                         "priority of 3 or lower",
+                 .remedy = "Have the publishers give every message a priority."});
+        } else {
             add({.verdict = Verdict::meaning,
                  .key = "x-max-priority",
                  .text = m_behavior.priorities > 1

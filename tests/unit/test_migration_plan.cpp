@@ -143,7 +143,7 @@ TEST_CASE("queues of plugins are not migrated unasked", "[migration]")
     CHECK(scene.judged() == "ready");
 }
 
-TEST_CASE("priorities change their meaning before RabbitMQ 4.3, unless that is accepted", "[migration]")
+TEST_CASE("priorities change their meaning in each release, unless that is accepted", "[migration]")
 {
     topology::Arguments const arguments{{"x-max-priority", "10"}};
     CHECK(Scene("3.13.7", arguments).judged() == "meaning x-max-priority");
@@ -151,7 +151,9 @@ TEST_CASE("priorities change their meaning before RabbitMQ 4.3, unless that is a
     CHECK(scene.judged() == "meaning x-max-priority");
     scene.options.accepted = {"x-max-priority"};
     CHECK(scene.judged() == "ready");
-    CHECK(Scene("4.3.6", arguments).judged() == "ready");
+    CHECK(Scene("4.3.6", arguments).judged() == "meaning x-max-priority");
+    CHECK_THAT(Scene("4.3.6", arguments).verdict().reasons.front().text,
+               Catch::Contains("without a priority counts as 4"));
     CHECK(Scene("4.3.6", {{"x-max-priority", "100"}}).judged() == "meaning x-max-priority");
 }
 
