@@ -94,8 +94,11 @@ std::vector<std::string> choose(Context& context, queues::Choice const& choice, 
         known.push_back(queue.name);
         if (meant(queue.name) && (queue.type == "classic" || !choice.names.empty())) {
             facts.queues.push_back(queue.name);
+        } else if (meant(queue.name)) {
+            facts.others.push_back(queue.name);
         }
     }
+    facts.is_whole_vhost = choice.all;
     for (auto const& name : choice.names) {
         if (std::ranges::find(known, name) == known.end()) {
             throw base::Error(

@@ -97,9 +97,19 @@ void note_omissions(Context& context, PlannedMigration const& planned)
             context.console.warn(fmt::format("{} is skipped: the queue does not answer; is its node down?", one.name));
         }
     }
+    std::set<std::string> resumed;
+    std::ranges::transform(planned.begun, std::inserter(resumed, resumed.end()), migration::spare_name);
+    if (!resumed.empty()) {
+        context.console.note(
+            fmt::format("an earlier run has left {} unfinished", base::counted(resumed.size(), "queue")));
+    }
     for (auto const& one : planned.plan.differences) {
+        if (one.key == "interrupted" && resumed.contains(one.object.name)) {
+            continue;
+        }
         auto const text = fmt::format("{}: {}", title_of(one.object), one.text);
-        one.impact == topology::Impact::note ? context.console.note(text) : context.console.warn(text);
+        one.impact == topology::Impact::note&& one.key != migration::k_left_behind ? context.console.note(text)
+                                                                                   : context.console.warn(text);
     }
 }
 
@@ -243,7 +253,10 @@ base::ExitCode run_migration(Context& context, PlannedMigration const& planned)
         run.lock();
     }
     if (way.in_place) {
-        run.check_unused(queues, way.rollback ? "quorum" : "classic");
+        run.check_unused(planned.plan, queues, way.rollback ? "quorum" : "classic");
+        auto const time = duration_of(way.rollback ? migration::Way::rollback_in_place : migration::Way::in_place,
+                                      queues, planned.plan.workload);
+        console.note(fmt::format("keep the consumers stopped for about {}", base::format_duration(time)));
     }
     if (context.dry_run()) {
         for (auto const& queue : queues) {

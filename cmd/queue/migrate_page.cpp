@@ -169,11 +169,13 @@ std::string migration_page(MigrationReport const& report, output::Layout layout)
     }
     bool const any = std::ranges::any_of(plan.queues, &migration::QueueVerdict::is_candidate);
     if (any) {
-        if (plan.messages > 0) {
-            text += fmt::format("\n{}{} to move: about {} at 1,000 per second\n",
-                                plan.messages_known ? "" : "at least ", base::counted(plan.messages, "message"),
-                                base::format_duration(std::max(plan.time_to_move, std::chrono::seconds(1))));
-        }
+        text +=
+            "\n" +
+            paragraph(fmt::format("{}{} to move. {} about {}, going by the number of queues, bindings and messages.",
+                                  plan.messages_known ? "" : "At least ", base::counted(plan.messages, "message"),
+                                  plan.stops_consumers ? "Consumers must stay stopped for" : "The migration takes",
+                                  base::format_duration(plan.time_to_move)),
+                      0, layout.width);
         text += "\nWhat clients notice:\n";
         for (auto const* const notice : k_notices) {
             text += paragraph(notice, 2, layout.width);
@@ -226,7 +228,8 @@ std::string migration_json(MigrationReport const& report, bool indented)
                                              {"settings", settings_of(plan)},
                                              {"messages", plan.messages},
                                              {"messages_known", plan.messages_known},
-                                             {"time_to_move_s", plan.time_to_move.count()}}),
+                                             {"time_to_move_s", plan.time_to_move.count()},
+                                             {"stops_consumers", plan.stops_consumers}}),
                            indented);
 }
 

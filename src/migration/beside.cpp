@@ -1,5 +1,6 @@
 #include "migration/beside.hpp"
 
+#include "base/units.hpp"
 #include "migration/arguments.hpp"
 #include "topology/binding_arguments.hpp"
 #include "topology/dead_letters.hpp"
@@ -109,6 +110,45 @@ void add_exchange_differences(Reach const& reach, Models const& models, std::vec
     }
 }
 
+std::string held_text(Facts const& facts, std::string const& queue)
+{
+    auto const found = facts.messages.find(queue);
+    return found == facts.messages.end() || found->second == 0
+               ? "any messages in it stay here"
+               : fmt::format("it stays here with {}", base::counted(found->second, "message"));
+}
+
+/// What was chosen, or belongs to the vhost that was, and is not on the way of any classic queue.
+void add_left_behind(Reach const& reach, Facts const& facts, Models const& models, std::vector<Difference>& found)
+{
+    std::set<topology::Queue const*> const companions(reach.companions.begin(), reach.companions.end());
+    for (auto const& name : facts.others) {
+        auto const* const queue = models.before.queue(name);
+        if (!companions.contains(queue) && !original_of(*queue)) {
+            found.push_back(
+                {.impact = Impact::note,
+                 .object = {Kind::queue, name},
+                 .key = k_left_behind,
+                 .text = fmt::format("not a classic queue, so it is not migrated: {}", held_text(facts, name)),
+                 .remedy = fmt::format("{} its messages with `rmqha queue {}`.",
+                                       models.after.queue(name) == nullptr
+                                           ? "Declare and bind it in the target, then transfer"
+                                           : "Transfer",
+                                       queue->type == "stream" ? "copy" : "move")});
+        }
+    }
+    for (auto const& exchange : facts.source.exchanges) {
+        if (facts.is_whole_vhost && models.after.exchange(exchange.name) == nullptr && !exchange.name.empty() &&
+            !exchange.name.starts_with("amq.") && !exchange.arguments.contains("x-internal-purpose")) {
+            found.push_back({.impact = Impact::note,
+                             .object = {Kind::exchange, exchange.name},
+                             .key = "unused-exchange",
+                             .text = "not declared in the target, because it leads to no queue that is migrated",
+                             .remedy = "If clients need it, create it with `rmqha setup apply`."});
+        }
+    }
+}
+
 void add_notes(Reach const& reach, Facts const& facts, std::vector<Difference>& found)
 {
     for (auto const* const queue : reach.companions) {
@@ -201,6 +241,7 @@ std::vector<Difference> differences_beside(std::vector<Successor> const& queues,
     }
     add_exchange_differences(reach, models, found);
     add_notes(reach, facts, found);
+    add_left_behind(reach, facts, models, found);
     return found;
 }
 

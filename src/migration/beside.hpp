@@ -8,6 +8,9 @@
 
 namespace rmqha::migration {
 
+/// The key of a note about a queue that was chosen, and that the target does not get.
+inline constexpr auto k_left_behind = "left-behind";
+
 // A migration to another vhost or cluster. All of it is pure.
 
 /// What the target lacks of these queues and of all that they reach. What it has already stays as it is.

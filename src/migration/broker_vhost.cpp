@@ -1,6 +1,7 @@
 #include "migration/broker_vhost.hpp"
 
 #include "amqp/channel.hpp"
+#include "base/digest.hpp"
 #include "base/encoding.hpp"
 #include "base/json.hpp"
 #include "base/poll.hpp"
@@ -62,32 +63,70 @@ amqp::BindingSpec spec_of(topology::Binding const& binding)
     return {binding.source, binding.destination.name, binding.routing_key, std::move(*arguments)};
 }
 
+/// The workers keep the connections behind these two.
+session::Amqp amqp_of(session::Session& session)
+{
+    return {session, {.command = "queue migrate", .timeout = k_request_time}};
+}
+
+session::Management api_of(session::Session& session)
+{
+    return {session, base::milliseconds::max()};
+}
+
 } // namespace
 
-BrokerVhost::BrokerVhost(session::Session& session, Mover const& mover)
-    : m_session(session),
+BrokerVhost::BrokerVhost(session::Workers& workers, session::Session& session, Mover const& mover,
+                         Workload const& workload)
+    : m_workers(workers),
+      m_sessions(workers.share(session)),
+      m_session(*m_sessions.front()),
       m_mover(mover),
-      m_vhost(session.settings().vhost),
-      m_api(session, base::milliseconds::max()),
-      m_amqp(session, {.command = "queue migrate", .timeout = k_request_time}),
-      m_counter(session, k_request_time)
+      m_workload(workload),
+      m_vhost(session.settings().vhost)
 {
+}
+
+/// Also takes the names of its spare queue and of the policy for that.
+session::Session& BrokerVhost::session_for(std::string_view queue) const
+{
+    auto const prefix = shield_name("");
+    auto const suffix = spare_name("");
+    while (queue.starts_with(prefix)) {
+        queue.remove_prefix(prefix.size());
+    }
+    while (queue.ends_with(suffix)) {
+        queue.remove_suffix(suffix.size());
+    }
+    return *m_sessions[base::digest(queue) % m_sessions.size()];
+}
+
+base::Failures BrokerVhost::run(std::size_t count, base::Job const& job)
+{
+    m_runs_alone = count == 1 || m_order == session::Workers::Order::kept;
+    return m_workers.run(count, m_order, job);
+}
+
+base::TimePoint BrokerVhost::now()
+{
+    return m_session.clock.now();
 }
 
 void BrokerVhost::pause(base::milliseconds time)
 {
-    m_session.clock.sleep_until(m_session.clock.now() + time, m_session.stop);
+    m_session.clock.sleep_until(now() + time, m_session.stop);
 }
 
 std::optional<topology::Queue> BrokerVhost::find(std::string const& queue)
 {
-    return topology::get_queue(m_api, m_vhost, queue);
+    auto api = api_of(session_for(queue));
+    return topology::get_queue(api, m_vhost, queue);
 }
 
 /// Not over HTTP: a quorum queue whose client goes away while it is declared there can be left without a leader.
 void BrokerVhost::declare(std::string const& queue, topology::Arguments const& arguments)
 {
-    m_amqp.call(queue_title(queue), [&](amqp::Channel& channel, base::TimePoint deadline) {
+    amqp_of(session_for(queue)).call(queue_title(queue), [&](amqp::Channel& channel, base::TimePoint deadline) {
         channel.declare_queue({.name = queue, .arguments = table_of(arguments)}, deadline);
     });
 }
@@ -99,37 +138,86 @@ void BrokerVhost::declare(Declarations const& declarations)
         set_policy(policy);
         console.note(fmt::format("added {}", policy::title_of(policy)));
     }
-    for (auto const& one : declarations.exchanges) {
-        m_amqp.call(title_of(topology::Object{Kind::exchange, one.name}),
-                    [&](amqp::Channel& channel, base::TimePoint deadline) {
-                        channel.declare_exchange({.name = one.name,
-                                                  .type = one.type,
-                                                  .durable = one.durable,
-                                                  .auto_delete = one.auto_delete,
-                                                  .internal = one.internal,
-                                                  .arguments = table_of(one.arguments)},
-                                                 deadline);
-                    });
-    }
-    for (auto const& queue : declarations.queues) {
+    base::throw_first(run(declarations.exchanges.size(), [&](std::size_t index) {
+        auto const& one = declarations.exchanges[index];
+        amqp_of(m_session).call(title_of(topology::Object{Kind::exchange, one.name}),
+                                [&](amqp::Channel& channel, base::TimePoint deadline) {
+                                    channel.declare_exchange({.name = one.name,
+                                                              .type = one.type,
+                                                              .durable = one.durable,
+                                                              .auto_delete = one.auto_delete,
+                                                              .internal = one.internal,
+                                                              .arguments = table_of(one.arguments)},
+                                                             deadline);
+                                });
+    }));
+    base::throw_first(run(declarations.queues.size(), [&](std::size_t index) {
+        auto const& queue = declarations.queues[index];
         declare(queue.name, queue.arguments);
         console.note(fmt::format("{}: declared a {}", queue.name, queue.type == "stream" ? "stream" : "quorum queue"));
+    }));
+    declare_bindings(declarations.bindings);
+}
+
+/// Those of each destination are one job, but those of hash exchanges are all one.
+void BrokerVhost::declare_bindings(std::vector<topology::Binding> const& bindings)
+{
+    std::map<topology::Object, std::vector<topology::Binding>> by_destination;
+    std::vector<topology::Binding> hashed;
+    for (auto const& one : bindings) {
+        (m_workload.hash_exchanges.contains(one.source) ? hashed : by_destination[one.destination]).push_back(one);
     }
-    bind(declarations.bindings);
+    std::ranges::stable_sort(hashed, is_named_before, [](auto const& one) { return one.destination.name; });
+    std::vector<std::vector<topology::Binding> const*> jobs{&hashed};
+    for (auto const& [destination, its] : by_destination) {
+        jobs.push_back(&its);
+    }
+    base::throw_first(run(jobs.size(), [&](std::size_t index) { bind(*jobs[index]); }));
 }
 
 std::vector<topology::Waiting> BrokerVhost::still_to_arrive(std::vector<std::string> const& queues)
 {
-    m_api.allow(m_session, std::chrono::seconds(30));
-    topology::Model const model(topology::get_topology(m_api, m_vhost));
-    return count_waiting(m_counter, model, topology::DeadLetterSources(model).before({queues.begin(), queues.end()}));
+    auto api = api_of(m_session);
+    topology::Model const model(topology::get_topology(api, m_vhost));
+    topology::Counter counter(m_session, k_request_time);
+    return count_waiting(counter, model, topology::DeadLetterSources(model).before({queues.begin(), queues.end()}));
 }
 
-Contents BrokerVhost::contents(std::string const& queue, std::optional<base::TimePoint> since)
+Usage BrokerVhost::usage(std::string const& queue)
+{
+    auto const state = amqp_of(session_for(queue)).queue_state(queue);
+    return {.ready = state.messages, .consumers = state.consumers};
+}
+
+std::uint64_t BrokerVhost::listed_messages(std::string const& queue, base::TimePoint since)
+{
+    return m_depths.find(m_session, queue, since).value_or(topology::Depth{}).total.lower_bound();
+}
+
+/// Without consumers, too. False says nothing.
+bool BrokerVhost::is_listed_as_empty(std::string const& queue, base::TimePoint not_before)
+{
+    auto const depth = m_depths.find(m_session, queue, not_before);
+    if (!depth) {
+        return false;
+    }
+    auto const count =
+        topology::Counter(session_for(queue), k_request_time).count_listed(m_vhost, queue, *depth, {.probes = true});
+    return count.total.is_zero() && count.consumers == 0U;
+}
+
+Contents BrokerVhost::contents(std::string const& queue, base::TimePoint since)
+{
+    return is_listed_as_empty(queue, since) ? Contents{.is_empty = true} : count(queue, since);
+}
+
+Contents BrokerVhost::count(std::string const& queue, std::optional<base::TimePoint> since)
 {
     using Wait = topology::CountOptions::Wait;
-    auto const count = m_counter.count(
-        m_vhost, queue, {.wait = since ? Wait::for_exact : Wait::no, .since = since, .probes = since.has_value()});
+    auto const count =
+        topology::Counter(session_for(queue), k_request_time)
+            .count(m_vhost, queue,
+                   {.wait = since ? Wait::for_exact : Wait::no, .since = since, .probes = since.has_value()});
     auto const ready = count.ready.lower_bound();
     bool const is_known = since ? count.total.exact || count.total.lower_bound() > 0 : count.withheld.has_value();
     if (!is_known || !count.consumers || count.is_gone) {
@@ -144,11 +232,34 @@ Contents BrokerVhost::contents(std::string const& queue, std::optional<base::Tim
             .is_empty = count.total.is_zero()};
 }
 
+void BrokerVhost::wait_until_unused(std::vector<std::string> const& queues, std::string const& type)
+{
+    auto const started = now();
+    std::atomic<bool> is_refused = false; // one is enough, and each may take seconds
+    base::throw_first(run(queues.size(), [&](std::size_t index) {
+        auto const& queue = queues[index];
+        auto const depth = m_depths.find(m_session, queue, started);
+        if (is_refused || (depth ? depth->type : find(queue).value_or(topology::Queue{.type = ""}).type) != type) {
+            return;
+        }
+        if (depth && !depth->is_down() && depth->unacknowledged == 0U && depth->total && depth->total == depth->ready &&
+            usage(queue).consumers == 0) {
+            return;
+        }
+        try {
+            wait_until_unused(queue);
+        } catch (base::Error const& error) {
+            is_refused = is_refused || error.code() == base::ExitCode::no;
+            throw;
+        }
+    }));
+}
+
 void BrokerVhost::wait_until_unused(std::string const& queue)
 {
     auto const started = m_session.clock.now();
     bool announced = false;
-    for (auto now = contents(queue); now.consumers > 0 || now.held > 0; now = contents(queue)) {
+    for (auto now = count(queue, {}); now.consumers > 0 || now.held > 0; now = count(queue, {})) {
         auto const waited = m_session.clock.now() - started;
         if (now.consumers > 0 && waited >= k_disconnect_time) {
             throw base::Error(base::ExitCode::no,
@@ -158,7 +269,7 @@ void BrokerVhost::wait_until_unused(std::string const& queue)
         }
         auto const held = base::counted(now.held, "unacknowledged message");
         if (waited >= k_acknowledgement_time) {
-            auto const holders = read_holders(m_api.get(fmt::format(
+            auto const holders = read_holders(api_of(m_session).get(fmt::format(
                 "/api/vhosts/{}/channels?columns=name,user,messages_unacknowledged", base::percent_encoded(m_vhost))));
             throw base::Error(
                 base::ExitCode::no, fmt::format("{} has {}", queue_title(queue), held),
@@ -176,37 +287,32 @@ void BrokerVhost::wait_until_unused(std::string const& queue)
 }
 
 /// The broker's if-empty overlooks unacknowledged messages, and quorum queues do not have it.
-bool BrokerVhost::remove_unused(std::string const& queue)
+bool BrokerVhost::remove_unused(std::string const& queue, base::TimePoint since)
 {
+    auto& session = session_for(queue);
     auto const found = find(queue);
     if (!found) { // the list must say so too
-        return m_counter.count(m_vhost, queue).is_gone;
-    }
-    if (contents(queue).consumers > 0) {
-        return false;
+        return topology::Counter(session, k_request_time).count(m_vhost, queue).is_gone;
     }
     bool const is_classic = found->type == "classic";
-    auto const since = m_session.clock.now();
-    pause(is_classic || original_of(*found) ? k_in_flight_time : k_tick_time); // no client consumes from a spare queue
-    if (auto const rest = contents(queue, since); !rest.is_empty || rest.consumers > 0) {
-        return false;
+    // No client consumes from a spare queue. What one holds of another quorum queue shows only at its next tick.
+    auto const settled = since + (is_classic || original_of(*found) ? k_in_flight_time : k_tick_time);
+    session.clock.sleep_until(settled, session.stop);
+    if (is_classic || !is_listed_as_empty(queue, settled)) {
+        if (auto const rest = count(queue, since); !rest.is_empty || rest.consumers > 0) {
+            return false;
+        }
     }
     auto const path = management::queue_path(m_vhost, queue) + (is_classic ? "?if-empty=true&if-unused=true" : "");
-    auto const answer = management::read_written(m_api.write({.method = "DELETE", .path = path}));
+    auto api = api_of(session);
+    auto const answer = management::read_written(api.write({.method = "DELETE", .path = path}));
     auto const* const problem = management::problem_of(answer);
     using Cause = management::Problem::Cause;
     bool const used = problem != nullptr && (problem->cause == Cause::not_empty || problem->cause == Cause::in_use);
     if (problem != nullptr && !used) {
-        m_api.fail(*problem, queue_title(queue));
+        api.fail(*problem, queue_title(queue));
     }
     return !used;
-}
-
-bool BrokerVhost::is_idle(std::string const& queue)
-{
-    auto const before = contents(queue).ready;
-    pause(k_disconnect_time);
-    return contents(queue).ready == before;
 }
 
 std::vector<topology::Binding> BrokerVhost::bindings_to(topology::Object const& destination)
@@ -214,7 +320,8 @@ std::vector<topology::Binding> BrokerVhost::bindings_to(topology::Object const& 
     auto const path = destination.kind == Kind::queue
                           ? management::queue_path(m_vhost, destination.name) + "/bindings"
                           : management::path_of("/api/exchanges", m_vhost, destination.name) + "/bindings/destination";
-    return m_api.get(path, topology::read_bindings, "bindings of " + title_of(destination));
+    return api_of(session_for(destination.name))
+        .get(path, topology::read_bindings, "bindings of " + title_of(destination));
 }
 
 std::vector<topology::Binding> BrokerVhost::bindings(std::string const& queue)
@@ -228,26 +335,29 @@ std::vector<topology::Binding> BrokerVhost::bindings(std::string const& queue)
 
 void BrokerVhost::send(std::vector<topology::Binding> const& bindings, Method method)
 {
-    constexpr std::size_t k_batch = 200; // each has a deadline of its own
-    for (std::size_t at = 0; at < bindings.size(); at += k_batch) {
-        m_amqp.call("bindings", [&](amqp::Channel& channel, base::TimePoint deadline) {
-            for (auto const& binding : std::span(bindings).subspan(at, std::min(k_batch, bindings.size() - at))) {
-                auto const spec = spec_of(binding);
-                if (method == Method::unbind) {
-                    channel.unbind_queue(spec, deadline);
-                } else if (binding.destination.kind == Kind::queue) {
-                    channel.bind_queue(spec, deadline);
-                } else {
-                    channel.bind_exchange(spec, deadline);
-                }
+    for (auto const& binding : bindings) {
+        auto const spec = spec_of(binding);
+        amqp_of(session_for(spec.destination)).call("bindings", [&](amqp::Channel& channel, base::TimePoint deadline) {
+            if (method == Method::unbind) {
+                channel.unbind_queue(spec, deadline);
+            } else if (binding.destination.kind == Kind::queue) {
+                channel.bind_queue(spec, deadline);
+            } else {
+                channel.bind_exchange(spec, deadline);
             }
         });
     }
+    m_workers.forget("/bindings/source");
 }
 
 void BrokerVhost::bind(std::vector<topology::Binding> const& bindings)
 {
     send(bindings, Method::bind);
+    await_listing(bindings);
+}
+
+void BrokerVhost::await_listing(std::vector<topology::Binding> const& bindings)
+{
     std::map<topology::Object, std::set<std::pair<std::string, std::string>>> listed;
     for (auto const& binding : bindings) {
         auto& known = listed[binding.destination];
@@ -273,21 +383,36 @@ void BrokerVhost::unbind(std::vector<topology::Binding> const& bindings)
 
 void BrokerVhost::set_policy(management::Policy const& policy)
 {
-    policy::carry_out(m_api, {.kind = policy::ChangeKind::make, .before = {}, .after = policy});
+    auto api = api_of(session_for(policy.name));
+    policy::carry_out(api, {.kind = policy::ChangeKind::make, .before = {}, .after = policy});
+    m_workers.forget("/api/policies/");
 }
 
 void BrokerVhost::remove_policy(std::string const& name)
 {
-    if (auto const found = policy::get_policy(m_api, {.vhost = m_vhost, .name = name})) {
-        policy::carry_out(m_api, {.kind = policy::ChangeKind::remove, .before = *found, .after = {}});
+    auto api = api_of(session_for(name));
+    if (auto const found = policy::get_policy(api, {.vhost = m_vhost, .name = name})) {
+        policy::carry_out(api, {.kind = policy::ChangeKind::remove, .before = *found, .after = {}});
+        m_workers.forget("/api/policies/");
     }
 }
 
-Pass BrokerVhost::move(std::string const& from, std::string const& to)
+Pass BrokerVhost::move(std::string const& from, std::string const& to, Expect expect)
 {
-    m_amqp.disconnect();
-    m_counter.disconnect();
-    return m_mover.move(m_session, m_session, {.from = from, .to = to, .in_place = true});
+    return move_to(*this, {.from = from, .to = to, .in_place = true}, expect);
+}
+
+/// Also a move of nothing removes a relay that was left.
+Pass BrokerVhost::move_to(BrokerVhost& target, Mover::Queues const& queues, Expect expect)
+{
+    if (expect == Expect::nothing && !m_workload.relayed.contains(queues.to) && usage(queues.from).ready == 0) {
+        return {};
+    }
+    auto mover = m_mover;
+    if (!m_runs_alone) {
+        mover.progress = nullptr;
+    }
+    return mover.move(session_for(queues.from), target.session_for(queues.to), queues);
 }
 
 } // namespace rmqha::migration

@@ -1,10 +1,13 @@
 #pragma once
 
+#include "migration/depth_list.hpp"
 #include "migration/mover.hpp"
 #include "migration/plan.hpp"
 #include "migration/vhost_client.hpp"
+#include "session/workers.hpp"
 #include "topology/waiting.hpp"
 
+#include <atomic>
 #include <string>
 
 namespace rmqha::migration {
@@ -17,44 +20,64 @@ struct Contents {
     bool is_empty = false; ///< for certain
 };
 
-/// The vhost of a session. Declares and bindings go over AMQP, which keeps the types of arguments.
+/// The vhost of a session. Declares and bindings go over AMQP, which keeps the types of arguments. The jobs of run()
+/// may call it at the same time. All that concerns one queue goes to one node, and the queues are spread over the
+/// nodes, as their leaders will then be.
 class BrokerVhost final : public VhostClient {
 public:
-    BrokerVhost(session::Session& session, Mover const& mover);
+    BrokerVhost(session::Workers& workers, session::Session& session, Mover const& mover, Workload const& workload);
 
     std::optional<topology::Queue> find(std::string const& queue) override;
     void declare(std::string const& queue, topology::Arguments const& arguments) override;
-    bool remove_unused(std::string const& queue) override;
-    bool is_idle(std::string const& queue) override;
+    Usage usage(std::string const& queue) override;
+    bool remove_unused(std::string const& queue, base::TimePoint since) override;
     std::vector<topology::Binding> bindings(std::string const& queue) override;
     void bind(std::vector<topology::Binding> const& bindings) override;
     void unbind(std::vector<topology::Binding> const& bindings) override;
     void set_policy(management::Policy const& policy) override;
     void remove_policy(std::string const& name) override;
-    Pass move(std::string const& from, std::string const& to) override;
+    Pass move(std::string const& from, std::string const& to, Expect expect) override;
+    base::Failures run(std::size_t count, base::Job const& job) override;
+    base::TimePoint now() override;
+    void pause(base::milliseconds time) override;
+
+    /// For the next calls of run(). A move shows its progress only when it runs alone.
+    void set_order(session::Workers::Order order) { m_order = order; }
+    Pass move_to(BrokerVhost& target, Mover::Queues const& queues, Expect expect);
 
     void declare(Declarations const& declarations);
-    /// With `since` they are exact; without, those of a quorum queue may be 5 s old. Throws Error(unavailable) when the
-    /// queue does not say.
-    Contents contents(std::string const& queue, std::optional<base::TimePoint> since = {});
+    /// As the list of queues had them at `since` or later; 0 if it does not say.
+    std::uint64_t listed_messages(std::string const& queue, base::TimePoint since);
+    /// Exactly, as of `since`. Throws Error(unavailable) when the queue does not say.
+    Contents contents(std::string const& queue, base::TimePoint since);
     /// The messages of other queues that will expire into these.
     std::vector<topology::Waiting> still_to_arrive(std::vector<std::string> const& queues);
-    /// Waits a little for consumers to leave and to settle their messages. Throws Error(no) that names who does not.
-    void wait_until_unused(std::string const& queue);
+    /// Waits a little for the consumers of those queues that have this type to leave, and to settle their messages.
+    /// Throws Error(no) that names who does not.
+    void wait_until_unused(std::vector<std::string> const& queues, std::string const& type);
 
 private:
     enum class Method { bind, unbind };
 
+    session::Session& session_for(std::string_view queue) const;
     void send(std::vector<topology::Binding> const& bindings, Method method);
+    void await_listing(std::vector<topology::Binding> const& bindings);
+    void declare_bindings(std::vector<topology::Binding> const& bindings);
     std::vector<topology::Binding> bindings_to(topology::Object const& destination);
-    void pause(base::milliseconds time);
+    /// Without `since`, those of a quorum queue may be 5 s old.
+    Contents count(std::string const& queue, std::optional<base::TimePoint> since);
+    bool is_listed_as_empty(std::string const& queue, base::TimePoint not_before);
+    void wait_until_unused(std::string const& queue);
 
-    session::Session& m_session;
+    session::Workers& m_workers;
+    std::vector<session::Session*> const m_sessions;
+    session::Session& m_session; ///< the first, for what concerns no queue
     Mover const& m_mover;
-    std::string m_vhost;
-    session::Management m_api;
-    session::Amqp m_amqp;
-    topology::Counter m_counter;
+    Workload const& m_workload;
+    std::string const m_vhost;
+    session::Workers::Order m_order = session::Workers::Order::any;
+    std::atomic<bool> m_runs_alone = true;
+    DepthList m_depths;
 };
 
 } // namespace rmqha::migration

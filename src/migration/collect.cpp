@@ -2,6 +2,7 @@
 
 #include "base/encoding.hpp"
 #include "management/request.hpp"
+#include "migration/own_messages.hpp"
 #include "release/features.hpp"
 #include "session/management.hpp"
 #include "topology/collect.hpp"
@@ -11,6 +12,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 
 namespace rmqha::migration {
 
@@ -18,7 +20,7 @@ namespace {
 
 constexpr base::milliseconds k_planning_time = std::chrono::seconds(30);
 constexpr auto k_subscribers =
-    "/api/consumers?columns=queue.name,queue.vhost,prefetch_count,exclusive,arguments,channel_details.name,"
+    "?columns=queue.name,queue.vhost,prefetch_count,exclusive,arguments,channel_details.name,"
     "channel_details.user,consumer_tag";
 constexpr auto k_node_settings = "/api/overview?columns=rates_mode,disable_stats,default_queue_type";
 
@@ -29,10 +31,15 @@ management::Answer<Links> get_links(session::Management& api, std::string const&
                       api.get("/api/parameters/federation-upstream/" + within));
 }
 
-/// Without the exchanges that an interrupted move has left.
-topology::Topology lasting_topology(session::Management& api, std::string const& vhost)
+/// Without the exchanges that an interrupted move has left. Their queues are added to `relayed`.
+topology::Topology lasting_topology(session::Management& api, std::string const& vhost, std::set<std::string>& relayed)
 {
     auto all = topology::get_topology(api, vhost);
+    for (auto const& binding : all.bindings) {
+        if (transfer::is_relay(binding.source)) {
+            relayed.insert(binding.destination.name);
+        }
+    }
     std::erase_if(all.exchanges, [](topology::Exchange const& one) { return transfer::is_relay(one.name); });
     std::erase_if(all.bindings, [](topology::Binding const& one) { return transfer::is_relay(one.source); });
     return all;
@@ -44,26 +51,54 @@ bool may_set_policies(session::Management& api)
     return std::ranges::any_of(tags, [](auto const& tag) { return tag == "policymaker" || tag == "administrator"; });
 }
 
+/// The middle one of three.
+base::Duration measure_round_trip(session::Management& api)
+{
+    std::array<base::Duration, 3> times{};
+    for (auto& time : times) {
+        auto const result = api.get(management::path::k_whoami);
+        auto const* const response = std::get_if<http::Response>(&result);
+        time = response != nullptr ? response->took : base::Duration{};
+    }
+    std::ranges::sort(times);
+    return times[1];
+}
+
 } // namespace
 
 Facts get_facts(session::Session& source, Mode mode)
 {
     session::Management api(source, k_planning_time);
     auto const& vhost = source.settings().vhost;
-    Facts facts{.mode = mode, .source = lasting_topology(api, vhost)};
+    Facts facts{.mode = mode};
+    facts.source = lasting_topology(api, vhost, facts.relayed);
+    facts.round_trip = measure_round_trip(api);
     facts.target = facts.source;
     facts.amqp10_clients = transfer::amqp10_connections(source);
     facts.messages =
         api.get(fmt::format("/api/queues/{}?disable_stats=true&enable_queue_totals=true", base::percent_encoded(vhost)),
                 read_messages, "queues");
-    auto const connections = api.get(std::string(management::path::k_connections) + ",client_properties.client_api");
+    auto const within = [&](std::string list) {
+        return list.insert(list.find('/', 1), "/vhosts/" + base::percent_encoded(vhost));
+    };
+    auto const connections = api.get(within(management::path::k_connections) + ",client_properties.client_api");
     auto const settings = api.get(k_node_settings);
-    facts.subscribers = read_subscribers(api.get(k_subscribers), api.get(management::path::k_channels), connections);
+    facts.subscribers = read_subscribers(api.get("/api/consumers/" + base::percent_encoded(vhost) + k_subscribers),
+                                         api.get(within(management::path::k_channels)), connections);
     facts.links = get_links(api, vhost);
     facts.default_queue_type = read_default_queue_type(api.get(management::path::k_vhosts), settings, vhost);
     if (mode == Mode::in_place) {
-        facts.default_exchange_used = read_default_exchange_use(
+        auto const routed = read_default_exchange_use(
             api.get(management::path_of("/api/exchanges", vhost, "amq.default")), settings, connections);
+        if (routed) {
+            facts.default_exchange_used = *routed > 0 && *routed != OwnMessages(source.settings()).count();
+        }
+        if (routed == 0U) { // the broker has begun to count anew
+            OwnMessages(source.settings()).reset();
+        }
+        if (auto const most = read_max_queues(api.get("/api/vhost-limits/" + base::percent_encoded(vhost)))) {
+            facts.queue_room = *most - std::min<std::uint64_t>(*most, facts.source.queues.size());
+        }
     }
     if (mode != Mode::elsewhere) {
         facts.may_set_policies = may_set_policies(api);
@@ -88,7 +123,8 @@ bool get_target(session::Session& target, Facts& facts)
                         .vhost = vhost};
         return false;
     }
-    facts.target = lasting_topology(api, vhost);
+    facts.target = lasting_topology(api, vhost, facts.relayed);
+    facts.round_trip = (facts.round_trip + measure_round_trip(api)) / 2;
     if (auto const links = get_links(api, vhost); management::value_of(links) != nullptr) {
         facts.target_links = management::value_of(links)->names;
     }

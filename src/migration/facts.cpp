@@ -150,16 +150,13 @@ std::string read_default_queue_type(http::Result const& vhosts, http::Result con
     return node.is_null() ? "" : management::text(node, "default_queue_type");
 }
 
-base::Told<bool> read_default_exchange_use(http::Result const& exchange, http::Result const& overview,
-                                           http::Result const& connections)
+base::Told<std::uint64_t> read_default_exchange_use(http::Result const& exchange, http::Result const& overview,
+                                                    http::Result const& connections)
 {
     auto const statistics = object_of(exchange);
     auto const node = object_of(overview);
     if (statistics.is_null() || node.is_null()) {
         return std::nullopt;
-    }
-    if (management::number(management::object_in(statistics, "message_stats"), "publish_in") > std::uint64_t{0}) {
-        return true;
     }
     auto const mode = management::text(node, "rates_mode");
     auto const clients = management::read_connections(connections);
@@ -168,7 +165,18 @@ base::Told<bool> read_default_exchange_use(http::Result const& exchange, http::R
         std::ranges::any_of(*management::value_of(clients), &management::ClientConnection::uses_amqp10)) {
         return std::nullopt;
     }
-    return false;
+    return management::number(management::object_in(statistics, "message_stats"), "publish_out").lower_bound();
+}
+
+std::optional<std::uint64_t> read_max_queues(http::Result const& limits)
+{
+    std::optional<std::uint64_t> most;
+    management::for_each_item(limits, [&](json const& item) {
+        if (auto const limit = management::number(management::object_in(item, "value"), "max-queues")) {
+            most = *limit;
+        }
+    });
+    return most;
 }
 
 std::vector<std::string> read_holders(http::Result const& channels)

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "base/clock.hpp"
 #include "management/answer.hpp"
 #include "topology/applications.hpp"
 #include "topology/topology.hpp"
@@ -45,8 +46,10 @@ inline constexpr std::int64_t k_unlimited = -1;
 struct Facts {
     Mode mode = Mode::undecided;
     topology::Topology source;
-    topology::Topology target;       ///< the vhost of the quorum queues; unless that is elsewhere, the source again
-    std::vector<std::string> queues; ///< of the source: those to migrate
+    topology::Topology target;         ///< the vhost of the quorum queues; unless that is elsewhere, the source again
+    std::vector<std::string> queues;   ///< of the source: those to migrate
+    std::vector<std::string> others{}; ///< of the source: chosen by a pattern or by --all, but not classic
+    bool is_whole_vhost = false;       ///< all its queues were chosen
     /// Ready and unacknowledged, by queue. A classic queue without an entry does not answer: its node is down.
     std::map<std::string, std::uint64_t> messages{};
     std::map<std::string, std::uint64_t> bytes{}; ///< of their bodies, where the statistics have them and they matter
@@ -55,8 +58,11 @@ struct Facts {
     std::set<std::string> target_links{};
     /// What the target makes of a declare without x-queue-type; empty: it leaves it so, as RabbitMQ 3 does by default.
     std::string default_queue_type{};
-    base::Told<bool> default_exchange_used{};    ///< in the source, by anybody, since the statistics began
+    base::Told<bool> default_exchange_used{};    ///< in the source, by others, since the statistics began
     base::Told<std::size_t> amqp10_clients = 0U; ///< connections to the source
+    std::set<std::string> relayed{};             ///< queues of either vhost to which a killed move has left its relay
+    std::optional<std::uint64_t> queue_room{};   ///< how many more queues max-queues allows in the source, if it is set
+    base::Duration round_trip{};                 ///< of a request that costs the broker next to nothing
     bool may_set_policies = true;
     bool relaxed = false; ///< brokers accept declares with other arguments: see k_relaxed_setting
     std::optional<std::int64_t> delivery_limit{}; ///< chosen for the quorum queues; k_unlimited: none
@@ -81,10 +87,12 @@ read_subscribers(http::Result const& consumers, http::Result const& channels, ht
 management::Answer<Links> read_links(http::Result const& shovels, http::Result const& upstreams);
 /// Facts::default_queue_type, from /api/vhosts and /api/overview.
 std::string read_default_queue_type(http::Result const& vhosts, http::Result const& overview, std::string const& vhost);
-/// Facts::default_exchange_used, from the default exchange's statistics. Nothing when the broker keeps none, or has
-/// AMQP 1.0 clients, which they leave out.
-base::Told<bool> read_default_exchange_use(http::Result const& exchange, http::Result const& overview,
-                                           http::Result const& connections);
+/// The messages that the default exchange has routed to queues, which direct replies are not. Nothing when the broker
+/// keeps no statistics, or has AMQP 1.0 clients, which they leave out.
+base::Told<std::uint64_t> read_default_exchange_use(http::Result const& exchange, http::Result const& overview,
+                                                    http::Result const& connections);
+/// The limit max-queues, from the /api/vhost-limits of a vhost; nothing if it has none, or that is not known.
+std::optional<std::uint64_t> read_max_queues(http::Result const& limits);
 /// The clients that hold unacknowledged messages, from the /channels of a vhost; empty when that is not known.
 std::vector<std::string> read_holders(http::Result const& channels);
 

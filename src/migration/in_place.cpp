@@ -4,67 +4,65 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <set>
 
 namespace rmqha::migration {
 
 namespace {
 
-enum class Handover { done, target_full, source_in_use };
+enum class Handover { pending, done, target_full, source_in_use };
 
-/// Counts what a queue has received while its messages were moved.
-struct Arrivals {
-    int passes = 0;
-    std::uint64_t messages = 0;
+/// A queue on its way through a batch.
+struct Job {
+    Replacement& result;
+    std::string aside = spare_name(result.queue);
+    bool is_finished = false;
+    /// Those of the queue that takes its place; nothing if it has the right type.
+    std::optional<topology::Arguments> arguments{};
+    bool refills_first = false; ///< in a rollback: the spare queue is bound, and has the newer messages
+    /// What the spare queue holds unless somebody publishes.
+    std::optional<std::uint64_t> backlog{};
+    bool is_idle = false;
+    Handover handover = Handover::pending;
+    bool has_consumers = false;
+    std::optional<Handover> given_up{}; ///< why it stays as it is
 
-    Pass add(Pass const& pass)
+    std::string const& queue() const { return result.queue; }
+    void fail(base::Error const& error)
     {
-        messages += passes++ > 0 ? pass.moved : 0;
-        return pass;
+        result.failure = error;
+        is_finished = true;
     }
 };
 
-/// While `from` still takes what is published, so that the order is kept: a length limit drops by it.
-bool move_backlog(VhostClient& vhost, std::string const& from, std::string const& to, Arrivals& arrivals)
+/// While `from` still takes what is published, so that the order is kept: a length limit drops by it. Returns the first
+/// pass, and whether any has found the target full.
+Pass move_backlog(VhostClient& vhost, std::string const& from, std::string const& to, Expect expect)
 {
     constexpr int k_most_passes = 5;
     constexpr std::uint64_t k_few = 100;
-    for (int pass = 0; pass < k_most_passes; ++pass) {
-        auto const result = arrivals.add(vhost.move(from, to));
-        if (result.target_full || result.moved < k_few) {
-            return !result.target_full;
-        }
+    auto const first = vhost.move(from, to, expect);
+    auto last = first;
+    for (int passes = 1; passes < k_most_passes && !last.target_full && last.moved >= k_few; ++passes) {
+        last = vhost.move(from, to, Expect::nothing);
     }
-    return true;
+    return {.moved = first.moved, .target_full = last.target_full};
 }
 
 /// Never a moment without a route: a message in between may arrive twice.
 void hand_bindings_over(VhostClient& vhost, std::string const& from, std::string const& to)
 {
     auto const bindings = vhost.bindings(from);
+    if (bindings.empty()) {
+        return;
+    }
     auto copies = bindings;
     for (auto& binding : copies) {
         binding.destination.name = to;
     }
     vhost.bind(copies);
     vhost.unbind(bindings);
-}
-
-/// Gives `to` the messages and the bindings of `from`, and deletes `from`.
-Handover hand_over(VhostClient& vhost, std::string const& from, std::string const& to, Arrivals& arrivals)
-{
-    constexpr int k_most_rounds = 5;
-    bool const fits = move_backlog(vhost, from, to, arrivals);
-    hand_bindings_over(vhost, from, to);
-    for (int round = 0; fits && round < k_most_rounds; ++round) {
-        if (arrivals.add(vhost.move(from, to)).target_full) {
-            return Handover::target_full;
-        }
-        if (vhost.remove_unused(from)) {
-            return Handover::done;
-        }
-    }
-    return fits ? Handover::source_in_use : Handover::target_full;
 }
 
 base::Error not_emptied(std::string const& queue, Handover reason, std::string const& state)
@@ -80,25 +78,242 @@ base::Error not_emptied(std::string const& queue, Handover reason, std::string c
                         state)};
 }
 
-/// Messages get their own exchange back only if that leads to the queue already. But then new ones overtake them, so
-/// the bindings go first only where publishers were seen to be idle.
-Progress leave_spare(VhostClient& vhost, std::string const& queue, Arrivals arrivals)
-{
-    auto const spare = spare_name(queue);
-    if (arrivals.passes > 0 ? arrivals.messages == 0 : vhost.is_idle(spare)) {
-        hand_bindings_over(vhost, spare, queue);
+class BatchRun {
+public:
+    BatchRun(VhostClient& vhost, Batch& batch, Note const& note)
+        : m_vhost(vhost), m_note(note), m_binds_in_order(batch.binds_in_order)
+    {
+        for (auto& one : batch.queues) {
+            m_jobs.push_back({.result = one});
+        }
     }
-    auto const result = hand_over(vhost, spare, queue, arrivals);
-    if (result == Handover::source_in_use) {
-        throw base::Error(base::ExitCode::unavailable, fmt::format("queue \"{}\" is still in use", spare),
-                          "Nothing is lost. Stop the clients that use it, then run the same command again.");
+
+    void replace()
+    {
+        each(is_any, [this](Job& job) { begin_replacing(job); });
+        leave_queues();
+        each(is_stuck, [this](Job& job) {
+            m_note(fmt::format("{}: cannot be emptied; moving messages back", job.queue()));
+            job.given_up = job.handover;
+        });
+        leave_spares("is a quorum queue now; moving messages back");
     }
-    if (result == Handover::target_full) {
-        return Progress::queue_full;
+
+    void restore()
+    {
+        each(is_any, [this](Job& job) { begin_restoring(job); });
+        leave_queues();
+        each(is_stuck, [this](Job& job) {
+            hand_bindings_over(m_vhost, job.aside, job.queue());
+            job.fail(not_emptied(job.queue(), job.handover,
+                                 fmt::format("It is a quorum queue; some messages wait in \"{}\".", job.aside)));
+        });
+        leave_spares("is a classic queue; moving messages back");
     }
-    vhost.remove_policy(shield_name(queue));
-    return Progress::complete;
-}
+
+private:
+    using Test = bool (*)(Job const&);
+    using Step = std::function<void(Job&)>;
+    enum class Source { queue, spare };
+
+    static bool is_any(Job const& /*job*/) { return true; }
+    static bool is_pending(Job const& job) { return job.handover == Handover::pending; }
+    static bool is_stuck(Job const& job) { return job.handover != Handover::done; }
+
+    /// Takes the step for all that pass the test, and have neither failed nor finished.
+    void each(Test test, Step const& step)
+    {
+        std::vector<Job*> chosen;
+        for (auto& job : m_jobs) {
+            if (!job.is_finished && test(job)) {
+                chosen.push_back(&job);
+            }
+        }
+        auto const failures = m_vhost.run(chosen.size(), [&](std::size_t index) { step(*chosen[index]); });
+        for (std::size_t index = 0; index < chosen.size(); ++index) {
+            if (failures[index]) {
+                chosen[index]->fail(failures[index].value());
+            }
+        }
+    }
+
+    void finish(Job& job)
+    {
+        m_vhost.remove_policy(shield_name(job.queue()));
+        job.is_finished = true;
+    }
+
+    /// Returns the spare queue.
+    topology::Queue provide_spare(Job& job, std::optional<topology::Queue> const& existing)
+    {
+        if (job.result.spare.shield) {
+            m_vhost.set_policy(*job.result.spare.shield);
+        }
+        if (!existing) {
+            m_vhost.declare(job.aside, job.result.spare.arguments);
+        }
+        return existing.value_or(topology::Queue{.name = job.aside, .arguments = job.result.spare.arguments});
+    }
+
+    void begin_replacing(Job& job)
+    {
+        auto const now = m_vhost.find(job.queue());
+        auto const existing = m_vhost.find(job.aside);
+        if (now && now->type == "classic") {
+            job.arguments = successor_arguments(provide_spare(job, existing));
+        } else if (existing) {
+            auto const arguments = successor_arguments(*existing); // also refuses a queue of somebody else
+            if (!now) {
+                m_vhost.declare(job.queue(), arguments);
+            }
+        } else {
+            finish(job); // all but this was done
+            if (!now) {
+                throw base::Error(base::ExitCode::no, fmt::format("queue \"{}\": no such queue", job.queue()),
+                                  "See `rmqha queue list`.");
+            }
+        }
+    }
+
+    void begin_restoring(Job& job)
+    {
+        auto const now = m_vhost.find(job.queue());
+        auto const existing = m_vhost.find(job.aside);
+        if (!existing && now && now->type == "quorum" && !job.result.spare.arguments.empty()) {
+            job.arguments = classic_arguments(provide_spare(job, existing));
+        } else if (!existing) {
+            finish(job);
+            if (now && now->type != "classic") {
+                throw nothing_to_restore(job.queue());
+            }
+        } else if (!now) {
+            m_vhost.declare(job.queue(), classic_arguments(*existing));
+        } else if (now->type != "classic") {
+            job.arguments = classic_arguments(*existing);
+            job.refills_first = !m_vhost.bindings(job.aside).empty();
+        }
+    }
+
+    /// Deletes each queue of the wrong type, and declares the new one at once: publishers may use the default exchange.
+    void leave_queues()
+    {
+        for (auto& job : m_jobs) {
+            job.handover = job.arguments ? Handover::pending : Handover::done;
+        }
+        each(is_pending, [this](Job& job) {
+            m_note(fmt::format("{}: moving messages to {}", job.queue(), job.aside));
+            if (job.refills_first) { // the queue has the older messages, and they stay in front
+                move_backlog(m_vhost, job.aside, job.queue(), Expect::nothing);
+            }
+            auto const before = m_vhost.usage(job.aside).ready;
+            job.backlog = before + begin_handover(job, Source::queue, Expect::nothing);
+        });
+        complete_handovers(Source::queue, [this](Job& job) { m_vhost.declare(job.queue(), job.arguments.value()); });
+    }
+
+    /// Messages get their own exchange back only if that leads to the queue already. But then new ones overtake them,
+    /// so the bindings go first only where publishers were seen to be idle.
+    void leave_spares(char const* news)
+    {
+        find_idle_queues();
+        each([](Job const& job) { return job.is_idle; },
+             [this](Job& job) { hand_bindings_over(m_vhost, job.aside, job.queue()); });
+        each(is_any, [&](Job& job) {
+            if (!job.given_up) {
+                m_note(fmt::format("{}: {}", job.queue(), news));
+            }
+            job.handover = Handover::pending;
+            begin_handover(job, Source::spare, job.backlog > 0U ? Expect::messages : Expect::nothing);
+        });
+        complete_handovers(Source::spare, [](Job& /*job*/) {});
+        each(is_any, [this](Job& job) { conclude(job); });
+    }
+
+    void find_idle_queues()
+    {
+        auto const is_unwatched = [](Job const& job) { return !job.is_finished && !job.backlog; };
+        if (std::ranges::any_of(m_jobs, is_unwatched)) {
+            each(is_unwatched, [this](Job& job) { job.backlog = m_vhost.usage(job.aside).ready; });
+            m_vhost.pause(std::chrono::seconds(2));
+        }
+        each(is_any, [this](Job& job) { job.is_idle = m_vhost.usage(job.aside).ready <= job.backlog; });
+        if (m_binds_in_order &&
+            !std::ranges::all_of(m_jobs, [](Job const& job) { return job.is_idle || job.is_finished; })) {
+            std::ranges::for_each(m_jobs, [](Job& job) { job.is_idle = false; });
+        }
+    }
+
+    void conclude(Job& job)
+    {
+        if (job.handover == Handover::source_in_use) {
+            job.fail({base::ExitCode::unavailable, fmt::format("queue \"{}\" is still in use", job.aside),
+                      "Nothing is lost. Stop the clients that use it, then run the same command again."});
+            return;
+        }
+        if (job.handover == Handover::done) {
+            finish(job);
+        } else {
+            job.result.progress = Progress::queue_full;
+        }
+        if (job.given_up) {
+            job.fail(not_emptied(job.queue(), *job.given_up,
+                                 job.handover == Handover::done
+                                     ? "It is a classic queue with all its messages, as before."
+                                     : fmt::format("It is a classic queue; some messages wait in \"{}\".", job.aside)));
+        }
+    }
+
+    static std::pair<std::string, std::string> ends_of(Job const& job, Source source)
+    {
+        return source == Source::queue ? std::pair(job.queue(), job.aside) : std::pair(job.aside, job.queue());
+    }
+
+    /// Gives the other queue the messages and the bindings of the source. Returns the size of the backlog.
+    std::uint64_t begin_handover(Job& job, Source source, Expect expect)
+    {
+        auto const [from, to] = ends_of(job, source);
+        auto const backlog = move_backlog(m_vhost, from, to, expect);
+        hand_bindings_over(m_vhost, from, to);
+        if (backlog.target_full) {
+            job.handover = Handover::target_full;
+        } else {
+            move_rest(job, source, Expect::nothing);
+        }
+        return backlog.moved;
+    }
+
+    void move_rest(Job& job, Source source, Expect expect)
+    {
+        auto const [from, to] = ends_of(job, source);
+        if (m_vhost.move(from, to, expect).target_full) {
+            job.handover = Handover::target_full;
+        }
+        job.has_consumers = m_vhost.usage(from).consumers > 0;
+    }
+
+    /// Deletes the sources, after one wait for all of them.
+    void complete_handovers(Source source, Step const& after_deletion)
+    {
+        constexpr int k_most_rounds = 5;
+        for (int round = 0; round < k_most_rounds; ++round) {
+            if (round > 0) {
+                each(is_pending, [&](Job& job) { move_rest(job, source, Expect::messages); });
+            }
+            each(is_pending, [&, since = m_vhost.now()](Job& job) {
+                if (!job.has_consumers && m_vhost.remove_unused(ends_of(job, source).first, since)) {
+                    after_deletion(job);
+                    job.handover = Handover::done;
+                }
+            });
+        }
+        each(is_pending, [](Job& job) { job.handover = Handover::source_in_use; });
+    }
+
+    VhostClient& m_vhost;
+    Note const& m_note;
+    bool m_binds_in_order;
+    std::vector<Job> m_jobs;
+};
 
 } // namespace
 
@@ -119,84 +334,14 @@ std::vector<std::string> begun_queues(topology::Topology const& vhost)
     return {names.begin(), names.end()};
 }
 
-Progress replace_queue(VhostClient& vhost, std::string const& queue, Spare const& spare, Note const& note)
+void replace_queues(VhostClient& vhost, Batch& batch, Note const& note)
 {
-    auto const aside = spare_name(queue);
-    auto const now = vhost.find(queue);
-    auto existing = vhost.find(aside);
-    if (!now && !existing) {
-        vhost.remove_policy(shield_name(queue));
-        throw base::Error(base::ExitCode::no, fmt::format("queue \"{}\": no such queue", queue),
-                          "See `rmqha queue list`.");
-    }
-    bool const classic = now && now->type == "classic";
-    if (!classic && !existing) { // all but this was done
-        vhost.remove_policy(shield_name(queue));
-        return Progress::complete;
-    }
-    if (classic && spare.shield) {
-        vhost.set_policy(*spare.shield);
-    }
-    if (!existing) {
-        vhost.declare(aside, spare.arguments);
-        existing = {.name = aside, .arguments = spare.arguments};
-    }
-    auto const arguments = successor_arguments(*existing);
-    Arrivals arrivals;
-    if (classic) {
-        note(fmt::format("{}: moving messages to {}", queue, aside));
-        if (auto const result = hand_over(vhost, queue, aside, arrivals); result != Handover::done) {
-            note(fmt::format("{}: cannot be emptied; moving messages back", queue));
-            throw not_emptied(queue, result,
-                              leave_spare(vhost, queue, arrivals) == Progress::complete
-                                  ? "It is a classic queue with all its messages, as before."
-                                  : fmt::format("It is a classic queue; some messages wait in \"{}\".", aside));
-        }
-    }
-    if (!now || classic) {
-        vhost.declare(queue, arguments); // at once: publishers may use the default exchange
-    }
-    note(fmt::format("{}: is a quorum queue now; moving messages back", queue));
-    return leave_spare(vhost, queue, arrivals);
+    BatchRun(vhost, batch, note).replace();
 }
 
-Progress restore_queue(VhostClient& vhost, std::string const& queue, Note const& note, Spare const& spare)
+void restore_queues(VhostClient& vhost, Batch& batch, Note const& note)
 {
-    auto const aside = spare_name(queue);
-    auto const now = vhost.find(queue);
-    auto existing = vhost.find(aside);
-    Arrivals arrivals;
-    if (!existing && now && now->type == "quorum" && !spare.arguments.empty()) {
-        if (spare.shield) {
-            vhost.set_policy(*spare.shield);
-        }
-        vhost.declare(aside, spare.arguments);
-        existing = {.name = aside, .arguments = spare.arguments};
-    }
-    if (!existing) {
-        vhost.remove_policy(shield_name(queue));
-        if (now && now->type != "classic") {
-            throw nothing_to_restore(queue);
-        }
-        return Progress::complete;
-    }
-    if (!now || now->type != "classic") {
-        auto const classic = classic_arguments(*existing);
-        if (now) {
-            note(fmt::format("{}: moving messages to {}", queue, aside));
-            if (!vhost.bindings(aside).empty()) {
-                move_backlog(vhost, aside, queue, arrivals); // the queue has the older messages, and they stay in front
-            }
-            if (auto const result = hand_over(vhost, queue, aside, arrivals); result != Handover::done) {
-                hand_bindings_over(vhost, aside, queue);
-                throw not_emptied(queue, result,
-                                  fmt::format("It is a quorum queue; some messages wait in \"{}\".", aside));
-            }
-        }
-        vhost.declare(queue, classic);
-    }
-    note(fmt::format("{}: is a classic queue; moving messages back from {}", queue, aside));
-    return leave_spare(vhost, queue, arrivals);
+    BatchRun(vhost, batch, note).restore();
 }
 
 base::Error nothing_to_restore(std::string const& queue)

@@ -22,20 +22,34 @@ enum class Progress {
 /// The queues that an interrupted replacement has left with a spare queue, or with the policy for one. Pure.
 std::vector<std::string> begun_queues(topology::Topology const& vhost);
 
-/// Makes a quorum queue of a classic one, under the same name. What is published over an exchange meanwhile goes to the
-/// spare queue, and the routes overlap: nothing is lost, and a few messages may arrive twice. Everything is read from
-/// the broker: after an interruption at any point the same call goes on. When the classic queue cannot be emptied, it
-/// is put back into service, and this throws Error(unavailable).
-Progress replace_queue(VhostClient& vhost, std::string const& queue, Spare const& spare, Note const& note);
+/// One queue of a batch, and what has become of it.
+struct Replacement {
+    std::string queue;
+    Spare spare{};
+    Progress progress = Progress::complete;
+    std::optional<base::Error> failure{}; ///< it does not hold up the others
+};
 
-/// Undoes a replace_queue() in the same way: a classic queue that was deleted is declared again as it was. May be
+struct Batch {
+    std::vector<Replacement> queues;
+    bool binds_in_order = false; ///< the client takes one after the other, and they must get their bindings back so
+};
+
+/// Makes quorum queues of classic ones, under the same names. Each step is taken for all of them, so that they wait
+/// together. What is published over an exchange meanwhile goes to the spare queue, and the routes overlap: nothing is
+/// lost, and a few messages may arrive twice. Everything is read from the broker: after an interruption at any point
+/// the same call goes on. A classic queue that cannot be emptied is put back into service, and fails with
+/// Error(unavailable).
+void replace_queues(VhostClient& vhost, Batch& batch, Note const& note);
+
+/// Undoes replace_queues() in the same way: a classic queue that was deleted is declared again as it was. May be
 /// interrupted itself, and go on, in either direction. `spare` is needed only if the replacement was complete; without
-/// it, that throws nothing_to_restore().
-Progress restore_queue(VhostClient& vhost, std::string const& queue, Note const& note, Spare const& spare = {});
+/// it, that fails with nothing_to_restore().
+void restore_queues(VhostClient& vhost, Batch& batch, Note const& note);
 
 base::Error nothing_to_restore(std::string const& queue);
 
-/// The steps of replace_queue(), in words.
+/// The steps of replace_queues() for one queue, in words.
 std::vector<std::string> steps_to_replace(std::string const& queue, Spare const& spare);
 
 } // namespace rmqha::migration

@@ -1,6 +1,8 @@
 #include "migration/mover.hpp"
 
 #include "base/units.hpp"
+#include "management/request.hpp"
+#include "migration/own_messages.hpp"
 #include "migration/spare.hpp"
 
 #include <fmt/format.h>
@@ -20,6 +22,12 @@ Pass Mover::move(session::Session& source, session::Session& target, Queues cons
                          .same_queue = queues.in_place,
                          .keys = queues.in_place && queues.to == spare_name(queues.from) ? transfer::Keys::kept
                                                                                          : transfer::Keys::as_needed});
+    if (auto const why = move.why_target_unknown();
+        !why.empty() && queues.compared && management::has_address(queues.to)) {
+        throw base::Error(base::ExitCode::unavailable,
+                          fmt::format("the limits of queue \"{}\" are not known: {}", queues.to, why),
+                          "Nothing is lost. Run the same command again.");
+    }
     auto obstacles = move.obstacles();
     std::ranges::copy_if(
         move.report().differences, std::back_inserter(obstacles),
@@ -33,6 +41,9 @@ Pass Mover::move(session::Session& source, session::Session& target, Queues cons
     }
     move.run(progress ? progress() : nullptr);
     auto const& result = move.report();
+    if (queues.in_place) {
+        OwnMessages(target.settings()).add(result.alterations.by_name);
+    }
     if (result.tally.done > 0 && report) {
         report(result);
     }

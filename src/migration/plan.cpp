@@ -61,6 +61,7 @@ public:
         name_spare_queues();
         conclude();
         put_in_order();
+        estimate();
         return std::move(m_plan);
     }
 
@@ -340,8 +341,20 @@ private:
         accepted.insert(k_consistent_hash);
         m_plan.obstacles = unaccepted(m_plan.differences, topology::Impact::change, accepted);
         m_plan.ready = m_plan.ready && m_plan.obstacles.empty();
+    }
+
+    void estimate()
+    {
+        std::vector<std::string> names;
+        for (auto const& one : m_plan.queues) {
+            if (one.is_candidate() || one.follows) {
+                names.push_back(one.name);
+            }
+        }
+        m_plan.workload = workload_of(m_facts);
+        m_plan.stops_consumers = m_facts.mode == Mode::in_place;
         m_plan.time_to_move =
-            std::chrono::seconds(static_cast<std::int64_t>(static_cast<double>(m_plan.messages) / m_options.rate));
+            duration_of(m_plan.stops_consumers ? Way::in_place : Way::elsewhere, names, m_plan.workload);
     }
 
     void put_in_order()

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "migration/schedule.hpp"
 #include "migration/spare.hpp"
 #include "migration/verdict.hpp"
 
@@ -14,7 +15,6 @@ namespace rmqha::migration {
 struct PlanOptions {
     std::set<std::string> accepted{}; ///< keys of reasons and differences that are no obstacle
     bool named = true;                ///< the user named the queues, so one that stays classic is an obstacle
-    double rate = 1000;               ///< messages moved per second
 };
 
 struct QueueVerdict {
@@ -48,8 +48,10 @@ struct Plan {
     Declarations declarations;                     ///< in place, only the policies that lift the delivery limit
     std::uint64_t messages = 0;                    ///< of queues that are classic and need not stay so
     bool messages_known = true;                    ///< of all of them
-    std::chrono::seconds time_to_move{0};
-    bool ready = true; ///< nothing stands in the way of the migration
+    Workload workload{};
+    std::chrono::seconds time_to_move{0}; ///< of the whole run, for those queues
+    bool stops_consumers = false;         ///< for that time
+    bool ready = true;                    ///< nothing stands in the way of the migration
 };
 
 /// What it takes to make quorum queues of Facts::queues, and what would be different afterwards. Pure.

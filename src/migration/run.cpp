@@ -3,18 +3,26 @@
 #include "base/stop.hpp"
 #include "base/units.hpp"
 #include "migration/broker_vhost.hpp"
-#include "migration/in_place.hpp"
 #include "output/console.hpp"
 #include "procedure/lock.hpp"
 #include "transfer/expiry_guard.hpp"
+#include "transfer/queue_facts.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <span>
 
 namespace rmqha::migration {
 
 namespace {
+
+using Order = session::Workers::Order;
+
+session::Workers workers_for(session::Session& session)
+{
+    return {session, {.command = "queue migrate", .is_shared = transfer::is_shared_request}};
+}
 
 std::string subject_of(std::string const& queue)
 {
@@ -33,19 +41,54 @@ std::string rest_text(std::string const& queue, Contents const& contents)
     return fmt::format("queue \"{}\" still has {}", queue, fmt::join(parts, " and "));
 }
 
-/// An empty one for a queue whose replacement was interrupted.
-QueueVerdict const& verdict_on(Plan const& plan, std::string const& queue)
+/// A queue whose messages go to another vhost.
+struct Draining {
+    std::string queue;
+    std::uint64_t listed = 0; ///< messages, at the beginning
+    bool is_target_full = false;
+    Contents rest{};
+};
+
+std::vector<std::string> present_among(BrokerVhost& vhost, std::vector<std::string> const& queues)
 {
-    static QueueVerdict const k_none{};
-    auto const found = std::ranges::find(plan.queues, queue, &QueueVerdict::name);
-    return found == plan.queues.end() ? k_none : *found;
+    std::vector<std::optional<topology::Queue>> found(queues.size());
+    base::throw_first(vhost.run(queues.size(), [&](std::size_t index) { found[index] = vhost.find(queues[index]); }));
+    std::vector<std::string> present;
+    for (auto const& queue : found) {
+        if (queue) {
+            present.push_back(queue->name);
+        }
+    }
+    return present;
 }
+
+class Verdicts {
+public:
+    explicit Verdicts(Plan const& plan)
+    {
+        for (auto const& one : plan.queues) {
+            m_by_name[one.name] = &one;
+        }
+    }
+
+    /// An empty one for a queue whose replacement was interrupted.
+    QueueVerdict const& on(std::string const& queue) const
+    {
+        auto const found = m_by_name.find(queue);
+        return found == m_by_name.end() ? m_none : *found->second;
+    }
+
+private:
+    std::map<std::string_view, QueueVerdict const*> m_by_name;
+    QueueVerdict m_none{};
+};
 
 /// Their consumers have been stopped, and they may have to wait long for their turn.
 void keep_alive(transfer::ExpiryGuard& expiry, Plan const& plan, std::vector<std::string> const& queues)
 {
+    Verdicts const verdicts(plan);
     for (auto const& queue : queues) {
-        if (verdict_on(plan, queue).expires) {
+        if (verdicts.on(queue).expires) {
             expiry.keep(queue);
         }
     }
@@ -107,18 +150,27 @@ void Run::finish()
     m_journal.write({.node = {}, .to = "finished", .state = "closed"}, m_source.clock.wall());
 }
 
-void Run::check_unused(std::vector<std::string> const& queues, char const* type)
+void Run::check_unused(Plan const& plan, std::vector<std::string> const& queues, char const* type)
 {
-    BrokerVhost vhost(m_source, m_mover);
-    for (auto const& queue : queues) {
-        if (auto const found = vhost.find(queue); found && found->type == type) {
-            vhost.wait_until_unused(queue);
-        }
-    }
+    auto workers = workers_for(m_source);
+    BrokerVhost(workers, m_source, m_mover, plan.workload).wait_until_unused(queues, type);
 }
 
-bool Run::conclude(std::string const& queue, bool complete, char const* outcome)
+void Run::raise(base::Failures const& failures)
 {
+    std::set<std::string> shown;
+    for (auto const& failure : failures) {
+        if (failure && shown.insert(failure->what()).second && shown.size() > 1) {
+            m_source.console.error(failure->what(), failure->hint());
+        }
+    }
+    base::throw_first(failures);
+}
+
+bool Run::conclude(Replacement const& replacement, char const* outcome)
+{
+    auto const& queue = replacement.queue;
+    bool const complete = replacement.progress == Progress::complete;
     m_outcome(queue, complete ? outcome : "some messages remain");
     if (!complete) {
         m_source.console.warn(fmt::format("queue \"{}\" is full, and the other messages wait in \"{}\": start its "
@@ -128,81 +180,102 @@ bool Run::conclude(std::string const& queue, bool complete, char const* outcome)
     return complete;
 }
 
-bool Run::replace(Plan const& plan, std::vector<std::string> const& queues)
+bool Run::run_batches(Replacing const& replacing, Plan const& plan, std::vector<std::string> const& queues)
 {
-    BrokerVhost vhost(m_source, m_mover);
-    Note const note = [this](std::string const& text) { m_source.console.note(text); };
-    bool complete = true;
-    transfer::ExpiryGuard expiry(m_source);
-    keep_alive(expiry, plan, queues);
+    auto workers = workers_for(m_source);
+    BrokerVhost vhost(workers, m_source, m_mover, plan.workload);
     vhost.declare(plan.declarations);
-    for (auto const& queue : queues) {
-        auto progress = Progress::complete;
-        record("replace", subject_of(queue),
-               [&] { progress = replace_queue(vhost, queue, verdict_on(plan, queue).spare, note); });
-        complete = conclude(queue, progress == Progress::complete, "replaced by a quorum queue") && complete;
+    Verdicts const verdicts(plan);
+    auto& clock = m_source.clock;
+    bool complete = true;
+    for (auto const& group : groups_of(queues, plan.workload)) {
+        m_source.stop.throw_if_requested();
+        Batch batch{.queues = {}, .binds_in_order = group.kind == Group::Kind::shards};
+        for (auto const& queue : group.queues) {
+            batch.queues.push_back({.queue = queue, .spare = verdicts.on(queue).spare});
+            m_journal.begin(replacing.step, subject_of(queue), clock.wall());
+        }
+        vhost.set_order(group.kind == Group::Kind::small ? Order::any : Order::kept);
+        replacing.take_steps(vhost, batch, [this](std::string const& text) { m_source.console.note(text); });
+        base::Failures failures;
+        for (auto const& one : batch.queues) {
+            auto const& failure = failures.emplace_back(one.failure);
+            m_journal.end(replacing.step, subject_of(one.queue), clock.wall(), failure ? &*failure : nullptr);
+            complete = !failure && conclude(one, replacing.outcome) && complete;
+        }
+        raise(failures);
     }
     return complete;
+}
+
+bool Run::replace(Plan const& plan, std::vector<std::string> const& queues)
+{
+    transfer::ExpiryGuard expiry(m_source);
+    keep_alive(expiry, plan, queues);
+    return run_batches({replace_queues, "replace", "replaced by a quorum queue"}, plan, queues);
 }
 
 bool Run::restore(Plan const& plan, std::vector<std::string> const& queues)
 {
-    BrokerVhost vhost(m_source, m_mover);
-    Note const note = [this](std::string const& text) { m_source.console.note(text); };
-    bool complete = true;
-    for (auto const& queue : queues) {
-        auto progress = Progress::complete;
-        record("rollback", subject_of(queue),
-               [&] { progress = restore_queue(vhost, queue, note, verdict_on(plan, queue).spare); });
-        complete = conclude(queue, progress == Progress::complete, "rolled back") && complete;
-    }
-    return complete;
+    return run_batches({restore_queues, "rollback", "rolled back"}, plan, queues);
 }
 
 void Run::prepare(session::Session& target, Plan const& plan)
 {
-    record("prepare", fmt::format("vhost \"{}\"", target.settings().vhost),
-           [&] { BrokerVhost(target, m_mover).declare(plan.declarations); });
+    record("prepare", fmt::format("vhost \"{}\"", target.settings().vhost), [&] {
+        auto workers = workers_for(target);
+        BrokerVhost(workers, target, m_mover, plan.workload).declare(plan.declarations);
+    });
 }
 
-bool Run::drain(Direction const& direction, std::vector<std::string> const& queues)
+bool Run::drain(Direction const& direction, std::vector<std::string> queues)
 {
-    BrokerVhost vhost(direction.from, m_mover);
-    std::set<std::string> full;
-    auto const pass = [&](std::string const& queue) {
-        record(direction.step, subject_of(queue), [&] {
-            if (m_mover
-                    .move(direction.from, direction.to,
-                          {.from = queue, .to = queue, .compared = !verdict_on(direction.plan, queue).follows})
-                    .target_full) {
-                full.insert(queue);
-            }
+    auto workers = workers_for(m_source);
+    BrokerVhost from(workers, direction.from, m_mover, direction.plan.workload);
+    BrokerVhost to(workers, direction.to, m_mover, direction.plan.workload);
+    Verdicts const verdicts(direction.plan);
+    if (direction.skips_missing) {
+        queues = present_among(from, queues);
+    }
+    std::vector<Draining> all;
+    for (auto const started = from.now(); auto const& queue : queues) {
+        all.push_back({.queue = queue, .listed = from.listed_messages(queue, started)});
+    }
+    auto const pass = [&](Draining& one) {
+        record(direction.step, subject_of(one.queue), [&] {
+            one.is_target_full =
+                from.move_to(to, {.from = one.queue, .to = one.queue, .compared = !verdicts.on(one.queue).follows},
+                             one.listed > 0 ? Expect::messages : Expect::nothing)
+                    .target_full;
         });
     };
-    std::ranges::for_each(queues, pass);
-    for (auto const& queue : queues) { // one may have dead-lettered into another that was done
-        if (!full.contains(queue) && vhost.contents(queue).ready > 0) {
-            pass(queue);
+    auto const is_small = [](Draining const& one) { return one.listed <= k_small_queue; };
+    auto const large = std::ranges::stable_partition(all, is_small);
+    auto const each = [&](std::span<Draining> part, Order order, std::function<void(Draining&)> const& step) {
+        from.set_order(order);
+        raise(from.run(part.size(), [&](std::size_t index) { step(part[index]); }));
+    };
+    each({all.begin(), large.begin()}, Order::any, pass);
+    each(large, Order::kept, pass);
+    each(all, Order::any, [&](Draining& one) { // one may have dead-lettered into another that was done
+        if (!one.is_target_full && from.usage(one.queue).ready > 0) {
+            pass(one);
         }
-    }
-    auto const waiting = vhost.still_to_arrive(queues); // first: what expires meanwhile is then counted below
+    });
+    auto const waiting = from.still_to_arrive(queues); // first: what expires meanwhile is then counted below
     if (!waiting.empty()) {
         m_source.console.warn(fmt::format(R"({} in vhost "{}" will still arrive in the abandoned queues: run the same )"
                                           "command again after their delay",
                                           waiting_text(waiting), direction.from.settings().vhost));
     }
-    auto const moved = m_source.clock.now();
-    bool complete = waiting.empty();
-    for (auto const& queue : queues) {
-        auto const rest = vhost.contents(queue, moved);
-        bool const empty = rest.is_empty;
-        m_outcome(queue, empty ? direction.outcome : "some messages remain");
-        if (!empty) {
-            m_source.console.warn(rest_text(queue, rest) + (full.contains(queue) ? ": the target is full" : ""));
+    each(all, Order::any, [&, moved = from.now()](Draining& one) { one.rest = from.contents(one.queue, moved); });
+    for (auto const& one : all) {
+        m_outcome(one.queue, one.rest.is_empty ? direction.outcome : "some messages remain");
+        if (!one.rest.is_empty) {
+            m_source.console.warn(rest_text(one.queue, one.rest) + (one.is_target_full ? ": the target is full" : ""));
         }
-        complete = complete && empty;
     }
-    return complete;
+    return waiting.empty() && std::ranges::all_of(all, [](Draining const& one) { return one.rest.is_empty; });
 }
 
 bool Run::move(session::Session& target, Plan const& plan, std::vector<std::string> const& queues)
@@ -214,11 +287,7 @@ bool Run::move(session::Session& target, Plan const& plan, std::vector<std::stri
 
 bool Run::move_back(session::Session& target, Plan const& plan, std::vector<std::string> const& queues)
 {
-    BrokerVhost vhost(target, m_mover);
-    std::vector<std::string> present;
-    std::ranges::copy_if(queues, std::back_inserter(present),
-                         [&](auto const& one) { return vhost.find(one).has_value(); });
-    return drain({target, m_source, plan, "rollback", "messages moved back"}, present);
+    return drain({target, m_source, plan, "rollback", "messages moved back", true}, queues);
 }
 
 } // namespace rmqha::migration

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "base/file.hpp"
+#include "migration/in_place.hpp"
 #include "migration/mover.hpp"
 #include "migration/plan.hpp"
 #include "procedure/journal.hpp"
@@ -28,7 +29,7 @@ public:
     void lock();
     /// Throws Error(no) when one of these queues that has this type has consumers, or messages that a client still
     /// works on.
-    void check_unused(std::vector<std::string> const& queues, char const* type);
+    void check_unused(Plan const& plan, std::vector<std::string> const& queues, char const* type);
 
     bool replace(Plan const& plan, std::vector<std::string> const& queues);
     bool restore(Plan const& plan, std::vector<std::string> const& queues);
@@ -48,11 +49,20 @@ private:
         Plan const& plan;
         char const* step;
         char const* outcome;
+        bool skips_missing = false;
+    };
+    struct Replacing {
+        void (*take_steps)(VhostClient&, Batch&, Note const&);
+        char const* step;
+        char const* outcome;
     };
 
     void record(char const* step, std::string const& subject, std::function<void()> const& work);
-    bool conclude(std::string const& queue, bool complete, char const* outcome);
-    bool drain(Direction const& direction, std::vector<std::string> const& queues);
+    bool run_batches(Replacing const& replacing, Plan const& plan, std::vector<std::string> const& queues);
+    bool conclude(Replacement const& replacement, char const* outcome);
+    /// Throws the first, after showing the others.
+    void raise(base::Failures const& failures);
+    bool drain(Direction const& direction, std::vector<std::string> queues);
 
     session::Session& m_source;
     procedure::Journal m_journal;

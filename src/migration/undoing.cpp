@@ -10,7 +10,7 @@ Plan plan_of_undoing(Facts const& facts, std::vector<std::string> const& begun, 
 {
     topology::Model const model(facts.source);
     Gap const gap(model, facts);
-    Plan plan{.vhost = facts.source.vhost};
+    Plan plan{.vhost = facts.source.vhost, .workload = workload_of(facts), .stops_consumers = true};
     for (auto const& name : facts.queues) {
         auto const& queue = *model.queue(name);
         if (queue.type == "classic" || std::ranges::count(begun, name) > 0) {

@@ -43,17 +43,28 @@ void Journal::write(Line const& line, Wall now) const
 void Journal::record(std::string const& step, std::string const& subject, base::Clock const& clock,
                      std::function<void()> const& work) const
 {
-    auto const write_state = [&](char const* state, std::string const& end) {
-        write({.node = {}, .to = step, .reason = subject + end, .state = state}, clock.wall());
-    };
-    write_state("begun", "");
+    begin(step, subject, clock.wall());
     try {
         work();
     } catch (base::Error const& error) {
-        write_state("failed", std::string(" failed: ") + error.what());
+        end(step, subject, clock.wall(), &error);
         throw;
     }
-    write_state("done", " done");
+    end(step, subject, clock.wall(), nullptr);
+}
+
+void Journal::begin(std::string const& step, std::string const& subject, Wall now) const
+{
+    write({.node = {}, .to = step, .reason = subject, .state = "begun"}, now);
+}
+
+void Journal::end(std::string const& step, std::string const& subject, Wall now, base::Error const* failure) const
+{
+    write({.node = {},
+           .to = step,
+           .reason = subject + (failure != nullptr ? std::string(" failed: ") + failure->what() : " done"),
+           .state = failure != nullptr ? "failed" : "done"},
+          now);
 }
 
 void Journal::read(std::function<void(Line const&, Wall time)> const& take) const

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "base/clock.hpp"
+#include "base/error.hpp"
 #include "base/event_log.hpp"
 
 #include <chrono>
@@ -10,7 +11,7 @@
 namespace rmqha::procedure {
 
 /// What is done to a cluster, as lines of the history of failovers: so that a person can read it, and work that was
-/// interrupted is gone on with. Not thread-safe.
+/// interrupted is gone on with. Thread-safe.
 class Journal {
 public:
     using Wall = std::chrono::system_clock::time_point;
@@ -29,6 +30,9 @@ public:
     /// Runs `work` between a line "begun" and a line "done", or "failed" if it throws Error, which is passed on.
     void record(std::string const& step, std::string const& subject, base::Clock const& clock,
                 std::function<void()> const& work) const;
+    /// Those lines by themselves, for steps that overlap. `failure` may be null.
+    void begin(std::string const& step, std::string const& subject, Wall now) const;
+    void end(std::string const& step, std::string const& subject, Wall now, base::Error const* failure) const;
     /// The lines of this cluster and event, the oldest first.
     void read(std::function<void(Line const&, Wall time)> const& take) const;
     /// Whether a step was begun, and no work has come to a good end since. With a `node`, other nodes do not count.

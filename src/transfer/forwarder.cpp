@@ -120,6 +120,7 @@ std::string Forwarder::forward(amqp::Delivery& delivery, messaging::Message& int
     m_alterations.routing_key += way == Way::key_replaced ? 1U : 0U;
     m_alterations.cc += removes_cc ? 1U : 0U;
     m_alterations.user_id += removes_user_id ? 1U : 0U;
+    m_alterations.by_name += into.exchange.empty() ? 1U : 0U;
     m_alterations.amqp10 += marks.amqp10 ? 1U : 0U;
     if (!marks.delivery_headers && !removes_cc && !removes_user_id && blind_copies.empty()) {
         into.encoded_properties = std::move(delivery.encoded_properties);

@@ -28,6 +28,7 @@ struct Alterations {
     std::uint64_t cc = 0;          ///< header removed
     std::uint64_t user_id = 0;     ///< removed
     std::uint64_t amqp10 = 0;      ///< show that they were converted from AMQP 1.0
+    std::uint64_t by_name = 0;     ///< sent through the default exchange, whether or not they came that way
 };
 
 /// What becomes of routing keys that no exchange routes to the target alone.

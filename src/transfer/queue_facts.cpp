@@ -116,6 +116,14 @@ QueueFacts inspect_for_reading(session::Session& session, session::Amqp& amqp, s
     return facts;
 }
 
+bool is_shared_request(std::string_view url)
+{
+    auto const has = [&](std::string_view part) { return url.find(part) != std::string_view::npos; };
+    return has("/api/policies/") || has("/api/operator-policies/") || has("/api/topic-permissions/") ||
+           url.ends_with("/connections?columns=protocol") ||
+           (has("/api/exchanges/") && !url.ends_with("/bindings/destination"));
+}
+
 std::optional<std::uint64_t> ready_bytes(session::Session& session, QueueFacts const& facts)
 {
     if (facts.ready == 0) {

@@ -38,6 +38,9 @@ QueueFacts inspect_queue(session::Session& session, session::Amqp& amqp, std::st
 /// The same, and finds the type without the management API, too: for a queue that is about to be read.
 QueueFacts inspect_for_reading(session::Session& session, session::Amqp& amqp, std::string const& name);
 
+/// Whether this request of a Move has the same answer for many queues of a vhost, so that their moves may share it.
+bool is_shared_request(std::string_view url);
+
 // What follows needs the management API, and does without an answer.
 
 /// Bytes of the ready messages. Waits until the statistics count at least as many as `facts`, unless consumers take

@@ -62,8 +62,8 @@ TEST_CASE("the default exchange is only known to be unused where the broker coun
             answer(exchange), answer(overview), answer(fmt::format(R"([{{"name":"c","protocol":"{}"}}])", protocol)));
     };
     constexpr auto* k_counting = R"({"rates_mode":"basic","disable_stats":false})";
-    CHECK(used("{}", k_counting, "AMQP 0-9-1") == false);
-    CHECK(used(R"({"message_stats":{"publish_in":1}})", k_counting, "AMQP 0-9-1") == true);
+    CHECK(used("{}", k_counting, "AMQP 0-9-1") == 0U);
+    CHECK(used(R"({"message_stats":{"publish_in":5,"publish_out":2}})", k_counting, "AMQP 0-9-1") == 2U);
     CHECK_FALSE(used("{}", k_counting, "AMQP 1-0").has_value());
     CHECK_FALSE(used("{}", R"({"rates_mode":"none"})", "AMQP 0-9-1").has_value());
     CHECK_FALSE(used("{}", R"({"rates_mode":"basic","disable_stats":true})", "AMQP 0-9-1").has_value());

@@ -26,12 +26,14 @@ public:
         topology::Queue found;
         Keys keys{}; ///< of its bindings
         std::vector<int> messages{};
-        int consumers = 0;
+        std::uint64_t consumers = 0;
     };
 
-    BusyVhost()
+    explicit BusyVhost(std::vector<std::string> const& names = {"jobs"})
     {
-        queues["jobs"] = {.found = classic_jobs(), .keys = {"a"}};
+        for (auto const& name : names) {
+            queues[name] = {.found = {.name = name, .arguments = classic_jobs().arguments}, .keys = {"a"}};
+        }
         publish();
     }
 
@@ -47,10 +49,15 @@ public:
         auto const type = topology::string_in(arguments.at("x-queue-type"));
         queues.try_emplace(queue, Queue{.found = {.name = queue, .type = type, .arguments = arguments}});
     }
-    bool is_idle(std::string const& /*queue*/) override { return false; }
-    bool remove_unused(std::string const& queue) override
+    migration::Usage usage(std::string const& queue) override
     {
         act();
+        return {queues.at(queue).messages.size(), queues.at(queue).consumers};
+    }
+    bool remove_unused(std::string const& queue, base::TimePoint since) override
+    {
+        act();
+        waits.insert(since);
         auto const& there = queues.at(queue);
         bool const unused = there.messages.empty() && there.consumers == 0;
         if (unused) {
@@ -72,6 +79,7 @@ public:
         for (auto const& binding : bindings) {
             act();
             queues.at(binding.destination.name).keys.insert(binding.routing_key);
+            bound.push_back(binding.destination.name);
         }
     }
     void unbind(std::vector<topology::Binding> const& bindings) override
@@ -91,9 +99,15 @@ public:
         act();
         policies.erase(name);
     }
-    migration::Pass move(std::string const& from, std::string const& to) override
+    base::Failures run(std::size_t count, base::Job const& job) override { return base::run_parallel(count, {}, job); }
+    base::TimePoint now() override { return base::TimePoint(std::chrono::seconds(acts)); }
+    void pause(base::milliseconds /*time*/) override { act(); }
+    migration::Pass move(std::string const& from, std::string const& to, migration::Expect /*expect*/) override
     {
         act();
+        if (from == unreadable) {
+            throw base::Error(base::ExitCode::denied, "no permission");
+        }
         if (to == full) {
             return {.target_full = true};
         }
@@ -105,6 +119,10 @@ public:
     std::map<std::string, Queue> queues;
     std::set<std::string> policies;
     std::string full; ///< the queue that refuses what is moved to it
+    std::string unreadable;
+    std::set<base::TimePoint> waits; ///< before deletions
+    std::vector<std::string> bound;
+    bool is_busy = true;
     int published = 0;
     int acts = 0;
     int interrupted_at = 0; ///< before this act; 0: never
@@ -124,14 +142,16 @@ private:
         if (++acts == interrupted_at) {
             throw base::Interrupted{};
         }
-        publish();
+        if (is_busy) {
+            publish();
+        }
     }
 };
 
 void unheard(std::string const& /*text*/) {}
 
 /// Under a policy that has to be kept off the spare queue.
-migration::Progress replace(BusyVhost& vhost)
+migration::Batch batch_of(std::vector<std::string> const& names)
 {
     static auto const k_spare = [] {
         topology::Model const model(
@@ -143,13 +163,38 @@ migration::Progress replace(BusyVhost& vhost)
                                     {.successor = migration::quorum_arguments(classic_jobs().arguments)});
     }();
     REQUIRE(k_spare.shield);
-    return migration::replace_queue(vhost, "jobs", k_spare, unheard);
+    migration::Batch batch;
+    for (auto const& name : names) {
+        batch.queues.push_back({.queue = name, .spare = k_spare});
+        batch.queues.back().spare.shield->name = migration::shield_name(name);
+    }
+    return batch;
+}
+
+migration::Progress progress_of(migration::Batch const& batch)
+{
+    base::throw_first({batch.queues.front().failure});
+    return batch.queues.front().progress;
+}
+
+migration::Progress replace(BusyVhost& vhost)
+{
+    auto batch = batch_of({"jobs"});
+    migration::replace_queues(vhost, batch, unheard);
+    return progress_of(batch);
+}
+
+migration::Progress restore(BusyVhost& vhost)
+{
+    migration::Batch batch{.queues = {{.queue = "jobs"}}};
+    migration::restore_queues(vhost, batch, unheard);
+    return progress_of(batch);
 }
 
 /// All that was published is in the queue.
-bool has_everything(BusyVhost const& vhost)
+bool has_everything(BusyVhost const& vhost, std::string const& queue = "jobs")
 {
-    auto const& messages = vhost.queues.at("jobs").messages;
+    auto const& messages = vhost.queues.at(queue).messages;
     return std::set<int>(messages.begin(), messages.end()).size() == static_cast<std::size_t>(vhost.published);
 }
 
@@ -204,10 +249,10 @@ TEST_CASE("rolling back leaves the classic queue as it was, with every message, 
             vhost.interrupted_at = moment + later;
             bool interrupted = false;
             try {
-                migration::restore_queue(vhost, "jobs", unheard);
+                restore(vhost);
             } catch (base::Interrupted const&) {
                 interrupted = true;
-                migration::restore_queue(vhost, "jobs", unheard);
+                restore(vhost);
             }
             CAPTURE(moment, later);
             CHECK(vhost.queues.size() == 1);
@@ -260,11 +305,66 @@ TEST_CASE("messages that a full quorum queue refuses wait in the spare queue for
     CHECK(has_everything(vhost));
 }
 
+TEST_CASE("the queues of a batch wait together, and the batch can be interrupted anywhere")
+{
+    std::vector<std::string> const names{"a", "b", "c"};
+    BusyVhost whole(names);
+    auto batch = batch_of(names);
+    migration::replace_queues(whole, batch, unheard);
+    CHECK(whole.waits.size() == 2);
+    for (int moment = 1; moment <= whole.acts; ++moment) {
+        BusyVhost vhost(names);
+        vhost.interrupted_at = moment;
+        CHECK_THROWS_AS(migration::replace_queues(vhost, batch, unheard), base::Interrupted);
+        migration::replace_queues(vhost, batch, unheard);
+        CAPTURE(moment);
+        CHECK(vhost.queues.size() == names.size());
+        CHECK(vhost.policies.empty());
+        for (auto const& name : names) {
+            CHECK(vhost.queues.at(name).found.type == "quorum");
+            CHECK(has_everything(vhost, name));
+        }
+    }
+}
+
+TEST_CASE("queues that fail do not hold up the others of their batch")
+{
+    std::vector<std::string> const names{"denied", "used1", "used2", "used3", "fine"};
+    BusyVhost vhost(names);
+    vhost.unreadable = "denied";
+    for (auto const* const name : {"used1", "used2", "used3"}) {
+        vhost.queues.at(name).consumers = 1;
+    }
+    auto batch = batch_of(names);
+    migration::replace_queues(vhost, batch, unheard);
+    for (auto const& one : batch.queues) {
+        CAPTURE(one.queue);
+        CHECK(one.failure.has_value() == (one.queue != "fine"));
+        CHECK(vhost.queues.at(one.queue).found.type == (one.failure ? "classic" : "quorum"));
+        CHECK(has_everything(vhost, one.queue));
+    }
+}
+
+TEST_CASE("shards get their bindings back in order, also if only some of them are busy")
+{
+    std::vector<std::string> const names{"s1", "s2"};
+    BusyVhost vhost(names);
+    vhost.is_busy = false;
+    auto batch = batch_of(names);
+    batch.binds_in_order = true;
+    migration::replace_queues(vhost, batch, [&](std::string const& step) {
+        if (step == "s2: moving messages to s2.rmqha") {
+            vhost.queues.at("s1.rmqha").messages.push_back(0);
+        }
+    });
+    CHECK(vhost.bound == std::vector<std::string>{"s1.rmqha", "s2.rmqha", "s1", "s2"});
+}
+
 TEST_CASE("a replacement that is complete is not rolled back without a plan for that")
 {
     BusyVhost vhost;
     replace(vhost);
-    CHECK_THROWS_WITH(migration::restore_queue(vhost, "jobs", unheard), Catch::Contains("not a classic queue"));
+    CHECK_THROWS_WITH(restore(vhost), Catch::Contains("not a classic queue"));
 }
 
 TEST_CASE("the arguments of a quorum queue are those of the classic one, without what it refuses or misunderstands")

@@ -414,7 +414,39 @@ TEST_CASE("queues for dead letters are migrated first, then those with few messa
     auto const plan = scene.plan();
     CHECK(names_in(plan.queues) == Strings{"dead", "jobs", "big"});
     CHECK(plan.messages == 14'000);
-    CHECK(plan.time_to_move == std::chrono::seconds(14));
+}
+
+TEST_CASE("the time of a migration grows with its queues, their messages, and the distance", "[migration]")
+{
+    Scene scene("4.3.6", {}, Mode::in_place);
+    auto time = scene.plan().time_to_move;
+    auto const has_grown = [&] {
+        auto const before = std::exchange(time, scene.plan().time_to_move);
+        return time > 2 * before;
+    };
+    for (int number = 0; number < 100; ++number) {
+        scene.add({.name = "q" + std::to_string(number)}, "work");
+    }
+    CHECK(has_grown());
+    scene.facts.round_trip = std::chrono::milliseconds(50);
+    CHECK(has_grown());
+    scene.facts.messages["jobs"] = 1'000'000;
+    CHECK(has_grown());
+    CHECK(scene.plan().stops_consumers);
+}
+
+TEST_CASE("a plan for another vhost names the queues and exchanges that stay behind", "[migration]")
+{
+    Scene scene("4.3.6", {}, Mode::elsewhere);
+    scene.facts.source.exchanges.push_back({.name = "payments"});
+    scene.add({.name = "refunds", .type = "quorum"}, "payments", 7);
+    scene.facts.others = {"refunds"};
+    scene.facts.is_whole_vhost = true;
+    auto const plan = scene.plan();
+    REQUIRE(plan.differences.size() == 2);
+    CHECK_THAT(plan.differences.front().text, Catch::Contains("stays here with 7 messages"));
+    CHECK(plan.differences.back().object.name == "payments");
+    CHECK(plan.obstacles.empty());
 }
 
 TEST_CASE("no delivery limit is a policy that lasts through an upgrade, if the user may set one", "[migration]")

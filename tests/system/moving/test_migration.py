@@ -1,0 +1,161 @@
+"""Many queues are migrated at once: on three nodes, beside a publisher, at limits, and with kills."""
+import collections
+import random
+import signal
+import threading
+
+import pika
+import pytest
+
+from lab.cluster import Cluster
+from lab.program import Program
+from lab.wait import wait_until
+from lab.witness import Client, take_all
+
+IN_PLACE = "queue migrate --in-place --yes --accept declare --delivery-limit unlimited"
+BACKLOG = 20
+PERSISTENT = pika.BasicProperties(delivery_mode=2)
+
+
+@pytest.fixture(scope="module")
+def cluster(program, version):
+    with Cluster.up(program, "migration", version, nodes=3, plugins=["rabbitmq_consistent_hash_exchange"]) as made:
+        yield made
+
+
+def fill(vhost, count):
+    """Each queue gets the numbers below BACKLOG, by its name as the key."""
+    names, channel = [f"q{number}" for number in range(count)], vhost.client.channel
+    channel.exchange_declare("events", durable=True)
+    for name in names:
+        channel.queue_declare(name, durable=True, arguments={"x-queue-type": "classic"})
+        channel.queue_bind(name, "events", name)
+        for number in range(BACKLOG):
+            channel.basic_publish("events", name, str(number), PERSISTENT)
+    return names
+
+
+def numbers_in(vhost, name):
+    return [int(body) for _, _, body in take_all(vhost.client.channel, name)]
+
+
+def assert_intact(vhost, names, kind="quorum"):
+    assert vhost.queue_types() == dict.fromkeys(names, kind)
+    assert {name: numbers_in(vhost, name) for name in names} == dict.fromkeys(names, list(range(BACKLOG)))
+
+
+def kill_after(process, lines):
+    """Returns whether it was still running."""
+    process.prints("\n", lines)
+    process.kill()
+    return process.wait() == -signal.SIGKILL
+
+
+class Publisher(threading.Thread):
+    """Goes round the queues with confirms, and goes on with their numbers."""
+
+    def __init__(self, vhost, names):
+        super().__init__(daemon=True)
+        self.client, self.next, self.ended = Client(vhost), dict.fromkeys(names, BACKLOG), threading.Event()
+        self.confirmed = {name: set(range(BACKLOG)) for name in names}
+        self.start()
+
+    def run(self):
+        while not self.ended.is_set():
+            for name, number in self.next.items():
+                self.next[name] += 1
+                try:
+                    self.client.channel.basic_publish("events", name, str(number), PERSISTENT, mandatory=True)
+                    self.confirmed[name].add(number)
+                except pika.exceptions.NackError:
+                    pass
+                self.ended.wait(0.01)
+
+    def stop(self):
+        assert self.is_alive()  # a message without a route would have ended it
+        self.ended.set()
+        self.join()
+
+
+def test_a_batch_keeps_order_and_exchange_spreads_its_leaders_and_can_be_undone(vhost):
+    names = fill(vhost, 30)
+    vhost.rmqha(IN_PLACE, "--all")
+    assert len({queue["node"] for queue in vhost.cluster.api("GET", f"queues/{vhost.path}?disable_stats=true")}) == 3
+    vhost.rmqha(IN_PLACE, "--rollback", *names)
+    assert {method.exchange for method, _, _ in take_all(vhost.client.channel, names.pop())} == {"events"}
+    vhost.client.channel.queue_delete("q29")
+    assert_intact(vhost, names, "classic")
+
+
+def test_ten_kills_at_random_moments_lose_nothing(vhost, seed):
+    names, dice = fill(vhost, 50), random.Random(seed)
+    publisher, kills = Publisher(vhost, names), 0
+    while kills < 10:
+        if kill_after(vhost.rmqha.start(IN_PLACE, "--all", "--accept", "default-exchange"), dice.randint(2, 220)):
+            kills += 1
+        else:
+            vhost.rmqha(IN_PLACE, "--rollback", "--accept", "default-exchange", *names)
+    vhost.rmqha(IN_PLACE, "--all", "--accept", "default-exchange")
+    publisher.stop()
+    assert vhost.queue_types() == dict.fromkeys(names, "quorum")
+    assert not [line for line in vhost.definitions() if "rmqha.move" in line or "rmqha-spare" in line]
+    arrived = {name: collections.Counter(numbers_in(vhost, name)) for name in names}
+    assert {name: publisher.confirmed[name] - arrived[name].keys() for name in names} == dict.fromkeys(names, set())
+    repeating = [name for name in names if any(arrived[name][number] > 1 for number in range(BACKLOG))]
+    print(sum(map(len, arrived.values())), "messages,", sum(one.total() - len(one) for one in arrived.values()), "repeats;",
+          len(repeating), "queues repeat their backlog")
+    # A kill repeats at most what the eight running moves have in flight.
+    assert sum(max(arrived[name][number] for number in range(BACKLOG)).bit_length() - 1 for name in repeating) <= 8 * kills
+
+
+@pytest.mark.parametrize("lines, way, kind", [(2, [], "quorum"), (4, [], "quorum"), (4, ["--rollback"], "classic")])
+def test_what_an_earlier_release_left_interrupted_is_finished_or_undone(vhost, pytestconfig, lines, way, kind):
+    if not pytestconfig.option.earlier:
+        pytest.skip("needs the program of an earlier release: --earlier")
+    names = fill(vhost, 1)
+    earlier = Program(pytestconfig.option.earlier, *vhost.rmqha.command[1:])
+    assert kill_after(earlier.start(IN_PLACE, "--all"), lines)
+    assert "q0.rmqha" in vhost.queue_types()
+    vhost.rmqha(IN_PLACE, "--all", "--resume", *way)
+    assert vhost.queue_types() == {"q0": kind}
+    assert set(numbers_in(vhost, *names)) == set(range(BACKLOG))
+
+
+@pytest.mark.parametrize("limit, value", [("max-connections", 6), ("max-queues", 13)])
+def test_a_limit_of_the_vhost_only_slows_it_down(vhost, limit, value):
+    names = fill(vhost, 12)
+    vhost.cluster.api("PUT", f"vhost-limits/{vhost.path}/{limit}", {"value": value})
+    vhost.rmqha(IN_PLACE, "--all")
+    assert_intact(vhost, names)
+
+
+def test_keys_stay_with_their_shards(vhost):
+    names, channel = [f"shard{number}" for number in range(12)], vhost.client.channel
+    channel.exchange_declare("ring", "x-consistent-hash", durable=True)
+    for name in names:
+        channel.queue_declare(name, durable=True, arguments={"x-queue-type": "classic"})
+        channel.queue_bind(name, "ring", "1")
+
+    def publish():
+        for key in range(100):
+            channel.basic_publish("ring", f"key{key}", str(key), PERSISTENT)
+
+    publish()
+    vhost.rmqha(IN_PLACE, "--all")
+    publish()
+    assert {count for name in names for count in collections.Counter(numbers_in(vhost, name)).values()} == {2}
+
+
+def test_only_other_publishers_make_the_default_exchange_an_objection(vhost):
+    def routed():
+        return vhost.cluster.api("GET", f"exchanges/{vhost.path}/amq.default").get("message_stats", {}).get("publish_out", 0)
+
+    names, channel = fill(vhost, 1), vhost.client.channel
+    channel.queue_declare("twin", durable=True, arguments={"x-queue-type": "classic"})
+    channel.queue_bind("twin", "events", "q0")  # so that no exchange leads to q0 alone
+    vhost.rmqha(IN_PLACE, *names)
+    own = wait_until("its own messages are counted", lambda: routed() >= BACKLOG and routed())
+    vhost.rmqha(IN_PLACE, "--rollback", "--dry-run", *names)
+    channel.basic_publish("", "q0", "0")
+    wait_until("this one is counted", lambda: routed() > own)
+    assert "--accept default-exchange" in vhost.rmqha(IN_PLACE, "--rollback", *names, exits=1).flat
