@@ -42,6 +42,7 @@ add_pytest(agreement-oracle agreement-oracle oracles/agreement -k "not (main and
 add_pytest(current-applications current-applications system/applications -m current)
 add_pytest(zones zones system/zones)
 add_pytest(symptoms symptoms system/symptoms)
+add_pytest(costs costs system/costs)
 foreach(suite applications bystanders flow sites upgrade)
     add_pytest(${suite}-oracle ${suite}-oracle oracles/${suite})
 endforeach()

@@ -13,12 +13,13 @@ def as_it_comes(stream):
 
 
 class Proxy:
-    """Leads from its `port` to the port `target`. `requests` turns a client's stream into the pieces to pass on."""
+    """Leads from its `port` to the port `target`. `requests` turns a client's stream into the pieces to pass on,
+    and `answers` the server's."""
 
-    def __init__(self, target, requests=as_it_comes):
+    def __init__(self, target, requests=as_it_comes, answers=as_it_comes):
         self.listener = socket.create_server(("127.0.0.1", 0))
         self.port, self.sockets, self.frozen = self.listener.getsockname()[1], [self.listener], set()
-        in_background(self._accept, target, requests)
+        in_background(self._accept, target, requests, answers)
 
     def freeze(self):
         """The connections that are open now carry nothing from now on."""
@@ -27,13 +28,13 @@ class Proxy:
     def stop(self):
         self._hang_up(*self.sockets)
 
-    def _accept(self, target, requests):
+    def _accept(self, target, requests, answers):
         with contextlib.suppress(OSError):  # it is stopped
             while True:
                 ends = self.listener.accept()[0], socket.create_connection(("127.0.0.1", target))
                 self.sockets += ends
                 in_background(self._pass_on, *ends, requests)
-                in_background(self._pass_on, *reversed(ends), as_it_comes)
+                in_background(self._pass_on, *reversed(ends), answers)
 
     def _pass_on(self, source, target, pieces):
         with contextlib.suppress(OSError), source.makefile("rb") as stream:
