@@ -203,7 +203,8 @@ seconds, and the stream does not count as healthy; *--wait* waits for them.
 Shows the way of a queue's messages on one page: publishers, bindings, limits, consumers, shovels and federation links, its
 balance, and the errors of its clients in the logs; see *MESSAGE FLOW* and *LOGS* in *rmqha-monitor*(1). It ends with the place where the messages stop, and the next command. Rates are from the broker's samples of the last
 minute; the time until the queue is empty or full is from the last 20 seconds. The broker does not report which queue a
-connection publishes to, so the busiest publishers of the vhost are shown.
+connection publishes to, so the busiest publishers of the vhost are shown. The broker takes seconds to list thousands of
+channels, so with more than 1,000 they are shown only if some messages are unroutable.
 
 Before *why* or *status* call a queue fine, they run the rules of *monitor check*, and those of *monitor audit* and *policy
 lint* that are about lost or stranded messages. If messages flow despite such a finding, *why* says "At risk", and exits with 0.
@@ -618,7 +619,12 @@ were ready at the start. A stream is read up to the end that it had at the start
 
 Some messages cannot be read: those that wait for a delayed retry or for a dead-letter queue, and compressed batches in
 a stream. rmqha compares what it has read with the broker's count, says how many the file lacks (in JSON:
-_unreadable_), and exits with 3 unless you add *--accept unreadable-messages*.
+_unreadable_), and exits with 3 unless you add *--accept unreadable-messages*. So do *move* and *copy* if they leave
+delayed messages behind.
+
+The broker also counts the offsets that consumers store in a stream. They are neither dumped nor copied. To tell them
+from compressed batches, rmqha reads the stream again over the stream protocol, at the same hosts and with the same
+login. Where it reaches no stream listener, it counts them as unreadable.
 
 *-o*, *--output* _FILE_
 	@help.
@@ -701,12 +707,17 @@ exchange type. Messages are moved as by *move*; see there for what changes for c
 *ready after a setting*: the brokers need a setting, or the vhost needs a policy; the plan shows which.++
 *not known*: the broker did not answer a question, or rmqha does not know an argument or a policy key.++
 *clients must change*: the programs concerned are listed by user, address and connection name.++
-*would behave differently*: for example, quorum queues handle priorities differently before RabbitMQ 4.3.++
+*would behave differently*: for example, quorum queues have fewer priorities before RabbitMQ 4.3, and from then on
+	a message without a priority counts as 4.++
 *stays classic*: the queue is exclusive, auto-delete, transient or named by the broker, or it belongs to MQTT, STOMP
 	or a federation link.++
 *not classic*: there is nothing to migrate.
 
 	A queue whose node is down is skipped, and the others are migrated; the exit code is then 3.
+
+	The plan estimates how long the migration takes, which in place is how long the consumers are stopped. It goes by
+	the numbers of queues, bindings and messages, and by the round trip to the cluster. It assumes messages of a few
+	kilobytes, and brokers that are not overloaded.
 
 *--to-version* _VERSION_
 	With *--plan*: plan for a cluster with this RabbitMQ version. Without *--in-place*, *--to-vhost* or
@@ -774,8 +785,9 @@ exchanges and connections, and names the setting or client version that each nee
 that are connected, and says so if a queue has none: plan while they run.
 
 *Bindings* are copied with the exact types of their arguments. A queue with a binding that cannot be reproduced is not
-migrated. Behind a consistent-hash exchange, routing keys may map to different queues afterwards, because the broker
-does not report the order of the bindings. RabbitMQ cannot list a binding that has both arguments and a "~" in its
+migrated. Behind a consistent-hash exchange, the queues are bound in the order of their names, with q2 before q10. If
+they were first bound in another order, which the broker does not report, routing keys map to different queues
+afterwards. RabbitMQ cannot list a binding that has both arguments and a "~" in its
 routing key: in such a vhost *migrate* stops with HTTP status 500, before anything is changed.
 
 *Messages.* For messages to keep their routing keys, the user needs permissions on the temporary exchange of *move*.
@@ -786,12 +798,20 @@ AMQP 1.0 clients in the vhost raise an objection, because their messages lose fi
 running. Both queues are briefly bound at the same time, so no message is lost, but messages published during that
 overlap arrive twice, and some arrive out of order.
 
+Up to 200 queues take each step together, so that they share its waits; with max-queues, at most half as many as it
+leaves room for. Eight queues are worked on at once, over up to 30 connections. Queues with more than 1,000 messages
+take turns, and so do all of them at a connection limit. A queue that fails does not hold up the rest of its batch, but
+no further batch begins. If rmqha is killed, the messages that were in flight may arrive twice: at most 1,000 for each
+of those eight queues. Until the command is run again, the messages of the batch may wait in the spare queues, so do
+not start the consumers. A rollback waits 6 seconds for each batch, because a quorum queue reports unacknowledged
+messages only that often.
+
 - Consumers must be stopped. *migrate* waits 15 seconds for unacknowledged messages, then refuses and names the
   clients that still hold any. A queue is deleted only when it has neither ready nor unacknowledged messages.
 - Messages sent through the default exchange cannot be redirected, and those sent at the moment of the replacement are
-  lost. Unless the broker's statistics show that nobody in the vhost has used the default exchange, pause those
-  publishers and add *--accept* default-exchange. If dead letters arrive through the default exchange, add *--accept*
-  dead-letters.
+  lost. Unless the broker's statistics show that nobody in the vhost has sent a message to a queue that way, other than
+  this user's migrations, pause those publishers and add *--accept* default-exchange. If dead letters arrive through the
+  default exchange, add *--accept* dead-letters.
 - Messages keep their exchange only if nothing is published during the migration. Otherwise their order comes first.
 - The spare queue has no limits. If a policy would set limits on it, rmqha overrides that policy with a temporary one,
   rmqha-spare-_QUEUE_; this needs the tag policymaker. A message that reaches its own expiration in the spare queue is
@@ -805,6 +825,8 @@ overlap arrive twice, and some arrive out of order.
   exchanges, alternate and dead-letter exchanges, bindings and policies. Quorum queues and streams on these routes are
   declared, but their messages are not moved. A classic queue on these routes raises an objection unless it is
   migrated too. Objects that already exist in the target are not changed.
+- Other quorum queues and streams stay behind with their messages, and so do exchanges that lead to no migrated queue.
+  The plan and the run name them.
 - Users, permissions, shovels and federation upstreams are not copied; the plan lists the shovels and upstreams.
 - Each run moves the messages that a queue holds when rmqha gets to it, but no more than the target has room for. The
   exit code is 3 while messages remain, unacknowledged ones included. Repeat the command until no publisher uses the
