@@ -19,7 +19,8 @@ class Visitor(Background):
 
     def work(self):
         while not self.stopping.wait(1):
-            with contextlib.suppress(pika.exceptions.AMQPError), self.vhost.cluster.connect(self.vhost.name, self.login) as connection:
+            with contextlib.suppress(pika.exceptions.AMQPError), \
+                    self.vhost.cluster.connect(self.vhost.name, self.login) as connection:
                 self.job(connection.channel())
 
 
@@ -62,7 +63,8 @@ class DeadLettersAreHeld(Scene):
     code, why = "QUEUE-DEAD-LETTERS", r"stops at the limits: it keeps"
 
     def start(self):
-        self.queue(kind="quorum", dead_letter_exchange="amq.direct", dead_letter_strategy="at-least-once", overflow="reject-publish")
+        self.queue(kind="quorum", dead_letter_exchange="amq.direct", dead_letter_strategy="at-least-once",
+                   overflow="reject-publish")
         self.traffic(every_fourth("reject"))
 
 

@@ -45,7 +45,8 @@ def test_the_first_run_shows_each_trouble_and_warns_of_no_healthy_workload(clust
                 scene.start()
                 running.append(scene)
         for scene in running:
-            wait_until(f"statistics of {scene}", lambda: all("consumers" in queue for queue in cluster.api("GET", f"queues/{scene.vhost.name}")))
+            wait_until(f"statistics of {scene}",
+                       lambda: all("consumers" in queue for queue in cluster.api("GET", f"queues/{scene.vhost.name}")))
         unseen = {(scene, with_logs) for scene in running for with_logs in (False, True)}
 
         def look():
