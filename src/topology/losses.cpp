@@ -20,7 +20,7 @@ namespace {
 constexpr base::milliseconds k_losses_timeout = std::chrono::seconds(10);
 
 /// By queue: its messages and bytes in the first answer.
-using FirstFigures = std::map<std::string, std::pair<base::Told<std::uint64_t>, base::Told<std::uint64_t>>>;
+using FirstFigures = std::map<std::string, std::pair<std::uint64_t, std::uint64_t>>;
 
 /// Only the statistics have these. They count if they have as many messages as the count, or are newer than it: the
 /// length of a busy queue goes up and down.
@@ -33,12 +33,16 @@ void add_statistics(session::Management& api, std::string const& vhost, policy::
         if (found == contents.end()) {
             return;
         }
-        std::pair const figures(management::number(queue, "messages_ready"),
-                                management::number(queue, "message_bytes_ready"));
-        auto const& earlier = first.try_emplace(found->first.second, figures).first->second;
-        if (figures.first >= found->second.messages || (earlier.first && figures != earlier)) {
+        auto const messages = management::number(queue, "messages_ready");
+        auto const bytes = management::number(queue, "message_bytes_ready");
+        bool is_newer = false;
+        if (messages && bytes) {
+            std::pair const figures(*messages, *bytes);
+            is_newer = first.try_emplace(found->first.second, figures).first->second != figures;
+        }
+        if (messages >= found->second.messages || is_newer) {
             auto& content = found->second;
-            content.bytes = management::number(queue, "message_bytes_ready");
+            content.bytes = bytes;
             content.segments = management::number(queue, "segments");
             content.consumers = content.consumers ? content.consumers : management::number(queue, "consumers");
         }
