@@ -728,8 +728,8 @@ exchange type. Messages are moved as by *move*; see there for what changes for c
 	of these: this option, a limit set by policy, a dead-letter exchange that leads to a queue, or *--accept*
 	x-delivery-limit. A number becomes the argument x-delivery-limit, which clients that declare the quorum queue must
 	give too. For _unlimited_, the migration adds a policy, so that plain declarations work. On RabbitMQ 3 its limit is
-	1,000,000,000, which keeps the default of RabbitMQ 4 away after an upgrade. Before RabbitMQ 3.12, or without the
-	tag policymaker, there is no such policy: RabbitMQ 4 gets the argument -1, and RabbitMQ 3 nothing.
+	1,000,000,000, which keeps the default of RabbitMQ 4 away after an upgrade. The policy needs RabbitMQ 3.12 and the
+	tag policymaker. Without it, a queue gets the argument x-delivery-limit=-1 on RabbitMQ 4, and needs none on RabbitMQ 3.
 
 *--relaxed*
 	State that all nodes already accept redeclarations with different arguments
@@ -787,7 +787,7 @@ that are connected, and says so if a queue has none: plan while they run.
 *Bindings* are copied with the exact types of their arguments. A queue with a binding that cannot be reproduced is not
 migrated. Behind a consistent-hash exchange, the queues are bound in the order of their names, with q2 before q10. If
 they were first bound in another order, which the broker does not report, routing keys map to different queues
-afterwards. RabbitMQ cannot list a binding that has both arguments and a "~" in its
+afterwards; the plan says so, and needs no *--accept* for it. RabbitMQ cannot list a binding that has both arguments and a "~" in its
 routing key: in such a vhost *migrate* stops with HTTP status 500, before anything is changed.
 
 *Messages.* For messages to keep their routing keys, the user needs permissions on the temporary exchange of *move*.
@@ -807,11 +807,13 @@ not start the consumers. A rollback waits 6 seconds for each batch, because a qu
 messages only that often.
 
 - Consumers must be stopped. *migrate* waits 15 seconds for unacknowledged messages, then refuses and names the
-  clients that still hold any. A queue is deleted only when it has neither ready nor unacknowledged messages.
+  clients that still hold any. A queue is deleted only when it has neither ready nor unacknowledged messages. A quorum
+  queue goes on counting a consumer whose node is down: start that node before a rollback.
 - Messages sent through the default exchange cannot be redirected, and those sent at the moment of the replacement are
   lost. Unless the broker's statistics show that nobody in the vhost has sent a message to a queue that way, other than
   this user's migrations, pause those publishers and add *--accept* default-exchange. If dead letters arrive through the
-  default exchange, add *--accept* dead-letters.
+  default exchange, add *--accept* dead-letters. For one hour, an unfinished migration goes on with the result of its
+  own check.
 - Messages keep their exchange only if nothing is published during the migration. Otherwise their order comes first.
 - The spare queue has no limits. If a policy would set limits on it, rmqha overrides that policy with a temporary one,
   rmqha-spare-_QUEUE_; this needs the tag policymaker. A message that reaches its own expiration in the spare queue is
@@ -920,7 +922,7 @@ Z:
 
 *65*
 	*declare*: the queue exists with other arguments, or the arguments are invalid. *sync*: this broker does not
-	support mirrored queues. *delete*: the broker refused every deletion. *load*: the file is damaged.
+	support mirrored queues. *delete*: every deletion was refused, as by *--if-empty*. *load*: the file is damaged.
 	*dump*, *--save*: _FILE_.part is left from a run for other queues, or from another command.
 
 *69*

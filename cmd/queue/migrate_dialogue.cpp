@@ -182,7 +182,13 @@ bool execute(Context& context, PlannedMigration const& planned, migration::Run& 
 {
     auto const& way = planned.way;
     if (way.in_place) {
-        return way.rollback ? run.restore(planned.plan, queues) : run.replace(planned.plan, queues);
+        try {
+            return way.rollback ? run.restore(planned.plan, queues) : run.replace(planned.plan, queues);
+        } catch (base::Interrupted const&) {
+            context.console.warn("messages may wait in the spare queues QUEUE.rmqha: keep the consumers stopped, and "
+                                 "run the same command again");
+            throw;
+        }
     }
     if (way.rollback) {
         bool const complete = run.move_back(*planned.target, planned.plan, queues);

@@ -114,7 +114,7 @@ std::string held_text(Facts const& facts, std::string const& queue)
 {
     auto const found = facts.messages.find(queue);
     return found == facts.messages.end() || found->second == 0
-               ? "any messages in it stay here"
+               ? "any messages stay here"
                : fmt::format("it stays here with {}", base::counted(found->second, "message"));
 }
 
@@ -125,16 +125,15 @@ void add_left_behind(Reach const& reach, Facts const& facts, Models const& model
     for (auto const& name : facts.others) {
         auto const* const queue = models.before.queue(name);
         if (!companions.contains(queue) && !original_of(*queue)) {
-            found.push_back(
-                {.impact = Impact::note,
-                 .object = {Kind::queue, name},
-                 .key = k_left_behind,
-                 .text = fmt::format("not a classic queue, so it is not migrated: {}", held_text(facts, name)),
-                 .remedy = fmt::format("{} its messages with `rmqha queue {}`.",
-                                       models.after.queue(name) == nullptr
-                                           ? "Declare and bind it in the target, then transfer"
-                                           : "Transfer",
-                                       queue->type == "stream" ? "copy" : "move")});
+            found.push_back({.impact = Impact::note,
+                             .object = {Kind::queue, name},
+                             .key = k_left_behind,
+                             .text = fmt::format("only classic queues are migrated; {}", held_text(facts, name)),
+                             .remedy = fmt::format("{} its messages with `rmqha queue {}`.",
+                                                   models.after.queue(name) == nullptr
+                                                       ? "Declare and bind it in the target, then transfer"
+                                                       : "Transfer",
+                                                   queue->type == "stream" ? "copy" : "move")});
         }
     }
     for (auto const& exchange : facts.source.exchanges) {

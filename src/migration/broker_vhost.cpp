@@ -295,11 +295,12 @@ bool BrokerVhost::remove_unused(std::string const& queue, base::TimePoint since)
         return topology::Counter(session, k_request_time).count(m_vhost, queue).is_gone;
     }
     bool const is_classic = found->type == "classic";
+    bool const is_spare = original_of(*found).has_value();
     // No client consumes from a spare queue. What one holds of another quorum queue shows only at its next tick.
-    auto const settled = since + (is_classic || original_of(*found) ? k_in_flight_time : k_tick_time);
+    auto const settled = since + (is_classic || is_spare ? k_in_flight_time : k_tick_time);
     session.clock.sleep_until(settled, session.stop);
     if (is_classic || !is_listed_as_empty(queue, settled)) {
-        if (auto const rest = count(queue, since); !rest.is_empty || rest.consumers > 0) {
+        if (auto const rest = count(queue, since); !rest.is_empty || (rest.consumers > 0 && !is_spare)) {
             return false;
         }
     }
@@ -402,10 +403,12 @@ Pass BrokerVhost::move(std::string const& from, std::string const& to, Expect ex
     return move_to(*this, {.from = from, .to = to, .in_place = true}, expect);
 }
 
-/// Also a move of nothing removes a relay that was left.
 Pass BrokerVhost::move_to(BrokerVhost& target, Mover::Queues const& queues, Expect expect)
 {
-    if (expect == Expect::nothing && !m_workload.relayed.contains(queues.to) && usage(queues.from).ready == 0) {
+    if (expect == Expect::nothing && usage(queues.from).ready == 0) {
+        if (m_workload.relayed.contains(queues.to)) {
+            transfer::remove_relay(target.session_for(queues.to), {m_vhost, queues.from, queues.to});
+        }
         return {};
     }
     auto mover = m_mover;

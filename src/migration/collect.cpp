@@ -90,11 +90,12 @@ Facts get_facts(session::Session& source, Mode mode)
     if (mode == Mode::in_place) {
         auto const routed = read_default_exchange_use(
             api.get(management::path_of("/api/exchanges", vhost, "amq.default")), settings, connections);
+        OwnMessages const own(source.settings());
         if (routed) {
-            facts.default_exchange_used = *routed > 0 && *routed != OwnMessages(source.settings()).count();
+            facts.default_exchange_used = *routed > 0 && *routed != own.count() && !own.has_unfinished_run();
         }
         if (routed == 0U) { // the broker has begun to count anew
-            OwnMessages(source.settings()).reset();
+            own.reset();
         }
         if (auto const most = read_max_queues(api.get("/api/vhost-limits/" + base::percent_encoded(vhost)))) {
             facts.queue_room = *most - std::min<std::uint64_t>(*most, facts.source.queues.size());

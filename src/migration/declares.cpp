@@ -47,7 +47,8 @@ std::optional<Reason> declare_objection(Successor const& queue, Facts const& fac
                                                                     : untyped_passes ? "with x-queue-type classic"
                                                                                      : "as a classic queue");
     if (!facts.relaxed) {
-        reason.remedy = "Set relaxed_checks_on_redeclaration on all nodes, as --plan shows, then add --relaxed.";
+        reason.remedy = "Set relaxed_checks_on_redeclaration in rabbitmq.conf on all nodes (the plan has the line), "
+                        "then add --relaxed.";
         reason.setting = k_relaxed_setting;
     }
     if (!untyped_passes && type != "classic") {

@@ -73,8 +73,8 @@ base::Error not_emptied(std::string const& queue, Handover reason, std::string c
                             state)};
     }
     return {base::ExitCode::unavailable, fmt::format("queue \"{}\" still receives messages, or has consumers", queue),
-            fmt::format("{} Messages sent through the default exchange cannot be redirected. Stop these publishers and "
-                        "all consumers, then run the same command again.",
+            fmt::format("{} Stop its consumers, and the publishers that use the default exchange: `rmqha queue why` "
+                        "shows them. Then run the same command again.",
                         state)};
 }
 
@@ -288,7 +288,7 @@ private:
         if (m_vhost.move(from, to, expect).target_full) {
             job.handover = Handover::target_full;
         }
-        job.has_consumers = m_vhost.usage(from).consumers > 0;
+        job.has_consumers = source == Source::queue && m_vhost.usage(from).consumers > 0;
     }
 
     /// Deletes the sources, after one wait for all of them.

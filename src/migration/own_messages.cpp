@@ -41,4 +41,26 @@ void OwnMessages::reset() const
     std::filesystem::remove(m_file, ignored);
 }
 
+void OwnMessages::begin_run() const
+{
+    if (!has_unfinished_run()) {
+        std::error_code ignored;
+        std::filesystem::create_directories(m_file.parent_path(), ignored);
+        std::ofstream(m_run_file) << '\n';
+    }
+}
+
+void OwnMessages::end_run() const
+{
+    std::error_code ignored;
+    std::filesystem::remove(m_run_file, ignored);
+}
+
+bool OwnMessages::has_unfinished_run() const
+{
+    std::error_code error;
+    auto const begun = std::filesystem::last_write_time(m_run_file, error);
+    return !error && std::filesystem::file_time_type::clock::now() - begun < std::chrono::hours(1);
+}
+
 } // namespace rmqha::migration

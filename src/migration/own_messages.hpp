@@ -18,8 +18,15 @@ public:
     void add(std::uint64_t messages) const;
     void reset() const;
 
+    /// A kill, of rmqha or of a node, spoils the count. So a run that has found no other publishers leaves word of it,
+    /// which holds for an hour unless the run finishes.
+    void begin_run() const;
+    void end_run() const;
+    bool has_unfinished_run() const;
+
 private:
     std::filesystem::path m_file;
+    std::filesystem::path m_run_file = m_file.string() + ".run";
 };
 
 } // namespace rmqha::migration

@@ -1,8 +1,10 @@
 #include "migration/run.hpp"
 
+#include "base/first_few.hpp"
 #include "base/stop.hpp"
 #include "base/units.hpp"
 #include "migration/broker_vhost.hpp"
+#include "migration/own_messages.hpp"
 #include "output/console.hpp"
 #include "procedure/lock.hpp"
 #include "transfer/expiry_guard.hpp"
@@ -18,6 +20,8 @@ namespace rmqha::migration {
 namespace {
 
 using Order = session::Workers::Order;
+
+constexpr std::size_t k_most_named = 10;
 
 session::Workers workers_for(session::Session& session)
 {
@@ -117,7 +121,7 @@ std::vector<std::string> ready_queues(Plan const& plan)
     }
     if (first != nullptr) {
         throw base::Error(
-            base::ExitCode::no, fmt::format("not ready: {}", fmt::join(objections, ", ")),
+            base::ExitCode::no, "not ready: " + base::first_few(objections, k_most_named),
             fmt::format("Nothing was changed. The first objection: {}. Add --plan to see all of them{}.", first->text,
                         first->acceptable ? ", or --accept " + first->key + " to override this one" : ""));
     }
@@ -147,6 +151,7 @@ void Run::record(char const* step, std::string const& subject, std::function<voi
 
 void Run::finish()
 {
+    OwnMessages(m_source.settings()).end_run();
     m_journal.write({.node = {}, .to = "finished", .state = "closed"}, m_source.clock.wall());
 }
 
@@ -185,6 +190,9 @@ bool Run::run_batches(Replacing const& replacing, Plan const& plan, std::vector<
     auto workers = workers_for(m_source);
     BrokerVhost vhost(workers, m_source, m_mover, plan.workload);
     vhost.declare(plan.declarations);
+    if (plan.workload.default_exchange_used == false) {
+        OwnMessages(m_source.settings()).begin_run();
+    }
     Verdicts const verdicts(plan);
     auto& clock = m_source.clock;
     bool complete = true;

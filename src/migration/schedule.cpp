@@ -44,7 +44,10 @@ constexpr Costs k_elsewhere{.queue = 0.03, .round_trips = 30, .binding = 0.002, 
 
 Workload workload_of(Facts const& facts)
 {
-    Workload workload{.relayed = facts.relayed, .queue_room = facts.queue_room, .round_trip = facts.round_trip};
+    Workload workload{.relayed = facts.relayed,
+                      .queue_room = facts.queue_room,
+                      .round_trip = facts.round_trip,
+                      .default_exchange_used = facts.default_exchange_used};
     std::map<std::string, std::string> owners; // of a queue: itself, or the one that it is the spare queue of
     for (auto const& queue : facts.source.queues) {
         auto const& owner = owners[queue.name] = original_of(queue).value_or(queue.name);

@@ -169,11 +169,11 @@ private:
         if (std::ranges::any_of(bindings, is_shared) || (m_facts.mode == Mode::in_place && !bindings.empty())) {
             add({.key = "exchange",
                  .text = fmt::format(
-                     "{}moved messages may show a temporary exchange. A consumer other than Celery that "
-                     "publishes one there again would lose it",
+                     "{}moved messages may show a temporary exchange. If a consumer republishes a message to the "
+                     "exchange that it came from, that message is lost (not with Celery)",
                      m_facts.mode == Mode::in_place ? "if publishers are running, or other queues get the same keys, "
                                                     : "other queues may get the same keys, so "),
-                 .remedy = "If its consumers do that, let them empty the queue first."});
+                 .remedy = "If the consumers of this queue republish, let them empty it first."});
         }
     }
 

@@ -39,6 +39,7 @@ public:
     virtual void declare(std::string const& queue, topology::Arguments const& arguments) = 0;
     virtual Usage usage(std::string const& queue) = 0;
     /// Deletes the queue if it is known to have no messages, acknowledged or not, and no consumers. False: it stays.
+    /// A spare queue may have consumers: it counts that of an earlier move while the node of its connection is down.
     /// `since` is a time at which it had neither bindings nor consumers. The wait that makes sure counts from then, so
     /// queues with the same time wait once.
     virtual bool remove_unused(std::string const& queue, base::TimePoint since) = 0;

@@ -244,8 +244,8 @@ std::optional<Hazard> Forwarder::renaming_hazard(std::string const& queue, std::
 void Forwarder::note_lost_exchange(std::string const& queue, std::string const& routing_key)
 {
     if (m_options.keys != Keys::kept && m_alterations.exchange++ == 0) {
-        m_session.console.warn(
-            fmt::format("queue \"{}\": {}. {}", queue, lost_exchange_text(routing_key), k_lost_exchange_remedy));
+        m_session.console.warn(fmt::format("queue \"{}\": {}{}", queue, lost_exchange_text(routing_key),
+                                           m_options.is_planned ? "" : fmt::format(". {}", k_lost_exchange_remedy)));
     }
 }
 
@@ -312,7 +312,7 @@ std::optional<Hazard> Forwarder::hazard_of(amqp::Delivery const& delivery, std::
     if (auto hazard = replaced ? renaming_hazard(queue, routing_key) : std::nullopt; counts(hazard)) {
         return hazard;
     }
-    if (!m_options.queues || !m_options.checks_expiry) {
+    if (!m_options.queues || m_options.is_planned) {
         return std::nullopt;
     }
     auto hazard = expiry_hazard(*m_options.queues, replaced ? queue : routing_key, delivery.encoded_properties);

@@ -46,7 +46,7 @@ struct ForwardOptions {
     std::string origin_header{};                     ///< see origin_of()
     std::function<topology::Model const*()> model{}; ///< as of Router
     std::optional<Comparison> queues{};              ///< nothing: no Hazard is looked for
-    bool checks_expiry = true;
+    bool is_planned = false; ///< by a migration, whose plan has checked expiry, and named the remedies
     std::set<std::string> accepted{};
     OriginRoom::Gauges gauges{}; ///< for dead letters that go back, when there is a model
     /// Unless null, dead letters go only to the queue where they died, and stay if this says that it is gone.

@@ -61,7 +61,7 @@ void Move::Run::check_source()
     if (m_source.is_stream()) {
         m_here.console.note("the offsets that consumers have stored in the stream are not copied");
     }
-    if (m_source.consumers > 0 && !m_source.is_stream()) {
+    if (m_source.consumers > 0 && !m_source.is_stream() && !m_order.same_queue) {
         bool const single = m_source.behavior && m_source.behavior->single_active_consumer;
         m_here.console.warn(single ? fmt::format("queue \"{}\" has a single active consumer, which receives all its "
                                                  "messages",

@@ -99,7 +99,7 @@ void Move::Run::pump_all(MoveProgress const& progress)
                          .origin_header = m_order.origin_header,
                          .model = [this] { return model(); },
                          .queues = m_target ? std::optional(comparison()) : std::nullopt,
-                         .checks_expiry = !m_order.compared,
+                         .is_planned = m_order.compared,
                          .accepted = m_order.accepted,
                          .gauges = origin_gauges(),
                          .origin_exists = exists,

@@ -137,4 +137,12 @@ void Router::remove_relays()
     }
 }
 
+void remove_relay(session::Session& target, RelayedMove const& move)
+{
+    session::Amqp amqp(target, {.command = "queue move", .quiet = true});
+    Router router(target, amqp, fmt::format("{}/{}", move.source_vhost, move.from), [] { return nullptr; });
+    router.may_relay(move.to);
+    router.remove_relays();
+}
+
 } // namespace rmqha::transfer

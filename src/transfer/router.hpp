@@ -81,4 +81,13 @@ private:
     std::unordered_map<std::string, bool> m_names; ///< keys that the broker was asked about
 };
 
+struct RelayedMove {
+    std::string source_vhost;
+    std::string from;
+    std::string to;
+};
+
+/// That of a move which was killed, if there is one. `target` is the session that published.
+void remove_relay(session::Session& target, RelayedMove const& move);
+
 } // namespace rmqha::transfer

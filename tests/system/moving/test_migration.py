@@ -54,10 +54,11 @@ def kill_after(process, lines):
 class Publisher(threading.Thread):
     """Goes round the queues with confirms, and goes on with their numbers."""
 
-    def __init__(self, vhost, names):
+    def __init__(self, vhost, names, pause=0.01):
         super().__init__(daemon=True)
         self.client, self.next, self.ended = Client(vhost), dict.fromkeys(names, BACKLOG), threading.Event()
         self.confirmed = {name: set(range(BACKLOG)) for name in names}
+        self.pause = pause
         self.start()
 
     def run(self):
@@ -69,7 +70,7 @@ class Publisher(threading.Thread):
                     self.confirmed[name].add(number)
                 except pika.exceptions.NackError:
                     pass
-                self.ended.wait(0.01)
+                self.ended.wait(self.pause)
 
     def stop(self):
         assert self.is_alive()  # a message without a route would have ended it
@@ -159,3 +160,57 @@ def test_only_other_publishers_make_the_default_exchange_an_objection(vhost):
     channel.basic_publish("", "q0", "0")
     wait_until("this one is counted", lambda: routed() > own)
     assert "--accept default-exchange" in vhost.rmqha(IN_PLACE, "--rollback", *names, exits=1).flat
+
+
+def test_direct_replies_are_no_objection(vhost):
+    names, channel, replies = fill(vhost, 1), vhost.client.channel, []
+    channel.queue_purge("q0")
+    channel.basic_consume("amq.rabbitmq.reply-to", lambda *delivery: replies.append(delivery), auto_ack=True)
+    channel.basic_publish("events", "q0", "0", pika.BasicProperties(reply_to="amq.rabbitmq.reply-to"))
+    channel.basic_publish("", channel.basic_get("q0", auto_ack=True)[1].fields()["reply-to"][1:], "reply")
+    wait_until("it arrives", lambda: vhost.client.connection.process_data_events() or replies)
+    wait_until("it is counted", lambda: vhost.cluster.api("GET", f"exchanges/{vhost.path}/amq.default").get("message_stats"))
+    vhost.rmqha(IN_PLACE, *names)
+    assert vhost.queue_types() == {"q0": "quorum"}
+
+
+def test_an_interrupted_run_says_what_to_do_and_goes_on_with_its_own_check_of_the_default_exchange(vhost):
+    names = fill(vhost, 1)
+    run = vhost.rmqha.start(IN_PLACE, *names)
+    assert run.prints("moving messages to")
+    run.send_signal(signal.SIGINT)
+    assert "keep the consumers stopped, and run" in run.finish(130).flat
+    vhost.client.channel.basic_publish("", "q0", "0")  # as a killed move does, without counting it
+    wait_until("it is counted", lambda: vhost.cluster.api("GET", f"exchanges/{vhost.path}/amq.default").get("message_stats"))
+    vhost.rmqha(IN_PLACE, *names)
+    assert "--accept default-exchange" in vhost.rmqha(IN_PLACE, "--rollback", *names, exits=1).flat
+
+
+def test_a_relay_that_was_left_does_not_make_it_wait_for_a_slow_publisher(vhost):
+    names, channel = fill(vhost, 1), vhost.client.channel
+    for _ in range(200):
+        channel.basic_publish("events", "q0", "0", PERSISTENT)
+    channel.exchange_declare("rmqha.move.left", "fanout")
+    channel.queue_bind("q0", "rmqha.move.left")
+    publisher = Publisher(vhost, names, pause=0.3)
+    said = vhost.rmqha(IN_PLACE, *names)
+    publisher.stop()
+    assert "moved 1,00" not in said
+    assert set(numbers_in(vhost, "q0")) == publisher.confirmed["q0"]
+
+
+def test_the_consumer_of_a_move_whose_node_has_died_does_not_keep_the_spare_queue(cluster, vhost):
+    vhost.client.declare("q0", {"x-queue-type": "classic"})
+    line = f"{IN_PLACE} q0 --accept default-exchange"
+    with vhost.rmqha.start(line) as run:
+        assert run.prints("moving messages to")
+        run.kill()
+    channel = cluster.connect(vhost.name, port=cluster.nodes[2]["amqp_port"]).channel()
+    channel.basic_consume("q0.rmqha", print)
+    cluster.control("kill", 3, "--yes")
+    try:
+        wait_until("it has a leader", lambda: vhost.client.channel.queue_declare("q0.rmqha", passive=True).method.consumer_count)
+        vhost.rmqha(line)
+        assert vhost.queue_types() == {"q0": "quorum"}
+    finally:
+        cluster.control("restart", 3)
