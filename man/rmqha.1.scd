@@ -246,7 +246,7 @@ commands of rabbitmqctl, rabbitmqadmin, kubectl and gh, and for all that delete,
 	@help.
 
 *--deadline* _DURATION_
-	@help.
+	@help. It takes the place of the command's own time limits, so it also gives a busy broker more time to answer.
 
 ## Node hosts
 

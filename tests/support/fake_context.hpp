@@ -29,8 +29,11 @@ public:
     bool confirmed(std::string const& /*question*/) override { return true; }
     base::TimePoint deadline(base::milliseconds default_time) override
     {
-        return default_time == base::milliseconds::max() ? base::k_never : m_clock.now() + default_time;
+        auto const time = given_deadline.value_or(default_time);
+        return time == base::milliseconds::max() ? base::k_never : m_clock.now() + time;
     }
+
+    std::optional<base::milliseconds> given_deadline; ///< --deadline
 
 private:
     output::Console m_console{output::Console::Options{.quiet = true}};

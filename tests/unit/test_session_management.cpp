@@ -24,6 +24,20 @@ TEST_CASE("the next node is asked when the first refuses the connection, or is l
     CHECK(broker.api.get(path, management::read_cluster_id, "cluster ID") == "second");
 }
 
+TEST_CASE("--deadline gives a slow request more time than the command would allow it", "[session]")
+{
+    using namespace std::chrono_literals;
+    test::FakeManagement broker;
+    auto const time_of_request = [&] {
+        broker.api.allow(broker.context, 20s);
+        broker.api.get("/api/definitions");
+        return broker.transport.deadline() - broker.context.clock.now();
+    };
+    CHECK(time_of_request() <= 20s);
+    broker.context.given_deadline = 10min;
+    CHECK(time_of_request() >= 5min); // the other node gets the rest
+}
+
 TEST_CASE("a DELETE whose answer is lost is not sent to another node", "[session]")
 {
     test::FakeManagement broker;

@@ -5,6 +5,7 @@ import pika
 import pytest
 
 from lab.cluster import Cluster
+from lab.meter import Meter
 from lab.program import ANY
 from lab.wait import wait_until
 from lab.witness import QUORUM, Vhost, take_all
@@ -76,6 +77,29 @@ class TestGate:
     def test_a_byte_limit_above_what_has_just_arrived_is_not_asked_about(self, vhost):
         fill(vhost, "jobs", 3)
         vhost.rmqha("policy set p ^jobs max-length-bytes=10MB")
+
+    def test_a_byte_limit_is_not_asked_about_for_a_queue_whose_length_goes_up_and_down(self, cluster, vhost):
+        fill(vhost, "jobs", 1)
+        wait_until("it is counted", lambda: cluster.api("GET", f"queues/{vhost.path}/jobs").get("messages") == 1)
+        fill(vhost, "jobs", 2)
+        with Meter(cluster) as meter:
+            change = vhost.rmqha.start("policy set p ^jobs max-length-bytes=10MB", *meter.options)
+            wait_until("it has counted three", lambda: any("message_bytes_ready" in one for one in meter.cost.requests))
+            vhost.client.channel.basic_get("jobs", auto_ack=True)
+            change.finish()
+
+    def test_deleting_a_local_shovel_names_the_queue_that_it_leaves(self, cluster, vhost):
+        if cluster.version < (4, 3):
+            pytest.skip("a local shovel has a durable queue from RabbitMQ 4.3 on")
+        fill(vhost, "copy", 0)
+        uri = f"amqp:///{vhost.path}"
+        cluster.api("PUT", f"parameters/shovel/{vhost.path}/feed", {"value": {
+            "src-protocol": "local", "src-uri": uri, "src-exchange": "amq.topic", "src-exchange-key": "#",
+            "dest-protocol": "local", "dest-uri": uri, "dest-queue": "copy"}})
+        [binding] = wait_until("it runs", lambda: cluster.api("GET", f"exchanges/{vhost.path}/amq.topic/bindings/source"))
+        said = vhost.rmqha("setup delete shovel feed --yes").flat
+        assert binding["destination"] in said and "stays bound" in said and "deletes its queue" not in said
+        assert binding["destination"] in vhost.queue_types()
 
     @pytest.mark.parametrize("kind", ["upstream", "shovel"])
     def test_a_link_keeps_its_backlog(self, cluster, vhost, other, kind):
