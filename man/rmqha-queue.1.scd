@@ -716,7 +716,7 @@ exchange type. Messages are moved as by *move*; see there for what changes for c
 	A queue whose node is down is skipped, and the others are migrated; the exit code is then 3.
 
 	The plan estimates how long the migration takes, which in place is how long the consumers are stopped. It goes by
-	the numbers of queues, bindings and messages, and by the round trip to the cluster. It assumes messages of a few
+	the numbers of queues, bindings, messages and nodes, and by the round trip to the cluster. It assumes messages of a few
 	kilobytes, and brokers that are not overloaded.
 
 *--to-version* _VERSION_

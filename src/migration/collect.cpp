@@ -22,7 +22,7 @@ constexpr base::milliseconds k_planning_time = std::chrono::seconds(30);
 constexpr auto k_subscribers =
     "?columns=queue.name,queue.vhost,prefetch_count,exclusive,arguments,channel_details.name,"
     "channel_details.user,consumer_tag";
-constexpr auto k_node_settings = "/api/overview?columns=rates_mode,disable_stats,default_queue_type";
+constexpr auto k_node_settings = "/api/overview?columns=rates_mode,disable_stats,default_queue_type,listeners";
 
 management::Answer<Links> get_links(session::Management& api, std::string const& vhost)
 {
@@ -86,6 +86,7 @@ Facts get_facts(session::Session& source, Mode mode)
     facts.subscribers = read_subscribers(api.get("/api/consumers/" + base::percent_encoded(vhost) + k_subscribers),
                                          api.get(within(management::path::k_channels)), connections);
     facts.links = get_links(api, vhost);
+    facts.nodes = std::max(read_node_count(settings), source.settings().nodes.size());
     facts.default_queue_type = read_default_queue_type(api.get(management::path::k_vhosts), settings, vhost);
     if (mode == Mode::in_place) {
         auto const routed = read_default_exchange_use(
@@ -116,7 +117,9 @@ bool get_target(session::Session& target, Facts& facts)
     api.allow(target, k_planning_time);
     auto const& vhost = target.settings().vhost;
     auto const vhosts = api.get(management::path::k_vhosts);
-    facts.default_queue_type = read_default_queue_type(vhosts, api.get(k_node_settings), vhost);
+    auto const settings = api.get(k_node_settings);
+    facts.default_queue_type = read_default_queue_type(vhosts, settings, vhost);
+    facts.nodes = std::max(read_node_count(settings), target.settings().nodes.size());
     facts.may_set_policies = may_set_policies(api);
     auto const names = api.value(management::read_names(vhosts), "vhosts");
     if (std::ranges::find(names, vhost) == names.end()) {

@@ -150,6 +150,18 @@ std::string read_default_queue_type(http::Result const& vhosts, http::Result con
     return node.is_null() ? "" : management::text(node, "default_queue_type");
 }
 
+std::size_t read_node_count(http::Result const& overview)
+{
+    std::set<std::string> nodes;
+    auto const object = object_of(overview);
+    if (auto const* const listeners = management::member(object, "listeners")) {
+        for (auto const& listener : *listeners) {
+            nodes.insert(management::text(listener, "node"));
+        }
+    }
+    return std::max<std::size_t>(nodes.size(), 1);
+}
+
 base::Told<std::uint64_t> read_default_exchange_use(http::Result const& exchange, http::Result const& overview,
                                                     http::Result const& connections)
 {

@@ -63,6 +63,7 @@ struct Facts {
     std::set<std::string> relayed{};             ///< queues of either vhost to which a killed move has left its relay
     std::optional<std::uint64_t> queue_room{};   ///< how many more queues max-queues allows in the source, if it is set
     base::Duration round_trip{};                 ///< of a request that costs the broker next to nothing
+    std::size_t nodes = 1;                       ///< of the target, at least
     bool may_set_policies = true;
     bool relaxed = false; ///< brokers accept declares with other arguments: see k_relaxed_setting
     std::optional<std::int64_t> delivery_limit{}; ///< chosen for the quorum queues; k_unlimited: none
@@ -87,6 +88,9 @@ read_subscribers(http::Result const& consumers, http::Result const& channels, ht
 management::Answer<Links> read_links(http::Result const& shovels, http::Result const& upstreams);
 /// Facts::default_queue_type, from /api/vhosts and /api/overview.
 std::string read_default_queue_type(http::Result const& vhosts, http::Result const& overview, std::string const& vhost);
+/// At least 1. Only a user with the tag monitoring is told of more.
+std::size_t read_node_count(http::Result const& overview);
+
 /// The messages that the default exchange has routed to queues, which direct replies are not. Nothing when the broker
 /// keeps no statistics, or has AMQP 1.0 clients, which they leave out.
 base::Told<std::uint64_t> read_default_exchange_use(http::Result const& exchange, http::Result const& overview,

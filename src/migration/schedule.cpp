@@ -30,15 +30,15 @@ std::string with_padded_numbers(std::string_view name)
     return padded;
 }
 
-/// In seconds, on two cores: see tests/bench/README.md.
+/// In seconds, for one node on two cores: see tests/bench/README.md.
 struct Costs {
     double queue;
     double round_trips; ///< of each queue
     double binding;
     double message;
 };
-constexpr Costs k_in_place{.queue = 0.05, .round_trips = 80, .binding = 0.005, .message = 1.0 / 2500};
-constexpr Costs k_elsewhere{.queue = 0.03, .round_trips = 30, .binding = 0.002, .message = 1.0 / 5000};
+constexpr Costs k_in_place{.queue = 0.055, .round_trips = 80, .binding = 0.005, .message = 1.0 / 4500};
+constexpr Costs k_elsewhere{.queue = 0.03, .round_trips = 30, .binding = 0.002, .message = 1.0 / 9000};
 
 } // namespace
 
@@ -47,6 +47,7 @@ Workload workload_of(Facts const& facts)
     Workload workload{.relayed = facts.relayed,
                       .queue_room = facts.queue_room,
                       .round_trip = facts.round_trip,
+                      .nodes = facts.nodes,
                       .default_exchange_used = facts.default_exchange_used};
     std::map<std::string, std::string> owners; // of a queue: itself, or the one that it is the spare queue of
     for (auto const& queue : facts.source.queues) {
@@ -112,6 +113,8 @@ std::chrono::seconds duration_of(Way way, std::vector<std::string> const& queues
     auto const& costs = way == Way::elsewhere ? k_elsewhere : k_in_place;
     auto const round_trip = Seconds(workload.round_trip).count();
     constexpr double k_round_trips_to_plan = 50;
+    constexpr double k_cost_of_replicas = 2.2;
+    auto const replication = workload.nodes > 1 ? k_cost_of_replicas : 1.0;
     Seconds total{k_round_trips_to_plan * round_trip};
     for (auto const& group : groups_of(queues, workload)) {
         auto const threads = static_cast<double>(
@@ -120,8 +123,9 @@ std::chrono::seconds duration_of(Way way, std::vector<std::string> const& queues
             auto const bindings = static_cast<double>(number_for(workload.bindings, queue));
             auto const round_trips =
                 costs.round_trips + bindings * (way == Way::elsewhere ? 1 : k_round_trips_per_binding);
-            total += Seconds(costs.queue + bindings * costs.binding + round_trips * round_trip / threads +
-                             static_cast<double>(number_for(workload.messages, queue)) * costs.message);
+            auto const messages = static_cast<double>(number_for(workload.messages, queue));
+            total += Seconds(replication * (costs.queue + bindings * costs.binding + messages * costs.message) +
+                             round_trips * round_trip / threads);
         }
         total += way == Way::elsewhere ? Seconds(0) : k_in_flight_waits;
         total += way == Way::rollback_in_place ? Seconds(topology::k_tick_time) : Seconds(0);

@@ -416,7 +416,7 @@ TEST_CASE("queues for dead letters are migrated first, then those with few messa
     CHECK(plan.messages == 14'000);
 }
 
-TEST_CASE("the time of a migration grows with its queues, their messages, and the distance", "[migration]")
+TEST_CASE("the time of a migration grows with its queues, their messages and replicas, and the distance", "[migration]")
 {
     Scene scene("4.3.6", {}, Mode::in_place);
     auto time = scene.plan().time_to_move;
@@ -428,6 +428,8 @@ TEST_CASE("the time of a migration grows with its queues, their messages, and th
         scene.add({.name = "q" + std::to_string(number)}, "work");
     }
     CHECK(has_grown());
+    scene.facts.nodes = 3;
+    CHECK(std::exchange(time, scene.plan().time_to_move) < scene.plan().time_to_move);
     scene.facts.round_trip = std::chrono::milliseconds(50);
     CHECK(has_grown());
     scene.facts.messages["jobs"] = 1'000'000;
