@@ -25,8 +25,16 @@ using management::Write;
 using nlohmann::json;
 using nlohmann::ordered_json;
 
-/// Enough that the broker does the rest of the work at once, and few enough to show progress.
-constexpr std::size_t k_at_once = 100;
+/// Each import has a cost that grows with the cluster. So many take a few seconds, and still show progress.
+std::size_t objects_at_once(std::vector<Object> const& objects)
+{
+    constexpr std::size_t k_quick = 1000;
+    constexpr std::size_t k_slow = 100;
+    auto const starts_processes = [](Object const& one) {
+        return one.id.kind == Kind::parameter || (one.id.kind == Kind::queue && text_of(one, "type") != "classic");
+    };
+    return std::ranges::any_of(objects, starts_processes) ? k_slow : k_quick;
+}
 
 std::string within(std::string const& kind, std::string const& name)
 {
@@ -242,8 +250,9 @@ private:
 
     void add_imports(std::vector<Object> const& objects, std::vector<Step>& steps) const
     {
-        for (std::size_t at = 0; at < objects.size(); at += k_at_once) {
-            auto const end = std::min(at + k_at_once, objects.size());
+        auto const at_once = objects_at_once(objects);
+        for (std::size_t at = 0; at < objects.size(); at += at_once) {
+            auto const end = std::min(at + at_once, objects.size());
             steps.push_back(import_step(
                 {objects.begin() + static_cast<std::ptrdiff_t>(at), objects.begin() + static_cast<std::ptrdiff_t>(end)},
                 m_options.version));
