@@ -126,9 +126,20 @@ std::optional<topology::Queue> BrokerVhost::find(std::string const& queue)
 /// Not over HTTP: a quorum queue whose client goes away while it is declared there can be left without a leader.
 void BrokerVhost::declare(std::string const& queue, topology::Arguments const& arguments)
 {
-    amqp_of(session_for(queue)).call(queue_title(queue), [&](amqp::Channel& channel, base::TimePoint deadline) {
+    constexpr base::milliseconds k_pause{20};
+    auto amqp = amqp_of(session_for(queue));
+    auto const request = [&](amqp::Channel& channel, base::TimePoint deadline) {
         channel.declare_queue({.name = queue, .arguments = table_of(arguments)}, deadline);
+    };
+    // A classic queue is deleted on its own node, and this one may still have it for a moment.
+    std::optional<amqp::Failure> refusal;
+    base::poll_until({m_session.clock, m_session.stop, now() + k_tick_time, k_pause}, [&] {
+        refusal = amqp.attempt(request);
+        return !refusal || refusal->cause() != amqp::Cause::inequivalent;
     });
+    if (refusal) {
+        amqp.call(queue_title(queue), request);
+    }
 }
 
 void BrokerVhost::declare(Declarations const& declarations)

@@ -70,6 +70,7 @@ public:
     std::map<std::string, std::string> exchanges; ///< their types
     std::set<Binding> bindings;
     nlohmann::json policies = nlohmann::json::array();
+    std::map<std::string, int> stale_declares; ///< by queue: so many declares still meet the one that was deleted
     std::optional<Mishap> mishap;
     std::vector<Request> requests;
     std::recursive_mutex mutex;

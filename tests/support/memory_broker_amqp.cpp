@@ -49,6 +49,10 @@ public:
     {
         amqp::QueueState state{.name = spec.name};
         request((spec.passive ? "find " : "declare ") + spec.name, deadline, [&] {
+            if (!spec.passive && m_broker.stale_declares[spec.name]-- > 0) {
+                throw Failure(FailureKind::channel_closed, "PRECONDITION_FAILED - inequivalent arg 'x-queue-type'",
+                              406);
+            }
             if (!spec.passive) {
                 auto const arguments = json_of(spec.arguments);
                 m_broker.queues.try_emplace(spec.name,

@@ -365,4 +365,12 @@ TEST_CASE("sweep: a migration in place keeps all messages", "[sweep]")
            .prepare = filled("classic"),
            .exits = 69,
            .meanwhile = an_application_takes_new_messages});
+    auto const lags = [](MemoryBroker& broker) {
+        filled("classic")(broker);
+        broker.stale_declares["q"] = 5;
+    };
+    Trial const late({.command = command, .prepare = lags}, std::nullopt);
+    CAPTURE(late.said);
+    CHECK(late.code == 0);
+    CHECK(is_migrated(late.broker, late.said));
 }
