@@ -60,7 +60,9 @@ def delete(trial):
 def _definitions_file(trial, edit):
     """What the applications declare, as an operator would keep it in a file; `edit` changes it first."""
     vhost = trial.source
-    document = vhost.cluster.api("GET", f"definitions/{vhost.path}")
+    exported = vhost.cluster.api("GET", "definitions")  # RabbitMQ 4.3 cannot export one vhost whose name is not ASCII
+    document = {kind: [one for one in exported[kind] if one["vhost"] == vhost.name]
+                for kind in ("exchanges", "queues", "bindings")}
     ours = {queue.name for queue in _declared_queues(trial)}
     lists = {
         "exchanges": document["exchanges"],

@@ -7,7 +7,8 @@ from dataclasses import dataclass
 from lab import links, wire
 from lab.background import Background
 from lab.topology import Flow
-from lab.witness import Client
+from lab.wait import DEADLINE, poll
+from lab.witness import CONFIRMED, Client
 
 _BROKER_HEADERS = ("header x-first-death-", "header x-last-death-", "header x-delivery-count", "header x-acquired-count",
                    "header x-received-from")
@@ -112,9 +113,12 @@ class Traffic:
         return message
 
     def send_and_reject(self, flow, phase, count):
-        numbers = {self.send(flow, phase).number for _ in range(count)}
+        """A busy quorum queue says that it is empty, so it is asked again."""
+        sent = [self.send(flow, phase) for _ in range(count)]
+        numbers = {one.number for one in sent}
         for twin in self.twins:
-            twin.consume((twin.home, flow.queue), reject=numbers)
+            due = {one.number for one in sent if one.outcomes[twin.name] == CONFIRMED}
+            poll(lambda: due.difference_update(twin.consume((twin.home, flow.queue), reject=numbers)) or not due, DEADLINE / 8)
 
 
 class Publisher(Background):

@@ -177,6 +177,8 @@ class Trial:
             self.found.append(Difference("error of the twin", traceback.format_exc()))
         finally:
             for vhost in [] if self.options.keep else self.vhosts:
+                for one in self.topology.upstreams:  # RabbitMQ 4.3 can fail to delete a vhost whose link starts again meanwhile
+                    vhost.cluster.api("DELETE", f"parameters/federation-upstream/{vhost.path}/{vhost.upstream_name(one)}")
                 vhost.delete()
         findings = [one for one in self.found if not self.expectation.allows(one)]
         kind = self.kind + ", killed" * self.user.has_killed
