@@ -44,9 +44,9 @@ def assert_intact(vhost, names, kind="quorum"):
     assert {name: numbers_in(vhost, name) for name in names} == dict.fromkeys(names, list(range(BACKLOG)))
 
 
-def kill_after(process, lines):
+def kill_after(process, text, times=1):
     """Returns whether it was still running."""
-    process.prints("\n", lines)
+    process.prints(text, times)
     process.kill()
     return process.wait() == -signal.SIGKILL
 
@@ -92,7 +92,7 @@ def test_ten_kills_at_random_moments_lose_nothing(vhost, seed):
     names, dice = fill(vhost, 50), random.Random(seed)
     publisher, kills = Publisher(vhost, names), 0
     while kills < 10:
-        if kill_after(vhost.rmqha.start(IN_PLACE, "--all", "--accept", "default-exchange"), dice.randint(2, 220)):
+        if kill_after(vhost.rmqha.start(IN_PLACE, "--all", "--accept", "default-exchange"), "\n", dice.randint(2, 220)):
             kills += 1
         else:
             vhost.rmqha(IN_PLACE, "--rollback", "--accept", "default-exchange", *names)
@@ -109,13 +109,14 @@ def test_ten_kills_at_random_moments_lose_nothing(vhost, seed):
     assert sum(max(arrived[name][number] for number in range(BACKLOG)).bit_length() - 1 for name in repeating) <= 8 * kills
 
 
-@pytest.mark.parametrize("lines, way, kind", [(2, [], "quorum"), (4, [], "quorum"), (4, ["--rollback"], "classic")])
-def test_what_an_earlier_release_left_interrupted_is_finished_or_undone(vhost, pytestconfig, lines, way, kind):
+@pytest.mark.parametrize("step, way, kind", [("moving messages to", [], "quorum"), ("quorum queue now", [], "quorum"),
+                                             ("quorum queue now", ["--rollback"], "classic")])
+def test_what_an_earlier_release_left_interrupted_is_finished_or_undone(vhost, pytestconfig, step, way, kind):
     if not pytestconfig.option.earlier:
         pytest.skip("needs the program of an earlier release: --earlier")
     names = fill(vhost, 1)
     earlier = Program(pytestconfig.option.earlier, *vhost.rmqha.command[1:])
-    assert kill_after(earlier.start(IN_PLACE, "--all"), lines)
+    assert kill_after(earlier.start(IN_PLACE, "--all"), step)
     assert "q0.rmqha" in vhost.queue_types()
     vhost.rmqha(IN_PLACE, "--all", "--resume", *way)
     assert vhost.queue_types() == {"q0": kind}
@@ -202,9 +203,7 @@ def test_a_relay_that_was_left_does_not_make_it_wait_for_a_slow_publisher(vhost)
 def test_the_consumer_of_a_move_whose_node_has_died_does_not_keep_the_spare_queue(cluster, vhost):
     vhost.client.declare("q0", {"x-queue-type": "classic"})
     line = f"{IN_PLACE} q0 --accept default-exchange"
-    with vhost.rmqha.start(line) as run:
-        assert run.prints("moving messages to")
-        run.kill()
+    assert kill_after(vhost.rmqha.start(line), "moving messages to")
     channel = cluster.connect(vhost.name, port=cluster.nodes[2]["amqp_port"]).channel()
     channel.basic_consume("q0.rmqha", print)
     cluster.control("kill", 3, "--yes")
