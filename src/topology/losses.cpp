@@ -7,6 +7,7 @@
 #include "policy/requests.hpp"
 #include "topology/counter.hpp"
 #include "topology/stream_age.hpp"
+#include "topology/topology.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
