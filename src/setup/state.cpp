@@ -236,7 +236,7 @@ std::optional<Scope> scope_of(Selector const& selector)
     case Kind::user:
         return Scope{};
     case Kind::vhost:
-        return Scope{.vhost = selector.name};
+        return Scope{.vhost = selector.name, .has_routing = true}; // its default queue type concerns its queues
     default:
         return Scope{.vhost = selector.vhost, .has_routing = is_routing(kind)};
     }
