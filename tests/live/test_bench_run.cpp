@@ -196,6 +196,8 @@ TEST_CASE("a run counts what the broker counts, on every type of queue", "[live]
     check_nothing_unexplained(result);
     check_broker_agrees(cluster, queue, result.at("overall"));
 
+    // Consumers that have fallen behind leave messages, about which the next run would ask.
+    REQUIRE(test::run_rmqha({"--context", cluster.name(), "queue", "purge", queue.name(), "--yes"}).status == 0);
     auto const left = Run(cluster, {"--queue", queue.name(), "-y", "0", "--count", "1000"}).result();
     CHECK(left.at("account").at("left") == 1000);
     check_nothing_unexplained(left);

@@ -92,7 +92,7 @@ class TestGate:
         if cluster.version < (4, 3):
             pytest.skip("a local shovel has a durable queue from RabbitMQ 4.3 on")
         fill(vhost, "copy", 0)
-        uri = f"amqp:///{vhost.path}"
+        uri = f"amqp://{cluster.user}:{cluster.password}@127.0.0.1:{cluster.port}/{vhost.path}"
         cluster.api("PUT", f"parameters/shovel/{vhost.path}/feed", {"value": {
             "src-protocol": "local", "src-uri": uri, "src-exchange": "amq.topic", "src-exchange-key": "#",
             "dest-protocol": "local", "dest-uri": uri, "dest-queue": "copy"}})
