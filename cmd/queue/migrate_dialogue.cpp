@@ -108,8 +108,11 @@ void note_omissions(Context& context, PlannedMigration const& planned)
             continue;
         }
         auto const text = fmt::format("{}: {}", title_of(one.object), one.text);
-        one.impact == topology::Impact::note&& one.key != migration::k_left_behind ? context.console.note(text)
-                                                                                   : context.console.warn(text);
+        if (one.impact == topology::Impact::note && one.key != migration::k_left_behind) {
+            context.console.note(text);
+        } else {
+            context.console.warn(text);
+        }
     }
 }
 
