@@ -87,7 +87,29 @@ void read_headers(Json const& envelope, amqp::Table& into)
     std::move(given.begin(), given.end(), std::back_inserter(into));
 }
 
-std::string body_of(Json const& json)
+/// The object or array of the member "body" as it is written in this valid JSON: parsing it would round its numbers.
+std::string_view written_body(std::string_view line)
+{
+    int depth = 0;
+    std::string_view key;
+    std::size_t begin = 0;
+    for (std::size_t at = 0; at < line.size(); ++at) {
+        if (line[at] == '"') {
+            auto const opening = at++;
+            for (; line[at] != '"'; ++at) {
+                at += line[at] == '\\' ? 1U : 0U;
+            }
+            key = depth == 1 ? line.substr(opening, at + 1 - opening) : key;
+        } else if ((line[at] == '{' || line[at] == '[') && ++depth == 2) {
+            begin = at;
+        } else if ((line[at] == '}' || line[at] == ']') && --depth == 1 && base::required_json<Json>(key) == "body") {
+            return line.substr(begin, at + 1 - begin);
+        }
+    }
+    return {};
+}
+
+std::string body_of(Json const& json, std::string_view line)
 {
     auto const plain = json.find("body");
     auto const base64 = json.find("body_base64");
@@ -96,9 +118,12 @@ std::string body_of(Json const& json)
                         R"(Give one of "body" (a string) and "body_base64"; an empty body is "body":"".)");
     }
     if (plain != json.end()) {
+        if (plain->is_structured()) {
+            return std::string(written_body(line));
+        }
         if (!plain->is_string()) {
-            refuse_envelope("\"body\" must be a string, not " + type_of(*plain),
-                            "Write a JSON body as a string: in quotes, with inner quotes escaped.");
+            refuse_envelope("\"body\" must be a string, an object or an array, not " + type_of(*plain),
+                            "Put it in quotes.");
         }
         return plain->get<std::string>();
     }
@@ -134,7 +159,8 @@ Json parsed(std::string_view line)
     try {
         auto json = base::required_json<Json>(line);
         if (!json.is_object()) {
-            refuse_envelope("an envelope must be a JSON object, not " + type_of(json));
+            refuse_envelope("an envelope must be a JSON object, not " + type_of(json),
+                            json.is_array() ? "Write each message on a line of its own, without the brackets." : "");
         }
         return json;
     } catch (Json::exception const& error) {
@@ -199,7 +225,7 @@ bool read_envelope(std::string_view line, Message& into)
                         "redelivered", "fate", "reason"});
         }
     }
-    into.body = body_of(json);
+    into.body = body_of(json, line);
     return has_key;
 }
 

@@ -12,8 +12,9 @@ namespace rmqha::messaging {
 //
 //     {"exchange":"","routing_key":"jobs","body":"hello","headers":{"tries":1},"properties":{"delivery_mode":2}}
 //
-// A body that is not UTF-8 is `body_base64` instead. Header values keep their AMQP type: a number without fraction and
-// exponent is an integer of 64 bits, any other a double. What JSON has no word for is an object with one key:
+// A body that is not UTF-8 is `body_base64` instead; one that is an object or array is read as it is written. Header
+// values keep their AMQP type: a number without fraction and exponent is an integer of 64 bits, any other a double.
+// What JSON has no word for is an object with one key:
 // {"$timestamp":1700000000}, {"$binary":"<base64>"}, {"$base64":"<a string that is not UTF-8>"}, {"$double":"nan"}
 // (inf, -inf); {"$table":{…}} is a table that looks like one of these, {"$fields":[[name,value],…]} a table whose names
 // repeat or are not UTF-8. {"$base64":…} also stands for any other string of the message.
@@ -37,7 +38,7 @@ std::string write_envelope(EnvelopeView const& view);
 
 /// Overwrites what `line` says of the message in `into`, key by key; headers one by one. Returns whether it names a
 /// routing key. What write_envelope tells besides the message is passed over. Throws base::Error(data) with the reason
-/// alone ("\"body\" must be a string, not a number"): not JSON, unknown or missing keys, wrong types, values out of
+/// alone ("\"exchange\" must be a string, not a number"): not JSON, unknown or missing keys, wrong types, values out of
 /// range, headers nested deeper than 64.
 bool read_envelope(std::string_view line, Message& into);
 

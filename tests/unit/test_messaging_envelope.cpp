@@ -199,7 +199,7 @@ TEST_CASE("what is no envelope is refused in words")
         {"{\"body\":\"\xff\"}", "invalid JSON"},
         {"{}", "no body"},
         {R"({"body":"x","body_base64":""})", "both"},
-        {R"({"body":1})", R"("body" must be a string, not a number)"},
+        {R"({"body":1})", R"("body" must be a string, an object or an array, not a number)"},
         {R"({"body_base64":"?"})", "is not base64"},
         {R"({"body":"","routingkey":"x"})", R"(unknown "routingkey" in an envelope)"},
         {R"({"body":"","routing_key":null})", R"("routing_key" must be a string, not null)"},

@@ -1,5 +1,6 @@
 #include "base/error.hpp"
 #include "messaging/envelope_source.hpp"
+#include "messaging/override_source.hpp"
 #include "support/catch.hpp"
 
 #include <unistd.h>
@@ -134,4 +135,35 @@ TEST_CASE("what is left over of a pipe are messages too, up to the first line th
         CHECK_THAT(error_of(*source), Catch::StartsWith("line 1 of the input: invalid JSON"));
         CHECK(left_over_of(*source).empty());
     }
+}
+
+TEST_CASE("a body that is a JSON object is sent as it is written", "[messaging]")
+{
+    auto const source =
+        envelopes(R"({"headers":{"body":{"a":1}},"body": {"sum": 1.10, "s":"}\""} ,"routing_key":"k"})");
+    CHECK(all_of(*source) == std::vector<std::string>{R"(k={"sum": 1.10, "s":"}\""})"});
+}
+
+TEST_CASE("an override replaces what is given, and the headers that would route to the old place", "[messaging]")
+{
+    auto const source = messaging::make_overriding_source(
+        envelopes(R"({"exchange":"live","routing_key":"a","headers":{"CC":["b"],"id":1},"body":"1"})"),
+        {.key = KeyTemplate("scratch")});
+    Message message;
+    REQUIRE(source->next(message) == Next::message);
+    CHECK(message.exchange == "live");
+    CHECK(message.routing_key == "scratch");
+    REQUIRE(message.properties.headers.size() == 1);
+    CHECK(message.properties.headers[0].name == "id");
+}
+
+TEST_CASE("an option that an envelope beats is reported once", "[messaging]")
+{
+    std::vector<std::string> parts;
+    auto const source = messaging::make_comparing_source(
+        envelopes("{\"body\":\"1\"}\n{\"routing_key\":\"a\",\"body\":\"2\"}\n{\"routing_key\":\"b\",\"body\":\"3\"}",
+                  "k"),
+        {.exchange = "e", .key = KeyTemplate("k")}, [&](std::string const& part) { parts.push_back(part); });
+    CHECK(all_of(*source) == std::vector<std::string>{"k=1", "a=2", "b=3"});
+    CHECK(parts == std::vector<std::string>{"routing-key"});
 }
