@@ -21,7 +21,7 @@ _rmqha_read() {
     done
 }
 _rmqha() {
-    local line word rest=$COMP_LINE i plain kept quote
+    local line word rest=$COMP_LINE i plain kept quote files=
     local -a words=()
     COMPREPLY=()
     # Bash takes words apart at : and =, and wants what belongs to the last part alone.
@@ -41,7 +41,7 @@ _rmqha() {
     done
     while IFS= read -r line; do
         if [[ $line == :files ]]; then
-            compopt -o default
+            files=1
         else
             line=${line%%$'\t'*}
             line=${line#"$kept"}
@@ -53,5 +53,15 @@ _rmqha() {
             COMPREPLY+=("$line")
         fi
     done < <("$1" __complete "${words[@]:1}" 2>/dev/null)
+    if [[ -n $files && ${#COMPREPLY[@]} == 0 ]]; then
+        compopt -o default
+    elif [[ -n $files ]]; then # beside other words
+        while IFS= read -r line; do
+            printf -v line %q "$line"
+            COMPREPLY+=("$line")
+        done < <(compgen -f -- "$plain")
+    elif [[ ${COMPREPLY[*]} == *= ]]; then # a value follows
+        compopt -o nospace
+    fi
 }
 complete -F _rmqha rmqha

@@ -28,16 +28,39 @@ then chosen. A connection must meet all the conditions that are given.
 *--queue* _QUEUE_
 	@help, in the vhost of *--vhost*.
 
+*--idle-for* _DURATION_
+	Only the connections that have carried nothing but heartbeats for this long, and hold no unacknowledged or uncommitted
+	message. *close*
+	keeps those that have a consumer, unless _CONNECTION_ or *--queue* names them: it may be the worker of a quiet queue.
+	The broker does not list consumers of direct reply-to, so choose a time that is longer than your slowest call.
+	It exits with 0 if none is idle, and checks again after its question.
+
+	The idle time is a lower bound, to 5 seconds in the first minute and to a minute after that. It misses activity of the
+	last 5 seconds. It is known only for AMQP 0-9-1 and, for a connection without channels, only up to 59 minutes ("59m+").
+	Connections for which it is not known are left out, with a warning.
+
 ## list
 
 Lists connections, those with the most unacknowledged messages first. The user needs the tag _monitoring_ to see the
 connections of others. JSON also has the node, protocol and state of each connection, its channels and its consumers.
 
-*--sort* _unacked|channels|consumers|client|name|user|vhost_
+TRAFFIC is the bytes in both directions since the client connected. Among more than 1,000 connections, IDLE is "?" unless
+*--idle-for*, *--sort* or *--columns* asks for it.
+
+*--consumers*
+	@help. STATE is _waiting_ behind a single active consumer.
+
+*--sort* _unacked|channels|consumers|age|idle|traffic|client|name|user|vhost_
 	@help.
 
 *--reverse*
 	@help.
+
+*--columns* _A,B_
+	@help.
+
+*--no-headers*
+	@help. See *LISTS* in *rmqha*(1).
 
 ## close
 
@@ -55,6 +78,9 @@ limit: see *OTHER CLIENTS' MESSAGES* in *rmqha*(1). Only the node of a connectio
 that node cannot be asked, the queue "may" be deleted.
 
 *--force*
+	@help.
+
+*--if-exists*
 	@help.
 
 # EXIT STATUS

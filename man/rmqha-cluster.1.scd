@@ -113,6 +113,9 @@ Stops a local cluster and deletes all its data, including what an interrupted *u
 *--all*
 	@help. On a terminal, it asks first if one of them has queues or does not answer.
 
+*--if-exists*
+	@help.
+
 ## status
 
 Shows the members of a cluster, their versions, and where they disagree.
@@ -144,6 +147,12 @@ _FILE_
 ## list
 
 Lists the local clusters of this user.
+
+*--columns* _A,B_
+	@help.
+
+*--no-headers*
+	@help. See *LISTS* in *rmqha*(1).
 
 ## kill, pause, resume, stop, restart
 

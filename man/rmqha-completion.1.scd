@@ -11,10 +11,10 @@ rmqha-completion - print the completion script for a shell
 # DESCRIPTION
 
 Prints a script for bash, zsh or fish that completes commands, options and their values: contexts, local
-clusters, strategies, formats and files. Packages install it for all three shells. The script gets its
+clusters, strategies, formats, columns, files, kinds of objects, and the keys of _KEY=VALUE_ and *--accept*. Packages install it for all three shells. The script gets its
 suggestions from *rmqha* itself, so it stays correct after an upgrade.
 
-Names of queues, exchanges, policies and vhosts come from the cluster that the command line selects. Completion waits
+Names of queues, exchanges, policies, vhosts, users, nodes and connections come from the cluster that the command line selects. Completion waits
 at most a second for these names, offers at most 200 names, and never asks for a password. If the cluster does not
 answer, no error is shown.
 

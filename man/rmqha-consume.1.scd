@@ -50,6 +50,15 @@ Without *--count* and *--idle-timeout*, it runs until interrupted.
 *-e*, *--exchange* _NAME_
 	@help. See *EXCHANGES*.
 
+*--exchanges* _A,B_
+	Watch several exchanges at once. A message that passes more than one of them is shown once. Give a name that has a comma
+	with *--exchange*.
+
+*--where* _CONDITION_
+	With *--exchange* or *--exchanges*: show only messages that meet this condition, such as _header.tenant=acme_ or
+	_body~timeout_; repeat for more. The conditions are those of *rmqha-queue*(1). *--count* and *--idle-timeout* count only
+	the messages that are shown.
+
 *--binding-key* _KEY_
 	@help.
 

@@ -10,6 +10,7 @@ rmqha-context - save clusters under names, and choose the default one
 *rmqha context show* [_options_] [_NAME_]++
 *rmqha context use* [_options_] _NAME_++
 *rmqha context set* [_options_] _NAME_ _SETTING..._++
+*rmqha context delete* [_options_] _NAME_++
 *rmqha context import kubernetes* [_options_] [_CLUSTER_]++
 *rmqha context import docker* [_options_] [_CLUSTER_]
 
@@ -19,7 +20,7 @@ A context is a named cluster: its nodes, user, virtual host, TLS and other conne
 default options for commands. Contexts are defined under [contexts.NAME] in the configuration file. Local clusters
 created by *rmqha cluster up* are contexts too.
 
-*use*, *set* and *import* change the user's own configuration file, or the one given by *--config*. They keep other
+*use*, *set*, *delete* and *import* change the user's own configuration file, or the one given by *--config*. They keep other
 content and comments. With *--dry-run* they only show the new file.
 
 # COMMANDS
@@ -27,6 +28,12 @@ content and comments. With *--dry-run* they only show the new file.
 ## list
 
 List all contexts, from the configuration files and local clusters. The current one is marked.
+
+*--columns* _A,B_
+	@help.
+
+*--no-headers*
+	@help. See *LISTS* in *rmqha*(1).
 
 ## show
 
@@ -44,6 +51,14 @@ Add a context or change its settings.
 _SETTING_ is KEY=VALUE. Repeat node=HOST for more nodes. KEY= removes a setting. A context names its nodes
 either by _uri_ or by _node_: to change from one to the other, remove the old setting with _uri=_ or _node=_
 in the same command.
+
+## delete
+
+Deletes a context with its tables, and the comments right above its lines. If it was the current one, none is current
+afterwards. The context of a local cluster goes with *rmqha cluster down*.
+
+*--if-exists*
+	@help.
 
 ## import kubernetes
 

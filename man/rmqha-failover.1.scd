@@ -627,6 +627,12 @@ includes the steps of *rmqha cluster* commands and of site switches, and those o
 *--limit* _N_
 	@help.
 
+*--columns* _A,B_
+	@help.
+
+*--no-headers*
+	@help. See *LISTS* in *rmqha*(1).
+
 ## diagnose
 
 Finds out from the logs of the nodes what happened, why, and what to do. It reads logs of RabbitMQ 3.8 to 4.3,

@@ -352,6 +352,18 @@ configuration errors, and finishes within 9s (*--deadline*). Anything that could
 _CHECK_ is one or more topics or codes from *FINDINGS* (default: all but _end-to-end_ and _logs_). Queues are queried only if a check
 needs them. After an OK, the last line names what was skipped, if anything.
 
+*--only-vhost* _VHOST_
+	@help. Without _CHECK_, a limited check has the topics _alarms_, _vhosts_, _queues_, _replicas_, _backlog_, _consumers_,
+	_flow_ and _links_, and for whole vhosts _limits_. Its performance data and metrics count only these queues. A vhost or
+	queue that does not exist is UNKNOWN, and so is a pattern that matches none. *--vhost* alone does not limit the check.
+
+*--queue* _QUEUE_
+	@help. It is in the vhost of *--only-vhost*, or else of *--vhost*. The messages and consumers of up to 10 queues
+	are counted; all else comes from the statistics.
+
+*--pattern* _PATTERN_
+	@help.
+
 *--format* _nagios|json|prometheus_
 	@help. _nagios_ first prints a line of at most 80 characters with the worst finding, the number of other findings,
 	and the reason. Performance data follows, and then each finding with the next step. JSON findings have _vhost_,

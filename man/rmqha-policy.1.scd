@@ -9,6 +9,7 @@ rmqha-policy - show, plan and change policies
 *rmqha policy list* [_options_]++
 *rmqha policy show* [_options_] _NAME_++
 *rmqha policy set* [_options_] _NAME_ _PATTERN_ [_KEY=VALUE_...]++
+*rmqha policy set* [_options_] _NAME_ *--add* _KEY=VALUE_|*--drop* _KEY_++
 *rmqha policy set-ha* [_options_] *--mode* _MODE_ _NAME_ _PATTERN_++
 *rmqha policy delete* [_options_] _NAME_++
 *rmqha policy explain* [_options_] _QUEUE_++
@@ -55,6 +56,12 @@ Lists the policies and operator policies of a vhost.
 *--operator*
 	@help.
 
+*--columns* _A,B_
+	@help.
+
+*--no-headers*
+	@help. See *LISTS* in *rmqha*(1).
+
 ## show
 
 Shows a policy in full, and the operator policy of the same name.
@@ -66,7 +73,7 @@ Shows a policy in full, and the operator policy of the same name.
 
 Creates or replaces a policy. A policy that is already the same is not touched.
 
-An existing policy is replaced completely, as with *rabbitmqctl set_policy*: keys and priority that are not
+*--priority* and *--apply-to* without _PATTERN_ change only that. With _PATTERN_ and without *--add* and *--drop*, an existing policy is replaced completely, as with *rabbitmqctl set_policy*: keys and priority that are not
 given again are lost. The change is shown, with a command to undo it. Keys and values are checked before
 anything is sent.
 
@@ -95,6 +102,13 @@ _KEY=VALUE_
 
 *--definition* _JSON_
 	@help.
+
+*--add* _KEY=VALUE_
+	@help. _PATTERN_, *--priority* and *--apply-to* change only if you give them. A policy that does not exist is created
+	if you give _PATTERN_. If somebody else changes the policy meanwhile, nothing is changed, and the exit code is 1.
+
+*--drop* _KEY_
+	@help. A key that the policy does not have is no error.
 
 *--apply-to* _all|queues|classic\_queues|quorum\_queues|streams|exchanges_
 	@help.
@@ -155,6 +169,9 @@ takes over. Without a terminal it needs *--yes*.
 	@help.
 
 *--accept* _KEY_
+	@help.
+
+*--if-exists*
 	@help.
 
 ## explain
@@ -249,7 +266,8 @@ If the file has *vhosts* patterns or names a vhost without policies, a hung node
 up to a minute. In that case allow more time, for example *--deadline* 2m.
 
 _FILE_
-	TOML (\*.toml) or JSON, including definitions exported by RabbitMQ. See *FILES*.
+	TOML or JSON, including definitions exported by RabbitMQ, and the JSON of *list* and of _/api/policies_; _-_ for
+	standard input. Times and sizes may have a unit, such as _"1h"_. See *FILES*.
 
 *--prune*
 	@help.

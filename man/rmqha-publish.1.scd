@@ -42,6 +42,10 @@ _BODY_
 *--ndjson*
 	@help. See *ENVELOPES*.
 
+*--override*
+	@help. What you do not give stays as the line has it, so add _-e ''_ to send to a queue by its name. With *-e* or *-r*,
+	the headers CC and BCC are removed: they would still route copies to the old queues.
+
 *-e*, *--exchange* _NAME_
 	@help.
 
@@ -136,8 +140,9 @@ consume --format ndjson*. Blank lines are skipped. For example:
 
 	{"exchange":"events","routing_key":"user.new","body":"hello","headers":{"tries":1},"properties":{"delivery_mode":2,"message_id":"7"}}
 
-Each envelope needs either _body_ (for text) or _body_base64_ (for other data). Everything else is optional: missing
-values, and each missing header, come from the command line. The properties are content_type, content_encoding,
+Each envelope needs either _body_ (for text, or a JSON object or array, which is sent as it is written) or _body_base64_ (for other data). Everything else is optional: missing
+values, and each missing header, come from the command line. Values in the envelope win, with a warning, unless you give
+*--override*. The properties are content_type, content_encoding,
 delivery_mode, priority, correlation_id, reply_to, expiration (milliseconds, as text), message_id, timestamp, type,
 user_id, app_id and cluster_id.
 

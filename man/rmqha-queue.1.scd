@@ -124,7 +124,8 @@ while a node is down.
 Listing 50,000 queues takes about 100 MB of memory, in every format.
 
 _PATTERN_
-	Show only queues whose name matches this regular expression, anywhere in the name.
+	Show only queues whose name matches this regular expression, anywhere in the name. If at most 10 queues of the
+	vhost match, their messages and consumers are counted instead of taken from the statistics.
 
 *--all-vhosts*
 	@help.
@@ -151,6 +152,9 @@ _PATTERN_
 *--backlog* _N_
 	@help. The output says how many queues have an unknown message count.
 
+*--unused*
+	@help. The output says for how many queues that is not known.
+
 *--sort* _COLUMN_
 	@help. The usual table then has that column too. Queues without the figure come last.
 
@@ -165,6 +169,9 @@ _PATTERN_
 	node, and _bytes_ is the size of the message bodies. These five come from the broker's statistics, which lag by some
 	seconds, and are fetched only when named. "-" means that the broker did not report the figure.
 
+*--no-headers*
+	@help. See *LISTS* in *rmqha*(1).
+
 ## status
 
 Shows where a queue's replicas are, whether they are healthy, and what stops its messages: see *MESSAGE FLOW* in
@@ -173,7 +180,7 @@ broker's default), its bindings and its consumers. Of bindings and consumers it 
 Of a durable classic queue without a mirror, it shows how many messages are not persistent: a restart of its node deletes them.
 *--wait* leaves these parts out.
 
-A queue that is named is counted; *--pattern* and *list* show the broker's statistics, which are up to ten seconds old. So is the
+A queue that is named is counted; *--pattern* and long lists show the broker's statistics, which are up to ten seconds old. So is the
 length of a quorum queue, unless the user is an administrator and the queue has no expiry.
 
 From RabbitMQ 3.13.7 on, it also shows the state of each quorum queue member, and how many log entries the member
@@ -185,9 +192,23 @@ seconds, and the stream does not count as healthy; *--wait* waits for them.
 	@help. If none matches,
 	the exit code is 1.
 
-*--wait* _healthy_
-	@help. A queue with two members counts as healthy here, although it would not survive the loss of either. A queue
-	that is full of dead letters does not. The flow of messages is not checked.
+*--wait* _healthy|empty|consumers_
+	@help. At the deadline, the exit code is 75. The flow of messages is not checked.
+
+	_healthy_: a queue with two members counts as healthy here, although it would not survive the loss of either. A queue
+	that is full of dead letters does not.
+
+	_empty_: the queues are counted, and so is each queue without consumers that dead-letters into them, since its
+	messages may have a TTL. Stop the publishers first. A quorum queue with consumers reports its unacknowledged messages only every 5 seconds, so the answer can take
+	that much longer. A message is gone once it is acknowledged, or delivered without acknowledgements, even if its
+	consumer still works on it. A pattern leaves out
+	streams.
+
+	_consumers_: a queue that does not exist yet is waited for. With a pattern, at least one must match. The consumers of a
+	stream, and those of a queue on which the user has no permission, come from the statistics.
+
+*--min-consumers* _N_
+	@help.
 
 *--observe* _DURATION_
 	@help.
@@ -251,6 +272,9 @@ RabbitMQ 3.8 and 3.10 cannot delete a classic queue whose node is down. This is 
 the queue comes back with its node. The management API cannot address queues named "." or "..": use
 rabbitmqctl(8) for those.
 
+*--if-exists*
+	@help. The other queues are still deleted.
+
 *--if-empty*
 	@help. Queues that do not meet a condition are listed, and the others are deleted (exit code 3). RabbitMQ checks
 	the conditions of a classic queue as it deletes it. A quorum queue is counted just before, so a message that
@@ -292,6 +316,9 @@ Drops all ready messages of queues; asks first. Unacknowledged messages stay. St
 	the command needs *--accept amqp-1.0*. Messages of clients that have disconnected cannot always be recognised.
 
 *--accept* _KEY_
+	@help.
+
+*--if-exists*
 	@help.
 
 ## sync
@@ -907,7 +934,7 @@ Z:
 	Success, or nothing to do. *status*: no replica is missing.
 
 *1*
-	No such queue, a change needs *--accept*, or you declined. *list*: no such node for *--on-node*. *migrate*: not
+	No such queue, a change needs *--accept*, or you declined. *list*: no such vhost, or node for *--on-node*. *migrate*: not
 	all queues are ready. *status*: no queue matches, a queue is at risk, or a replica is missing or not known.
 	*status*, *why*: messages stop. *repair*: nothing could be done.
 

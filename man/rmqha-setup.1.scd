@@ -51,6 +51,12 @@ _NAME_
 	The object's name. For a permission it is the user, for limits the vhost, for a binding the source exchange, and
 	for a link the upstream.
 
+*--columns* _A,B_
+	@help.
+
+*--no-headers*
+	@help. See *LISTS* in *rmqha*(1).
+
 ## set
 
 Creates an object in the vhost of *--vhost*, or changes the fields that you give. It works as *apply* does with a file
@@ -79,6 +85,9 @@ A binding has no fields besides those that identify it, so *set* adds one, and l
 Deletes one object, after showing who is affected and asking. If several have that name, as bindings of one exchange
 do, add _KEY=VALUE_ until one is left. _limits_ removes the limits that you name, such as _max-queues_, or else all. The user who is logged in is never
 deleted, nor are that user's permissions. It exits with 1 if there is no such object.
+
+*--if-exists*
+	@help, or no such vhost. An object whose fields have other values than the given ones is still an error.
 
 ## restart
 
@@ -112,8 +121,14 @@ It exits with 0 if there is nothing to change, with 1 if there is, and with 3 if
 needs *--accept*.
 
 _FILE_
-	TOML (\*.toml) or JSON, including definitions exported by RabbitMQ. Several files count as one; if they contradict
-	each other, the error names both places. See *FILES*.
+	TOML or JSON, including definitions exported by RabbitMQ; _-_ for standard input. Several files count as one; if they
+	contradict each other, the error names both places. See *FILES*.
+
+*--to-vhost* _VHOST_
+	@help. The files must be about one vhost; users and global parameters in them are applied as usual. Messages are not
+	copied. A shovel comes along only if both its URIs name that vhost without a host, such as _amqp:///shop_. Other shovels
+	and all federation upstreams are left out with a warning, because a copy would take messages away from the original.
+	*--vhost* only chooses the vhost of entries that name none.
 
 *--set* _NAME=VALUE_
 	@help. Other users of the machine can see the value on the command line.
@@ -174,6 +189,8 @@ If the broker refuses an object, apply reports it with the broker's reason and c
 it compares the cluster with the files again. It exits with 3 if something was refused, is not possible, or still
 differs. If the broker stops answering, run the same command again to apply the rest.
 
+Whoever creates a vhost gets all permissions in it, unless the files give that user others.
+
 To delete queues, a user needs permissions in their vhost. Apply grants them to the user who is logged in, and revokes
 them at the end, even if it is interrupted.
 
@@ -193,6 +210,15 @@ _FILE_
 *--only-vhost* _VHOST_
 	@help. The file has the permissions in these vhosts, and *apply --prune* of it reaches no others. *--vhost* does not
 	limit the export.
+
+*--no-passwords*
+	@help. *apply* of such a file leaves the passwords of existing users as they are, and cannot create a user.
+
+*--graph* _dot|mermaid_
+	@help. It has the exchanges, queues and bindings; dashed arrows for dead letters and alternate exchanges; and bold ones
+	for shovels and federation. A dead end is red: an exchange that is missing or has no bindings, or a queue whose dead
+	letters reach no queue. The _amq.\*_ exchanges are drawn only where they are used. Any user of the management API can
+	draw a vhost, but only an administrator sees its shovels.
 
 ## diff
 
@@ -349,6 +375,11 @@ it is already valid there: _a/b_ and _a%2Fb_ give the same URI.
 vhost. The export of a single vhost is applied to the vhost named by *--vhost*, if given. Such files may contain
 _password_ in plain text, but no _password_command_. A new queue without a type gets its vhost's default type from the
 definitions, or classic if they have none. rmqha warns if another type may have been intended.
+
+*Values.* The arguments of queues and the keys of policies are read and checked as on the command line: _"1h"_, _"10MB"_,
+_"5"_ and _5.0_ become whole numbers where the key takes one. Before it creates or changes an object, rmqha warns of an
+argument or tag that looks misspelt. Files may be UTF-16, and may have no-break spaces between their values. A file whose
+name ends in neither .toml nor .json is recognised by its beginning.
 
 *Limits.* A file has at most 64 MiB and 1,000 levels of nesting, and a TOML key at most 32 parts.
 

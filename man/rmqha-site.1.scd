@@ -292,6 +292,9 @@ grant permissions there. If
 the standby does not answer, only the active site is cleaned up, which stops its buffers from growing; run it again when the
 standby is back.
 
+*--if-exists*
+	@help.
+
 # EXTRA_BCC
 
 RabbitMQ has an internal option that passes every message of a queue on to a second queue, however it was routed. With

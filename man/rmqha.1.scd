@@ -36,6 +36,9 @@ _getting-started.md_
 _everyday-jobs.md_
 	Users, bindings, queues and messages; what replaces rabbitmqctl and rabbitmqadmin.
 
+_scripts.md_
+	Deploy scripts and CI: provisioning, drift, draining, teardown.
+
 _reaching-your-cluster.md_
 	Through a bastion or a proxy, with OAuth 2 tokens, in Kubernetes and Docker.
 
@@ -130,8 +133,11 @@ answer narrower questions:
 # OPTIONS
 
 These options can be given before or after the command. Write durations with a unit: 250ms, 3s, 5m, 2h, 1d.
-Write sizes in bytes or with a unit: 512, 64KiB, 10MB. If an option is given twice, the last one wins, unless
-it can be repeated.
+Write sizes in bytes or with a unit: 512, 64KiB, 10MB. If an option is given twice, the last one wins, with a
+warning, unless it can be repeated.
+
+An option on the command line that has no effect on the command, or none beside its other options, gets a warning. The
+command still runs. Variables and contexts are shared by all commands, and get no such warning.
 
 An empty value, as an unset shell variable gives it, is refused or gets a warning, unless the option's help says what ""
 means. The same goes for _KEY=_ without a value; an empty _dead-letter-exchange_ is the default exchange. An empty
@@ -176,6 +182,13 @@ commands of rabbitmqctl, rabbitmqadmin, kubectl and gh, and for all that delete,
 *--strategy* _NAME_
 	@help. See
 	*STRATEGIES*.
+
+*--wait-for-broker* _DURATION_
+	@help. rmqha tries twice a second, and begins as soon as one node has finished booting. Its queues may need some
+	seconds more; *queue status --wait healthy* waits for those. A refused login or a
+	rejected certificate ends the wait at once. When the time is up, the exit code is 75; *monitor check* gives its usual
+	answer instead. The command's default deadline begins after the wait, but *--deadline* includes it. It cannot be set
+	in a file, where it would also delay the commands that deal with an outage.
 
 ## Login
 
@@ -231,7 +244,8 @@ commands of rabbitmqctl, rabbitmqadmin, kubectl and gh, and for all that delete,
 ## Resilience
 
 *--connection-attempts* _N_
-	@help.
+	@help. The deadline ends the attempts, too. *queue*, *policy*, *setup* and *client* retry the management API only if
+	you type this option.
 
 *--retry-delay* _DURATION_
 	@help.
@@ -292,8 +306,8 @@ commands of rabbitmqctl, rabbitmqadmin, kubectl and gh, and for all that delete,
 
 ## Output
 
-*--format* _table|json|ndjson_
-	@help.
+*--format* _table|json|ndjson|csv_
+	@help: see *LISTS*.
 
 *--color* _auto|always|never_
 	@help.
@@ -308,7 +322,7 @@ commands of rabbitmqctl, rabbitmqadmin, kubectl and gh, and for all that delete,
 
 *--dry-run*
 	@help. Nothing is changed in the cluster, on its hosts or in files, apart from rmqha's own state. *monitor check*
-	and *monitor serve* send no alerts, and run no commands. Commands that only read accept this option. Commands that
+	and *monitor serve* send no alerts, and run no commands. Commands that only read accept this option, with a warning. Commands that
 	cannot predict their effect refuse it: *consume*, the benchmarks, *--end-to-end*, and the commands that
 	start and stop local clusters. See *PREVIEWS*.
 
@@ -320,6 +334,9 @@ commands of rabbitmqctl, rabbitmqadmin, kubectl and gh, and for all that delete,
 With *--format json*, a command prints one JSON object, with _schema\_version_ 1. Later releases add keys, but neither
 rename nor remove them, so a script should ignore the keys that it does not know. A number that is not known is null,
 never 0; a name may be empty instead. Keys carry their unit: _\_ms_, _\_bytes_, _\_per\_second_ (in *bench*, _\_per\_s_).
+
+Every command that changes something has the key _changed_: true if it has changed the cluster, a host or a file, or may
+have; false if all was as wanted already, and in a dry run. A command that fails before it begins prints no JSON.
 
 With *--format ndjson*, most commands that list things print each item on a line, without _schema\_version_. The
 others print their one object on a single line.
@@ -344,6 +361,23 @@ commands have _--context=NAME_ instead, and a note at the end says how to save t
 *--resume* is optional for procedures such as *cluster rolling-restart* and *queue migrate*: the same command continues
 an interrupted run, and *--resume* only keeps it from starting a new one. *queue dump* and *queue load* continue only
 with *--resume*.
+
+# LISTS
+
+*queue list*, *client list*, *setup list*, *policy list*, *context list*, *cluster list* and *failover history* have two more
+forms of their table. *--columns* chooses the columns of all three.
+
+CSV: *--format csv*
+	A header with the names of the columns, and a line for each row. A value that is missing or not known is empty. Text
+	that begins with =, +, -, @, a tab or an apostrophe gets an apostrophe in front, so that a spreadsheet does not run
+	it as a formula.
+
+Bare values: *--no-headers*
+	With tabs between them, for _read_, _cut_ and _$(...)_. A value that is missing is "-", and one that is
+	not known "-" or "?", never 0. Control characters in names are escaped.
+
+Numbers are plain in both: no separators, sizes in bytes, times in seconds. Columns that the table hides for being empty
+are included, so their positions never change.
 
 # PREVIEWS
 
@@ -730,7 +764,7 @@ color = "never"                         # format, color, quiet, verbose
 warning level, the second the critical level. Their variables are *RMQHA\_THRESHOLDS\_QUEUE\_BACKLOG\_MAX* and
 so on.
 
-*--dry-run* and *--yes* cannot be set in a file.
+*--dry-run*, *--yes* and *--wait-for-broker* cannot be set in a file.
 
 Commands use the context named by *--context* or *RMQHA\_CONTEXT*. Otherwise they use _current_ from the file or,
 failing that, the newest local cluster (see *rmqha-cluster*(1)). Nodes given as flags or variables need no context,

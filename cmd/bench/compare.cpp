@@ -4,7 +4,6 @@
 #include "cmd/bench/html.hpp"
 #include "cmd/bench/load.hpp"
 #include "cmd/cli/options.hpp"
-#include "session/other_cluster.hpp"
 
 #include "base/error.hpp"
 #include "base/file.hpp"
@@ -14,6 +13,7 @@
 #include "bench/result_json.hpp"
 #include "config/configuration.hpp"
 #include "config/credentials.hpp"
+#include "session/other_cluster.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -177,7 +177,8 @@ ExitCode compare(Context& context, CompareOptions const& options)
         std::erase_if(candidates, [](auto const& candidate) { return candidate.rounds.empty(); });
     }
     if (!candidates.empty()) {
-        answer(context, bench_compare_page(candidates, console.layout()), bench::comparison_json(candidates));
+        answer(context, bench_compare_page(candidates, console.layout()),
+               with_changed(context, bench::comparison_json(candidates), true));
         if (!options.report.empty()) {
             base::write_file(options.report, bench_html(candidates), 0644);
         }

@@ -1,3 +1,5 @@
+#include "bench/connections.hpp"
+
 #include "cmd/bench/commands.hpp"
 #include "cmd/bench/connections_page.hpp"
 #include "cmd/cli/options.hpp"
@@ -5,7 +7,6 @@
 #include "base/error.hpp"
 #include "base/stop.hpp"
 #include "base/units.hpp"
-#include "bench/connections.hpp"
 #include "output/json.hpp"
 
 #include <fmt/format.h>
@@ -26,7 +27,7 @@ namespace {
 
 constexpr std::size_t k_files_beside = 256;
 constexpr auto k_memory_time = 10s; ///< with nodes that count their memory: they look at every process
-constexpr auto k_hurry = 2s;     ///< the same after a stop or the deadline
+constexpr auto k_hurry = 2s;        ///< the same after a stop or the deadline
 
 struct ConnectionsOptions {
     std::size_t count = 1000;
@@ -161,16 +162,16 @@ ExitCode open_connections(Context& context, ConnectionsOptions const& options)
     console.progress("querying the nodes' memory use");
     ConnectionsReport report;
     auto const time = context.settings().deadline;
-    report.before = workload::ask_nodes(context, context.stop,
-                                     context.clock.now() +
-                                         std::min<base::Duration>(k_memory_time, time.value_or(2 * k_memory_time) / 2));
+    report.before = workload::ask_nodes(
+        context, context.stop,
+        context.clock.now() + std::min<base::Duration>(k_memory_time, time.value_or(2 * k_memory_time) / 2));
     warn_of_limits(context, options.count, report.before);
     Run(context, options).finish(report);
     console.clear_progress();
     report.client = base::own_usage();
-    console.answer(context.wants_table()
-                       ? connections_page(report, console.layout())
-                       : output::to_text(connections_json(report), context.format() == output::Format::json));
+    console.answer(context.wants_table() ? connections_page(report, console.layout())
+                                         : output::to_text(with_changed(context, connections_json(report), false),
+                                                           context.format() == output::Format::json));
     auto const& result = report.result;
     auto const broken =
         bench::broken_assertions(assertions, [&](auto const& name) { return bench::figure_of(result, name); });

@@ -3,12 +3,12 @@
 #include "cmd/bench/replication_page.hpp"
 #include "cmd/cli/options.hpp"
 #include "cmd/cli/runner.hpp"
-#include "workload/mirror_policy.hpp"
-#include "workload/new_replica.hpp"
 
 #include "base/error.hpp"
 #include "base/stop.hpp"
 #include "base/version.hpp"
+#include "workload/mirror_policy.hpp"
+#include "workload/new_replica.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -92,7 +92,8 @@ ExitCode replicate(Context& context, ReplicationOptions const& options)
         }
         failure = std::current_exception();
     }
-    answer(context, bench_replication_page(replication, console.layout()), bench::replication_json(replication));
+    answer(context, bench_replication_page(replication, console.layout()),
+           with_changed(context, bench::replication_json(replication), true));
     if (failure) {
         std::rethrow_exception(failure);
     }

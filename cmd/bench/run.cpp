@@ -117,7 +117,7 @@ ExitCode run(Context& context, RunOptions const& options)
     auto const target = workload::target_of(context); // the question does not count towards its deadline
     auto const result =
         run_load(context, target, load, {.interval = [&](bench::Interval const& interval) { lines.add(interval); }});
-    answer(context, bench_page(result, console.layout()), bench::result_json(result));
+    answer(context, bench_page(result, console.layout()), with_changed(context, bench::result_json(result), true));
     if (options.report) {
         auto const name = options.load.queue.names.value_or(std::string(to_string(options.load.queue.type)));
         base::write_file(*options.report, bench_html({{name, {result}}}), 0644);

@@ -136,7 +136,7 @@ ExitCode stress(Context& context, StressOptions const& options)
     report.usages = usage.usages();
     report.faults = faults.faults();
     report.losses = faults.losses();
-    answer(context, stress_page(report, console.layout()), stress_json(report));
+    answer(context, stress_page(report, console.layout()), with_changed(context, stress_json(report), true));
     auto failures = bench::broken_assertions(report.result, assertions);
     if (options.growth_max) {
         auto const more = grown(usage, *options.growth_max);

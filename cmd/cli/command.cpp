@@ -2,6 +2,8 @@
 
 #include "output/json.hpp"
 
+#include <nlohmann/json.hpp>
+
 namespace rmqha::cmd {
 
 void answer_json(Context& context, nlohmann::ordered_json const& answer)
@@ -16,6 +18,17 @@ void answer(Context& context, std::string const& page, nlohmann::ordered_json co
     } else {
         answer_json(context, json);
     }
+}
+
+nlohmann::ordered_json with_changed(Context const& context, nlohmann::ordered_json json, bool changed)
+{
+    json["changed"] = changed && !context.dry_run();
+    return json;
+}
+
+void answer_changed(Context& context, bool changed)
+{
+    answer(context, "", with_changed(context, output::document(), changed));
 }
 
 } // namespace rmqha::cmd

@@ -1,9 +1,8 @@
 #pragma once
 
-#include "session/session.hpp"
-
 #include "base/error.hpp"
 #include "output/console.hpp"
+#include "session/session.hpp"
 
 #include <nlohmann/json_fwd.hpp>
 
@@ -21,12 +20,18 @@ class Context : public session::Session {
 public:
     virtual output::Format format() const = 0;
     bool wants_table() const { return format() == output::Format::table; }
+    /// Only lists have it, and ask answer_list(); their format() is then a table.
+    virtual bool wants_csv() const { return false; }
     virtual bool dry_run() const = 0;
     /// True when --yes was given, or the user says yes to "question? [y/N]" on a terminal. Without a terminal and
     /// without --yes: throws Error(usage) that says to give --yes.
     virtual bool confirmed(std::string const& question) = 0;
     /// Whether confirmed() says yes without asking. Then nobody has agreed to the figures of a question.
     virtual bool assumes_yes() const { return false; }
+    /// Whether the option, by its long name, stood on the command line; a variable or a file does not count.
+    virtual bool is_typed(std::string const& /*option*/) const { return false; }
+    /// The command's default deadline counts from now. One that was given does not move.
+    virtual void restart_default_deadline() {}
 
 protected:
     using Session::Session;
@@ -37,6 +42,12 @@ void answer_json(Context& context, nlohmann::ordered_json const& answer);
 
 /// Answers with the page or with the document, as --format says. Where one of them is long, ask wants_table() instead.
 void answer(Context& context, std::string const& page, nlohmann::ordered_json const& json);
+
+/// The document with the key "changed", which every changing command answers with. It is false in a dry run.
+nlohmann::ordered_json with_changed(Context const& context, nlohmann::ordered_json json, bool changed);
+
+/// For a command whose JSON has nothing else to say. It prints no page.
+void answer_changed(Context& context, bool changed);
 
 /// What the process ends with: one of the table of exit codes or, for commands that answer to Nagios, one of its four.
 struct ExitStatus {
@@ -66,6 +77,9 @@ struct Behaviour {
     Failed failed;
     Effect effect = Effect::changes;
     std::vector<std::function<void(Context&)>> checks{}; ///< of the options; they run first, and warn or throw
+    bool is_list = false;                                ///< it takes --format csv
+    bool* if_exists = nullptr;                           ///< what --if-exists sets; null: it has no such option
+    bool own_if_exists = false;                          ///< that, unless the command reads it too
 };
 using Behaviours = std::map<CLI::App const*, Behaviour>;
 

@@ -1,9 +1,11 @@
-#include "audit/rules.hpp"
 #include "cmd/cli/command.hpp"
+#include "cmd/cli/completion_keys.hpp"
 #include "cmd/cli/completion_names.hpp"
 #include "cmd/cli/embedded.hpp"
 #include "cmd/cli/options.hpp"
 #include "cmd/cli/tree.hpp"
+
+#include "audit/rules.hpp"
 
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
@@ -40,6 +42,7 @@ Candidates contexts(config::Configuration& configuration, bool local_only)
 struct Typed {
     std::vector<std::string> shared_flags; ///< options that every command has, with their values
     bool operator_policies = false;        ///< --operator is among the rest
+    std::string first_argument;
 };
 
 Candidates from_cluster(std::string kind, Typed const& typed, std::string const& prefix, Context& context)
@@ -54,20 +57,43 @@ Candidates from_cluster(std::string kind, Typed const& typed, std::string const&
     return found;
 }
 
-/// What may stand where an option's value or an argument of `command` stands, of which `prefix` is typed.
-Candidates values_of(std::string const& command, CLI::Option const& option, Typed const& typed,
-                     std::string const& prefix, Context& context)
+Candidates described(Described const& words, std::string const& ending)
+{
+    Candidates found;
+    for (auto const& [word, description] : words) {
+        found.push_back({word + ending, description});
+    }
+    return found;
+}
+
+/// What may stand as one value of an option or argument of `command`, of which `prefix` is typed.
+Candidates single_values_of(std::string const& command, CLI::Option const& option, Typed const& typed,
+                            std::string const& prefix, Context& context)
 {
     auto const type = option.get_option_text().empty() ? option.get_type_name() : option.get_option_text();
     auto const key = key_of(option);
     auto& configuration = context.configuration();
-    if (key == "context" || (key == "name" && command.starts_with("context."))) {
+    if (type == "KEY=VALUE") {
+        return names_file(prefix) ? Candidates{{k_files, ""}} : described(keys_of(command, typed.first_argument), "=");
+    }
+    if (key == "drop") {
+        return described(keys_of(command, ""), "");
+    }
+    if (type == "KIND") {
+        return described(kinds_of(command), "");
+    }
+    if (command == "setup.diff" && option.get_positional()) {
+        auto found = contexts(configuration, false);
+        found.push_back({k_files, ""});
+        return found;
+    }
+    if (key == "context" || type == "CONTEXT" || (key == "name" && command.starts_with("context."))) {
         return contexts(configuration, false);
     }
     if (key == "name" && command.starts_with("cluster.")) {
         return contexts(configuration, true);
     }
-    if (auto const kind = kind_of_names(command, option); !kind.empty()) {
+    if (auto const kind = kind_of_names(command, option, typed.first_argument); !kind.empty()) {
         return from_cluster(kind, typed, prefix, context);
     }
     Candidates found;
@@ -85,6 +111,18 @@ Candidates values_of(std::string const& command, CLI::Option const& option, Type
         }
     } else if (type == "FILE" || type == "PATH" || type == "DIR") {
         found.push_back({k_files, ""});
+    }
+    return found;
+}
+
+/// The same, also after the comma of a list.
+Candidates values_of(std::string const& command, CLI::Option const& option, Typed const& typed,
+                     std::string const& prefix, Context& context)
+{
+    auto const before = option.get_delimiter() == ',' ? prefix.substr(0, prefix.rfind(',') + 1) : "";
+    auto found = single_values_of(command, option, typed, prefix.substr(before.size()), context);
+    for (auto& candidate : found) {
+        candidate.word.insert(0, candidate.word == k_files ? "" : before);
     }
     return found;
 }
@@ -118,7 +156,7 @@ public:
         } else if (auto* const sub = subcommand_of(*m_app, word)) {
             m_app = sub;
         } else {
-            ++m_arguments;
+            m_typed.first_argument = m_arguments++ == 0 ? word : m_typed.first_argument;
         }
     }
 
@@ -153,7 +191,7 @@ private:
             if (auto const* const option = option_of(m_app, word.substr(0, equals))) {
                 found = values_of(path_of(*m_app), *option, m_typed, word.substr(equals + 1), context);
                 for (auto& candidate : found) {
-                    candidate.word.insert(0, word.substr(0, equals + 1));
+                    candidate.word.insert(0, candidate.word == k_files ? "" : word.substr(0, equals + 1));
                 }
             }
             return found;

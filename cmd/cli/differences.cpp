@@ -105,7 +105,8 @@ Option add_accept(Command command, Accepted& accepted)
     });
     return command
         .add_text("--accept", accepted.words, "KEY", "go ahead despite the objection with this key; repeat for more")
-        .delimiter(',');
+        .delimiter(',')
+        .suggest({topology::k_accept_keys.begin(), topology::k_accept_keys.end()});
 }
 
 Option add_accept(Command command, Accepted& accepted, std::vector<std::string> const& keys, std::string const& help)
@@ -117,7 +118,7 @@ Option add_accept(Command command, Accepted& accepted, std::vector<std::string> 
             }
         }
     });
-    return command.add_text("--accept", accepted.words, "KEY", help).delimiter(',');
+    return command.add_text("--accept", accepted.words, "KEY", help).delimiter(',').suggest(keys);
 }
 
 std::string differences_page(std::vector<Difference> const& differences, std::vector<Difference> const& obstacles,

@@ -53,7 +53,12 @@ constexpr std::array k_command_habits{
     Habit{"tap|trace|tail|trace on|exchange tap|exchange watch", "consume --exchange NAME"},
     Habit{"route|exchange route|exchange test", "publish --dry-run --exchange NAME --routing-key KEY"},
     Habit{"LIST client|LIST connection|SHOW connection|SHOW client|LIST channel|client channel", "client list", true},
-    Habit{"LIST consumer|client consumer", "client list --queue QUEUE"},
+    Habit{"LIST consumer|client consumer", "client list --consumers"},
+    Habit{"wait|await startup|await online node", "connect --wait-for-broker DURATION"},
+    Habit{"queue wait", "queue status QUEUE --wait empty"},
+    Habit{"graph|draw|topology|SHOW topology", "setup export --graph dot"},
+    Habit{"patch policy|policy update-definition|policy delete-definition-key",
+          "policy set NAME --add KEY=VALUE --drop KEY"},
     Habit{"close connection|DELETE connection|DELETE client|kill connection|kill client", "client close CONNECTION"},
     Habit{"close all user connection|close user connection|close all connection", "client close --of-user USER"},
     Habit{"LIST policy|LIST operator policy", "policy list", true},
@@ -112,6 +117,7 @@ constexpr std::array k_command_habits{
     Habit{"authenticate user|auth|auth test|whoami", "connect --user NAME"},
     Habit{"LIST context|config get-context", "context list", true},
     Habit{"SHOW context|config view|context current|config current-context", "context show", true},
+    Habit{"DELETE context|config delete-context", "context delete NAME"},
     Habit{"config use-context|context switch", "context use NAME"},
     Habit{"CREATE context|config set-context|login|auth login",
           "context set NAME node=HOST user=NAME password_file=FILE"},
@@ -127,6 +133,8 @@ constexpr std::array k_option_habits{
     Habit{"--username", "--user", true},
     Habit{"--ssl|--use-tls", "--tls", true},
     Habit{"--dryrun", "--dry-run", true},
+    Habit{"--no-header|--no-table-headers|--noheadings", "--no-headers", true},
+    Habit{"--idempotently|--ignore-not-found|--missing-ok", "--if-exists", true},
     Habit{"--all", "--all-vhosts"},
     Habit{"--fields|--show|--wide", "--columns"},
     Habit{"-n|--limit|--max", "--count"},
@@ -147,6 +155,10 @@ constexpr std::array k_option_habits{
     Habit{"-u", "--user"},
     Habit{"-f|--force|--confirm|--non-interactive", "--yes"},
     Habit{"-t|--timeout", "--deadline"},
+    Habit{"--wait|--await|--retry|--retries|--wait-for", "--wait-for-broker"},
+    Habit{"--idle|--idle-time", "--idle-for", true},
+    Habit{"--patch|--merge", "--add"},
+    Habit{"--unset|--remove|--delete-key", "--drop"},
     Habit{"--password-stdin", "--password-file"},
 };
 
@@ -234,7 +246,9 @@ bool translate_option(CLI::App const& command, Words& words, std::size_t at)
         auto const value = name != word ? word.substr(name.size() + 1) : at + 1 < words.size() ? words[at + 1] : "";
         if (is_one_of(word, "--json|-ojson")) {
             word = "--format=json";
-        } else if (is_one_of(name, "-o|--output|--formatter") && is_one_of(value, "json|ndjson|table")) {
+        } else if (word == "--csv") {
+            word = "--format=csv";
+        } else if (is_one_of(name, "-o|--output|--formatter") && is_one_of(value, "json|ndjson|table|csv")) {
             word.replace(0, name.size(), "--format");
         } else if (auto const* const habit = option_habit(command, name); habit != nullptr && habit->is_synonym) {
             word.replace(0, name.size(), habit->ours);
@@ -341,9 +355,11 @@ std::string hint_for_option(CLI::App& command, std::string const& name)
     if (path == "policy.set" && is_key && (name == "--pattern" || policy::find_key(name.substr(2)) != nullptr)) {
         return fmt::format("Use: rmqha policy set NAME PATTERN {}=VALUE", name == "--pattern" ? "KEY" : name.substr(2));
     }
-    if (path == "monitor.check" && is_one_of(name, "--queue|--warning|--critical|-w|-c")) {
-        return "Use --queue-backlog-max WARNING,CRITICAL. For the thresholds of single queues, see MESSAGE FLOW in "
-               "rmqha-monitor(1).";
+    if (path == "monitor.check" && is_one_of(name, "--warning|--critical|-w|-c")) {
+        return "Use --queue-backlog-max WARNING,CRITICAL; for one queue, add --queue QUEUE.";
+    }
+    if (path == "monitor.check" && name == "-V") {
+        return "For the version, run `rmqha --version`. To check one vhost, use --only-vhost.";
     }
     if (name == "-p") {
         return "For a vhost, use --vhost. For a password, use --password-file.";

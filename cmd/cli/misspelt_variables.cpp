@@ -23,7 +23,7 @@ std::vector<std::string> misspelt_variables(CLI::App& root, char const* const* e
     if (given.empty()) {
         return given;
     }
-    std::vector<std::string> known{"CONTEXT", "CONFIG", "PASSWORD", "DRY_RUN", "YES"};
+    std::vector<std::string> known{"CONTEXT", "CONFIG", "PASSWORD", "DRY_RUN", "YES", "WAIT_FOR_BROKER"};
     auto const add = [&](std::string const& option) {
         known.push_back(config::variable_name(option).substr(k_prefix.size()));
     };

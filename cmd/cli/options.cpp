@@ -111,6 +111,18 @@ void Command::set_failed(Failed failed) const
     (*m_behaviours)[m_app].failed = std::move(failed);
 }
 
+void Command::set_list() const
+{
+    (*m_behaviours)[m_app].is_list = true;
+}
+
+void Command::add_if_exists(std::string const& noun, bool* target) const
+{
+    auto& behaviour = (*m_behaviours)[m_app];
+    behaviour.if_exists = target != nullptr ? target : &behaviour.own_if_exists;
+    add_flag("--if-exists", *behaviour.if_exists, fmt::format("succeed if there is no such {}", noun));
+}
+
 void Command::add_check(std::function<void(Context&)> check) const
 {
     (*m_behaviours)[m_app].checks.push_back(std::move(check));
@@ -241,9 +253,11 @@ Option Command::add_choice_of(std::string const& names, std::function<void(std::
     auto read = [set = std::move(set), words](std::string const& option, std::string const& value) {
         auto const found = std::find(words.begin(), words.end(), value);
         if (found == words.end()) {
-            throw base::Error(
-                base::ExitCode::usage, fmt::format("{}: unknown value \"{}\"", option, value),
-                fmt::format("Use one of: {}.{}", fmt::join(words, ", "), base::did_you_mean(value, words)));
+            bool const is_template = option == "--format" && value.find('{') != std::string::npos;
+            throw base::Error(base::ExitCode::usage, fmt::format("{}: unknown value \"{}\"", option, value),
+                              fmt::format("Use one of: {}.{}", fmt::join(words, ", "),
+                                          is_template ? " For single values of a list, use --columns name --no-headers."
+                                                      : base::did_you_mean(value, words)));
         }
         set(static_cast<std::size_t>(found - words.begin()));
     };

@@ -95,6 +95,11 @@ public:
         set_action(effect, [function, options](Context& context) -> ExitStatus { return function(context, *options); });
     }
     void set_failed(Failed failed) const;
+    /// Lets it take --format csv.
+    void set_list() const;
+    /// Adds --if-exists, with which a base::NotFound from the action is a success that has changed nothing. An
+    /// action about several objects reads `target`, and goes on with the others.
+    void add_if_exists(std::string const& noun, bool* target = nullptr) const;
     /// Runs before the action, once all options have their values.
     void add_check(std::function<void(Context&)> check) const;
     /// They end the command's --help.

@@ -3,6 +3,7 @@
 #include "cmd/cli/command.hpp"
 
 #include "config/configuration.hpp"
+#include "config/saved_document.hpp"
 
 namespace rmqha::cmd {
 
@@ -14,7 +15,7 @@ OwnText::OwnText(Context& context) : path(context.configuration().own_file())
         base::make_folders(folder);
         lock.emplace(folder, context.clock.now() + std::chrono::seconds(10));
     }
-    text = base::read_file(path).value_or("");
+    text = config::plain_document(base::read_file(path).value_or(""));
 }
 
 } // namespace rmqha::cmd

@@ -1,5 +1,6 @@
 #include "cmd/cli/program.hpp"
 
+#include "cmd/cli/broker_wait.hpp"
 #include "cmd/cli/command.hpp"
 #include "cmd/cli/help.hpp"
 #include "cmd/cli/misspelt_variables.hpp"
@@ -8,8 +9,10 @@
 #include "cmd/cli/tree.hpp"
 #include "cmd/cli/typed_hints.hpp"
 #include "cmd/cli/unused_input.hpp"
+#include "cmd/cli/unused_options.hpp"
 
 #include "base/error.hpp"
+#include "base/not_found.hpp"
 #include "base/stop.hpp"
 #include "base/version.hpp"
 #include "http/transport.hpp"
@@ -173,6 +176,20 @@ Behaviour chosen(CLI::App& root, Behaviours const& behaviours)
     return found == behaviours.end() ? Behaviour{} : found->second;
 }
 
+ExitStatus run_action(Context& context, Behaviour const& command)
+{
+    try {
+        return command.action(context);
+    } catch (base::NotFound const& missing) {
+        if (command.if_exists == nullptr || !*command.if_exists) {
+            throw;
+        }
+        context.console.note(fmt::format("{}; nothing to do", missing.what()));
+        answer_changed(context, false);
+        return ExitCode::ok;
+    }
+}
+
 ExitStatus act(output::Console& console, Context& context, Behaviour const& command)
 {
     ExitStatus status = ExitCode::ok;
@@ -184,7 +201,7 @@ ExitStatus act(output::Console& console, Context& context, Behaviour const& comm
         for (auto const& check : command.checks) {
             check(context);
         }
-        status = command.action(context);
+        status = run_action(context, command);
     } catch (...) {
         // What was answered so far stays an answer.
         status = explain(console, command.failed, &context);
@@ -237,6 +254,7 @@ ExitStatus run_program(int argc, char** argv, Environment const& environment)
         }
         auto configuration = make_configuration(root, options);
         auto const empty_values = unexplained_empty_values(root);
+        auto const overwritten = overwritten_options(root);
         if (!root.got_subcommand(k_completion_helper)) { // completion should not depend on a file without mistakes
             fill_in(root, configuration);
         }
@@ -249,7 +267,15 @@ ExitStatus run_program(int argc, char** argv, Environment const& environment)
         auto const context = make_context(environment, *console, options, configuration);
         warn_of_empty_values(*context, empty_values);
         check_dry_run(root, chosen(root, behaviours).effect, options);
-        return act(*console, *context, chosen(root, behaviours));
+        check_format(root, chosen(root, behaviours), options);
+        auto command = chosen(root, behaviours);
+        warn_of_unused_options(root, *context, command.effect, overwritten);
+        command.checks.emplace_back([&](Context& given) {
+            await_broker(given, {.needs = needs_of(command_name(root)),
+                                 .time = options.wait_for_broker,
+                                 .reports_outage = static_cast<bool>(command.failed)});
+        });
+        return act(*console, *context, command);
     } catch (...) {
         output::Console plain(options.console, environment.streams);
         return explain(plain, chosen(root, behaviours).failed);

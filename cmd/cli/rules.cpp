@@ -1,6 +1,7 @@
 #include "cmd/cli/rules.hpp"
 
 #include "cmd/cli/options.hpp"
+#include "cmd/cli/unused_input.hpp"
 
 namespace rmqha::cmd {
 
@@ -101,6 +102,16 @@ std::vector<health::Check> all_checks(RuleOptions const& options, bool queues)
         return !queues && check.name != "score" && health::needs({check}, codes::Source::queues);
     });
     return checks;
+}
+
+void warn_of_findings_elsewhere(Context& context, std::vector<health::Finding> const& findings, std::string const& way)
+{
+    if (std::ranges::any_of(findings, [&](health::Finding const& one) {
+            return one.severity >= health::Severity::warning && !one.object.vhost().empty() &&
+                   one.object.vhost() != context.settings().vhost;
+        })) {
+        warn_of_unused_vhost(context, "it only sets where rmqha logs in; " + way);
+    }
 }
 
 } // namespace rmqha::cmd

@@ -49,4 +49,7 @@ std::vector<health::Check> checks_of(std::vector<std::string> const& names, Rule
 /// All of them; without `queues` those that can do without knowing any, and the score, which is then that of the rest.
 std::vector<health::Check> all_checks(RuleOptions const& options, bool queues);
 
+/// If --vhost was typed, and a problem is about a queue in another vhost. `way` names how to see less.
+void warn_of_findings_elsewhere(Context& context, std::vector<health::Finding> const& findings, std::string const& way);
+
 } // namespace rmqha::cmd

@@ -79,7 +79,22 @@ public:
         return settings;
     }
     config::Configuration& configuration() override { return m_configuration; }
-    output::Format format() const override { return m_options.format; }
+    output::Format format() const override
+    {
+        using enum SharedOptions::Format;
+        return m_options.format == json     ? output::Format::json
+               : m_options.format == ndjson ? output::Format::ndjson
+                                            : output::Format::table;
+    }
+    bool wants_csv() const override { return m_options.format == SharedOptions::Format::csv; }
+    bool is_typed(std::string const& option) const override { return m_options.typed.contains(option); }
+    void restart_default_deadline() override
+    {
+        if (!m_configuration.deadline()) {
+            m_start = clock.now() - m_asked;
+        }
+        m_deadline = base::k_never;
+    }
     bool dry_run() const override { return m_options.dry_run; }
     bool assumes_yes() const override { return m_options.yes; }
 
@@ -109,7 +124,7 @@ public:
     bool confirmed(std::string const& question) override
     {
         if (m_options.yes) {
-            if (!m_options.typed.contains("yes")) { // perhaps set long ago, for something else
+            if (!is_typed("--yes")) { // perhaps set long ago, for something else
                 console.warn(fmt::format("{}: not asking, because RMQHA_YES is set", question));
             }
             return true;
@@ -141,7 +156,7 @@ private:
     /// By a flag, or a variable of the environment.
     bool given(std::string const& name) const
     {
-        return m_options.typed.contains(name) || base::environment(config::variable_name(name).c_str());
+        return is_typed(config::flag_name(name)) || base::environment(config::variable_name(name).c_str());
     }
 
     bool password_in_file()
@@ -153,12 +168,12 @@ private:
     /// Warns of a password that other users may read, or of a command that they may change.
     void warn_of_open_places()
     {
-        if (!settings().uri_password.empty() && m_options.typed.contains("uri")) {
+        if (!settings().uri_password.empty() && is_typed("--uri")) {
             console.warn("--uri: other users of this machine can see the password; use --password-file or "
                          "RMQHA_PASSWORD instead");
         }
         bool const via_password = base::has_url_password(m_configuration.text("via"));
-        if (via_password && m_options.typed.contains("via")) {
+        if (via_password && is_typed("--via")) {
             console.warn("--via: other users of this machine can see the password; use RMQHA_VIA or a context instead");
         }
         auto const* const context = m_configuration.context();
@@ -193,7 +208,7 @@ private:
 void add_shared_options(Command root, SharedOptions& options)
 {
     using output::Color;
-    using output::Format;
+    using Format = SharedOptions::Format;
     auto const context = root.under("Context");
     context.add_text("--context", options.context, "CONTEXT", "named cluster from the configuration file");
     context.add_text("--config", options.config, "FILE", "use this configuration file instead of the default ones");
@@ -214,10 +229,14 @@ void add_shared_options(Command root, SharedOptions& options)
         added->group(option.group);
     }
 
+    root.under("Nodes").add_duration(k_wait_for_broker, options.wait_for_broker,
+                                     "first wait up to this long for a broker that is still starting");
+
     auto const output = root.under(k_output_group);
-    output.add_choice("--format", options.format,
-                      {{"table", Format::table}, {"json", Format::json}, {"ndjson", Format::ndjson}},
-                      "output format (default table)");
+    output.add_choice(
+        "--format", options.format,
+        {{"table", Format::table}, {"json", Format::json}, {"ndjson", Format::ndjson}, {"csv", Format::csv}},
+        "output format (default table); csv is for lists");
     output.add_choice("--color", options.console.color,
                       {{"auto", Color::automatic}, {"always", Color::always}, {"never", Color::never}},
                       "colour the output; auto (default) does so on a terminal, unless NO_COLOR is set");
@@ -232,25 +251,28 @@ void add_shared_options(Command root, SharedOptions& options)
 void check_dry_run(CLI::App& root, Effect effect, SharedOptions const& options)
 {
     if (options.dry_run && effect == Effect::changes) {
-        auto name = path_of(*chosen_commands(root).back());
-        std::replace(name.begin(), name.end(), '.', ' ');
-        throw Error(ExitCode::usage, fmt::format("{} does not support --dry-run", name),
+        throw Error(ExitCode::usage, fmt::format("{} does not support --dry-run", command_name(root)),
                     "Run it without --dry-run (RMQHA_DRY_RUN).");
+    }
+}
+
+void check_format(CLI::App& root, Behaviour const& command, SharedOptions const& options)
+{
+    if (options.format == SharedOptions::Format::csv && options.typed.contains("--format") && !command.is_list) {
+        throw Error(ExitCode::usage, fmt::format("--format csv: {} prints no list", command_name(root)),
+                    "Use --format json. CSV is for the list commands, such as `rmqha queue list`.");
     }
 }
 
 config::Configuration make_configuration(CLI::App& root, SharedOptions& options)
 {
-    if (options.yes) { // variables are looked at later
-        options.typed.insert("yes");
-    }
+    options.typed = typed_options(root); // variables and files are looked at later
     auto const environment = [](std::string const& name) { return base::environment(name.c_str()); };
     config::Inputs inputs;
     for (auto const& option : config::options()) {
         auto const* const flag = root.get_option(config::flag_name(option.name));
         if (flag->count() > 0) {
             inputs.flags[option.name] = flag->results();
-            options.typed.insert(option.name);
         }
     }
     inputs.context = options.context;

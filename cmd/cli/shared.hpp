@@ -5,6 +5,7 @@
 #include "config/configuration.hpp"
 
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 
@@ -16,13 +17,16 @@ namespace rmqha::cmd {
 
 /// What every command takes besides config::options().
 struct SharedOptions {
-    output::Format format = output::Format::table;
+    enum class Format { table, json, ndjson, csv };
+
+    Format format = Format::table;
     output::Console::Options console;
     bool dry_run = false;
     bool yes = false;
+    std::optional<base::milliseconds> wait_for_broker;
     std::string context;
     std::string config;
-    std::set<std::string> typed; ///< names of the config::options() that were given as flags, and "yes"
+    std::set<std::string> typed; ///< long names of all options on the command line
 };
 
 /// Adds the options that stand before or after every command: the connection's, --context, --config, output, changes.
@@ -30,6 +34,9 @@ void add_shared_options(Command root, SharedOptions& options);
 
 /// Throws Error(usage) when --dry-run was asked of a command that cannot obey it.
 void check_dry_run(CLI::App& root, Effect effect, SharedOptions const& options);
+
+/// Throws Error(usage) when --format csv was typed for a command that is no list.
+void check_format(CLI::App& root, Behaviour const& command, SharedOptions const& options);
 
 /// What flags, environment and files say, once `root` has been parsed. Reads nothing yet.
 config::Configuration make_configuration(CLI::App& root, SharedOptions& options);

@@ -103,7 +103,8 @@ void give(CLI::Option& option, config::Found const& found)
 std::optional<config::Found> found_for_all(CLI::Option const& option, config::Configuration& configuration)
 {
     auto const key = key_of(option);
-    if (option.get_group() != k_output_group && option.get_group() != k_changes_group) {
+    if (option.get_group() != k_output_group && option.get_group() != k_changes_group &&
+        option.get_name() != k_wait_for_broker) {
         return std::nullopt;
     }
     auto const variable = config::variable_name(key);
@@ -264,6 +265,48 @@ std::vector<CLI::App*> chosen_commands(CLI::App& root)
         chain.push_back(given.back());
     }
     return chain;
+}
+
+std::string command_name(CLI::App& root)
+{
+    auto const chain = chosen_commands(root);
+    return chain.empty() ? "" : CLI::detail::find_and_replace(path_of(*chain.back()), ".", " ");
+}
+
+namespace {
+
+std::vector<CLI::Option*> set_options(CLI::App& root)
+{
+    auto options = settable_options(root);
+    for (auto* const app : chosen_commands(root)) {
+        std::ranges::copy(settable_options(*app), std::back_inserter(options));
+    }
+    std::erase_if(options, [](auto const* one) { return !is_set(*one); });
+    return options;
+}
+
+} // namespace
+
+std::set<std::string> typed_options(CLI::App& root)
+{
+    std::set<std::string> names;
+    for (auto const* const option : set_options(root)) {
+        names.insert(typed_name(*option));
+    }
+    return names;
+}
+
+std::vector<std::string> overwritten_options(CLI::App& root)
+{
+    std::vector<std::string> names;
+    for (auto const* const option : set_options(root)) {
+        auto const& values = option->results();
+        if (option->get_multi_option_policy() == CLI::MultiOptionPolicy::TakeLast &&
+            option->get_items_expected_max() > 0 && std::ranges::count(values, values.back()) < std::ssize(values)) {
+            names.push_back(typed_name(*option));
+        }
+    }
+    return names;
 }
 
 config::Vocabulary vocabulary_of(CLI::App& root)

@@ -3,6 +3,7 @@
 #include "base/error.hpp"
 #include "config/configuration.hpp"
 
+#include <set>
 #include <string>
 #include <vector>
 
@@ -21,6 +22,8 @@ inline constexpr auto* k_output_group = "Output";
 inline constexpr auto* k_changes_group = "Changes";
 /// The table of configuration files that holds those of the first heading.
 inline constexpr auto* k_output_table = "output";
+/// No file may give it: commands about dead nodes would wait, too.
+inline constexpr auto* k_wait_for_broker = "--wait-for-broker";
 /// The hidden command behind completion.
 inline constexpr auto* k_completion_helper = "__complete";
 /// And behind that, the one that asks the cluster for names.
@@ -45,6 +48,12 @@ bool explains_empty(CLI::Option const& option);
 std::vector<CLI::Option*> settable_options(CLI::App& app);
 /// The commands given, outermost first: queue, declare. The last one's parent chain is the same list.
 std::vector<CLI::App*> chosen_commands(CLI::App& root);
+/// The same in words: "queue declare".
+std::string command_name(CLI::App& root);
+/// The long names of the options on the command line. Call it before fill_in().
+std::set<std::string> typed_options(CLI::App& root);
+/// Those of them that take one value, and were typed with several different ones. Call it before fill_in().
+std::vector<std::string> overwritten_options(CLI::App& root);
 
 /// Every command's options, for the configuration reader to know its keys by.
 config::Vocabulary vocabulary_of(CLI::App& root);

@@ -38,6 +38,13 @@ void warn_of_empty_values(Context& context, std::vector<EmptyValue> const& value
     }
 }
 
+void warn_if_typed(Context& context, std::string const& option, std::string const& reason)
+{
+    if (context.is_typed(option)) {
+        context.console.warn(fmt::format("{} has no effect: {}", option, reason));
+    }
+}
+
 void warn_of_unused_vhost(Context& context, std::string const& reason)
 {
     if (context.configuration().flags().contains("vhost")) {

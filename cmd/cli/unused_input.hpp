@@ -12,6 +12,9 @@ namespace rmqha::cmd {
 /// Each with the context or vhost that is used instead.
 void warn_of_empty_values(Context& context, std::vector<EmptyValue> const& values);
 
+/// If the option was typed: "--count has no effect: " and `reason`, which names the way to what was probably meant.
+void warn_if_typed(Context& context, std::string const& option, std::string const& reason);
+
 /// If --vhost was typed. `reason` follows "--vhost does not limit this command: ".
 void warn_of_unused_vhost(Context& context, std::string const& reason);
 /// The same before each run of a command that changes or exports what is in all vhosts.

@@ -1,6 +1,12 @@
 #include "cmd/cli/options.hpp"
 #include "cmd/client/commands.hpp"
 
+#include "base/units.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
 namespace rmqha::cmd {
 
 void add_client_choice(Command command, ClientChoiceOptions& options, Effect effect)
@@ -10,6 +16,11 @@ void add_client_choice(Command command, ClientChoiceOptions& options, Effect eff
     auto const user = command.add_text("--of-user", options.user, "USER", "only the connections of this user");
     auto const queue =
         command.add_text("--queue", options.queue, "QUEUE", "only the connections that consume from this queue");
+    command.add_duration("--idle-for", options.idle_for,
+                         effect == Effect::reads
+                             ? "only the connections that have carried nothing but heartbeats for this long"
+                             : "only the connections that have carried nothing but heartbeats for this long; waiting "
+                               "consumers stay, unless CONNECTION or --queue names them");
     if (effect != Effect::reads) {
         user.refuse_empty();
         queue.refuse_empty();
@@ -18,11 +29,37 @@ void add_client_choice(Command command, ClientChoiceOptions& options, Effect eff
 
 flow::ClientChoice choice_of(Context& context, ClientChoiceOptions const& options)
 {
-    flow::ClientChoice choice{.names = options.names, .user = options.user};
+    flow::ClientChoice choice{
+        .names = options.names, .user = options.user, .idle_for = options.idle_for, .if_exists = options.if_exists};
     if (!options.queue.empty()) {
         choice.queue.emplace(context.settings().vhost, options.queue);
     }
     return choice;
+}
+
+std::vector<flow::Client> read_clients(Context& context, session::Management& api, flow::ClientChoice const& choice,
+                                       bool needs_idle_times)
+{
+    auto clients = flow::get_clients(api);
+    flow::add_activity(api, clients, context.clock.wall(), needs_idle_times || choice.idle_for);
+    if (choice.idle_for) {
+        auto but_for_idleness = choice;
+        but_for_idleness.idle_for.reset();
+        auto const unknown =
+            std::ranges::count_if(flow::chosen_clients(clients, but_for_idleness), [&](auto const& one) {
+                auto const& activity = one.activity;
+                bool const is_old_enough = !activity.age || *activity.age >= *choice.idle_for;
+                return is_old_enough &&
+                       (!activity.idle || (activity.may_be_idle_longer && *activity.idle < *choice.idle_for));
+            });
+        if (unknown > 0) {
+            context.console.warn(
+                fmt::format("left out, because the idle time is not known: {}. It is known only for AMQP "
+                            "0-9-1, and without a channel only up to 59m",
+                            base::counted(static_cast<std::uint64_t>(unknown), "connection")));
+        }
+    }
+    return flow::chosen_clients(clients, choice);
 }
 
 void add_client(Command root)

@@ -78,21 +78,43 @@ void answer_closed(Context& context, std::vector<flow::Client> const& clients,
            fmt::format("{} {}\n", context.dry_run() ? "would close" : "closed",
                        base::counted(clients.size() - open.size(), "connection")) +
                (context.dry_run() ? "" : bystander_losses_page(losses, context.console.layout())),
-           output::document(
-               {{"dry_run", context.dry_run()}, {"connections", list}, {"losses", bystander_losses_json(losses)}}));
+           with_changed(
+               context,
+               output::document(
+                   {{"dry_run", context.dry_run()}, {"connections", list}, {"losses", bystander_losses_json(losses)}}),
+               !clients.empty()));
+}
+
+/// A consumer of a quiet queue is idle, and still needed.
+std::vector<flow::Client> clients_to_close(Context& context, session::Management& api, flow::ClientChoice const& choice)
+{
+    auto clients = read_clients(context, api, choice);
+    if (choice.idle_for && choice.names.empty() && !choice.queue) {
+        if (auto const kept =
+                std::erase_if(clients, [](auto const& one) { return !one.consumers || !one.consumers->empty(); })) {
+            context.console.note(fmt::format("keeping {} with waiting consumers; to close those, add --queue QUEUE",
+                                             base::counted(kept, "idle connection")));
+        }
+    }
+    return clients;
 }
 
 base::ExitCode close_clients(Context& context, CloseOptions const& options)
 {
     auto const choice = choice_of(context, options.choice);
     if (choice.empty()) {
-        throw base::Error(base::ExitCode::usage, "client close: no connection given",
-                          "Name a connection as `rmqha client list` shows it, or use --of-user or --queue.");
+        throw base::Error(
+            base::ExitCode::usage, "client close: no connection given",
+            "Name a connection as `rmqha client list` shows it, or use --of-user, --queue or --idle-for.");
     }
     session::Management api(context, k_close_time);
-    auto const clients = flow::chosen_clients(flow::get_clients(api), choice);
-    if (clients.empty()) {
+    auto clients = clients_to_close(context, api, choice);
+    if (clients.empty() && !choice.idle_for && !choice.if_exists) {
         throw base::Error(base::ExitCode::no, "no connection matches", "See `rmqha client list`.");
+    }
+    if (clients.empty()) {
+        answer_closed(context, {}, {}, {});
+        return base::ExitCode::ok;
     }
     std::set<std::string> vhosts;
     for (auto const& client : clients) {
@@ -100,7 +122,7 @@ base::ExitCode close_clients(Context& context, CloseOptions const& options)
     }
     warn_of_other_vhosts(context, vhosts);
     if (context.wants_table()) {
-        context.console.answer(clients_table(clients, context.console.layout()));
+        context.console.answer(client_list(clients).table(context.console.layout()));
         context.console.flush();
     }
     auto losses = check_losses(context, clients, options);
@@ -112,6 +134,17 @@ base::ExitCode close_clients(Context& context, CloseOptions const& options)
                                        base::counted(clients.size(), "connection")))) {
         context.console.note("no connection was closed");
         return base::ExitCode::no;
+    }
+    if (!context.assumes_yes() && choice.idle_for) {
+        api.allow(context, k_close_time);
+        auto const still_idle = clients_to_close(context, api, choice);
+        auto const woken = std::erase_if(clients, [&](flow::Client const& one) {
+            return std::ranges::count(still_idle, one.connection.name,
+                                      [](auto const& other) { return other.connection.name; }) == 0;
+        });
+        if (woken > 0) {
+            context.console.note(fmt::format("no longer idle, or gone: {}", base::counted(woken, "connection")));
+        }
     }
     if (!context.assumes_yes() && !options.force) { // messages may have arrived while the question stood
         losses = check_losses(context, clients, options);
@@ -136,8 +169,11 @@ void add_client_close(Command client)
     add_client_choice(command, options->choice, Effect::plans);
     command.add_flag("--force", options->force,
                      "close them even if that loses messages, as in exclusive or auto-delete queues");
-    command.set_examples({{"rmqha client close 10.0.0.5:41234", "one connection, after a question"},
-                          {"rmqha client close --queue orders --dry-run", "show the consumers that would be closed"}});
+    command.add_if_exists("connection", &options->choice.if_exists);
+    command.set_examples(
+        {{"rmqha client close 10.0.0.5:41234", "one connection, after a question"},
+         {"rmqha client close --queue orders --dry-run", "show the consumers that would be closed"},
+         {"rmqha client close --idle-for 30m --of-user shop --yes", "close what an application has leaked"}});
     command.set_action(Effect::plans, close_clients, options);
 }
 

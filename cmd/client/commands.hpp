@@ -3,7 +3,7 @@
 #include "cmd/cli/command.hpp"
 
 #include "flow/clients.hpp"
-#include "output/layout.hpp"
+#include "output/list.hpp"
 
 #include <nlohmann/json_fwd.hpp>
 
@@ -18,6 +18,8 @@ struct ClientChoiceOptions {
     std::vector<std::string> names;
     std::string user;
     std::string queue;
+    std::optional<base::milliseconds> idle_for;
+    bool if_exists = false;
 };
 
 /// `options` must live as long as the option tree.
@@ -26,7 +28,11 @@ void add_client_choice(Command command, ClientChoiceOptions& options, Effect eff
 /// The queue is that of the vhost in force.
 flow::ClientChoice choice_of(Context& context, ClientChoiceOptions const& options);
 
-std::string clients_table(std::vector<flow::Client> const& clients, output::Layout layout);
+/// Those of the choice, with their activity. Warns of connections whose idle time is needed and not known.
+std::vector<flow::Client> read_clients(Context& context, session::Management& api, flow::ClientChoice const& choice,
+                                       bool needs_idle_times = false);
+
+output::List client_list(std::vector<flow::Client> const& clients);
 nlohmann::ordered_json client_json(flow::Client const& client);
 
 } // namespace rmqha::cmd

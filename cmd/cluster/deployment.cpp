@@ -134,7 +134,8 @@ ExitCode write_deployment(Context& context, DeploymentOptions const& options, De
         }
     }
     answer(context, output::escaped_lines(deployment_page(folder, deployment, states, context.dry_run())),
-           deployment_json(folder, deployment, states, context.dry_run()));
+           with_changed(context, deployment_json(folder, deployment, states, context.dry_run()),
+                        std::ranges::count(states, FileState::written) > 0));
     return ExitCode::ok;
 }
 

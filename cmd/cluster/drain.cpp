@@ -136,8 +136,18 @@ ExitCode show_step(Context& context, BrokerAccess& access, MaintenanceStep const
     if (step.losses) {
         json["losses"] = bystander_losses_json(*step.losses);
     }
-    answer(context, output::escaped_lines(fmt::format("{} {}:\n  {}\n", step.node, step.effect, command)), json);
+    answer(context, output::escaped_lines(fmt::format("{} {}:\n  {}\n", step.node, step.effect, command)),
+           with_changed(context, json, false));
     return ExitCode::ok;
+}
+
+/// Only JSON reports it, so nobody else waits for the answer.
+bool is_seen_as(Context& context, BrokerAccess& access, std::string const& node, health::NodeState state)
+{
+    constexpr auto k_time = std::chrono::seconds(10);
+    return !context.wants_table() &&
+           std::ranges::any_of(access.drain_world(context.clock.now() + k_time).look().nodes,
+                               [&](health::Node const& one) { return one.name == node && one.state == state; });
 }
 
 ExitCode drain_node(Context& context, DrainOptions const& options)
@@ -172,6 +182,7 @@ ExitCode drain_node(Context& context, DrainOptions const& options)
         return ExitCode::no;
     }
     gate.record(facts, step);
+    bool const was_drained = is_seen_as(context, access, node, health::NodeState::draining);
     auto const load = maintenance::drain(node, access.drain_world(drain_deadline(context, options)));
     console.clear_progress();
     warn_of_stop(context, access, gate, node);
@@ -186,7 +197,8 @@ ExitCode drain_node(Context& context, DrainOptions const& options)
                              {"other_leaders", load.late_leaders},
                              {"unreplicated_queues", load.single},
                              {"stream_connections", load.stream_connections},
-                             {"losses", bystander_losses_json(gate.losses())}}));
+                             {"losses", bystander_losses_json(gate.losses())},
+                             {"changed", !was_drained}}));
     return load.gone() ? ExitCode::ok : ExitCode::partial;
 }
 
@@ -205,10 +217,12 @@ ExitCode revive_node(Context& context, DrainOptions const& options)
     }
     auto const locks = lock_nodes(context);
     require_own_nodes(context, access.runner());
+    bool const was_running = is_seen_as(context, access, node, health::NodeState::running);
     maintenance::revive(node, access.drain_world(drain_deadline(context, options)));
     context.console.clear_progress();
     if (!context.wants_table()) {
-        answer_json(context, output::document({{"node", node}, {"revived", true}, {"dry_run", false}}));
+        answer_json(context, output::document(
+                                 {{"node", node}, {"revived", true}, {"dry_run", false}, {"changed", !was_running}}));
     }
     context.console.note(with_context_option(
         context, fmt::format("{} accepts clients again; to give it leaders again: rmqha queue rebalance", node)));

@@ -89,7 +89,8 @@ base::ExitCode enable_feature_flags(Context& context, EnableFlagsOptions const& 
         std::ranges::copy(command_lines(taken.step.commands, *runner), std::back_inserter(report.commands));
     }
     add_context_option(context, report.outcome.stuck);
-    answer(context, output::escaped_lines(flags_page(report)), flags_json(report));
+    answer(context, output::escaped_lines(flags_page(report)),
+           with_changed(context, flags_json(report), !report.outcome.enabled.empty()));
     return report.outcome.done() ? base::ExitCode::ok : base::ExitCode::no;
 }
 

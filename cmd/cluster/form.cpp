@@ -151,6 +151,13 @@ ExitCode form_cluster(Context& outer, FormOptions const& options)
     auto& context = file.context();
     require_hosts(context);
     auto const& cluster = file.blueprint();
+    if (auto const own = cluster.settings.find("cluster_partition_handling");
+        cluster.nodes.size() == 2 &&
+        (own != cluster.settings.end() ? own->second : cluster.partition_handling) == "pause_minority") {
+        context.console.warn(
+            "two nodes have no majority when one is down: with pause_minority the other pauses too, and "
+            "quorum queues and Khepri stop in any case; add a third node");
+    }
     ClusterWork work(context, cluster.name, journal_for(context, "form", options));
     membership::JoinWanted const wanted{.discard_data = options.discard_data};
     auto const agrees = [&](procedure::Step const& step) {

@@ -1,5 +1,6 @@
 #include "cmd/cluster/local.hpp"
 
+#include "cmd/cli/lists.hpp"
 #include "cmd/cluster/file_view.hpp"
 #include "cmd/cluster/losses.hpp"
 #include "cmd/cluster/members_view.hpp"
@@ -69,6 +70,7 @@ ExitCode down(Context& context, LocalOptions const& options)
         if (!take_down(context, name)) {
             local::require_manifest(name); // throws what names the clusters there are
         }
+        answer_changed(context, true);
         return ExitCode::ok;
     }
     auto const names = local::cluster_names();
@@ -87,6 +89,7 @@ ExitCode down(Context& context, LocalOptions const& options)
             result = ExitCode::partial;
         }
     }
+    answer_changed(context, !names.empty());
     return result;
 }
 
@@ -125,7 +128,7 @@ ExitCode status(Context& context, LocalOptions const& options)
     return status.whole() ? ExitCode::ok : ExitCode::no;
 }
 
-ExitCode list(Context& context, LocalOptions const& /*none*/)
+ExitCode list(Context& context, ListStyle const& style)
 {
     std::vector<local::ClusterStatus> clusters;
     for (auto const& name : local::cluster_names()) {
@@ -142,7 +145,11 @@ ExitCode list(Context& context, LocalOptions const& /*none*/)
             context.console.warn(error.what());
         }
     }
-    context.console.answer(list_view(clusters, context.format(), context.console));
+    if (context.wants_table()) {
+        answer_list(context, cluster_list(clusters), style, "no local clusters");
+    } else {
+        answer_json(context, clusters_json(clusters));
+    }
     return ExitCode::ok;
 }
 
@@ -176,6 +183,7 @@ void add_down(LocalGroup const& group)
     auto const sub = group.add("down", "Stop a local cluster and delete all its data", down, Effect::changes);
     auto const name = group.add_name(sub);
     sub.add_flag("--all", group.options->all, "All local clusters of this user").excludes(name);
+    sub.add_if_exists("cluster");
 }
 
 } // namespace
@@ -207,7 +215,10 @@ void add_local_clusters(LocalGroup const& group)
 {
     add_up(group);
     add_down(group);
-    group.add("list", "List the local clusters of this user", list, Effect::reads);
+    auto const style = std::make_shared<ListStyle>();
+    auto const sub = group.cluster.add_command("list", "List the local clusters of this user");
+    add_list_options(sub, *style, cluster_list({}).names());
+    sub.set_action(Effect::reads, list, style);
 }
 
 void add_cluster_status(LocalGroup const& group)

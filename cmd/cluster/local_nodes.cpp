@@ -31,6 +31,20 @@ std::vector<local::LocalNode*> nodes_named(local::LocalCluster& cluster, std::ve
     return nodes;
 }
 
+/// How many of the nodes have a process, and how many of those are paused.
+std::pair<std::size_t, std::size_t> count_processes(local::LocalCluster const& cluster,
+                                                    std::vector<local::LocalNode*> const& nodes)
+{
+    std::pair<std::size_t, std::size_t> counts;
+    for (auto const* const node : nodes) {
+        if (auto const process = local::machine_of(local::processes_of(cluster.id, node->name))) {
+            ++counts.first;
+            counts.second += process->paused ? 1U : 0U;
+        }
+    }
+    return counts;
+}
+
 /// These commands break a cluster for tests on purpose, so they ask nothing, and do not wait for a broken one.
 void warn_of_losses(Context& context, local::LocalCluster const& cluster, std::vector<local::LocalNode*> const& nodes,
                     safety::Disturbance disturbance)
@@ -66,10 +80,12 @@ ExitCode kill(Context& context, LocalOptions const& options)
     auto cluster = local::require_manifest(cluster_name(context, options.name));
     auto const nodes = nodes_named(cluster, options.words);
     warn_of_losses(context, cluster, nodes, safety::Disturbance::kill);
+    auto const [alive, paused] = count_processes(cluster, nodes);
     for (auto const* const node : nodes) {
         in_world(context, [&](auto const& world) { local::kill_node(cluster, *node, world); });
         context.console.note(fmt::format("{} is killed", node->name));
     }
+    answer_changed(context, alive > 0);
     return ExitCode::ok;
 }
 
@@ -78,20 +94,25 @@ ExitCode pause(Context& context, LocalOptions const& options)
     auto cluster = local::require_manifest(cluster_name(context, options.name));
     auto const nodes = nodes_named(cluster, options.words);
     warn_of_losses(context, cluster, nodes, safety::Disturbance::pause);
+    auto const [alive, paused] = count_processes(cluster, nodes);
     for (auto const* const node : nodes) {
         in_world(context, [&](auto const& world) { local::pause_node(cluster, *node, world); });
         context.console.note(fmt::format("{} is paused", node->name));
     }
+    answer_changed(context, alive > paused);
     return ExitCode::ok;
 }
 
 ExitCode resume(Context& context, LocalOptions const& options)
 {
     auto cluster = local::require_manifest(cluster_name(context, options.name));
-    for (auto const* const node : nodes_named(cluster, options.words)) {
+    auto const nodes = nodes_named(cluster, options.words);
+    auto const [alive, paused] = count_processes(cluster, nodes);
+    for (auto const* const node : nodes) {
         local::resume_node(cluster, *node);
         context.console.note(fmt::format("{} is resumed", node->name));
     }
+    answer_changed(context, paused > 0);
     return ExitCode::ok;
 }
 
@@ -100,12 +121,14 @@ ExitCode stop(Context& context, LocalOptions const& options)
     auto cluster = local::require_manifest(cluster_name(context, options.name));
     auto const nodes = nodes_named(cluster, options.words);
     warn_of_losses(context, cluster, nodes, safety::Disturbance::stop);
+    auto const [alive, paused] = count_processes(cluster, nodes);
     in_world(context, [&](auto const& world) { // one for all of them: they share the deadline
         for (auto* const node : nodes) {
             local::stop_node(cluster, *node, world);
             context.console.note(fmt::format("{} is stopped", node->name));
         }
     });
+    answer_changed(context, alive > 0);
     return ExitCode::ok;
 }
 
@@ -120,6 +143,7 @@ ExitCode restart(Context& context, LocalOptions const& options)
         context.console.note(
             fmt::format("{} {}", node->name, options.no_wait ? "is starting" : "accepts clients again"));
     }
+    answer_changed(context, true);
     return ExitCode::ok;
 }
 

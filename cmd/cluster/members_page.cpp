@@ -79,6 +79,8 @@ ordered_json members_json(MembersReport const& report)
         }
         json["steps"].push_back(std::move(entry));
     }
+    json["changed"] = !report.dry_run && (!report.entries.empty() ||
+                                          (report.replicas && report.replicas->wanted > report.replicas->failed));
     if (report.dry_run) {
         json["complete"] = report.is_complete;
     }

@@ -37,9 +37,6 @@ void refuse_known_context(Context& context, std::string const& name)
 
 std::string cluster_name(Context& context, std::optional<std::string> const& given)
 {
-    if (context.configuration().nodes_given()) {
-        context.console.warn("--node and --uri are ignored here; name a node as an argument, such as 2 or rabbit2");
-    }
     auto const& asked = context.configuration().given_context();
     if (asked.empty()) {
         auto const variable = base::environment("RMQHA_CONTEXT");

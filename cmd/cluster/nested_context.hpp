@@ -16,6 +16,7 @@ public:
     bool dry_run() const override { return m_outer.dry_run(); }
     bool confirmed(std::string const& question) override { return m_outer.confirmed(question); }
     bool assumes_yes() const override { return m_outer.assumes_yes(); }
+    bool is_typed(std::string const& option) const override { return m_outer.is_typed(option); }
     base::TimePoint deadline(base::milliseconds default_time) override { return m_outer.deadline(default_time); }
 
 private:

@@ -90,6 +90,8 @@ std::string rolling_json(RollingReport const& report, bool indented)
     if (report.stuck) {
         json["problem"] = stuck_json(*report.stuck);
     }
+    json["changed"] =
+        !report.dry_run && (!report.restarted.empty() || report.stuck); // it may be stuck within a restart
     return output::to_text(json, indented);
 }
 

@@ -226,7 +226,7 @@ ExitCode plan_first_administrator(Context& context, runner::Runner const& runner
                "guest cannot log in from here, so the administrator would be created on a host:\n  {}\n"
                "Then it would get its permissions, the monitoring user would be added, and guest deleted.\n",
                fmt::join(lines, "\n  "))),
-           output::document({{"dry_run", true}, {"commands", lines}}));
+           output::document({{"dry_run", true}, {"commands", lines}, {"changed", false}}));
     return ExitCode::ok;
 }
 

@@ -133,7 +133,7 @@ ExitCode init_tls(Context& context, TlsInitOptions const& options)
         for (auto const& file : files) {
             json["files"].push_back({{"path", file.path}, {"state", file.made ? "written" : "kept"}});
         }
-        answer_json(context, json);
+        answer_json(context, with_changed(context, json, std::ranges::any_of(files, &MadeFile::made)));
         return ExitCode::ok;
     }
     std::string text = fmt::format("{}{}:\n", context.dry_run() ? "would write to " : "", options.folder);

@@ -78,7 +78,8 @@ base::ExitCode install_tls(Context& context, TlsInstallOptions const& options)
                   [&](procedure::World const& world) { installation = membership::install_files(files, world); });
     add_context_option(context, installation.outcome.stuck);
     auto const page = with_context_option(context, installation_page(installation, options, context.dry_run()));
-    answer(context, output::escaped_lines(page), installation_json(installation, context.dry_run()));
+    answer(context, output::escaped_lines(page),
+           with_changed(context, installation_json(installation, context.dry_run()), !installation.written.empty()));
     return installation.outcome.done() ? base::ExitCode::ok : base::ExitCode::no;
 }
 

@@ -12,8 +12,8 @@
 
 namespace rmqha::cmd {
 
-using nlohmann::ordered_json;
 using local::NodeState;
+using nlohmann::ordered_json;
 
 namespace {
 
@@ -150,6 +150,7 @@ std::string started_view(local::LocalCluster const& cluster, base::Duration took
         for (auto const& node : cluster.nodes) {
             json["nodes"].push_back(json_of(node));
         }
+        json["changed"] = true;
         return text_of(std::move(json), format);
     }
     auto text = fmt::format("cluster \"{}\": {} {} of RabbitMQ {} {} after {}\n", cluster.name, cluster.nodes.size(),
@@ -168,8 +169,7 @@ std::string started_view(local::LocalCluster const& cluster, base::Duration took
                             (cluster.folder / local::k_authority_file).string(),
                             (cluster.folder / local::k_client_certificate_file).string());
     }
-    text += fmt::format("user {}, password in {}\n", local::k_user,
-                        (cluster.folder / local::k_password_file).string());
+    text += fmt::format("user {}, password in {}\n", local::k_user, (cluster.folder / local::k_password_file).string());
     return text + fmt::format("use it:  rmqha --context {} connect\nstop it: rmqha cluster down --name {}\n",
                               cluster.name, cluster.name);
 }
@@ -209,39 +209,37 @@ std::string status_view(local::ClusterStatus const& status, output::Format forma
     return text + table.render(console.layout());
 }
 
-std::string list_view(std::vector<local::ClusterStatus> const& clusters, output::Format format,
-                      output::Console const& console)
+ordered_json clusters_json(std::vector<local::ClusterStatus> const& clusters)
 {
-    if (format != output::Format::table) {
-        auto all = ordered_json::array();
-        for (auto const& status : clusters) {
-            all.push_back(json_of(status));
-        }
-        return text_of({{"clusters", all}}, format);
+    auto all = ordered_json::array();
+    for (auto const& status : clusters) {
+        all.push_back(json_of(status));
     }
-    if (clusters.empty()) {
-        return "no local clusters\n";
-    }
+    return output::document({{"clusters", all}});
+}
+
+output::List cluster_list(std::vector<local::ClusterStatus> const& clusters)
+{
     using output::Align;
-    output::Table table({{"NAME"},
-                         {"STATE"},
-                         {"NODES", Align::right},
-                         {"SERVING", Align::right},
-                         {"VERSION"},
-                         {"FIRST AMQP PORT", Align::right},
-                         {"CREATED"}});
+    output::List list({{"name", {"NAME"}},
+                       {"state", {"STATE"}},
+                       {"nodes", {"NODES", Align::right}},
+                       {"serving", {"SERVING", Align::right}},
+                       {"version", {"VERSION"}},
+                       {"port", {"FIRST AMQP PORT", Align::right}},
+                       {"created", {"CREATED"}}});
     for (auto const& status : clusters) {
         auto const state = state_of(status);
         auto const serving = std::ranges::count_if(status.nodes, [](auto const& one) { return one.serves; });
-        table.add({status.cluster.name,
-                   {state, style_of(state)},
-                   std::to_string(status.nodes.size()),
-                   std::to_string(serving),
-                   status.cluster.server.version,
-                   std::to_string(status.cluster.nodes.front().ports.amqp),
-                   status.cluster.created});
+        list.add({status.cluster.name,
+                  {state, style_of(state)},
+                  std::to_string(status.nodes.size()),
+                  std::to_string(serving),
+                  status.cluster.server.version,
+                  std::to_string(status.cluster.nodes.front().ports.amqp),
+                  status.cluster.created});
     }
-    return table.render(console.layout());
+    return list;
 }
 
 } // namespace rmqha::cmd

@@ -2,6 +2,7 @@
 
 #include "local/local.hpp"
 #include "output/console.hpp"
+#include "output/list.hpp"
 
 #include <nlohmann/json_fwd.hpp>
 
@@ -29,7 +30,7 @@ std::string started_view(local::LocalCluster const& cluster, base::Duration took
 /// `more`: fields that the JSON has besides.
 std::string status_view(local::ClusterStatus const& status, output::Format format, output::Console const& console,
                         nlohmann::ordered_json const& more);
-std::string list_view(std::vector<local::ClusterStatus> const& clusters, output::Format format,
-                      output::Console const& console);
+output::List cluster_list(std::vector<local::ClusterStatus> const& clusters);
+nlohmann::ordered_json clusters_json(std::vector<local::ClusterStatus> const& clusters);
 
 } // namespace rmqha::cmd

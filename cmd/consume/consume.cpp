@@ -1,19 +1,20 @@
 #include "cmd/cli/command.hpp"
 #include "cmd/cli/differences.hpp"
+#include "cmd/cli/message_options.hpp"
 #include "cmd/cli/options.hpp"
 #include "cmd/cli/tree.hpp"
 #include "cmd/consume/output.hpp"
-#include "session/connection.hpp"
-#include "transfer/address.hpp"
-#include "transfer/browsing.hpp"
 
 #include "base/child.hpp"
 #include "base/process.hpp"
 #include "base/stop.hpp"
 #include "base/units.hpp"
 #include "session/amqp.hpp"
+#include "session/connection.hpp"
 #include "session/management.hpp"
 #include "topology/collect.hpp"
+#include "transfer/address.hpp"
+#include "transfer/browsing.hpp"
 #include "transfer/exchange_tap.hpp"
 #include "transfer/late_safety_copy.hpp"
 #include "transfer/safety_copy.hpp"
@@ -21,6 +22,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 namespace rmqha::cmd {
@@ -41,7 +43,9 @@ struct ConsumeOptions {
     std::optional<std::int64_t> priority;
     std::string offset;
     std::optional<std::string> exchange;
+    std::vector<std::string> exchanges;
     std::vector<std::string> binding_keys;
+    std::vector<std::string> where;
     messaging::CommandOptions command;
     Accepted accepted;
 };
@@ -222,29 +226,41 @@ base::ExitCode write_out(Context& context, ConsumeOptions const& options)
 base::ExitCode watch_exchange(Context& context, ConsumeOptions const& options)
 {
     bool const shows_keys = options.format.empty() && context.wants_table() && context.console.answers_to_terminal();
+    auto const* const with_keys =
+        options.exchanges.empty() ? "{routing_key}: {body}" : "{exchange} {routing_key}: {body}";
     auto sink = make_delivery_sink(
-        context, {.format = shows_keys ? "{routing_key}: {body}" : options.format, .separator = separator(options)});
+        context, {.format = shows_keys ? with_keys : options.format, .separator = separator(options)});
     sink.unread = {};
     session::Management api(context, std::chrono::minutes(1));
-    auto const plan = transfer::plan_tap(topology::Model(topology::get_topology(api, context.settings().vhost)),
-                                         *options.exchange, options.binding_keys);
-    if (!plan.warning.empty()) {
-        context.console.warn(plan.warning);
+    transfer::Selection selection(options.where);
+    topology::Model const model(topology::get_topology(api, context.settings().vhost));
+    std::set<std::string> names(options.exchanges.begin(), options.exchanges.end());
+    if (options.exchange) {
+        names.insert(*options.exchange);
     }
-    if (!plan.risk.empty()) {
-        topology::Difference const risk{.impact = topology::Impact::loss,
-                                        .object = {topology::Kind::exchange, plan.exchange},
-                                        .key = "route",
-                                        .text = plan.risk};
-        try {
-            if (!passes_gate(context, "watch the exchange", {risk}, {})) {
-                return base::ExitCode::no;
-            }
-        } catch (base::Error const& error) { // its hint is --dry-run, which consume lacks
-            throw base::Error(error.code(), error.what(), "Add --yes to go ahead.");
+    std::vector<transfer::TapPlan> plans;
+    std::vector<topology::Difference> risks;
+    for (auto const& name : names) {
+        auto const& plan = plans.emplace_back(transfer::plan_tap(model, name, options.binding_keys));
+        if (!plan.warning.empty()) {
+            context.console.warn((names.size() > 1 ? fmt::format(R"(exchange "{}": )", name) : "") + plan.warning);
+        }
+        if (!plan.risk.empty()) {
+            risks.push_back({.impact = topology::Impact::loss,
+                             .object = {topology::Kind::exchange, name},
+                             .key = "route",
+                             .text = plan.risk});
         }
     }
-    transfer::ExchangeTap tap(plan, context);
+    try {
+        if (!risks.empty() &&
+            !passes_gate(context, names.size() > 1 ? "watch the exchanges" : "watch the exchange", risks, {})) {
+            return base::ExitCode::no;
+        }
+    } catch (base::Error const& error) { // its hint is --dry-run, which consume lacks
+        throw base::Error(error.code(), error.what(), "Add --yes to go ahead.");
+    }
+    transfer::ExchangeTap tap(std::move(plans), std::move(selection), context);
     auto consumed = consuming(context, options);
     consumed.temporary = &tap;
     messaging::SinkHandler handler(std::move(sink));
@@ -254,8 +270,16 @@ base::ExitCode watch_exchange(Context& context, ConsumeOptions const& options)
 
 base::ExitCode consume(Context& context, ConsumeOptions const& options)
 {
-    if (options.exchange) {
+    if (options.exchange || !options.exchanges.empty()) {
         return watch_exchange(context, options);
+    }
+    if (!options.binding_keys.empty()) {
+        throw base::Error(base::ExitCode::usage, "--binding-key needs --exchange", "See \"rmqha consume --help\".");
+    }
+    if (!options.where.empty()) {
+        throw base::Error(base::ExitCode::usage, "--where needs --exchange: a consumer cannot skip messages of a queue",
+                          "To look at some of them, use `rmqha queue inspect --where`; to take them out, `rmqha queue "
+                          "move --where`.");
     }
     if (options.consume.queue.empty()) {
         throw base::Error(base::ExitCode::usage, "consume: missing argument QUEUE", "See \"rmqha consume --help\".");
@@ -297,7 +321,7 @@ void add_command_options(Command sub, ConsumeOptions& options, Option command)
         .needs(command);
 }
 
-void add_receiving_options(Command sub, ConsumeOptions& options, Option command, Option exchange)
+void add_receiving_options(Command sub, ConsumeOptions& options, Option command, Option exchange, Option exchanges)
 {
     sub.add_number("-c,--count", options.consume.count, {.low = 1},
                    "stop after N messages; exit 1 if --idle-timeout comes first");
@@ -307,16 +331,22 @@ void add_receiving_options(Command sub, ConsumeOptions& options, Option command,
         "--prefetch", options.prefetch, {.low = 1, .high = 65535},
         "unacknowledged messages the broker may send ahead (default 200; with COMMAND the same as --parallel)");
     auto const peek = sub.add_flag("--peek", options.peek, "show the messages and leave them all in the queue")
-                          .excludes(prefetch).excludes(exchange)
+                          .excludes(prefetch)
+                          .excludes(exchange)
+                          .excludes(exchanges)
                           .excludes(command);
     add_accept(sub, options.accepted).needs(peek);
     sub.add_text("--offset", options.offset, "OFFSET",
                  "where to start in a stream: first, last, next (default), an offset, an age such as 1h, or a time; "
                  "after a failover, reading resumes where it stopped")
-        .excludes(peek).excludes(exchange);
+        .excludes(peek)
+        .excludes(exchange)
+        .excludes(exchanges);
     sub.add_flag("--auto-ack", options.consume.auto_ack,
                  "do not acknowledge; messages in flight are lost when a connection breaks")
-        .excludes(peek).excludes(exchange)
+        .excludes(peek)
+        .excludes(exchange)
+        .excludes(exchanges)
         .excludes(command);
     sub.add_flag("--exclusive", options.consume.exclusive, "be the queue's only consumer, or fail");
     sub.add_number("--consumer-priority", options.priority, {.low = -1'000'000, .high = 1'000'000},
@@ -333,21 +363,32 @@ void add_consume(Command root)
     auto const queue = sub.add_text("queue", options->consume.queue, "QUEUE", "queue or stream to read");
     auto const command = sub.add_text("command", options->command.argv, k_command_line,
                                       "run COMMAND for each message, with the body on its standard input");
-    auto const exchange = sub.add_text("-e,--exchange", options->exchange, "NAME",
-                                       "in place of QUEUE: show copies of the messages that pass this exchange; on a terminal, with their keys").excludes(queue);
+    auto const exchange =
+        sub.add_text(
+               "-e,--exchange", options->exchange, "NAME",
+               "in place of QUEUE: show copies of the messages that pass this exchange; on a terminal, with their keys")
+            .excludes(queue);
+    auto const exchanges =
+        sub.add_text("--exchanges", options->exchanges, "A,B", "the same for several exchanges at once")
+            .delimiter(',')
+            .excludes(queue);
+    add_where(sub, options->where);
     sub.add_text("--binding-key", options->binding_keys, "KEY",
-                 "with --exchange: only messages that match this key, which may be \"\"; repeat for more").needs(exchange);
-    add_receiving_options(sub, *options, command, exchange);
+                 "with --exchange: only messages that match this key, which may be \"\"; repeat for more");
+    add_receiving_options(sub, *options, command, exchange, exchanges);
     add_output_options(sub, *options, command);
     add_command_options(sub, *options, command);
-    sub.set_examples({{"rmqha consume jobs", "print messages as they arrive"},
-                      {"rmqha consume jobs -c 1 --idle-timeout 5s", "read one message, or exit with 1"},
-                      {"rmqha consume jobs --peek --format ndjson", "show the messages and leave them in the queue"},
-                      {"rmqha consume --exchange shop --format '{routing_key} {body}'", "watch an exchange; takes nothing from its queues"},
-                      {"rmqha consume events --offset 1h --format ndjson", "read a stream from an hour ago"},
-                      {"rmqha consume jobs --idle-timeout 2s > drained.txt", "drain a queue into a file"},
-                      {"rmqha consume jobs --parallel 4 --on-failure requeue -- ./work",
-                       "run a worker for each message, four at a time"}});
+    sub.set_examples(
+        {{"rmqha consume jobs", "print messages as they arrive"},
+         {"rmqha consume jobs -c 1 --idle-timeout 5s", "read one message, or exit with 1"},
+         {"rmqha consume jobs --peek --format ndjson", "show the messages and leave them in the queue"},
+         {"rmqha consume --exchange shop --format '{routing_key} {body}'",
+          "watch an exchange; takes nothing from its queues"},
+         {"rmqha consume --exchanges shop,billing --where header.tenant=acme", "watch two, for one tenant"},
+         {"rmqha consume events --offset 1h --format ndjson", "read a stream from an hour ago"},
+         {"rmqha consume jobs --idle-timeout 2s > drained.txt", "drain a queue into a file"},
+         {"rmqha consume jobs --parallel 4 --on-failure requeue -- ./work",
+          "run a worker for each message, four at a time"}});
     sub.set_action(Effect::changes, consume, options);
 }
 

@@ -31,7 +31,9 @@ std::string option_name(std::string const& key)
         std::ranges::transform(*table, std::back_inserter(known), &config::Option::name);
     }
     throw Error(ExitCode::usage, fmt::format("unknown setting \"{}\"", key),
-                fmt::format("Settings of a context: {}.{}", fmt::join(known, ", "), base::did_you_mean(key, known)));
+                fmt::format("Settings of a context: {}.{}", fmt::join(known, ", "),
+                            key == "host" || key == "port" ? " Name a host with node=HOST:PORT."
+                                                           : base::did_you_mean(key, known)));
 }
 
 Values changes_of(std::vector<std::string> const& words)

@@ -1,4 +1,5 @@
 #include "cmd/cli/command.hpp"
+#include "cmd/cli/lists.hpp"
 #include "cmd/cli/options.hpp"
 #include "cmd/cli/own_text.hpp"
 #include "cmd/cli/unused_input.hpp"
@@ -7,6 +8,7 @@
 
 #include "base/file.hpp"
 #include "base/secrets.hpp"
+#include "base/shell.hpp"
 #include "config/configuration.hpp"
 #include "config/edit.hpp"
 #include "output/json.hpp"
@@ -93,19 +95,26 @@ ordered_json to_json(std::vector<config::Node> const& nodes)
     return array;
 }
 
-ExitCode list_contexts(Context& context)
+output::List context_list()
+{
+    return output::List({{"current", {"CURRENT"}},
+                         {"name", {"NAME"}},
+                         {"kind", {"KIND"}},
+                         {"nodes", {.heading = "NODES", .wraps = true}}});
+}
+
+ExitCode list_contexts(Context& context, ListStyle const& style)
 {
     auto& configuration = context.configuration();
     auto const* const current = configuration.context();
-    output::Table table(
-        {{.heading = "CURRENT"}, {.heading = "NAME"}, {.heading = "KIND"}, {.heading = "NODES", .wraps = true}});
+    auto list = context_list();
     auto entries = ordered_json::array();
     for (auto const& entry : configuration.contexts()) {
         auto const [nodes, problem] = nodes_of(entry);
         bool const is_current = current != nullptr && current->name == entry.name;
-        table.add({is_current ? "*" : "", entry.name, kind_of(entry),
-                   problem.empty() ? output::Cell(fmt::format("{}", fmt::join(config::labels(nodes), " ")))
-                                   : output::Cell(problem, output::Style::bad)});
+        list.add({is_current ? "*" : "", entry.name, kind_of(entry),
+                  problem.empty() ? output::Field(fmt::format("{}", fmt::join(config::labels(nodes), " ")))
+                                  : output::Field(problem, output::Style::bad)});
         ordered_json one{{"name", entry.name},
                          {"current", is_current},
                          {"kind", kind_of(entry)},
@@ -116,12 +125,12 @@ ExitCode list_contexts(Context& context)
         }
         entries.push_back(std::move(one));
     }
-    if (entries.empty() && context.wants_table()) {
-        context.console.note(
-            "no contexts yet; create one with `rmqha context set NAME node=HOST` or `rmqha cluster up`");
-        return ExitCode::ok;
+    if (context.wants_table()) {
+        answer_list(context, std::move(list), style,
+                    "no contexts yet; create one with `rmqha context set NAME node=HOST` or `rmqha cluster up`");
+    } else {
+        answer_json(context, output::document({{"contexts", entries}}));
     }
-    answer(context, table.render(context.console.layout()), output::document({{"contexts", entries}}));
     return ExitCode::ok;
 }
 
@@ -184,16 +193,17 @@ ExitCode show(Context& context, std::string const& name)
 }
 
 /// Changes the user's own file, or only shows what it would be.
-ExitCode write(Context& context, std::string const& text, std::string const& done)
+ExitCode write(Context& context, OwnText const& own, std::string const& text, std::string const& done)
 {
-    auto const path = context.configuration().own_file();
+    auto const& path = own.path;
     if (context.dry_run()) {
         context.console.note(fmt::format("would write {}:", path.string()));
-        context.console.answer(base::without_secrets(text));
+        answer(context, base::without_secrets(text), with_changed(context, output::document(), false));
         return ExitCode::ok;
     }
     base::rewrite_file(path, text);
     context.console.note(done);
+    answer_changed(context, text != own.text);
     if (base::has_url_password(text) && base::readable_by_others(path)) {
         context.console.warn(
             fmt::format("{} contains a password and other users can read it; set its mode to 0600", path.string()));
@@ -205,7 +215,7 @@ ExitCode use(Context& context, std::string const& name)
 {
     auto const& entry = context.configuration().context(name);
     OwnText const own(context);
-    auto const code = write(context, config::with_current(own.text, entry.name),
+    auto const code = write(context, own, config::with_current(own.text, entry.name),
                             fmt::format("\"{}\" is now the current context", entry.name));
     for (auto const* const variable : {"RMQHA_CONTEXT", "RMQHA_NODE", "RMQHA_URI"}) {
         if (base::environment(variable)) {
@@ -240,8 +250,29 @@ ExitCode set(Context& context, std::string const& name, std::vector<std::string>
     auto const changed = std::ranges::find(file.contexts, name, &ContextEntry::name);
     refuse_two_clusters(*changed, changes);
     config::resolve({changed->source});
-    return write(context, text,
+    return write(context, own, text,
                  fmt::format("context \"{}\" {} {}", name, entry == known.end() ? "added to" : "changed in", path));
+}
+
+ExitCode remove(Context& context, std::string const& name)
+{
+    auto& configuration = context.configuration();
+    auto const& entry = configuration.context(name);
+    if (entry.local) {
+        throw Error(ExitCode::usage, fmt::format("context \"{}\": belongs to a local cluster", name),
+                    "To remove the cluster with all its data: rmqha cluster down --name " + base::shell_word(name));
+    }
+    if (entry.path != configuration.own_file().string()) {
+        throw Error(ExitCode::usage, fmt::format("context \"{}\": defined in {}", name, entry.path),
+                    fmt::format("Delete it there with --config {}.", entry.path));
+    }
+    OwnText const own(context);
+    auto const text = config::without_context(own.text, entry.path, name);
+    auto const code = write(context, own, text, fmt::format("context \"{}\" deleted from {}", name, entry.path));
+    if (!context.dry_run() && config::parse_file(own.text, entry.path, {}).current == name) {
+        context.console.warn("it was the current context; choose another with `rmqha context use NAME`");
+    }
+    return code;
 }
 
 struct ContextOptions {
@@ -258,8 +289,10 @@ void add_context(Command root)
 
     auto const lister =
         context.add_command("list", "List all contexts, from the configuration files and local clusters");
+    auto const style = std::make_shared<ListStyle>();
+    add_list_options(lister, *style, context_list().names());
     lister.set_examples({{"rmqha context list", "the current one is marked"}});
-    lister.set_action(Effect::reads, list_contexts);
+    lister.set_action(Effect::reads, list_contexts, style);
 
     auto const shower = context.add_command("show", "Show the settings of a context; passwords are hidden");
     shower.add_text("name", options->name, "NAME", "context to show (default: the selected one)");
@@ -283,6 +316,14 @@ void add_context(Command root)
                          {"rmqha context set prod vhost=", "back to the default"}});
     set_all_vhosts(setter, "it is not saved either; to save it, give vhost=NAME");
     setter.set_action(Effect::plans, [options](Context& c) { return set(c, options->name, options->words); });
+
+    auto const deleter =
+        context.add_command("delete", "Delete a context; the cluster and password files are not touched");
+    deleter.add_text("name", options->name, "NAME", "context to delete").required();
+    deleter.add_if_exists("context");
+    deleter.set_examples({{"rmqha context delete staging", "forget the cluster"},
+                          {"rmqha context delete ci --if-exists", "in a teardown script"}});
+    deleter.set_action(Effect::plans, [options](Context& c) { return remove(c, options->name); });
 
     add_context_import(context);
 }

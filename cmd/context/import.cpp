@@ -114,6 +114,7 @@ base::ExitCode import_cluster(Context& context, ImportOptions const& options)
                                   {"current", is_default},
                                   {"dry_run", context.dry_run()},
                                   {"user", nullptr}});
+    json = with_changed(context, json, text != own->text);
     if (context.dry_run()) {
         console.note(fmt::format("would write {}:", path));
         answer(context, base::without_secrets(text), json);

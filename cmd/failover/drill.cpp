@@ -170,7 +170,8 @@ drill::RoundResult run_round(Context& context, session::Management& api, DrillOp
 void answer(Context& context, DrillReport const& report)
 {
     auto& console = context.console;
-    answer(context, drill_page(report, console.layout()), drill_json(report));
+    answer(context, drill_page(report, console.layout()),
+           with_changed(context, drill_json(report), !report.rounds.empty()));
 }
 
 /// The verdict on the rounds there are, written out; one of fewer rounds than there were to be has not passed.
@@ -197,7 +198,8 @@ base::ExitCode conclude(Context& context, DrillOptions const& options, DrillRepo
     return report.passed() ? ExitCode::ok : report.broken_limits.empty() ? ExitCode::partial : ExitCode::no;
 }
 
-/// Before the question: throws Error(no) if one of the faults would have to cost others messages that were not accepted.
+/// Before the question: throws Error(no) if one of the faults would have to cost others messages that were not
+/// accepted.
 void check_bystanders(Context& context, drill::Target& target, std::span<drill::FaultKind const> faults,
                       std::vector<std::string> const& zone)
 {

@@ -1,3 +1,4 @@
+#include "cmd/cli/lists.hpp"
 #include "cmd/cli/options.hpp"
 #include "cmd/failover/commands.hpp"
 
@@ -25,6 +26,7 @@ struct HistoryOptions {
     std::string since;
     std::string about;
     std::size_t limit = 50;
+    ListStyle style;
 };
 
 /// A time, or how long ago.
@@ -66,13 +68,13 @@ std::deque<ordered_json> events_of(HistoryOptions const& options, std::chrono::s
     return events;
 }
 
-std::string table_of(std::deque<ordered_json> const& events, output::Layout layout)
+output::List event_list(std::deque<ordered_json> const& events)
 {
-    output::Table table({{"TIME"},
-                         {"CLUSTER", output::Align::left, true},
-                         {"EVENT"},
-                         output::Table::nodes("NODE"),
-                         {.heading = "WHAT", .wraps = true}});
+    output::List list({{"time", {"TIME"}},
+                       {"cluster", {"CLUSTER", output::Align::left, true}},
+                       {"event", {"EVENT"}},
+                       {"node", output::Table::nodes("NODE")},
+                       {"what", {.heading = "WHAT", .wraps = true}}});
     for (auto const& event : events) {
         auto const from = text_of(event, "from");
         auto const reason = text_of(event, "reason");
@@ -81,15 +83,15 @@ std::string table_of(std::deque<ordered_json> const& events, output::Layout layo
         auto const style = (condition && failed(*condition)) || kind == "held" || kind == "trouble"
                                ? output::Style::bad
                                : output::Style::plain;
-        table.add({text_of(event, "time"),
-                   text_of(event, "cluster"),
-                   kind,
-                   text_of(event, "node"),
-                   {fmt::format("{}{}{}{}", from, from.empty() ? "" : " -> ", text_of(event, "to"),
-                                reason.empty() ? "" : ": " + reason),
-                    style}});
+        list.add({text_of(event, "time"),
+                  text_of(event, "cluster"),
+                  kind,
+                  text_of(event, "node"),
+                  {fmt::format("{}{}{}{}", from, from.empty() ? "" : " -> ", text_of(event, "to"),
+                               reason.empty() ? "" : ": " + reason),
+                   style}});
     }
-    return table.render(layout);
+    return list;
 }
 
 base::ExitCode history(Context& context, HistoryOptions const& options)
@@ -102,12 +104,12 @@ base::ExitCode history(Context& context, HistoryOptions const& options)
         }
     } else if (context.format() == output::Format::json) {
         console.answer(output::to_text(output::document({{"events", events}})));
-    } else if (events.empty()) {
-        auto const of = options.about.empty() ? "" : " about " + options.about;
-        console.note(fmt::format(
-            "no events{}: this user's \"rmqha failover run\", \"recover\" and \"detect\" have recorded none", of));
     } else {
-        console.answer(table_of(events, console.layout()));
+        auto const of = options.about.empty() ? "" : " about " + options.about;
+        answer_list(context, event_list(events), options.style,
+                    fmt::format("no events{}: this user's \"rmqha failover run\", \"recover\" and \"detect\" have "
+                                "recorded none",
+                                of));
     }
     return base::ExitCode::ok;
 }
@@ -123,6 +125,7 @@ void add_failover_history(Command failover)
                  "show only events after this time, or within this duration");
     sub.add_text("--about", options->about, "NODE", "show only events about this node");
     sub.add_number("--limit", options->limit, {.low = 0}, "show at most the latest N events; 0 shows all (default 50)");
+    add_list_options(sub, options->style, event_list({}).names());
     sub.set_examples({{"rmqha failover history --since 24h", "the last 24 hours"},
                       {"rmqha failover history --about rabbit@rabbit2 --format ndjson --limit 0",
                        "all events of a node, for scripts"}});

@@ -51,7 +51,8 @@ ExitCode answer(Context& context, RecoveryReport report, std::vector<std::string
     report.has_doubts = !doubts.empty();
     report.given_up = recover::given_up_nodes(report.facts);
     add_context_option(context, report.stuck);
-    answer(context, output::escaped_lines(recovery_page(report)), recovery_json(report));
+    answer(context, output::escaped_lines(recovery_page(report)),
+           with_changed(context, recovery_json(report), !report.entries.empty()));
     if (report.stuck) {
         return ExitCode::no;
     }

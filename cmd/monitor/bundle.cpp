@@ -134,7 +134,8 @@ ExitCode write_bundle(Context& context, BundleOptions const& options)
                              {"bytes", archive.size()},
                              {"files", paths},
                              {"missing", missing},
-                             {"left_out", contents.left_out()}}));
+                             {"left_out", contents.left_out()},
+                             {"changed", !context.dry_run()}}));
     return missing.empty() ? ExitCode::ok : ExitCode::partial;
 }
 

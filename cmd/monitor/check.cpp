@@ -1,5 +1,6 @@
 #include "cmd/cli/options.hpp"
 #include "cmd/cli/recent_logs.hpp"
+#include "cmd/cli/unused_input.hpp"
 #include "cmd/monitor/check_json.hpp"
 #include "cmd/monitor/check_options.hpp"
 #include "cmd/monitor/commands.hpp"
@@ -12,6 +13,8 @@
 #include "health/prometheus.hpp"
 #include "health/snapshots.hpp"
 #include "health/unreached.hpp"
+#include "queues/choice.hpp"
+#include "queues/counts.hpp"
 
 #include <fmt/format.h>
 
@@ -58,10 +61,32 @@ bool wants_metrics(CheckOptions const& options)
 base::milliseconds time_to_judge(Context& context, CheckOptions const& options)
 {
     constexpr int k_share = 8;
-    auto const all =
-        std::min<base::Duration>(deadline_of(context, options) - options.observe - context.clock.now(),
-                                 std::chrono::minutes(1));
+    auto const all = std::min<base::Duration>(deadline_of(context, options) - options.observe - context.clock.now(),
+                                              std::chrono::minutes(1));
     return std::chrono::duration_cast<base::milliseconds>(std::max(all, base::Duration::zero()) / k_share);
+}
+
+/// Throws Error(no) for a vhost or queue that does not exist.
+void require_scope(Context& context, health::Snapshot const& snapshot, health::Scope const& scope)
+{
+    for (auto const& vhost : scope.vhosts) {
+        if (!snapshot.queues || std::ranges::count(*snapshot.queues, vhost, &health::Queue::vhost) == 0) {
+            queues::require_vhost(context, vhost);
+        }
+    }
+    health::require_queues(snapshot, scope);
+}
+
+/// A deploy gate asks right after publishing, before the statistics know. Only if time is left for a silent node.
+void count_named(Context& context, CheckOptions const& options, health::Snapshot& snapshot)
+{
+    constexpr auto k_counting_time = std::chrono::seconds(6);
+    if (snapshot.queues && snapshot.queues->size() <= queues::k_most_counted &&
+        context.clock.now() + k_counting_time < deadline_of(context, options)) {
+        std::vector<health::Queue*> named;
+        std::ranges::transform(*snapshot.queues, std::back_inserter(named), [](auto& one) { return &one; });
+        queues::refresh_counts(context, std::move(named), queues::Counted::all);
+    }
 }
 
 std::vector<health::Finding> ask(Context& context, CheckOptions const& options, Report& report)
@@ -71,13 +96,19 @@ std::vector<health::Finding> ask(Context& context, CheckOptions const& options, 
     auto& delay = report.rules.thresholds.mirror_sync_delay_max;
     delay = options.mirror_sync_delay_max.value_or(delay);
     report.context = cluster_label(settings);
-    auto const before = options.state_file.empty()
-                            ? health::CheckState{}
-                            : health::CheckStateFile(options.state_file).recall(state_key(settings.nodes, options));
-    health::FlowOptions const flow{.thresholds = report.rules.thresholds,
-                                   .remembers = !options.state_file.empty(),
-                                   .history = before.flow,
-                                   .observe = options.observe};
+    auto const before =
+        options.state_file.empty()
+            ? health::CheckState{}
+            : health::CheckStateFile(options.state_file).recall(state_key(settings.nodes, options, settings.vhost));
+    auto const scope = scope_of(options, settings.vhost);
+    bool const is_by_name = scope && scope->vhosts.size() == 1 && !scope->queues.empty() && !scope->pattern;
+    health::FlowOptions flow{.thresholds = report.rules.thresholds,
+                             .remembers = !options.state_file.empty(),
+                             .history = before.flow,
+                             .observe = options.observe};
+    if (is_by_name) {
+        flow.focus = [&scope](management::Queue const& queue) { return scope->has(queue.vhost, queue.name); };
+    }
     using codes::Source;
     auto const needs = [&](Source source) { return health::needs(report.checks, source); };
     auto snapshot = health::take_snapshot(
@@ -90,6 +121,7 @@ std::vector<health::Finding> ask(Context& context, CheckOptions const& options, 
                   .end_to_end = needs(Source::test_message),
                   .names = before.names,
                   .flow = needs(Source::flow) ? std::optional(flow) : std::nullopt,
+                  .only_vhost = is_by_name ? std::optional(*scope->vhosts.begin()) : std::nullopt,
                   .names_causes = true,
                   .certificates = needs(Source::certificates),
                   .logs = needs(Source::logs) ? std::optional(required_logs(context)) : std::nullopt});
@@ -99,7 +131,17 @@ std::vector<health::Finding> ask(Context& context, CheckOptions const& options, 
         health::make_typed(findings, snapshot.reach);
         return findings;
     }
+    if (scope) {
+        health::narrow(snapshot, *scope);
+        require_scope(context, snapshot, *scope);
+    }
+    if (is_by_name) {
+        count_named(context, options, snapshot);
+    }
     auto made = health::make_report(snapshot, report.checks, report.rules);
+    if (!scope) {
+        warn_of_findings_elsewhere(context, made.findings, "to check one vhost, use --only-vhost");
+    }
     report.score = std::move(made.score);
     report.silenced = made.silenced;
     report.snapshot = std::move(snapshot);
@@ -133,7 +175,7 @@ Memory judge(Context& context, CheckOptions const& options, std::vector<health::
     }
     judging.silences = report.rules.silences;
     judging.codes.insert({"UNREACHABLE", "NOT-CHECKED"});
-    auto const key = state_key(context.settings().nodes, options);
+    auto const key = state_key(context.settings().nodes, options, context.settings().vhost);
     try {
         health::CheckStateFile file(options.state_file, context.dry_run() ? health::CheckStateFile::Access::read_only
                                                                           : health::CheckStateFile::Access::read_write);
@@ -243,10 +285,16 @@ ExitStatus check(Context& context, CheckOptions const& options)
                                 base::format_duration(telling + health::k_last_words)));
     }
     Report report;
-    report.checks = checks_of(options.checks, options.rules);
+    auto const scope = scope_of(options, "/"); // any vhost will do, and the settings may be wrong
+    report.checks =
+        checks_of(scope && options.checks.empty() ? health::default_checks(*scope) : options.checks, options.rules);
+    for (auto& one : report.checks) {
+        one.named = one.named && (!options.checks.empty() || one.on_request);
+    }
     if (options.logs && !health::needs(report.checks, codes::Source::logs)) {
         report.checks.push_back(health::chosen_checks({"logs"}).front());
     }
+    warn_of_unused_thresholds(context, report.checks);
     refuse_end_to_end_in_dry_run(context, health::codes_of(report.checks).contains("END-TO-END"));
     report.time = context.clock.wall();
     report.runs_wanted = options.runs;
@@ -309,6 +357,7 @@ void add_monitor_check(Command monitor)
         {{"rmqha monitor check", "check everything; prints a summary, performance data and the problems"},
          {"rmqha monitor check nodes queues --memory-usage-max 80,90",
           "check some topics, with a warning and a critical threshold"},
+         {"rmqha monitor check --queue orders --queue-backlog-max 500,5000", "check one queue"},
          {"rmqha monitor check --silence QUEUE-NO-CONSUMER:dead-letters", "leave out a finding that you know of"},
          {"rmqha monitor check --textfile /var/lib/node_exporter/rmqha.prom",
           "write metrics for Prometheus, from cron"},

@@ -1,6 +1,7 @@
 #include "cmd/monitor/check_options.hpp"
 
 #include "cmd/cli/options.hpp"
+#include "cmd/cli/unused_input.hpp"
 
 #include "base/digest.hpp"
 #include "base/error.hpp"
@@ -75,6 +76,16 @@ void add_check_options(Command command, CheckOptions& options)
     command.add_text("checks", options.checks, fmt::format("{}", fmt::join(topics, "|")),
                      fmt::format("what to check (default all): {}; or the code of a finding, such as NODE-DOWN",
                                  fmt::join(topics, ", ")));
+    command
+        .add_text("--only-vhost", options.vhosts, "VHOST",
+                  "check only this vhost: its queues, links and limits, and alarms; repeat for more")
+        .refuse_empty();
+    command.add_text("--queue", options.queues, "QUEUE", "check only this queue, and alarms; repeat for more")
+        .refuse_empty();
+    command
+        .add_text("--pattern", options.pattern, "PATTERN",
+                  "check only the queues whose name matches this regular expression, anywhere in the name")
+        .refuse_empty();
     command.add_choice(
         "--format", options.format,
         {{"nagios", CheckFormat::nagios}, {"json", CheckFormat::json}, {"prometheus", CheckFormat::prometheus}},
@@ -127,11 +138,63 @@ void check(CheckOptions const& options)
     }
 }
 
-std::string state_key(std::vector<config::Node> const& nodes, CheckOptions const& options)
+std::optional<health::Scope> scope_of(CheckOptions const& options, std::string const& vhost)
+{
+    health::Scope scope{{options.vhosts.begin(), options.vhosts.end()}, {options.queues.begin(), options.queues.end()}};
+    if (!options.pattern.empty()) {
+        scope.pattern.emplace(options.pattern);
+    }
+    if (scope.vhosts.empty() && scope.is_of_queues()) {
+        scope.vhosts.insert(vhost);
+    }
+    return scope.vhosts.empty() ? std::nullopt : std::optional(scope);
+}
+
+void warn_of_unused_thresholds(Context& context, std::vector<health::Check> const& checks)
+{
+    struct Threshold {
+        char const* option;
+        std::vector<char const*> codes; ///< the first one is named
+    };
+    static std::vector<Threshold> const k_thresholds{
+        {"--cluster-health-min", {"SCORE-LOW"}},
+        {"--memory-usage-max", {"MEMORY-HIGH"}},
+        {"--disk-usage-max", {"DISK-LOW", "QUEUE-FILLS-DISK"}},
+        {"--descriptor-usage-max", {"FDS-HIGH", "SOCKETS-HIGH"}},
+        {"--certificate-days-min", {"CERTIFICATE-EXPIRES"}},
+        {"--queue-backlog-max", {"QUEUE-BACKLOG", "QUEUE-DEAD-LETTERS", "QUEUE-NO-CONSUMER", "STREAM-LAG"}},
+        {"--stuck-after", {"CONSUMER-STUCK", "LINK-STALLED", "STREAM-LAG"}},
+        {"--message-age-max", {"MESSAGE-OLD"}},
+        {"--replicas", {"QUEUE-UNDER-REPLICATED", "STREAM-ONE-REPLICA"}},
+        {"--replica-lag-max", {"REPLICA-LAGGING"}},
+        {"--mirror-sync-delay-max", {"MIRROR-UNSYNCED"}},
+        {"--leader-skew-max", {"LEADERS-SKEWED"}},
+        {"--client-connections-max", {"CLIENT-CONNECTIONS"}},
+        {"--connection-channels-max", {"CLIENT-CHANNELS"}},
+        {"--connection-churn-max", {"CLIENT-CHURN"}},
+        {"--redelivery-max", {"CLIENT-REDELIVERIES"}},
+        {"--unroutable-max", {"CLIENT-UNROUTABLE", "MESSAGES-UNROUTABLE"}},
+        {"--end-to-end-max", {"END-TO-END"}}};
+    auto const chosen = health::codes_of(checks);
+    for (auto const& [option, read_by] : k_thresholds) {
+        bool const is_scored = chosen.contains("SCORE-LOW") && read_by.front() != std::string_view("END-TO-END");
+        if (!is_scored && std::ranges::none_of(read_by, [&](char const* code) { return chosen.contains(code); })) {
+            warn_if_typed(context, option,
+                          fmt::format("add the check {}", codes::find(read_by.front())->topics.front()));
+        }
+    }
+}
+
+std::string state_key(std::vector<config::Node> const& nodes, CheckOptions const& options, std::string const& vhost)
 {
     auto words = config::labels(nodes);
     std::ranges::sort(words);
-    words.push_back(fmt::format("{:016x}", base::digest(purpose_of(options)))); // commands and URLs may hold secrets
+    auto purpose = purpose_of(options);
+    if (auto const scope = scope_of(options, vhost)) {
+        purpose += fmt::format("\n{}\n{}\n{}", fmt::join(scope->vhosts, "\t"), fmt::join(scope->queues, "\t"),
+                               options.pattern);
+    }
+    words.push_back(fmt::format("{:016x}", base::digest(purpose))); // commands and URLs may hold secrets
     return fmt::format("{}", fmt::join(words, " "));
 }
 

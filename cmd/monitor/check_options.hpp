@@ -3,7 +3,7 @@
 #include "cmd/cli/alerts.hpp"
 #include "cmd/cli/rules.hpp"
 
-#include "config/node.hpp"
+#include "health/scope.hpp"
 
 #include <optional>
 #include <string>
@@ -26,6 +26,9 @@ struct CheckOptions {
     int runs = 1;
     bool logs = false;
     bool changes_only = false;
+    std::vector<std::string> vhosts;
+    std::vector<std::string> queues;
+    std::string pattern;
 };
 
 /// `options` must live as long as the option tree.
@@ -34,8 +37,15 @@ void add_check_options(Command command, CheckOptions& options);
 /// Throws Error(usage) when options ask for what others would have to give.
 void check(CheckOptions const& options);
 
+/// Nothing: the whole cluster. `vhost` is the one in force.
+std::optional<health::Scope> scope_of(CheckOptions const& options, std::string const& vhost);
+
+/// Warns of typed thresholds that none of the chosen checks reads.
+void warn_of_unused_thresholds(Context& context, std::vector<health::Check> const& checks);
+
 /// Whose runs are compared, for health::CheckStateFile: those that ask these nodes with the same options, whatever else
 /// shares the file. A run that finds something else, or tells others, must not take news from them. Pure.
-std::string state_key(std::vector<config::Node> const& nodes, CheckOptions const& options);
+std::string state_key(std::vector<config::Node> const& nodes, CheckOptions const& options,
+                      std::string const& vhost = "/");
 
 } // namespace rmqha::cmd

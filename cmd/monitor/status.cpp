@@ -85,6 +85,7 @@ Status status_of(Context& context, StatusOptions const& options)
 base::ExitCode status(Context& context, StatusOptions const& options)
 {
     auto const status = status_of(context, options);
+    warn_of_findings_elsewhere(context, status.findings, "for one vhost, use `rmqha monitor check --only-vhost`");
     context.console.answer(text_of(context, options, status, rules_of(context.settings(), options.rules)));
     if (status.score.state == health::Severity::critical || status.score.value < status.score_min) {
         return base::ExitCode::no;

@@ -199,7 +199,7 @@ std::string line_of(PolicyDefinition const& definition)
 {
     std::vector<std::string> parts;
     for (auto const& [key, value] : definition) {
-        parts.push_back(key + " " + plain_value(value));
+        parts.push_back(key + " " + (plain_value(value).empty() ? value : plain_value(value)));
     }
     return parts.empty() ? "nothing" : fmt::format("{}", fmt::join(parts, ", "));
 }
@@ -225,25 +225,21 @@ std::string differences_text(Policy const& before, Policy const& after)
     return fmt::format("{}", fmt::join(parts, ", "));
 }
 
-std::string policies_page(std::vector<Policy> const& policies, output::Layout const& layout)
+output::List policy_list(std::vector<Policy> const& policies)
 {
-    output::Table table({output::Table::shared("VHOST"),
-                         {"NAME", output::Align::left, true},
-                         output::Table::shared("KIND"),
-                         {"PRIORITY", output::Align::right},
-                         output::Table::shared("APPLY TO"),
-                         {.heading = "PATTERN", .wraps = true},
-                         {.heading = "DEFINITION", .wraps = true}});
+    output::List list({{"vhost", output::Table::shared("VHOST")},
+                       {"name", {"NAME", output::Align::left, true}},
+                       {"kind", output::Table::shared("KIND")},
+                       {"priority", {"PRIORITY", output::Align::right}},
+                       {"apply-to", output::Table::shared("APPLY TO")},
+                       {"pattern", {.heading = "PATTERN", .wraps = true}},
+                       {"definition", {.heading = "DEFINITION", .wraps = true}}});
     for (auto const& one : policies) {
-        table.add({one.vhost,
-                   one.name,
-                   {one.kind == policy::PolicyKind::policy ? "policy" : "operator"},
-                   priority_text(one.priority),
-                   one.apply_to,
-                   one.pattern,
-                   line_of(one.definition)});
+        list.add({one.vhost, one.name, one.kind == policy::PolicyKind::policy ? "policy" : "operator",
+                  output::Field::number(priority_text(one.priority), priority_text(one.priority)), one.apply_to,
+                  one.pattern, line_of(one.definition)});
     }
-    return table.render(layout);
+    return list;
 }
 
 std::string policy_page(Policy const& one)

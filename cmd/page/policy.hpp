@@ -1,6 +1,7 @@
 #pragma once
 
 #include "output/layout.hpp"
+#include "output/list.hpp"
 #include "policy/explanation.hpp"
 #include "policy/lint.hpp"
 #include "policy/plan.hpp"
@@ -26,7 +27,7 @@ std::string differences_text(policy::Policy const& before, policy::Policy const&
 std::vector<std::string> set_command(policy::Policy const& policy);
 
 /// A table of policies, one per line.
-std::string policies_page(std::vector<policy::Policy> const& policies, output::Layout const& layout);
+output::List policy_list(std::vector<policy::Policy> const& policies);
 /// Everything of one policy.
 std::string policy_page(policy::Policy const& policy);
 /// The keys in force at a queue, each with its origin.

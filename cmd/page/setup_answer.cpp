@@ -36,7 +36,7 @@ void answer_plan(Context& context, setup::SetupComparison const& compared, std::
 {
     auto& console = context.console;
     if (!context.wants_table()) {
-        answer_json(context, {{"notes", notes}}, compared, objections);
+        answer_json(context, with_changed(context, {{"notes", notes}}, false), compared, objections);
         return;
     }
     answer_notes(console, notes);
@@ -52,7 +52,10 @@ void answer_done(Context& context, setup::SetupComparison const& compared, std::
         for (auto const& refusal : refusals) {
             refused.push_back({{"object", refusal.object}, {"reason", refusal.reason}});
         }
-        answer_json(context, {{"refused", refused}, {"notes", notes}}, compared);
+        auto const planned =
+            compared.plan.changes.size() + compared.plan.lost.size() + compared.policies.changes.size();
+        answer_json(context, with_changed(context, {{"refused", refused}, {"notes", notes}}, refusals.size() < planned),
+                    compared);
     } else {
         answer_notes(console, notes);
         console.answer(setup_done_page(compared, refusals, console.layout()));

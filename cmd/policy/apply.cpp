@@ -115,7 +115,7 @@ void tell(Context& context, PolicyComparison const& compared, std::string const&
     if (!context.wants_table()) {
         auto json = output::document({{"rollback", rollback}});
         json.update(preview_json(compared.plan, compared.consequences));
-        answer_json(context, json);
+        answer_json(context, with_changed(context, json, true));
         return;
     }
     for (auto const& change : compared.plan.changes) {
@@ -174,7 +174,8 @@ ExitCode apply(Context& context, ApplyOptions const& options)
 
 void add_file_options(Command sub, PolicyFileOptions& options)
 {
-    sub.add_text("file", options.file, "FILE", "TOML (*.toml) or JSON, including definitions exported by RabbitMQ")
+    sub.add_text("file", options.file, "FILE",
+                 "TOML or JSON, including definitions exported by RabbitMQ; - for standard input")
         .required();
     sub.add_flag("--prune", options.prune,
                  "delete policies that are missing from the file, in the vhosts that it covers");

@@ -4,8 +4,8 @@
 #include "cmd/page/policy.hpp"
 #include "cmd/policy/commands.hpp"
 
-#include "base/file.hpp"
 #include "config/configuration.hpp"
+#include "config/document.hpp"
 #include "output/json.hpp"
 #include "policy/changing.hpp"
 #include "policy/export.hpp"
@@ -24,15 +24,6 @@ using base::ExitCode;
 using policy::Policy;
 
 namespace {
-
-std::string read_file(std::string const& path)
-{
-    auto const text = base::read_file(path, ExitCode::data);
-    if (!text) {
-        throw Error(ExitCode::data, fmt::format("{}: no such file", path), "Create one with `rmqha policy export`.");
-    }
-    return *text;
-}
 
 /// Those of these vhosts, which are sorted.
 std::vector<Policy> policies_of(session::Management& api, std::vector<Policy> policies,
@@ -83,10 +74,10 @@ bool wants_unknown_keys(std::string const& text, policy::ReadOptions options)
 
 policy::DesiredState read_policy_file(Context& context, PolicyFileOptions const& options)
 {
-    auto const text = read_file(options.file);
+    auto const text = config::read_document(options.file, "Create one with `rmqha policy export`.");
     auto const given = context.configuration().cluster_flags();
     auto const& vhost = context.settings().vhost;
-    policy::ReadOptions const reading{.path = options.file,
+    policy::ReadOptions const reading{.path = config::document_name(options.file),
                                       .default_vhost = vhost,
                                       .vhost_given = vhost != "/" || std::ranges::find(given, "--vhost") != given.end(),
                                       .allow_unknown = options.consent.allow_unknown};
@@ -165,7 +156,7 @@ void show_comparison(Context& context, PolicyComparison const& compared)
             json["not_in_file"].push_back(policy_json(one));
         }
         json["missing_vhosts"] = compared.desired.missing_vhosts;
-        answer_json(context, json);
+        answer_json(context, with_changed(context, json, false));
         return;
     }
     console.answer(preview_page(compared.plan, compared.consequences, console.layout()));

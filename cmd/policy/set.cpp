@@ -4,6 +4,7 @@
 #include "cmd/policy/losses.hpp"
 
 #include "base/json.hpp"
+#include "base/not_found.hpp"
 #include "base/shell.hpp"
 #include "config/configuration.hpp"
 #include "output/json.hpp"
@@ -25,13 +26,20 @@ using policy::PolicyKind;
 
 struct SetOptions {
     std::string name;
-    std::string pattern;
+    std::optional<std::string> pattern;
     std::vector<std::string> keys;
     std::string definition;
-    std::string apply_to = "all";
-    std::int64_t priority = 0;
+    std::vector<std::string> added;
+    std::vector<std::string> dropped;
+    std::string apply_to;
+    std::optional<std::int64_t> priority;
     bool operators = false;
     PolicyConsent consent;
+
+    bool is_patch() const
+    {
+        return !added.empty() || !dropped.empty() || (!pattern && (priority || !apply_to.empty()));
+    }
 };
 
 void read_definition(std::string const& text, policy::PolicyDefinition& definition)
@@ -46,39 +54,96 @@ void read_definition(std::string const& text, policy::PolicyDefinition& definiti
     }
 }
 
-/// The policy asked for; throws Error(usage) when no broker would take it.
-Policy wanted_policy(Context& context, SetOptions const& options)
+/// Those of --definition, of the arguments and of --add.
+policy::PolicyDefinition given_keys(Context& context, SetOptions const& options)
 {
-    Policy wanted;
-    wanted.vhost = context.settings().vhost;
-    wanted.name = options.name;
-    wanted.kind = options.operators ? PolicyKind::operator_policy : PolicyKind::policy;
-    wanted.pattern = options.pattern;
-    wanted.apply_to = options.apply_to;
-    wanted.priority = static_cast<double>(options.priority);
+    policy::PolicyDefinition definition;
     if (!options.definition.empty()) {
-        read_definition(options.definition, wanted.definition);
+        read_definition(options.definition, definition);
     }
-    for (auto const& word : options.keys) {
+    auto words = options.keys;
+    words.insert(words.end(), options.added.begin(), options.added.end());
+    for (auto const& word : words) {
         auto const equals = word.find('=');
         if (equals == 0 || equals == std::string::npos) {
             throw Error(ExitCode::usage, fmt::format("\"{}\": expected KEY=VALUE", word),
                         "For example max-length=1000.");
         }
         auto const key = word.substr(0, equals);
-        wanted.definition[key] = policy::value_of(key, word.substr(equals + 1));
+        auto const value = policy::value_of(key, word.substr(equals + 1));
+        if (definition.contains(key) && definition.at(key) != value) {
+            context.console.warn(key + " was given more than once, and only the last value counts");
+        }
+        definition[key] = value;
     }
-    bool const allow_unknown = options.consent.allow_unknown;
-    auto const problems = policy::problems_of(wanted.definition, {.kind = wanted.kind, .allow_unknown = allow_unknown});
+    return definition;
+}
+
+Policy named_policy(Context& context, SetOptions const& options)
+{
+    Policy named;
+    named.vhost = context.settings().vhost;
+    named.name = options.name;
+    named.kind = options.operators ? PolicyKind::operator_policy : PolicyKind::policy;
+    named.apply_to = "all";
+    return named;
+}
+
+/// Throws Error(usage) for a key where the pattern belongs, unless other keys follow it.
+void check_pattern(SetOptions const& options)
+{
+    if (!options.pattern && !options.is_patch()) {
+        throw Error(ExitCode::usage, "set: missing argument PATTERN",
+                    "To change single keys of an existing policy, use --add KEY=VALUE or --drop KEY.");
+    }
+    auto const pattern = options.pattern.value_or("");
+    auto const equals = pattern.find('=');
+    if (equals != std::string::npos && policy::find_key(pattern.substr(0, equals)) != nullptr &&
+        (options.is_patch() || (options.keys.empty() && options.definition.empty()))) {
+        throw Error(ExitCode::usage, fmt::format(R"("{}" stands where PATTERN belongs)", pattern),
+                    fmt::format("To add this key to an existing policy: rmqha policy set {0} --add {1}\n"
+                                "To create the policy: rmqha policy set {0} PATTERN {1}",
+                                base::shell_word(options.name), base::shell_word(pattern)));
+    }
+}
+
+/// `wanted` with all that the options say; throws Error(usage) when no broker would take it.
+Policy wanted_policy(Context& context, SetOptions const& options, Policy wanted)
+{
+    auto const keys = given_keys(context, options);
+    wanted.pattern = options.pattern.value_or(wanted.pattern);
+    wanted.apply_to = options.apply_to.empty() ? wanted.apply_to : options.apply_to;
+    wanted.priority = options.priority ? static_cast<double>(*options.priority) : wanted.priority;
+    for (auto const& key : options.dropped) {
+        if (keys.contains(key)) {
+            base::fail(ExitCode::usage, "{}: cannot be both added and dropped", key);
+        }
+        if (wanted.definition.erase(key) == 0 && policy::find_key(key) == nullptr && !options.consent.allow_unknown) {
+            throw Error(ExitCode::usage,
+                        "--drop " + policy::problems_of({{key, "null"}}, {.kind = wanted.kind}).front(),
+                        k_unknown_key_hint);
+        }
+    }
+    bool const keeps_unknown = policy::has_unknown_key(wanted.definition); // which the broker has taken
+    for (auto const& [key, value] : keys) {
+        wanted.definition[key] = value;
+    }
+    bool const unknown = !options.consent.allow_unknown && policy::has_unknown_key(keys);
+    auto const problems = policy::problems_of(
+        wanted.definition,
+        {.kind = wanted.kind, .allow_unknown = options.consent.allow_unknown || (keeps_unknown && !unknown)});
     if (!problems.empty()) {
-        bool const unknown = !allow_unknown && policy::has_unknown_key(wanted.definition);
         throw Error(ExitCode::usage, fmt::format("{}: {}", policy::title_of(wanted), fmt::join(problems, "; ")),
-                    wanted.definition.empty() ? "Add keys such as max-length=1000."
-                    : unknown                 ? k_unknown_key_hint
-                                              : "");
+                    !wanted.definition.empty() ? (unknown ? k_unknown_key_hint : "")
+                    : options.dropped.empty()
+                        ? "Add keys such as max-length=1000."
+                        : "A policy needs a key. To remove it altogether, use `rmqha policy delete`.");
     }
-    if (!allow_unknown) { // then the broker may read more patterns than we do
+    if (!options.consent.allow_unknown && options.pattern) { // else the broker may read more patterns than we do
         policy::Pattern const readable(wanted.pattern);
+    }
+    for (auto const& pitfall : policy::pitfalls_of(wanted)) {
+        context.console.warn(pitfall.text);
     }
     return wanted;
 }
@@ -95,7 +160,9 @@ void tell(Context& context, policy::Change const& change, char const* outcome,
     auto json = output::document({{"outcome", outcome}});
     json.update(policy_json(one));
     json["differences"] = differences_json(consequences.differences, consequences.obstacles);
-    answer_json(context, json);
+    answer_json(context,
+                with_changed(context, json,
+                             change.kind != ChangeKind::change || !policy::same_content(change.before, change.after)));
 }
 
 ExitCode show_preview(Context& context, session::Management& api, policy::Change const& change,
@@ -108,7 +175,7 @@ ExitCode show_preview(Context& context, session::Management& api, policy::Change
     } else {
         auto json = output::document();
         json.update(preview_json(plan, consequences));
-        answer_json(context, json);
+        answer_json(context, with_changed(context, json, false));
     }
     warn_of_messages_hit(context, consequences.differences);
     return consequences.obstacles.empty() ? ExitCode::ok : ExitCode::no;
@@ -129,26 +196,77 @@ PolicyConsequences consequences_if_known(Context& context, session::Management& 
     }
 }
 
+/// A patch is refused if the policy has changed since it was read.
+ExitCode change_policy(Context& context, session::Management& api, policy::Change const& change,
+                       SetOptions const& options)
+{
+    bool const exists = change.kind == ChangeKind::change;
+    if (exists && policy::same_content(change.before, change.after)) {
+        tell(context, change, "unchanged");
+        return ExitCode::ok;
+    }
+    if (context.dry_run()) {
+        return show_preview(context, api, change, options.consent);
+    }
+    auto const consequences = consequences_if_known(context, api, change, options.consent);
+    if (!is_agreed(context, "", consequences)) {
+        context.console.note("nothing changed");
+        return ExitCode::no;
+    }
+    api.allow(context, policy::k_policy_time); // the time the answer took does not count
+    if (options.is_patch()) {
+        auto const now = policy::get_policy(api, change.after);
+        if (now.has_value() != exists || (now && !policy::same_content(*now, change.before))) {
+            throw Error(ExitCode::no, policy::title_of(change.after) + ": somebody else has changed it meanwhile",
+                        "Nothing was changed. Run the command again.");
+        }
+    }
+    carry_out(api, change);
+    tell(context, change, exists ? "changed" : "made", consequences);
+    if (exists) {
+        auto undo = set_command(change.before);
+        auto const cluster = context.configuration().cluster_flags();
+        undo.insert(undo.end(), cluster.begin(), cluster.end());
+        auto const differences = differences_text(change.before, change.after);
+        context.console.note(options.is_patch() ? "difference: " + differences
+                                                : fmt::format("{} was replaced completely: {}",
+                                                              policy::title_of(change.after), differences));
+        context.console.note("To restore the previous one: " + base::shell_line(undo));
+    }
+    return ExitCode::ok;
+}
+
+policy::Change change_from(std::optional<Policy> const& there, Policy const& wanted)
+{
+    return {.kind = there ? ChangeKind::change : ChangeKind::make, .before = there.value_or(Policy{}), .after = wanted};
+}
+
 ExitCode set(Context& context, SetOptions const& options)
 {
-    auto const wanted = wanted_policy(context, options);
-    for (auto const& pitfall : policy::pitfalls_of(wanted)) {
-        context.console.warn(pitfall.text);
+    check_pattern(options);
+    auto const named = named_policy(context, options);
+    if (!options.is_patch()) {
+        auto const wanted = wanted_policy(context, options, named);
+        session::Management api(context, policy::k_policy_time);
+        return put_policy(context, api, wanted, options.consent);
     }
     session::Management api(context, policy::k_policy_time);
-    return put_policy(context, api, wanted, options.consent);
+    auto const there = policy::get_policy(api, named);
+    if (!there && !options.pattern) {
+        throw Error(ExitCode::no, policy::title_of(named) + ": no such policy",
+                    "See `rmqha policy list`. To create it if it is missing, give its PATTERN, too.");
+    }
+    return change_policy(context, api, change_from(there, wanted_policy(context, options, there.value_or(named))),
+                         options);
 }
 
 ExitCode remove(Context& context, SetOptions const& options)
 {
-    Policy wanted;
-    wanted.vhost = context.settings().vhost;
-    wanted.name = options.name;
-    wanted.kind = options.operators ? PolicyKind::operator_policy : PolicyKind::policy;
+    auto const wanted = named_policy(context, options);
     std::optional<session::Management> api(std::in_place, context, policy::k_policy_time);
     auto const there = policy::get_policy(*api, wanted);
     if (!there) {
-        throw Error(ExitCode::no, policy::title_of(wanted) + ": no such policy", "See `rmqha policy list`.");
+        throw base::NotFound(ExitCode::no, policy::title_of(wanted) + ": no such policy", "See `rmqha policy list`.");
     }
     policy::Change const change{.kind = ChangeKind::remove, .before = *there, .after = {}};
     if (context.dry_run()) {
@@ -171,6 +289,7 @@ void add_delete(Command policy)
     auto const sub = policy.add_command("delete", "Delete a policy; asks first");
     sub.add_text("name", options->name, "NAME", "name of the policy").required();
     sub.add_flag("--operator", options->operators, "delete an operator policy");
+    sub.add_if_exists("policy");
     add_accept(sub, options->consent.accepted);
     sub.set_examples({{"rmqha policy delete old --dry-run", "show which queues would change, and how"},
                       {"rmqha policy delete old --yes", "do not ask, for scripts"}});
@@ -181,46 +300,25 @@ void add_delete(Command policy)
 
 ExitCode put_policy(Context& context, session::Management& api, Policy const& wanted, PolicyConsent const& consent)
 {
-    auto const there = policy::get_policy(api, wanted);
-    policy::Change const change{
-        .kind = there ? ChangeKind::change : ChangeKind::make, .before = there.value_or(Policy{}), .after = wanted};
-    if (there && policy::same_content(*there, wanted)) {
-        tell(context, change, "unchanged");
-        return ExitCode::ok;
-    }
-    if (context.dry_run()) {
-        return show_preview(context, api, change, consent);
-    }
-    auto const consequences = consequences_if_known(context, api, change, consent);
-    if (!is_agreed(context, "", consequences)) {
-        context.console.note("nothing changed");
-        return ExitCode::no;
-    }
-    api.allow(context, policy::k_policy_time); // the time the answer took does not count
-    carry_out(api, change);
-    tell(context, change, there ? "changed" : "made", consequences);
-    if (there) {
-        auto undo = set_command(*there);
-        auto const cluster = context.configuration().cluster_flags();
-        undo.insert(undo.end(), cluster.begin(), cluster.end());
-        context.console.note(
-            fmt::format("{} was replaced completely: {}", policy::title_of(wanted), differences_text(*there, wanted)));
-        context.console.note("To restore the previous one: " + base::shell_line(undo));
-    }
-    return ExitCode::ok;
+    SetOptions options;
+    options.consent = consent;
+    return change_policy(context, api, change_from(policy::get_policy(api, wanted), wanted), options);
 }
 
 void add_policy_set(Command policy)
 {
     auto const options = std::make_shared<SetOptions>();
-    auto const sub = policy.add_command("set", "Create or replace a policy");
+    auto const sub = policy.add_command("set", "Create or replace a policy, or change single keys of it");
     sub.add_text("name", options->name, "NAME", "name of the policy").required();
     sub.add_text("pattern", options->pattern, "PATTERN",
-                 "regular expression for queue names; it may match any part of a name, and \"\" matches all")
-        .required();
+                 "regular expression for queue names; it may match any part of a name, and \"\" matches all");
     sub.add_text("key", options->keys, "KEY=VALUE", "keys of the definition, KEY=VALUE: max-length=1000");
     sub.add_text("--definition", options->definition, "JSON",
                  "the definition as a JSON object; KEY=VALUE arguments are added to it");
+    sub.add_text("--add", options->added, "KEY=VALUE",
+                 "set this key, and keep the policy's other keys, pattern and priority; repeat for more");
+    sub.add_text("--drop", options->dropped, "KEY", "remove this key, and keep the rest; repeat for more")
+        .refuse_empty();
     sub.add_choice("--apply-to", options->apply_to,
                    {"all", "queues", "classic_queues", "quorum_queues", "streams", "exchanges"},
                    "what the policy applies to (default all); single queue types require RabbitMQ 3.12");
@@ -231,10 +329,12 @@ void add_policy_set(Command policy)
     sub.add_flag("--allow-unknown", options->consent.allow_unknown,
                  "accept keys that rmqha does not know, such as those of plugins");
     add_accept(sub, options->consent.accepted);
-    sub.set_examples({{"rmqha policy set limit '^orders\\.' max-length=100000 overflow=reject-publish --dry-run",
-                       "show which queues would change, and how"},
-                      {"rmqha policy set cap '' max-length-bytes=1000000000 --operator",
-                       "limit all queues of the vhost to 1 GB, whatever their policies say"}});
+    sub.set_examples(
+        {{"rmqha policy set limit '^orders\\.' max-length=100000 overflow=reject-publish --dry-run",
+          "show which queues would change, and how"},
+         {"rmqha policy set limit --add message-ttl=1h --drop overflow", "change two keys, and keep the rest"},
+         {"rmqha policy set cap '' max-length-bytes=1000000000 --operator",
+          "limit all queues of the vhost to 1 GB, whatever their policies say"}});
     sub.set_action(Effect::plans, set, options);
     add_delete(policy);
 }

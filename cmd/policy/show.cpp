@@ -1,3 +1,4 @@
+#include "cmd/cli/lists.hpp"
 #include "cmd/cli/options.hpp"
 #include "cmd/page/policy.hpp"
 #include "cmd/policy/commands.hpp"
@@ -22,6 +23,7 @@ struct ShowOptions {
     std::string name;
     bool all_vhosts = false;
     bool operators = false;
+    ListStyle style;
 };
 
 /// By vhost, kind, falling priority: the order in which the broker looks at them.
@@ -63,15 +65,13 @@ void answer_json(Context& context, std::vector<Policy> const& policies)
 ExitCode list(Context& context, ShowOptions const& options)
 {
     auto const policies = wanted_policies(context, options);
-    auto& console = context.console;
-    if (!context.wants_table()) {
-        answer_json(context, policies);
-    } else if (policies.empty()) {
-        console.note(options.all_vhosts ? "there are no policies, or none that this user may see"
-                                        : fmt::format("vhost \"{}\" has no policies, or none that this user may see",
-                                                      context.settings().vhost));
+    if (context.wants_table()) {
+        answer_list(context, policy_list(policies), options.style,
+                    options.all_vhosts ? "there are no policies, or none that this user may see"
+                                       : fmt::format("vhost \"{}\" has no policies, or none that this user may see",
+                                                     context.settings().vhost));
     } else {
-        console.answer(policies_page(policies, console.layout()));
+        answer_json(context, policies);
     }
     return ExitCode::ok;
 }
@@ -109,6 +109,7 @@ void add_policy_show(Command policy)
     auto const listing = policy.add_command("list", "List the policies and operator policies of a vhost");
     listing.add_flag("--all-vhosts", options->all_vhosts, "include all vhosts that the user may see");
     listing.add_flag("--operator", options->operators, "show only operator policies");
+    add_list_options(listing, options->style, policy_list({}).names());
     listing.set_examples(
         {{"rmqha policy list", "the policies of vhost / (see --vhost)"},
          {"rmqha policy list --all-vhosts --format ndjson", "all policies, one JSON object per line"}});

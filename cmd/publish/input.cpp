@@ -9,6 +9,7 @@
 #include "messaging/envelope_source.hpp"
 #include "messaging/header.hpp"
 #include "messaging/line_source.hpp"
+#include "messaging/override_source.hpp"
 #include "messaging/template.hpp"
 
 #include <fcntl.h>
@@ -99,10 +100,9 @@ std::unique_ptr<messaging::Source> open_records(PublishInput const& input, messa
     // An envelope is longer than its body, by a third when that is base64.
     auto const limit = input.ndjson ? 2 * k_largest_body : k_largest_body;
     if (input.null || input.raw) {
-        return messaging::make_record_source(open_input(input.file), std::move(prototype),
-                                             {.delimiter = input.null ? '\0' : '\n',
-                                              .limit = limit,
-                                              .on_unfinished = input.on_unfinished});
+        return messaging::make_record_source(
+            open_input(input.file), std::move(prototype),
+            {.delimiter = input.null ? '\0' : '\n', .limit = limit, .on_unfinished = input.on_unfinished});
     }
     messaging::LineSourceOptions options{.limit = limit};
     if (!input.ndjson) { // to JSON it makes no difference, and half a line is no envelope
@@ -118,8 +118,9 @@ std::unique_ptr<messaging::Source> open_records(PublishInput const& input, messa
 void check_lengths(PublishInput const& input)
 {
     constexpr std::size_t k_longest = 255; // AMQP's short string
+    auto const exchange = input.exchange.value_or("");
     for (auto const& [option, text] :
-         {std::pair{"--exchange", &input.exchange}, std::pair{"--content-type", &input.content_type},
+         {std::pair{"--exchange", &exchange}, std::pair{"--content-type", &input.content_type},
           std::pair{"--content-encoding", &input.content_encoding},
           std::pair{"--correlation-id", &input.correlation_id}, std::pair{"--reply-to", &input.reply_to},
           std::pair{"--message-id", &input.message_id}, std::pair{"--type", &input.type},
@@ -131,36 +132,64 @@ void check_lengths(PublishInput const& input)
     }
 }
 
+/// What an envelope says counts before the options, unless they override it.
+std::unique_ptr<messaging::Source> with_options(Context& context, PublishInput const& input,
+                                                std::unique_ptr<messaging::Source> envelopes)
+{
+    messaging::Overrides given{.exchange = input.exchange, .properties = properties_of(input)};
+    if (input.routing_key) {
+        given.key.emplace(*input.routing_key);
+    }
+    if (!input.transient) {
+        given.properties.delivery_mode.reset();
+    }
+    if (input.overrides) {
+        return messaging::make_overriding_source(std::move(envelopes), std::move(given));
+    }
+    return messaging::make_comparing_source(
+        std::move(envelopes), std::move(given), [&context](std::string const& part) {
+            if (context.is_typed("--" + part)) {
+                context.console.warn(
+                    fmt::format("--{} has no effect on messages that have their own value in the input; "
+                                "to replace that, add --override",
+                                part));
+            }
+        });
+}
+
 } // namespace
 
-std::unique_ptr<messaging::Source> make_source(PublishInput const& input,
-                                               std::function<void(std::string const&)> const& warn,
-                                               base::TimePoint deadline, base::Stop const& stop)
+std::unique_ptr<messaging::Source> make_source(Context& context, PublishInput const& input, base::TimePoint deadline)
 {
+    auto const warn = [&context](std::string const& text) { context.console.warn(text); };
+    auto const exchange = input.exchange.value_or("");
+    auto const routing_key = input.routing_key.value_or("");
     if (input.count && !input.lines && !input.null && !input.ndjson) {
         throw base::Error(base::ExitCode::usage, "--count: the input is a single message",
                           "Add --lines, -0 or --ndjson. To send one message several times, use --repeat.");
     }
-    if (input.exchange.empty() && input.routing_key.empty() && !input.ndjson) {
+    if (exchange.empty() && routing_key.empty() && !input.ndjson) {
         throw base::Error(base::ExitCode::usage, "--routing-key: missing, so no queue would receive the message",
                           "Name the queue with --routing-key, or an exchange with --exchange.");
     }
     check_lengths(input);
-    messaging::KeyTemplate key(input.routing_key);
-    messaging::Message message{.exchange = input.exchange,
+    messaging::KeyTemplate key(routing_key);
+    messaging::Message message{.exchange = exchange,
                                .routing_key = key.has_fields() ? "" : key.render(""),
                                .properties = properties_of(input),
                                .body = {}};
     std::unique_ptr<messaging::Source> source;
     if (input.ndjson) {
         auto lines = open_records(input, {}, warn);
-        source = messaging::make_envelope_source(std::move(lines), std::move(message), std::move(key));
+        source = with_options(context, input,
+                              messaging::make_envelope_source(std::move(lines), std::move(message), std::move(key)));
     } else if (input.lines || input.null) {
         source = open_records(input, std::move(message), warn);
     } else {
-        message.body = input.body ? *input.body
-                                  : messaging::read_whole(open_input(input.file).get(),
-                                                          {.limit = k_largest_body, .deadline = deadline}, stop);
+        message.body = input.body
+                           ? *input.body
+                           : messaging::read_whole(open_input(input.file).get(),
+                                                   {.limit = k_largest_body, .deadline = deadline}, context.stop);
         source = messaging::make_repeating_source(std::move(message), input.repeat.value_or(1));
     }
     if (!input.ndjson && key.has_fields()) {
@@ -175,12 +204,13 @@ std::map<std::string, std::string> target_of(PublishInput const& input, std::str
         return base::is_utf8(bytes) ? bytes : "base64 " + base::to_base64(bytes);
     };
     return {{"vhost", text(vhost)},
-            {"exchange", text(input.exchange)},
-            {"routing key", text(input.routing_key)},
-            {"kind of input", input.ndjson  ? "--ndjson"
-                              : input.lines ? "--lines"
-                              : input.null  ? "--null"
-                                            : "one message"}};
+            {"exchange", text(input.exchange.value_or(""))},
+            {"routing key", text(input.routing_key.value_or(""))},
+            {"kind of input", input.overrides ? "--ndjson --override"
+                              : input.ndjson  ? "--ndjson"
+                              : input.lines   ? "--lines"
+                              : input.null    ? "--null"
+                                              : "one message"}};
 }
 
 void add_publish_input(Command sub, PublishInput& input)
@@ -197,6 +227,10 @@ void add_publish_input(Command sub, PublishInput& input)
         sub.add_flag("-0,--null", input.null, "send each NUL-terminated record of the input as a message");
     auto const ndjson =
         sub.add_flag("--ndjson", input.ndjson, "read a JSON object per line, with body, routing_key, headers …");
+    sub.add_flag(
+           "--override", input.overrides,
+           "with --ndjson: -e, -r and message properties replace what the lines say, for replaying them elsewhere")
+        .needs(ndjson);
     sub.add_text("-e,--exchange", input.exchange, "NAME",
                  R"(exchange to publish to (default: "", the default exchange))");
     sub.add_text("-r,--routing-key", input.routing_key, "KEY",

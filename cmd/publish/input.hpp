@@ -13,6 +13,7 @@
 namespace rmqha::cmd {
 
 class Command;
+class Context;
 
 /// What `publish` sends, as the command line says it.
 struct PublishInput {
@@ -24,8 +25,9 @@ struct PublishInput {
     bool ndjson = false;
     std::optional<std::uint64_t> count;
     std::optional<std::uint64_t> repeat;
-    std::string exchange;
-    std::string routing_key;
+    bool overrides = false;
+    std::optional<std::string> exchange;
+    std::optional<std::string> routing_key;
     std::vector<std::string> headers;
     bool transient = false;
     std::string content_type, content_encoding, correlation_id, reply_to, message_id, type, user_id, app_id;
@@ -41,9 +43,7 @@ inline constexpr auto* k_properties_heading = "Message properties";
 void add_publish_input(Command sub, PublishInput& input);
 
 /// Throws base::Error: data for input that cannot be read, usage for headers and templates that cannot be.
-std::unique_ptr<messaging::Source> make_source(PublishInput const& input,
-                                               std::function<void(std::string const&)> const& warn,
-                                               base::TimePoint deadline, base::Stop const& stop);
+std::unique_ptr<messaging::Source> make_source(Context& context, PublishInput const& input, base::TimePoint deadline);
 
 /// What a checkpoint is about besides the input's content, in words; a publish that differs in it is another.
 std::map<std::string, std::string> target_of(PublishInput const& input, std::string const& vhost);

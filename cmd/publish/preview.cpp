@@ -113,13 +113,11 @@ base::ExitCode preview_publishing(Context& context, PublishInput input)
 {
     auto const repeat = std::exchange(input.repeat, std::nullopt).value_or(1);
     if (!input.body && input.file.empty() && !input.lines && !input.null && !input.ndjson &&
-        input.routing_key.find('{') == std::string::npos) {
+        input.routing_key.value_or("").find('{') == std::string::npos) {
         input.body = ""; // it makes no difference, so nobody has to type one
     }
     context.credentials(); // before the input: with --password-file - the first line of it
-    auto const source = make_source(
-        input, [&context](std::string const& text) { context.console.warn(text); },
-        context.deadline(base::milliseconds::max()), context.stop);
+    auto const source = make_source(context, input, context.deadline(base::milliseconds::max()));
     session::Management api(context,
                             context.clock.now() + context.settings().deadline.value_or(std::chrono::minutes(1)));
     topology::Model const model(topology::get_topology(api, context.settings().vhost));
@@ -138,7 +136,7 @@ base::ExitCode preview_publishing(Context& context, PublishInput input)
         }
     }
     answer(context, groups.empty() ? "the input has no messages\n" : fmt::format("{}", fmt::join(pages, "\n")),
-           output::document({{"dry_run", true}, {"routes", std::move(routes)}}));
+           with_changed(context, output::document({{"dry_run", true}, {"routes", std::move(routes)}}), false));
     return code;
 }
 

@@ -4,12 +4,12 @@
 #include "cmd/publish/input.hpp"
 #include "cmd/publish/preview.hpp"
 #include "cmd/publish/report.hpp"
-#include "session/connection.hpp"
 
 #include "base/units.hpp"
 #include "messaging/checkpoint.hpp"
 #include "messaging/failed_file.hpp"
 #include "messaging/publisher.hpp"
+#include "session/connection.hpp"
 
 #include <fmt/format.h>
 #include <sys/stat.h>
@@ -159,9 +159,7 @@ base::ExitCode publish(Context& context, PublishOptions const& options)
     if (options.checkpoint) {
         input.on_unfinished = [&is_unfinished] { is_unfinished = true; };
     }
-    auto source = make_source(
-        input, [&context](std::string const& text) { context.console.warn(text); }, publishing.deadline,
-        context.stop);
+    auto source = make_source(context, input, publishing.deadline);
     if (failed) {
         failed->refuse_as_input(source->fd());
         source = messaging::make_guarded_source(std::move(source), [&] { return failed->good(); });
@@ -259,17 +257,20 @@ void add_publish(Command root)
     sub.add_text("--checkpoint", options->checkpoint, "FILE",
                  "record progress in this file, so that the same command continues where it stopped")
         .excludes(no_confirm);
-    sub.set_examples({{"rmqha publish -r jobs \"hello\"", "publish one message to the queue jobs"},
-                      {"rmqha publish -r jobs --lines < jobs.txt", "publish each line as a message"},
-                      {"rmqha publish -e events -r user.new -H tries:int=1 -f user.json",
-                       "publish a file with a header to an exchange"},
-                      {"rmqha publish -e events -r user.new --dry-run", "which queues would get it, and by which bindings?"},
-                      {"rmqha publish --ndjson -f out.ndjson --failed failed.ndjson",
-                       "publish messages saved by consume --format ndjson; keep those that fail"},
-                      {"rmqha publish -r jobs --lines -f jobs.txt --checkpoint jobs.checkpoint",
-                       "publish a large file; run the same command again after a failure"},
-                      {"rmqha publish -e events -r 'user.{country}' --lines < users.ndjson",
-                       "take the routing key from each line's JSON"}});
+    sub.set_examples(
+        {{"rmqha publish -r jobs \"hello\"", "publish one message to the queue jobs"},
+         {"rmqha publish -r jobs --lines < jobs.txt", "publish each line as a message"},
+         {"rmqha publish -e events -r user.new -H tries:int=1 -f user.json",
+          "publish a file with a header to an exchange"},
+         {"rmqha publish -e events -r user.new --dry-run", "which queues would get it, and by which bindings?"},
+         {"rmqha publish --ndjson -f out.ndjson --failed failed.ndjson",
+          "publish messages saved by consume --format ndjson; keep those that fail"},
+         {"rmqha publish --ndjson -f out.ndjson --override -e '' -r scratch",
+          "replay saved messages into another queue"},
+         {"rmqha publish -r jobs --lines -f jobs.txt --checkpoint jobs.checkpoint",
+          "publish a large file; run the same command again after a failure"},
+         {"rmqha publish -e events -r 'user.{country}' --lines < users.ndjson",
+          "take the routing key from each line's JSON"}});
     sub.set_action(Effect::plans, publish, options);
 }
 

@@ -53,6 +53,7 @@ std::string ledger_json(messaging::Ledger const& ledger, bool indented)
                                     {"longest_silence_ms", ms(ledger.longest_silence)}});
     result["first_failure"] =
         ledger.first_failure.empty() ? nlohmann::ordered_json(nullptr) : nlohmann::ordered_json(ledger.first_failure);
+    result["changed"] = ledger.confirmed + ledger.unconfirmed + ledger.unknown > ledger.not_sent;
     return output::to_text(result, indented);
 }
 

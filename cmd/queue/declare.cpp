@@ -135,7 +135,7 @@ void compare(Context& context, DeclareOptions const& options, Refusal const& ref
                       way_out(refusal, options.if_compatible));
 }
 
-void answer(Context& context, DeclareOptions const& options, amqp::QueueState const& state)
+void answer(Context& context, DeclareOptions const& options, amqp::QueueState const& state, bool is_new)
 {
     auto& console = context.console;
     if (context.wants_table()) {
@@ -147,7 +147,8 @@ void answer(Context& context, DeclareOptions const& options, amqp::QueueState co
                                                {"name", state.name},
                                                {"type", options.arguments.type},
                                                {"messages", state.messages},
-                                               {"consumers", state.consumers}}));
+                                               {"consumers", state.consumers},
+                                               {"changed", is_new}}));
     }
 }
 
@@ -166,6 +167,22 @@ bool exists(amqp::Channel& channel, std::string const& name, base::TimePoint dea
         }
         return false;
     }
+}
+
+/// Leaves the channel open. Any other refusal is for the declaration to report.
+bool is_missing(amqp::Channel& channel, std::string const& name, base::TimePoint deadline)
+{
+    try {
+        if (exists(channel, name, deadline)) {
+            return false;
+        }
+    } catch (amqp::Failure const& failure) {
+        if (failure.kind() != amqp::FailureKind::channel_closed && failure.kind() != amqp::FailureKind::denied) {
+            throw;
+        }
+    }
+    channel.reopen(deadline);
+    return true;
 }
 
 /// What declaring it would do. Throws what would be said against a queue that is there.
@@ -188,7 +205,8 @@ void foresee(Context& context, DeclareOptions const& options, amqp::QueueSpec co
         answer_json(context, output::document({{"vhost", context.settings().vhost},
                                                {"name", spec.name},
                                                {"type", options.arguments.type},
-                                               {"outcome", there ? "is there already" : "would be declared"}}));
+                                               {"outcome", there ? "is there already" : "would be declared"},
+                                               {"changed", false}}));
         return;
     }
     auto const what = fmt::format("\"{}\" in vhost \"{}\"", spec.name, context.settings().vhost);
@@ -242,6 +260,7 @@ base::ExitCode declare(Context& context, DeclareOptions const& options)
         attempt.channel->close(deadline);
         return base::ExitCode::ok;
     }
+    bool const is_new = !context.wants_table() && is_missing(*attempt.channel, spec.name, deadline);
     amqp::QueueState state;
     try {
         state = attempt.channel->declare_queue(spec, deadline);
@@ -258,7 +277,7 @@ base::ExitCode declare(Context& context, DeclareOptions const& options)
         state = attempt.channel->declare_queue({.name = options.name, .passive = true}, deadline);
     }
     attempt.channel->close(deadline);
-    answer(context, options, state);
+    answer(context, options, state, is_new);
     return base::ExitCode::ok;
 }
 

@@ -1,4 +1,5 @@
 #include "cmd/cli/differences.hpp"
+#include "cmd/cli/message_options.hpp"
 #include "cmd/queue/commands.hpp"
 #include "cmd/queue/reading.hpp"
 
@@ -80,7 +81,8 @@ void answer_dump(Context& context, DumpOptions const& options, transfer::Scan co
                              {"at_delivery_limit", report.dropped.messages},
                              {"safety_copy", safety_copy_json(report.dropped)},
                              {"verified", options.verify ? nlohmann::ordered_json(true) : nlohmann::ordered_json()},
-                             {"elapsed_ms", base::in_ms(report.elapsed)}}));
+                             {"elapsed_ms", base::in_ms(report.elapsed)},
+                             {"changed", true}}));
 }
 
 base::ExitCode dump_queue(Context& context, DumpOptions const& options)

@@ -1,4 +1,5 @@
 #include "cmd/cli/differences.hpp"
+#include "cmd/cli/message_options.hpp"
 #include "cmd/queue/commands.hpp"
 #include "cmd/queue/inspect_page.hpp"
 #include "cmd/queue/reading.hpp"

@@ -1,3 +1,4 @@
+#include "cmd/cli/lists.hpp"
 #include "cmd/cli/options.hpp"
 #include "cmd/page/parts.hpp"
 #include "cmd/page/policy.hpp"
@@ -9,7 +10,7 @@
 #include "base/units.hpp"
 #include "health/finding_json.hpp"
 #include "output/json.hpp"
-#include "output/table.hpp"
+#include "queues/counts.hpp"
 #include "session/management.hpp"
 
 #include <fmt/format.h>
@@ -24,7 +25,7 @@ namespace rmqha::cmd {
 namespace {
 
 using output::Align;
-using output::Cell;
+using output::Field;
 using queues::Listed;
 
 struct ListOptions {
@@ -34,7 +35,7 @@ struct ListOptions {
     std::string sort = "name";
     bool reverse = false;
     std::size_t limit = SIZE_MAX;
-    std::vector<std::string> columns;
+    ListStyle style;
 };
 
 /// What a column needs in addition to the list of queues.
@@ -49,7 +50,7 @@ struct Row {
 struct Column {
     std::string name;
     output::Table::Column layout;
-    std::function<Cell(Row const&)> cell;
+    std::function<Field(Row const&)> field;
     std::function<std::optional<double>(Row const&)> figure{}; ///< to sort by; without one, the text counts
     Needs needs = Needs::nothing;
 };
@@ -61,20 +62,23 @@ Column figure_column(std::string name, std::string heading, Value value, Text te
     return {
         .name = std::move(name),
         .layout = {std::move(heading), Align::right},
-        .cell = [=](Row const& row) { return Cell(value(row) ? text(*value(row)) : "-"); },
+        .field =
+            [=](Row const& row) {
+                return value(row) ? Field::number(text(*value(row)), fmt::format("{}", *value(row))) : Field::missing();
+            },
         .figure =
             [=](Row const& row) { return value(row) ? std::optional(static_cast<double>(*value(row))) : std::nullopt; },
         .needs = needs};
 }
 
-Cell findings_cell(Listed const& one)
+Field findings_field(Listed const& one)
 {
     std::vector<std::string> words;
     for (auto const& finding : one.findings) {
         words.push_back(in_short(finding));
     }
-    return words.empty() ? Cell("-", output::Style::faint)
-                         : Cell(fmt::format("{}", fmt::join(words, ", ")), style_of(one.findings.front().severity));
+    return words.empty() ? Field::missing("-", output::Style::faint)
+                         : Field(fmt::format("{}", fmt::join(words, ", ")), style_of(one.findings.front().severity));
 }
 
 /// The worst finding counts most, then whether messages are at risk, then the number of findings.
@@ -99,11 +103,14 @@ std::vector<Column> const& columns()
          [](Row const& row) {
              auto const& leader = row.one.queue.leader;
              bool const dead = !leader.empty() && !row.view.running.contains(leader);
-             return Cell(leader.empty() ? "-" : leader, dead ? output::Style::bad : output::Style::plain);
+             return dead ? Field(leader, output::Style::bad) : Field::text_or_missing(leader);
          }},
         {"copies",
          {.heading = "COPIES", .align = Align::right, .folds = true},
-         [](Row const& row) { return copies_text(row.one.queue, row.view.running); }},
+         [](Row const& row) {
+             auto const text = copies_text(row.one.queue, row.view.running);
+             return text == "-" ? Field::missing() : text;
+         }},
         figure_column(
             "messages", "MESSAGES", [](Row const& row) { return row.one.queue.messages; }, format_count),
         figure_column(
@@ -126,13 +133,15 @@ std::vector<Column> const& columns()
             "bytes", "BYTES", [](Row const& row) { return row.statistics.message_bytes; }, format_size, Needs::sizes),
         {"durable", Table::shared("DURABLE"), [](Row const& row) { return row.one.queue.durable ? "yes" : "no"; }},
         {"policy", Table::shared("POLICY"),
-         [](Row const& row) { return row.one.queue.policy.empty() ? "-" : row.one.queue.policy; }},
+         [](Row const& row) { return Field::text_or_missing(row.one.queue.policy); }},
         {"arguments",
          {.heading = "ARGUMENTS", .wraps = true},
-         [](Row const& row) { return row.one.queue.arguments.empty() ? "-" : line_of(row.one.queue.arguments); }},
+         [](Row const& row) {
+             return row.one.queue.arguments.empty() ? Field::missing() : line_of(row.one.queue.arguments);
+         }},
         {"findings",
          {.heading = "FINDINGS", .wraps = true},
-         [](Row const& row) { return findings_cell(row.one); },
+         [](Row const& row) { return findings_field(row.one); },
          risk_of},
     };
     return k_columns;
@@ -160,7 +169,7 @@ Column const& column(std::string name, char const* option)
 /// The usual ones include that of --sort.
 std::vector<Column> chosen_columns(ListOptions const& options)
 {
-    auto names = options.columns;
+    auto names = options.style.columns;
     if (names.empty()) {
         names = {"name", "type", "leader", "copies", "messages", "consumers", "findings"};
         if (options.all_vhosts) {
@@ -204,7 +213,7 @@ void sort_by(Listing& listing, Column const& column, bool reverse)
         auto const a = listing.row_of(left);
         auto const b = listing.row_of(right);
         if (!column.figure) {
-            return reverse ? column.cell(b).text < column.cell(a).text : column.cell(a).text < column.cell(b).text;
+            return column.field(reverse ? b : a).cell.text < column.field(reverse ? a : b).cell.text;
         }
         auto const first = column.figure(a);
         auto const second = column.figure(b);
@@ -245,23 +254,20 @@ void answer_json(Context& context, Listing const& listing)
 /// Queues that the filter may have left out, for want of an answer.
 void warn_of_unknown(Context& context, queues::View const& view, queues::Filter const& filter)
 {
-    auto const uncounted = std::ranges::count_if(view.queues, [&](Listed const& one) {
-        return queues::is_named_by(one.queue, filter) && queues::may_have_backlog(one.queue, filter);
-    });
-    if (uncounted > 0) {
-        context.console.warn(fmt::format("the message count of {} {} is not known: some may be missing here",
-                                         base::format_count(static_cast<std::uint64_t>(uncounted)),
-                                         uncounted == 1 ? "queue" : "queues"));
-    }
-    auto const unknown = std::ranges::count_if(view.queues, [&](Listed const& one) {
-        return queues::needs_members(filter) && queues::is_named_by(one.queue, filter) &&
-               queues::lacks_members(one.queue);
-    });
-    if (unknown > 0) {
-        context.console.warn(fmt::format("the members of {} {} are not known: some may be missing here",
-                                         base::format_count(static_cast<std::uint64_t>(unknown)),
-                                         unknown == 1 ? "stream" : "streams"));
-    }
+    auto const warn = [&](char const* what, char const* noun, char const* verb, auto const& is_unknown) {
+        auto const count = std::ranges::count_if(view.queues, [&](Listed const& one) {
+            return queues::is_named_by(one.queue, filter) && is_unknown(one.queue);
+        });
+        if (count > 0) {
+            context.console.warn(fmt::format("the {} of {} {} not known: some may be missing here", what,
+                                             base::counted(static_cast<std::uint64_t>(count), noun), verb));
+        }
+    };
+    warn("message count", "queue", "is", [&](auto const& one) { return queues::may_have_backlog(one, filter); });
+    warn("consumers", "queue", "are",
+         [&](auto const& one) { return filter.unused && one.type != "stream" && !one.consumers; });
+    warn("members", "stream", "are",
+         [&](auto const& one) { return queues::needs_members(filter) && queues::lacks_members(one); });
 }
 
 std::string member_called(std::set<std::string> const& members, std::string const& word)
@@ -276,6 +282,20 @@ std::string member_called(std::set<std::string> const& members, std::string cons
                           fmt::format("Nodes: {}.", fmt::join(members, ", ")));
     }
     return nodes[*found].name;
+}
+
+/// Statistics are seconds old, and a script that names a queue wants its length of now.
+void count_few(Context& context, queues::View& view, queues::Filter const& filter)
+{
+    std::vector<Listed*> named;
+    for (auto& one : view.queues) {
+        if (queues::is_named_by(one.queue, filter)) {
+            named.push_back(&one);
+        }
+    }
+    if (named.size() <= queues::k_most_counted) {
+        queues::refresh_counts(context, named, queues::Counted::all);
+    }
 }
 
 base::ExitCode list(Context& context, ListOptions const& options)
@@ -304,9 +324,15 @@ base::ExitCode list(Context& context, ListOptions const& options)
     if (!filter.node.empty() && view.members) {
         filter.node = member_called(*view.members, filter.node);
     }
-    warn_of_unknown(context, view, filter);
     auto const all = static_cast<std::size_t>(std::ranges::count_if(
         view.queues, [&](Listed const& one) { return !filter.vhost || one.queue.vhost == *filter.vhost; }));
+    if (all == 0 && filter.vhost) {
+        queues::require_vhost(context, *filter.vhost);
+    }
+    if (filter.pattern && filter.vhost) {
+        count_few(context, view, filter);
+    }
+    warn_of_unknown(context, view, filter);
     std::erase_if(view.queues, [&](Listed const& one) { return !queues::matches(one, filter); });
     listing.fetched = std::max(sorted.needs, std::ranges::max(columns, {}, &Column::needs).needs);
     if (listing.fetched != Needs::nothing && !view.queues.empty()) {
@@ -316,30 +342,28 @@ base::ExitCode list(Context& context, ListOptions const& options)
     }
     sort_by(listing, sorted, options.reverse);
     view.queues.resize(std::min(view.queues.size(), options.limit));
-    auto& console = context.console;
     if (!context.wants_table()) {
         answer_json(context, listing);
         return base::ExitCode::ok;
     }
-    if (view.queues.empty()) {
-        auto const place = filter.vhost ? fmt::format("vhost \"{}\"", *filter.vhost) : "the cluster";
-        console.note(all > 0        ? fmt::format("none of the {} in {} match", base::counted(all, "queue"), place)
-                     : filter.vhost ? fmt::format("there are no queues in {}; --all-vhosts lists those of all", place)
-                                    : "there are no queues, or none that this user may see");
-        return base::ExitCode::ok;
-    }
-    std::vector<output::Table::Column> layout;
-    std::ranges::transform(columns, std::back_inserter(layout), &Column::layout);
-    output::Table table(layout);
+    std::vector<output::List::Column> layout;
+    std::ranges::transform(columns, std::back_inserter(layout), [](Column const& one) {
+        return output::List::Column{one.name, one.layout};
+    });
+    output::List rows(layout);
     for (auto& queue : view.queues) {
         auto const one = std::move(queue); // gone with its row made: long lists are not there twice
-        std::vector<Cell> row;
+        std::vector<Field> row;
         for (auto const& each : columns) {
-            row.push_back(each.cell(listing.row_of(one)));
+            row.push_back(each.field(listing.row_of(one)));
         }
-        table.add(std::move(row));
+        rows.add(std::move(row));
     }
-    console.answer(table.render(console.layout()));
+    auto const place = filter.vhost ? fmt::format("vhost \"{}\"", *filter.vhost) : "the cluster";
+    answer_list(context, std::move(rows), {.columns = {}, .no_headers = options.style.no_headers},
+                all > 0        ? fmt::format("none of the {} in {} match", base::counted(all, "queue"), place)
+                : filter.vhost ? fmt::format("there are no queues in {}; --all-vhosts lists those of all", place)
+                               : "there are no queues, or none that this user may see");
     return base::ExitCode::ok;
 }
 
@@ -361,18 +385,19 @@ void add_queue_list(Command queue)
     sub.add_flag("--leaderless", filter.leaderless, "show only queues without a running leader");
     sub.add_flag("--under-replicated", filter.under_replicated, "show only queues with fewer replicas than configured");
     sub.add_flag("--unsynchronised", filter.unsynchronised, "show only queues with an unsynchronised mirror");
+    sub.add_flag("--unused", filter.unused, "show only queues without consumers, and no streams");
     sub.add_number("--backlog", filter.backlog, {.low = 0}, "show only queues with at least this many messages");
     std::vector<std::string> names;
     for (auto const& one : columns()) {
         names.push_back(one.name);
     }
-    sub.add_text(
-           "--columns", options->columns, "A,B",
-           fmt::format("columns of the table, in this order: {}. JSON has rates, memory and bytes only if they are "
-                       "named here or in --sort",
-                       fmt::join(names, ", ")))
+    sub.add_text("--columns", options->style.columns, "A,B",
+                 fmt::format("columns to show, in this order: {}. JSON has rates, memory and bytes only if they are "
+                             "named here or in --sort",
+                             fmt::join(names, ", ")))
         .delimiter(',')
         .suggest(names);
+    add_list_formats(sub, options->style);
     names.emplace_back("risk");
     sub.add_text("--sort", options->sort, "COLUMN",
                  "sort by any of those columns (default name), or by risk; the highest figures come first")
@@ -385,7 +410,8 @@ void add_queue_list(Command queue)
          {"rmqha queue list --at-risk --all-vhosts", "the queues that need attention now"},
          {"rmqha queue list '^orders\\.' --sort messages", "the longest queues first"},
          {"rmqha queue list --columns name,ready,unacked,publish-rate,ack-rate", "which consumers keep up?"},
-         {"rmqha queue list --on-node rabbit@b --format ndjson", "one JSON object per line"}});
+         {"rmqha queue list '^orders$' --columns messages --no-headers", "one number, for a script"},
+         {"rmqha queue list --sort messages --limit 10 --format csv", "the ten longest, for a spreadsheet"}});
     sub.set_action(Effect::reads, list, options);
 }
 

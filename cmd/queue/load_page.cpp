@@ -157,7 +157,8 @@ void answer_contents(Context& context, std::string const& file, dumpfile::Conten
                              {"cluster", header.cluster},
                              {"vhost", header.vhost},
                              {"where", header.where},
-                             {"queues", queues}}));
+                             {"queues", queues},
+                             {"changed", false}}));
 }
 
 void answer_load_preview(Context& context, std::vector<LoadReport> const& reports,
@@ -177,7 +178,8 @@ void answer_load_preview(Context& context, std::vector<LoadReport> const& report
                            : page + differences_page(differences, obstacles, context.console.layout()),
            output::document({{"queues", queues},
                              {"outcome", obstacles.empty() ? "would be loaded" : "refused"},
-                             {"differences", differences_json(differences, obstacles)}}));
+                             {"differences", differences_json(differences, obstacles)},
+                             {"changed", false}}));
 }
 
 void answer_loaded(Context& context, std::vector<LoadReport> const& reports)
@@ -189,7 +191,11 @@ void answer_loaded(Context& context, std::vector<LoadReport> const& reports)
         queues.push_back(loaded_json(report));
     }
     answer(context, reports.empty() ? "the file has no messages\n" : page,
-           output::document({{"queues", queues}, {"differences", differences_json(differences_among(reports), {})}}));
+           output::document({{"queues", queues},
+                             {"differences", differences_json(differences_among(reports), {})},
+                             {"changed", std::ranges::any_of(reports, [](LoadReport const& one) {
+                                  return one.transfer.tally.done + one.transfer.tally.repeated > 0;
+                              })}}));
 }
 
 void note_how_to_resume(output::Console& console, std::vector<LoadReport> const& reports, std::string const& resume)

@@ -31,7 +31,9 @@ void answer_outcome(Context& context, std::string const& queue, char const* outc
         context.console.answer_line(fmt::format("{}: {}", queue, outcome));
     } else {
         context.console.answer(output::to_text(
-            output::document({{"vhost", context.settings().vhost}, {"name", queue}, {"outcome", outcome}}), false));
+            output::document(
+                {{"vhost", context.settings().vhost}, {"name", queue}, {"outcome", outcome}, {"changed", true}}),
+            false));
     }
 }
 
@@ -62,7 +64,9 @@ void answer_steps(Context& context, std::string const& queue, std::vector<std::s
 {
     if (!context.wants_table()) {
         context.console.answer(output::to_text(
-            output::document({{"vhost", context.settings().vhost}, {"name", queue}, {"steps", steps}}), false));
+            output::document(
+                {{"vhost", context.settings().vhost}, {"name", queue}, {"steps", steps}, {"changed", false}}),
+            false));
         return;
     }
     context.console.answer_line(queue + ":");
@@ -252,6 +256,7 @@ base::ExitCode run_migration(Context& context, PlannedMigration const& planned)
                          ? "no interrupted migration to roll back; to undo a finished one, name its queues"
                      : leaves_messages(planned) ? "no queue was migrated"
                                                 : "nothing to do");
+        answer_changed(context, false);
         return skipped ? base::ExitCode::no : leaves_messages(planned) ? base::ExitCode::partial : base::ExitCode::ok;
     }
     auto const backup = backup_of(planned, queues, journal);

@@ -229,7 +229,8 @@ std::string migration_json(MigrationReport const& report, bool indented)
                                              {"messages", plan.messages},
                                              {"messages_known", plan.messages_known},
                                              {"time_to_move_s", plan.time_to_move.count()},
-                                             {"stops_consumers", plan.stops_consumers}}),
+                                             {"stops_consumers", plan.stops_consumers},
+                                             {"changed", false}}),
                            indented);
 }
 

@@ -1,4 +1,5 @@
 #include "cmd/cli/differences.hpp"
+#include "cmd/cli/message_options.hpp"
 #include "cmd/cli/options.hpp"
 #include "cmd/queue/commands.hpp"
 #include "cmd/queue/move_page.hpp"

@@ -170,6 +170,7 @@ std::string report_text(MoveReport const& report, output::Format format)
         json["redelivered"] = tally.redelivered;
         json["altered"] = alterations_json(report);
         json["differences"] = differences_json(report.differences, {});
+        json["changed"] = tally.done + tally.repeated + report.dropped.messages > 0;
         return output::to_text(json, format == output::Format::json);
     }
     auto const seconds = std::max(std::chrono::duration<double>(report.elapsed).count(), 1e-3);
@@ -200,6 +201,7 @@ std::string preview_text(transfer::Move const& move, PreviewStyle const& style)
         json["messages"] = move.messages();
         json["outcome"] = !obstacles.empty() ? "refused" : fmt::format("would be {}", past_verb(report));
         json["differences"] = differences_json(report.differences, obstacles);
+        json["changed"] = false;
         return output::to_text(json, style.format == output::Format::json);
     }
     return fmt::format("{} {} {}{} {}\n{}", obstacles.empty() ? "would" : "will not",

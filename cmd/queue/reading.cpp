@@ -15,13 +15,6 @@
 
 namespace rmqha::cmd {
 
-Option add_where(Command command, std::vector<std::string>& conditions)
-{
-    return command.add_text("--where", conditions, "CONDITION",
-                            "only messages that meet this condition, such as reason=expired, 'age>1h', "
-                            "header.tenant=acme or body~timeout; repeat for more");
-}
-
 Option add_replace_key(Command command, bool& replaces)
 {
     return command.add_flag("--replace-key", replaces,
@@ -60,7 +53,8 @@ void preview_scan(Context& context, transfer::Scan const& scan, std::string_view
                              {"where", options.selection.texts()},
                              {"messages", count},
                              {"outcome", obstacles.empty() ? "would be read" : "refused"},
-                             {"differences", differences_json(scan.differences(), obstacles)}}));
+                             {"differences", differences_json(scan.differences(), obstacles)},
+                             {"changed", false}}));
     scan.require_readable();
 }
 

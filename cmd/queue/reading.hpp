@@ -18,8 +18,6 @@ namespace rmqha::cmd {
 
 // What the commands that read and select messages share.
 
-Option add_where(Command command, std::vector<std::string>& conditions);
-
 Option add_replace_key(Command command, bool& replaces);
 
 /// Says how many messages a condition on the age could not judge, if any.

@@ -59,6 +59,7 @@ struct RebalanceResult {
     Leaders after;
     std::string outcome;
     char const* heading; ///< of `after`
+    bool has_moved = false;
 };
 
 void answer_rebalance(Context& context, RebalanceResult const& result, zones::Layout const& layout)
@@ -72,7 +73,7 @@ void answer_rebalance(Context& context, RebalanceResult const& result, zones::La
         json["zones"].push_back({{"name", name}, {"leads", zone.leads}, {"leads_after", after[name].leads}});
     }
     page += after.empty() ? "" : "\n" + table.render(context.console.layout());
-    answer(context, page + result.outcome + "\n", json);
+    answer(context, page + result.outcome + "\n", with_changed(context, json, result.has_moved));
 }
 
 /// A failure is only reported: the leaders that the broker has moved are still to be shown.
@@ -137,7 +138,7 @@ base::ExitCode rebalance(Context& context, RebalanceOptions const& options)
             console.note("no quorum queue has an online member where a leader is missing: see rmqha queue repair");
         }
         note_unmovable(console, after);
-        answer_rebalance(context, {before, after, outcome, heading}, layout);
+        answer_rebalance(context, {before, after, outcome, heading, after.of_node != before.of_node}, layout);
         return after.even() && !is_skewed ? success : base::ExitCode::partial;
     };
     auto const moves = std::max(before.moves(), rebalancer.transfers().size());

@@ -1,4 +1,5 @@
 #include "cmd/cli/differences.hpp"
+#include "cmd/cli/message_options.hpp"
 #include "cmd/cli/options.hpp"
 #include "cmd/queue/commands.hpp"
 #include "cmd/queue/reading.hpp"
@@ -45,7 +46,11 @@ struct RemoveOptions : queues::Removal {
 
     dump::SavedRemoval saving(Context const& context) const
     {
-        return {.removal = *this, .file = save.value_or(""), .any_number = context.assumes_yes(), .accepted = accepted.keys(), .where = where};
+        return {.removal = *this,
+                .file = save.value_or(""),
+                .any_number = context.assumes_yes(),
+                .accepted = accepted.keys(),
+                .where = where};
     }
 };
 
@@ -54,7 +59,7 @@ struct Consequences {
     std::vector<topology::Difference> differences{};
     std::vector<topology::Difference> obstacles{}; ///< those that are unknown, and not accepted
     bool known = true;                             ///< false: the broker did not say in time
-    std::vector<RemovalOutcome> spared{};            ///< by --if-empty or --if-unused
+    std::vector<RemovalOutcome> spared{};          ///< by --if-empty or --if-unused
 };
 
 Consequences consequences_of(Context& context, std::vector<Doomed> const& chosen, RemoveOptions const& options)
@@ -71,8 +76,9 @@ Consequences consequences_of(Context& context, std::vector<Doomed> const& chosen
         session::Management api(context, k_remove_time);
         api.limit(context, k_topology_time);
         auto found = topology::differences_by_deleting(topology::get_topology(api, chosen.front().queue.vhost), names);
-        std::ranges::move(flow::link_losses(context, api, chosen.front().queue.vhost, {.queues = {names.begin(), names.end()}}),
-                          std::back_inserter(found));
+        std::ranges::move(
+            flow::link_losses(context, api, chosen.front().queue.vhost, {.queues = {names.begin(), names.end()}}),
+            std::back_inserter(found));
         auto obstacles = topology::unaccepted_unknowns(found, options.accepted.keys());
         return {.differences = std::move(found), .obstacles = std::move(obstacles)};
     } catch (base::Error const& error) { // queues have to be deleted on a cluster in trouble, too
@@ -92,7 +98,8 @@ std::string plan_text(std::vector<Doomed> const& chosen, output::Layout layout)
     std::size_t idle = 0;
     for (auto const& one : chosen) {
         if (layout.verbose || !one.messages.is_zero() || one.queue.consumers != 0U || ++idle <= k_most_idle) {
-            table.add({queues::short_label(one.queue), one.queue.type, count(one.messages.number), count(one.queue.consumers)});
+            table.add({queues::short_label(one.queue), one.queue.type, count(one.messages.number),
+                       count(one.queue.consumers)});
         }
     }
     auto text = table.render(layout);
@@ -130,7 +137,8 @@ std::string question(std::vector<Doomed> const& chosen, RemoveOptions const& opt
                             chosen.size() == 1 ? health::queue_label(chosen.front().queue)
                                                : fmt::format("these {} queues", base::format_count(chosen.size())));
     if (!options.where.empty()) {
-        return fmt::format("drop {} from {}", base::counted(messages, "selected message"), what.substr(what.find(' ') + 1));
+        return fmt::format("drop {} from {}", base::counted(messages, "selected message"),
+                           what.substr(what.find(' ') + 1));
     }
     if (unknown == chosen.size()) {
         return what + " with an unknown number of messages";
@@ -150,12 +158,19 @@ base::ExitCode tell(Context& context, std::vector<RemovalOutcome> outcomes, Cons
     auto& console = context.console;
     std::ranges::copy(consequences.spared, std::back_inserter(outcomes));
     auto const done = fmt::format("{}{}", context.dry_run() ? "would be " : "", options.done());
+    auto const has_changed = [&](RemovalOutcome const& one) {
+        return !context.dry_run() && (one.unknown || one.code == base::ExitCode::partial ||
+                                      (one.problem.empty() && !(options.purge && one.doomed.messages.is_zero())));
+    };
     nlohmann::ordered_json list = nlohmann::ordered_json::array();
     for (auto const& one : outcomes) {
         if (context.wants_table()) {
             if (one.problem.empty()) {
-                console.answer_line(fmt::format("{}: {}{}", health::queue_label(one.doomed.queue), options.done(),
-                options.where.empty() ? "" : " " + base::counted(one.doomed.messages.lower_bound(), "selected message")));
+                console.answer_line(
+                    fmt::format("{}: {}{}", health::queue_label(one.doomed.queue), options.done(),
+                                options.where.empty()
+                                    ? ""
+                                    : " " + base::counted(one.doomed.messages.lower_bound(), "selected message")));
             } else if (one.unknown) {
                 console.error(fmt::format("{}: not known whether it was {}: {}", health::queue_label(one.doomed.queue),
                                           options.done(), one.problem),
@@ -164,7 +179,8 @@ base::ExitCode tell(Context& context, std::vector<RemovalOutcome> outcomes, Cons
                                           options.verb()));
             } else {
                 console.error(
-                    fmt::format("{}: not {}: {}", health::queue_label(one.doomed.queue), options.done(), one.problem), "");
+                    fmt::format("{}: not {}: {}", health::queue_label(one.doomed.queue), options.done(), one.problem),
+                    "");
             }
             continue;
         }
@@ -175,7 +191,8 @@ base::ExitCode tell(Context& context, std::vector<RemovalOutcome> outcomes, Cons
                         : one.unknown       ? "unknown"
                                             : "failed"},
             {"reason", one.problem},
-            {"messages", output::or_null<nlohmann::ordered_json>(one.doomed.messages.number)}};
+            {"messages", output::or_null<nlohmann::ordered_json>(one.doomed.messages.number)},
+            {"changed", has_changed(one)}};
         if (context.format() == output::Format::ndjson) {
             console.answer(output::to_text(json, false));
         } else {
@@ -183,8 +200,10 @@ base::ExitCode tell(Context& context, std::vector<RemovalOutcome> outcomes, Cons
         }
     }
     if (context.format() == output::Format::json) {
-        console.answer(output::to_text(output::document(
-            {{"queues", list}, {"differences", differences_json(consequences.differences, consequences.obstacles)}})));
+        console.answer(output::to_text(
+            output::document({{"queues", list},
+                              {"differences", differences_json(consequences.differences, consequences.obstacles)},
+                              {"changed", std::ranges::any_of(outcomes, has_changed)}})));
     } else if (context.format() == output::Format::ndjson && context.dry_run()) {
         note_differences(context, consequences.differences, consequences.obstacles);
     }
@@ -268,11 +287,20 @@ base::ExitCode remove(Context& context, RemoveOptions const& options)
     auto const view = queues::read_removable(context, options.choice);
     auto listed = chosen_queues(context, view, options.choice);
     auto& console = context.console;
+    for (auto const& name : options.choice.names) {
+        if (options.choice.if_exists &&
+            std::ranges::count(listed, name, [](auto const& one) { return one.queue.name; }) == 0) {
+            console.note(fmt::format(R"(queue "{}" in vhost "{}": no such queue; nothing to do)", name,
+                                     context.settings().vhost));
+        }
+    }
     if (auto const skipped = queues::skip_site_queues(listed, options.choice); skipped > 0) {
         console.note(fmt::format("skipping {} of `rmqha site`", base::counted(skipped, "queue")));
     }
     if (listed.empty()) {
-        console.note("no queue matches: nothing to do");
+        if (options.choice.names.empty()) {
+            console.note("no queue matches: nothing to do");
+        }
         return tell(context, {}, {}, options);
     }
     queues::check_removable(listed, options);
@@ -307,8 +335,8 @@ base::ExitCode remove(Context& context, RemoveOptions const& options)
         dump::count_selected(context, chosen, options.saving(context));
     }
     if (chosen.size() > 1) {
-        console.note(
-            fmt::format("about to {}:\n{}", options.verb(), plan_text(chosen, {.width = console.width(), .verbose = console.layout().verbose})));
+        console.note(fmt::format("about to {}:\n{}", options.verb(),
+                                 plan_text(chosen, {.width = console.width(), .verbose = console.layout().verbose})));
     }
     auto const action = saving_text(options) + question(chosen, options) +
                         (consequences.known ? "" : ", and risk losing messages that are routed there");
@@ -326,9 +354,13 @@ void add_queue_remove(Command queue)
     auto const deleting = std::make_shared<RemoveOptions>();
     auto const sub = queue.add_command("delete", "Delete queues with all their messages; asks first");
     add_queue_choice(sub, deleting->choice, "");
-    auto const if_empty = sub.add_flag("--if-empty", deleting->if_empty, "delete only if the queue has no messages, ready or unacknowledged");
+    auto const if_empty = sub.add_flag("--if-empty", deleting->if_empty,
+                                       "delete only if the queue has no messages, ready or unacknowledged");
+    sub.add_if_exists("queue", &deleting->choice.if_exists);
     sub.add_flag("--if-unused", deleting->if_unused, "delete only if the queue has no consumers");
-    sub.add_text("--save", deleting->save, "FILE", "save the messages in this new dump file first").refuse_empty().excludes(if_empty);
+    sub.add_text("--save", deleting->save, "FILE", "save the messages in this new dump file first")
+        .refuse_empty()
+        .excludes(if_empty);
     add_accept(sub, deleting->accepted);
     sub.set_examples(
         {{"rmqha queue delete old --if-empty --if-unused", "delete a queue only if it is empty and unused"},
@@ -339,6 +371,7 @@ void add_queue_remove(Command queue)
     purging->purge = true;
     auto const purge = queue.add_command("purge", "Drop all ready messages of queues; asks first");
     add_queue_choice(purge, purging->choice, "");
+    purge.add_if_exists("queue", &purging->choice.if_exists);
     add_where(purge, purging->where);
     purge.add_text("--save", purging->save, "FILE", "save the messages in this new dump file first").refuse_empty();
     add_accept(purge, purging->accepted);

@@ -30,8 +30,7 @@ struct RepairOptions {
     bool ignore_zones = false;
 };
 
-void tell(Context& context, management::Queue const& queue, std::string const& outcome,
-          queues::Repair const& repair)
+void tell(Context& context, management::Queue const& queue, std::string const& outcome, queues::Repair const& repair)
 {
     if (context.wants_table()) {
         auto const down = repair.down.empty() ? "" : fmt::format("; down: {}", fmt::join(repair.down, ", "));
@@ -52,7 +51,7 @@ void tell(Context& context, management::Queue const& queue, std::string const& o
     for (auto const& step : repair.steps) {
         json["steps"].push_back({{"kind", step.kind == RepairStep::Kind::add ? "add" : "remove"}, {"node", step.node}});
     }
-    context.console.answer(output::to_text(json, false));
+    context.console.answer(output::to_text(with_changed(context, json, !repair.steps.empty()), false));
 }
 
 std::string steps_text(std::vector<RepairStep> const& steps)
@@ -159,8 +158,9 @@ base::ExitCode repair(Context& context, RepairOptions const& options)
     }
     for (auto const& vhost : plan.other_vhosts) {
         console.warn(with_context_option(
-            context, fmt::format("vhost \"{}\" has queues to repair, too: rmqha queue repair --all --vhost {} --target {}",
-                                 vhost, base::shell_word(vhost), options.target)));
+            context,
+            fmt::format("vhost \"{}\" has queues to repair, too: rmqha queue repair --all --vhost {} --target {}",
+                        vhost, base::shell_word(vhost), options.target)));
     }
     if (not_done == 0 && !plan.zones.unknown.empty()) {
         return base::ExitCode::partial;

@@ -4,6 +4,7 @@
 #include "cmd/queue/balance_json.hpp"
 #include "cmd/queue/commands.hpp"
 #include "cmd/queue/details_page.hpp"
+#include "cmd/queue/wait.hpp"
 
 #include "base/units.hpp"
 #include "flow/balance_text.hpp"
@@ -33,14 +34,15 @@ using output::Align;
 using output::Cell;
 using queues::Listed;
 
-constexpr base::milliseconds k_status_time = std::chrono::seconds(10);     ///< when no --deadline says otherwise
-constexpr base::milliseconds k_wait_time = std::chrono::minutes(1); ///< the same of --wait
-constexpr auto k_status_pause = std::chrono::milliseconds(500);            ///< between two looks
+constexpr base::milliseconds k_status_time = std::chrono::seconds(10); ///< when no --deadline says otherwise
+constexpr base::milliseconds k_wait_time = std::chrono::minutes(1);    ///< the same of --wait
+constexpr auto k_status_pause = std::chrono::milliseconds(500);        ///< between two looks
 constexpr base::milliseconds k_last_look = std::chrono::seconds(2); ///< at the members, even when the deadline is here
 
 struct StatusOptions {
     queues::Choice choice;
     std::string wait;
+    std::uint64_t min_consumers = 1;
     FlowThresholdOptions thresholds;
     base::milliseconds observe{};
 };
@@ -264,7 +266,8 @@ queues::View view_with_flow(Context& context, StatusOptions const& options, flow
     auto view = queues::view_of(std::move(snapshot), rules);
     for (auto const& gap : report->gaps) {
         if (gap.kind == flow::Gap::Kind::failed || !gap.remedy.empty() || !report->facts.unexamined.empty()) {
-            context.console.note(fmt::format("message flow: {}{}{}", gap.reason, gap.remedy.empty() ? "" : "; ", gap.remedy));
+            context.console.note(
+                fmt::format("message flow: {}{}{}", gap.reason, gap.remedy.empty() ? "" : "; ", gap.remedy));
         }
     }
     return view;
@@ -272,18 +275,13 @@ queues::View view_with_flow(Context& context, StatusOptions const& options, flow
 
 void count_named(Context& context, std::vector<Listed>& chosen, queues::Choice const& choice)
 {
-    std::vector<health::Queue> named;
-    std::vector<health::Queue*> places;
+    std::vector<Listed*> named;
     for (auto& one : chosen) {
-        if (std::ranges::count(choice.names, one.queue.name) > 0 && one.queue.type != "stream" &&
-            !one.has("QUEUE-DOWN")) {
-            named.push_back(*places.emplace_back(&one.queue));
+        if (std::ranges::count(choice.names, one.queue.name) > 0) {
+            named.push_back(&one);
         }
     }
-    auto const counts = queues::count_now(context, named);
-    for (std::size_t i = 0; i < counts.size(); ++i) {
-        queues::set_lengths(*places[i], counts[i]);
-    }
+    queues::refresh_counts(context, named, queues::Counted::messages);
 }
 
 bool stops_messages(Shown const& one)
@@ -295,7 +293,12 @@ base::ExitCode status(Context& context, StatusOptions const& options)
 {
     check_queue_choice(options.choice);
     if (!options.wait.empty() && options.observe > base::milliseconds::zero()) {
-        throw base::Error(base::ExitCode::usage, "--observe: cannot be combined with --wait, which is about replicas");
+        throw base::Error(base::ExitCode::usage, "--observe: cannot be combined with --wait");
+    }
+    if (options.wait == "empty" || options.wait == "consumers") {
+        return wait_for_counts(context, options.choice,
+                               options.wait == "empty" ? std::nullopt : std::optional(options.min_consumers),
+                               deadline_after_login(context, k_wait_time));
     }
     queues::View view;
     std::vector<Shown> all;
@@ -341,13 +344,19 @@ void add_queue_status(Command queue)
     auto const options = std::make_shared<StatusOptions>();
     auto const sub = queue.add_command("status", "Show a queue's health, replicas, settings, bindings and consumers");
     add_queue_choice(sub, options->choice, "");
-    sub.add_choice("--wait", options->wait, {"healthy"},
-                   "wait until all replicas exist and are healthy, up to --deadline (default 1m)");
+    sub.add_choice(
+        "--wait", options->wait, {"healthy", "empty", "consumers"},
+        "wait until all replicas are healthy, until no message is ready, unacknowledged or delayed, or until "
+        "there are consumers; up to --deadline (default 1m)");
+    sub.add_number("--min-consumers", options->min_consumers, {.low = 1},
+                   "with --wait consumers: how many each queue must have (default 1)");
     add_observe(sub, options->observe);
     add_flow_thresholds(sub, options->thresholds);
-    sub.set_examples({{"rmqha queue status orders", "exits 0 if healthy, 1 if at risk, or if messages stop"},
-                      {"rmqha queue status --pattern . --wait healthy --deadline 5m",
-                       "after a node restart: wait until all queues of the vhost are healthy again"}});
+    sub.set_examples(
+        {{"rmqha queue status orders", "exits 0 if healthy, 1 if at risk, or if messages stop"},
+         {"rmqha queue status orders --wait empty --deadline 10m", "before a deploy: wait until it is drained"},
+         {"rmqha queue status --pattern . --wait healthy --deadline 5m",
+          "after a node restart: wait until all queues of the vhost are healthy again"}});
     sub.set_action(Effect::reads, status, options);
 }
 

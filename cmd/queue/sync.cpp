@@ -1,11 +1,11 @@
 #include "cmd/cli/options.hpp"
 #include "cmd/queue/commands.hpp"
-#include "session/management.hpp"
 
 #include "base/stop.hpp"
 #include "base/units.hpp"
 #include "output/json.hpp"
 #include "queues/mirror_sync.hpp"
+#include "session/management.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -45,13 +45,13 @@ bool synchronised(management::Queue const& queue)
     return health::unsynchronised_mirrors(queue).empty();
 }
 
-void tell(Context& context, management::Queue const& queue, char const* outcome)
+void tell(Context& context, management::Queue const& queue, char const* outcome, bool changed = true)
 {
     if (context.wants_table()) {
         context.console.answer_line(fmt::format("{}: {}", health::queue_label(queue), outcome));
     } else {
-        context.console.answer(output::to_text(
-            output::document({{"vhost", queue.vhost}, {"name", queue.name}, {"outcome", outcome}}), false));
+        auto const json = output::document({{"vhost", queue.vhost}, {"name", queue.name}, {"outcome", outcome}});
+        context.console.answer(output::to_text(with_changed(context, json, changed), false));
     }
 }
 
@@ -107,7 +107,7 @@ void deal_with(Context& context, session::Management& api, management::Queue con
         queues::cancel_sync(api, queue);
         tell(context, queue, "cancelled, if it was under way");
     } else if (synchronised(queue)) {
-        tell(context, queue, "synchronised already");
+        tell(context, queue, "synchronised already", false);
     } else {
         synchronise(context, api, queue);
     }

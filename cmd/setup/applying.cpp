@@ -55,8 +55,14 @@ void note_unlisted(Context& context, SetupRun const& run)
                                  ? "file; deleting vhosts, users and global parameters requires "
                                    "--prune-cluster"
                                  : "file; --prune deletes those in its vhosts, --prune-cluster deletes all";
-    context.console.note(
-        fmt::format("{} {} not in the {}", base::counted(count, "object"), count == 1 ? "is" : "are", rest));
+    auto const text =
+        fmt::format("{} {} not in the {}", base::counted(count, "object"), count == 1 ? "is" : "are", rest);
+    // Every cluster has other users and vhosts.
+    bool const is_in_its_vhosts = run.compared.policies_not_in_files > 0 ||
+                                  std::ranges::any_of(run.compared.plan.not_in_files, [](setup::Identity const& id) {
+                                      return id.kind != setup::Kind::vhost && !id.vhost.empty();
+                                  });
+    run.is_restore || is_in_its_vhosts ? context.console.note(text) : context.console.detail(text);
 }
 
 } // namespace

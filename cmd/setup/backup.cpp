@@ -75,8 +75,9 @@ ExitCode backup(Context& context, BackupOptions const& options)
     }
     auto const deleted = options.keep > 0 ? rotate(context, path, state.id, options.keep) : std::vector<std::string>{};
     if (!context.wants_table()) {
-        answer_json(context,
-                    output::document({{"file", path.string()}, {"deleted", deleted}, {"dry_run", context.dry_run()}}));
+        auto const json =
+            output::document({{"file", path.string()}, {"deleted", deleted}, {"dry_run", context.dry_run()}});
+        answer_json(context, with_changed(context, json, true));
     } else if (context.dry_run()) {
         context.console.answer_line("would write " + path.string());
         for (auto const& name : deleted) {

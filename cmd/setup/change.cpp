@@ -32,6 +32,7 @@ struct ObjectOptions {
     std::vector<std::string> assignments;
     setup::PlanOptions planning;
     Accepted accepted;
+    bool if_exists = false;
 
     setup::Selector selector(Context& context) const
     {
@@ -107,14 +108,10 @@ base::ExitCode set_object(Context& context, ObjectOptions const& options)
     for (auto const& doubt : setup::doubts_about(selector, object, run.actual.setup)) {
         context.console.warn(doubt);
     }
-    // As in the management UI, whoever creates a vhost may use it.
     auto const exists = [&](setup::Identity const& id) { return find_object(run.actual.setup.objects, id) != nullptr; };
     if (auto const id = object.id; id.kind == setup::Kind::vhost && !exists(id) &&
                                    exists({.kind = setup::Kind::user, .names = {run.options.user}})) {
-        auto const& kind = setup::kind_named("permission");
-        objects.objects.push_back(setup::assigned(
-            {kind, id.vhost, run.options.user, setup::parse_assignments(kind, {"configure=.*", "write=.*", "read=.*"})},
-            {}));
+        objects.objects.push_back(setup::creator_permission(id.vhost, run.options.user));
     }
     return apply_objects(context, api, std::move(run), objects, options.accepted);
 }
@@ -132,7 +129,7 @@ base::ExitCode delete_limits(Context& context, ObjectOptions options)
     std::erase_if(with_values.assignments, [](auto const& one) { return one.text.empty(); });
     auto const limits = setup::shown_entry(setup::select_one(with_values, run.actual.setup)).at("limits");
     for (auto& one : selector.assignments) {
-        if (!limits.contains(one.item)) {
+        if (!limits.contains(one.item) && !options.if_exists) {
             throw base::Error(base::ExitCode::no, fmt::format(R"(vhost "{}": no limit "{}")", options.name, one.key()),
                               "See `rmqha setup list limits`.");
         }
@@ -200,7 +197,8 @@ base::ExitCode restart_object(Context& context, ObjectOptions const& options)
                 "\n";
         list.push_back({{"object", link_label(link)}, {"state", state_word(link)}, {"error", link.error}});
     }
-    answer(context, page, output::document({{"dry_run", context.dry_run()}, {"links", list}}));
+    answer(context, page,
+           with_changed(context, output::document({{"dry_run", context.dry_run()}, {"links", list}}), !links.empty()));
     auto const runs = [](flow::Link const& link) { return link.state == flow::Link::State::running; };
     return context.dry_run() || std::ranges::all_of(links, runs) ? base::ExitCode::ok : base::ExitCode::no;
 }
@@ -252,6 +250,7 @@ void add_setup_change(Command setup)
     auto const deleting = setup.add_command("delete", "Delete one object; says who is affected, and asks first");
     auto const to_delete =
         add_object_arguments(deleting, "fields to match, if several objects have this name; VALUE may be \"\"");
+    deleting.add_if_exists("object", &to_delete->if_exists);
     deleting.set_examples({{"rmqha setup delete user intern", "also closes its connections"},
                            {"rmqha setup delete binding events destination=mail", "unbind a queue"}});
     deleting.set_action(Effect::plans, delete_object, to_delete);

@@ -29,17 +29,17 @@ struct DiffOptions {
 bool is_file(std::string const& name)
 {
     std::error_code unknown; // then reading tells why
-    return name.find('/') != std::string::npos || name.ends_with(".toml") || name.ends_with(".json") ||
+    return name == "-" || name.find('/') != std::string::npos || name.ends_with(".toml") || name.ends_with(".json") ||
            std::filesystem::exists(name, unknown);
 }
 
 setup::DiffSide read_side(Context& context, DiffOptions const& options, std::string const& name,
-                          std::vector<std::string>& notes)
+                          std::vector<std::string>& notes, std::set<std::string>& unused)
 {
     if (is_file(name)) {
         auto source = options.source;
         source.files = {name};
-        auto file = read_setup(context, source);
+        auto file = read_setup(context, source, unused);
         notes.insert(notes.end(), file.commands.begin(), file.commands.end());
         return file;
     }
@@ -51,9 +51,12 @@ setup::DiffSide read_side(Context& context, DiffOptions const& options, std::str
 ExitCode diff(Context& context, DiffOptions const& options)
 {
     std::vector<std::string> notes;
-    auto before = read_side(context, options, options.before, notes);
-    auto const compared = setup::diff_of(std::move(before), read_side(context, options, options.after, notes),
-                                         {options.vhosts.begin(), options.vhosts.end()});
+    auto unused = typed_variables(context, options.source);
+    auto before = read_side(context, options, options.before, notes, unused);
+    auto after = read_side(context, options, options.after, notes, unused);
+    warn_of_unused_variables(context, unused);
+    auto const compared =
+        setup::diff_of(std::move(before), std::move(after), {options.vhosts.begin(), options.vhosts.end()});
     if (context.wants_table()) {
         std::ranges::for_each(notes, [&](auto const& note) { context.console.answer_line("note: " + note); });
         context.console.answer(setup_diff_page(compared, options.before, options.after));

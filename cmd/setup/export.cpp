@@ -1,5 +1,6 @@
 #include "setup/export.hpp"
 
+#include "cmd/cli/needs.hpp"
 #include "cmd/cli/options.hpp"
 #include "cmd/setup/commands.hpp"
 #include "cmd/setup/source.hpp"
@@ -7,10 +8,15 @@
 #include "base/file.hpp"
 #include "base/units.hpp"
 #include "config/document.hpp"
+#include "output/json.hpp"
+#include "output/text.hpp"
+#include "setup/graph.hpp"
 #include "setup/pruning.hpp"
 #include "setup/state.hpp"
+#include "topology/collect.hpp"
 
 #include <fmt/format.h>
+#include <nlohmann/json.hpp>
 
 #include <algorithm>
 #include <filesystem>
@@ -22,17 +28,36 @@ namespace {
 struct ExportOptions {
     std::string file;
     std::vector<std::string> vhosts;
+    bool no_passwords = false;
+    std::string graph;
 };
 
-base::ExitCode write_out(Context& context, ExportOptions const& options)
+std::string graph_text(Context& context, ExportOptions const& options)
 {
-    if (options.file.ends_with(".yaml") || options.file.ends_with(".yml")) {
-        throw base::Error(base::ExitCode::usage, fmt::format("{}: YAML is not supported", options.file),
-                          "Choose a name that ends in .toml or .json.");
+    constexpr std::size_t k_mermaid_edges = 500; // its default maxEdges
+    if (options.vhosts.size() > 1) {
+        throw base::Error(base::ExitCode::usage, "--graph: draws one vhost", "Name it with --vhost.");
     }
-    if (!options.file.empty()) {
-        base::require_writable(options.file);
+    session::Management api(context, setup::k_setup_time);
+    topology::Model const model(
+        topology::get_topology(api, options.vhosts.empty() ? context.settings().vhost : options.vhosts.front()));
+    auto const shovels = setup::read_drawn_shovels(api.get(flow::k_shovel_parameters_path),
+                                                   flow::addresses_of(context.settings().nodes));
+    auto const* const problem = management::problem_of(shovels);
+    if (problem != nullptr && problem->kind != management::Problem::Kind::not_supported) {
+        context.console.warn("shovels are not drawn, because their list could not be read: " + problem->reason);
     }
+    auto const graph =
+        setup::graph_of(model, problem == nullptr ? *management::value_of(shovels) : std::vector<setup::DrawnShovel>{});
+    if (options.graph == "mermaid" && graph.edges.size() > k_mermaid_edges) {
+        context.console.warn(fmt::format("the graph has {} arrows, and Mermaid draws at most {}; use --graph dot",
+                                         base::format_count(graph.edges.size()), k_mermaid_edges));
+    }
+    return options.graph == "dot" ? output::dot_text(graph) : output::mermaid_text(graph);
+}
+
+setup::Exported exported_definitions(Context& context, ExportOptions const& options)
+{
     session::Management api(context, setup::k_setup_time);
     auto state = setup::get_exact_setup(context, api);
     if (std::set const vhosts(options.vhosts.begin(), options.vhosts.end()); !vhosts.empty()) {
@@ -46,16 +71,53 @@ base::ExitCode write_out(Context& context, ExportOptions const& options)
                                          base::counted(static_cast<std::uint64_t>(queues), "queue"),
                                          title_of(*temporary.begin())));
     }
+    if (options.no_passwords) {
+        setup::remove_password_hashes(state.setup);
+    }
     bool const toml = options.file.empty() ? context.wants_table() : config::is_toml(options.file);
-    auto const exported = toml ? setup::to_toml(state.setup) : setup::to_definitions(state.setup, state.version);
+    return toml ? setup::to_toml(state.setup) : setup::to_definitions(state.setup, state.version);
+}
+
+void write_export(Context& context, std::string const& file, std::string const& text)
+{
+    std::error_code unknown;
+    bool const is_same = !context.wants_table() && std::filesystem::is_regular_file(file, unknown) &&
+                         std::filesystem::file_size(file, unknown) == text.size() && base::read_file(file) == text;
+    std::string page;
+    if (context.dry_run()) {
+        page = output::escaped(
+                   fmt::format("would {} {}", std::filesystem::exists(file, unknown) ? "replace" : "write", file)) +
+               "\n";
+    } else {
+        base::write_file(file, text);
+    }
+    if (std::filesystem::is_regular_file(file, unknown) || context.dry_run()) { // else it may be standard output
+        answer(context, page, with_changed(context, output::document(), !is_same));
+    }
+}
+
+base::ExitCode write_out(Context& context, ExportOptions const& options)
+{
+    if (options.file.ends_with(".yaml") || options.file.ends_with(".yml")) {
+        throw base::Error(base::ExitCode::usage, fmt::format("{}: YAML is not supported", options.file),
+                          "Choose a name that ends in .toml or .json.");
+    }
+    auto const ending = std::filesystem::path(options.file).extension().string();
+    if (options.graph.empty() && is_among(ending, ".dot|.gv|.mmd|.mermaid|.svg|.png|.pdf")) {
+        context.console.warn(options.file + " gets the definitions; for a drawing, add --graph dot or --graph mermaid");
+    } else if (is_among(ending, ".svg|.png|.pdf")) {
+        context.console.warn(options.file + " gets text; Graphviz or Mermaid makes the picture from that");
+    }
+    if (!options.file.empty()) {
+        base::require_writable(options.file);
+    }
+    auto const exported = options.graph.empty()
+                              ? exported_definitions(context, options)
+                              : setup::Exported{.text = graph_text(context, options), .variables = {}};
     if (options.file.empty()) {
         context.console.answer(exported.text);
-    } else if (context.dry_run()) {
-        std::error_code unknown;
-        context.console.answer_line(fmt::format(
-            "would {} {}", std::filesystem::exists(options.file, unknown) ? "replace" : "write", options.file));
     } else {
-        base::write_file(options.file, exported.text);
+        write_export(context, options.file, exported.text);
     }
     if (!exported.variables.empty()) {
         context.console.note(fmt::format("passwords in parameters are variables in this file; when applying it, add "
@@ -71,13 +133,19 @@ void add_setup_export(Command setup)
 {
     auto const options = std::make_shared<ExportOptions>();
     auto const exporting =
-        setup.add_command("export", "Write the cluster's definitions in the format that apply reads");
+        setup.add_command("export", "Write the cluster's definitions in the format that apply reads, or draw a vhost");
     exporting.add_text("file", options->file, "FILE",
                        "file to write or replace: TOML (*.toml) or definitions (default: standard output)");
-    add_only_vhost(exporting, options->vhosts, "exported");
-    exporting.set_examples({{"rmqha setup export shop.toml", "keep the definitions under version control"},
-                            {"rmqha setup export team.toml --only-vhost team", "a file that reaches no other vhost"},
-                            {"rmqha setup export --format json", "definitions that RabbitMQ can import"}});
+    add_only_vhost(exporting, options->vhosts, "exported", &options->graph);
+    exporting.add_flag("--no-passwords", options->no_passwords,
+                       "leave out the users' password hashes; passwords in shovels and upstreams are never exported");
+    exporting.add_choice("--graph", options->graph, {"dot", "mermaid"},
+                         "draw the vhost of --vhost instead, for Graphviz or Mermaid, with its dead ends marked");
+    exporting.set_examples(
+        {{"rmqha setup export shop.toml --no-passwords", "keep the definitions under version control"},
+         {"rmqha setup export team.toml --only-vhost team", "a file that reaches no other vhost"},
+         {"rmqha setup export --graph dot --vhost shop | dot -Tsvg > shop.svg", "draw a vhost"},
+         {"rmqha setup export --format json", "definitions that RabbitMQ can import"}});
     exporting.set_action(Effect::plans, write_out, options);
 }
 

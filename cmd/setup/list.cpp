@@ -1,4 +1,6 @@
+#include "cmd/cli/lists.hpp"
 #include "cmd/cli/options.hpp"
+#include "cmd/cli/unused_input.hpp"
 #include "cmd/setup/commands.hpp"
 #include "cmd/setup/source.hpp"
 
@@ -9,7 +11,6 @@
 #include "flow/links.hpp"
 #include "output/console.hpp"
 #include "output/json.hpp"
-#include "output/table.hpp"
 #include "policy/requests.hpp"
 #include "session/management.hpp"
 #include "setup/selector.hpp"
@@ -29,6 +30,7 @@ struct ListingOptions {
     std::string kind;
     std::optional<std::string> name;
     std::vector<std::string> conditions;
+    ListStyle style;
 };
 
 /// As `setup set` takes it.
@@ -44,38 +46,44 @@ std::string cell_text(Entry const& value)
     return fmt::format("{}", fmt::join(parts, value.is_object() ? " " : ","));
 }
 
-/// Leaves out the columns in which no object has anything to say.
-std::string entries_table(std::vector<Entry> const& entries, output::Layout layout)
+/// All that an entry of this kind can have.
+std::vector<std::string> keys_of(setup::NamedKind const& kind, bool of_links)
+{
+    using Keys = std::vector<std::string>;
+    return of_links                  ? Keys{"vhost", "upstream", "type", "name", "state", "error"}
+           : !kind.component.empty() ? Keys{"vhost", "name", "state", "error", "value"}
+           : kind.is_limits          ? Keys{"name", "limits"}
+                                     : setup::shown_keys(kind.kind);
+}
+
+/// Its table leaves out the columns in which no object has anything to say.
+output::List entry_list(std::vector<std::string> const& keys, std::vector<Entry> const& entries)
 {
     static Entry const k_usual{{"durable", true}, {"destination_type", "queue"}};
-    Entry shown;
-    for (auto const& entry : entries) {
-        for (auto const& [key, value] : entry.items()) {
-            bool const is_permission = key == "configure" || key == "write" || key == "read"; // an empty one denies all
-            shown[key] = shown[key] == true || is_permission ||
-                         (!cell_text(value).empty() && value != k_usual.value(key, Entry(false)));
-        }
+    std::vector<output::List::Column> columns;
+    for (auto const& key : keys) {
+        bool const is_permission = key == "configure" || key == "write" || key == "read"; // an empty one denies all
+        bool const says_something = is_permission || std::ranges::any_of(entries, [&](Entry const& entry) {
+                                        auto const value = entry.value(key, Entry());
+                                        return !cell_text(value).empty() && value != k_usual.value(key, Entry(false));
+                                    });
+        auto heading = key;
+        std::ranges::transform(heading, heading.begin(), [](unsigned char c) { return std::toupper(c); });
+        bool const is_text = key == "arguments" || key == "value" || key == "limits" || key == "description";
+        bool const folds = key == "vhost" || key == "type" || key == "destination_type" || key == "durable";
+        columns.push_back({key,
+                           {.heading = heading, .shrinkable = !is_text, .wraps = true, .folds = folds},
+                           says_something ? output::List::Default::everywhere : output::List::Default::not_in_table});
     }
-    std::vector<std::string> keys;
-    std::vector<output::Table::Column> columns;
-    for (auto const& [key, is_shown] : shown.items()) {
-        if (is_shown == true) {
-            auto heading = keys.emplace_back(key);
-            std::ranges::transform(heading, heading.begin(), [](unsigned char c) { return std::toupper(c); });
-            bool const is_text = key == "arguments" || key == "value" || key == "limits" || key == "description";
-            bool const folds = key == "vhost" || key == "type" || key == "destination_type" || key == "durable";
-            columns.push_back({.heading = heading, .shrinkable = !is_text, .wraps = true, .folds = folds});
-        }
-    }
-    output::Table table(columns);
+    output::List list(columns);
     for (auto const& entry : entries) {
-        std::vector<output::Cell> row;
+        std::vector<output::Field> row;
         for (auto const& key : keys) {
             row.emplace_back(cell_text(entry.value(key, Entry())));
         }
-        table.add(std::move(row));
+        list.add(std::move(row));
     }
-    return table.render(layout);
+    return list;
 }
 
 /// The state of each shovel or upstream: that of its worst link.
@@ -203,6 +211,9 @@ base::ExitCode list_objects(Context& context, ListingOptions const& options)
     if (is_vhost_given(context)) {
         selector.vhost = context.settings().vhost;
     }
+    if (selector.kind.kind == setup::Kind::user || selector.kind.kind == setup::Kind::global_parameter) {
+        warn_of_unused_vhost(context, "users and global parameters belong to the whole cluster");
+    }
     session::Management api(context, setup::k_setup_time);
     auto const entries = of_links ? link_entries(api, selector) : object_entries(context, api, selector);
     if (context.format() == output::Format::ndjson) {
@@ -211,10 +222,10 @@ base::ExitCode list_objects(Context& context, ListingOptions const& options)
         }
     } else if (!context.wants_table()) {
         answer_json(context, output::document({{"objects", entries}}));
-    } else if (entries.empty()) {
-        context.console.note(fmt::format("no {}s found", of_links ? "link" : selector.kind.word) + next_step(selector));
     } else {
-        context.console.answer(entries_table(entries, context.console.layout()));
+        bool const has_links = of_links || (!entries.empty() && entries.front().contains("upstream"));
+        answer_list(context, entry_list(keys_of(selector.kind, has_links), entries), options.style,
+                    fmt::format("no {}s found", of_links ? "link" : selector.kind.word) + next_step(selector));
     }
     return entries.empty() && selector.name ? base::ExitCode::no : base::ExitCode::ok;
 }
@@ -231,6 +242,7 @@ void add_setup_list(Command setup)
     listing.add_text("name", options->name, "NAME", k_object_name_help);
     listing.add_text("fields", options->conditions, "KEY=VALUE",
                      "list only objects with this value, which may be \"\"");
+    add_list_options(listing, options->style, {});
     listing.set_examples({{"rmqha setup list users", "with their tags and limits"},
                           {"rmqha setup list permissions shop", "those of one user, in all vhosts"},
                           {"rmqha setup list bindings destination=mail", "what a queue is bound to"},

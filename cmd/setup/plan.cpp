@@ -4,6 +4,13 @@
 #include "cmd/setup/commands.hpp"
 #include "cmd/setup/source.hpp"
 
+#include "setup/relocation.hpp"
+#include "setup/selector.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
 namespace rmqha::cmd {
 
 namespace {
@@ -16,12 +23,64 @@ struct PlanRequest {
     Accepted accepted;
 };
 
+setup::Setup read_files(Context& context, SetupSource const& source)
+{
+    auto unused = typed_variables(context, source);
+    auto files = read_setup(context, source, unused);
+    warn_of_unused_variables(context, unused);
+    return files;
+}
+
+/// Whoever creates a vhost may use it, unless the files say what this user may do there.
+void add_creator_permissions(setup::Desired& desired, SetupRun const& run)
+{
+    auto const& actual = run.actual.setup.objects;
+    if (find_object(actual, {.kind = setup::Kind::user, .names = {run.options.user}}) == nullptr) {
+        return; // the user of a token or of LDAP
+    }
+    for (auto const& vhost : vhosts_of(desired)) {
+        auto permission = setup::creator_permission(vhost, run.options.user).object;
+        if (find_object(actual, {.kind = setup::Kind::vhost, .vhost = vhost}) == nullptr &&
+            find_object(desired.objects, permission.id) == nullptr) {
+            auto const place = std::ranges::lower_bound(desired.objects, permission.id, {}, &setup::Object::id);
+            desired.objects.insert(place, std::move(permission));
+        }
+    }
+}
+
+/// Only of what is about to change: a file that has been applied stays silent.
+void warn_of_doubts(Context& context, SetupRun const& run)
+{
+    for (auto const& change : run.compared.plan.changes) {
+        if (change.action != setup::Action::remove) {
+            for (auto const& doubt : setup::doubts_about(change.after, run.actual.setup, run.compared.desired)) {
+                context.console.warn(fmt::format("{}: {}", title_of(change.after.id), doubt));
+            }
+        }
+    }
+}
+
 SetupRun prepare(Context& context, session::Management& api, setup::Setup const& files, PlanRequest const& request)
 {
     auto run = begin_run(context, api, request.planning);
     run.notes = files.commands;
-    run.compared = setup::compare_with_cluster(
-        context, api, setup::desired_of(context, files, run.actual, setup::Listing::partial), run.actual, run.options);
+    auto desired = setup::desired_of(context, files, run.actual, setup::Listing::partial);
+    add_creator_permissions(desired, run);
+    run.compared = setup::compare_with_cluster(context, api, std::move(desired), run.actual, run.options);
+    warn_of_doubts(context, run);
+    auto const& vhost = context.settings().vhost;
+    if (request.source.to_vhost) {
+        if (*request.source.to_vhost != vhost) {
+            warn_if_typed(context, "--vhost", "--to-vhost names the vhost");
+        }
+        return run;
+    }
+    if (auto const named = setup::named_vhosts(files); named.size() == 1 && !named.contains(vhost)) {
+        warn_if_typed(context, "--vhost",
+                      fmt::format(R"(the files name their own vhost, "{}"; to apply them to another, use --to-vhost)",
+                                  *named.begin()));
+        return run;
+    }
     std::set<std::string> vhosts;
     for (auto const& change : run.compared.plan.changes) {
         vhosts.insert(subject(change).vhost);
@@ -35,7 +94,7 @@ SetupRun prepare(Context& context, session::Management& api, setup::Setup const&
 
 ExitCode plan(Context& context, PlanRequest const& request)
 {
-    auto const files = read_setup(context, request.source);
+    auto const files = read_files(context, request.source);
     session::Management api(context, setup::k_setup_time);
     auto const run = prepare(context, api, files, request);
     auto const code = show_run(context, run, request.accepted);
@@ -44,7 +103,7 @@ ExitCode plan(Context& context, PlanRequest const& request)
 
 ExitCode apply(Context& context, PlanRequest const& request)
 {
-    auto const files = read_setup(context, request.source);
+    auto const files = read_files(context, request.source);
     session::Management api(context, setup::k_setup_time);
     return apply_run(context, api, prepare(context, api, files, request), request.accepted);
 }
@@ -53,9 +112,13 @@ void add_plan_options(Command command, PlanRequest& request)
 {
     command
         .add_text("files", request.source.files, "FILE",
-                  "TOML (*.toml) or JSON, including definitions exported by RabbitMQ")
+                  "TOML or JSON, including definitions exported by RabbitMQ; - for standard input")
         .required();
     add_variable_options(command, request.source);
+    command
+        .add_text("--to-vhost", request.source.to_vhost, "VHOST",
+                  "apply the definitions of one vhost to this other one, such as to clone it")
+        .refuse_empty();
     command.add_flag("--prune", request.planning.prune,
                      "delete objects missing from the files (only in their vhosts, and of the kinds they define)");
     command.add_flag("--prune-cluster", request.planning.prune_cluster,
@@ -78,9 +141,11 @@ void add_setup_plan(Command setup)
 
     auto const applying = setup.add_command("apply", "Apply definition files to the cluster");
     add_plan_options(applying, *request);
-    applying.set_examples({{"rmqha setup apply shop.toml", "create what is missing, and change what differs"},
-                           {"rmqha setup apply shop.toml --prune --dry-run", "also show what would be deleted"},
-                           {"rmqha setup apply definitions.json", "import definitions, and report what does not fit"}});
+    applying.set_examples(
+        {{"rmqha setup apply shop.toml", "create what is missing, and change what differs"},
+         {"rmqha setup apply shop.toml --prune --dry-run", "also show what would be deleted"},
+         {"rmqha setup export --only-vhost shop | rmqha setup apply - --to-vhost test", "clone a vhost"},
+         {"rmqha setup apply definitions.json", "import definitions, and report what does not fit"}});
     applying.set_action(Effect::plans, apply, request);
 }
 

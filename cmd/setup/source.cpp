@@ -10,6 +10,8 @@
 #include "base/utf8.hpp"
 #include "config/configuration.hpp"
 #include "config/credentials.hpp"
+#include "config/document.hpp"
+#include "setup/relocation.hpp"
 #include "setup/secrets.hpp"
 
 #include <fmt/format.h>
@@ -127,14 +129,15 @@ void add_variable_options(Command command, SetupSource& source)
                      "accept policy keys that rmqha does not know, such as those of plugins");
 }
 
-void add_only_vhost(Command command, std::vector<std::string>& vhosts, std::string const& verb)
+void add_only_vhost(Command command, std::vector<std::string>& vhosts, std::string const& verb,
+                    std::string const* graph)
 {
     command
         .add_text("--only-vhost", vhosts, "VHOST",
                   "only this vhost, without users and global parameters; repeat for more")
         .refuse_empty();
-    command.add_check([&vhosts, verb](Context& context) {
-        if (vhosts.empty()) {
+    command.add_check([&vhosts, verb, graph](Context& context) {
+        if (vhosts.empty() && (graph == nullptr || graph->empty())) {
             warn_of_unused_vhost(context,
                                  fmt::format("all vhosts and users are {}; for one vhost, use --only-vhost", verb));
         }
@@ -147,27 +150,60 @@ bool is_vhost_given(Context& context)
            std::ranges::count(context.configuration().cluster_flags(), "--vhost") > 0;
 }
 
-setup::Setup read_setup(Context& context, SetupSource const& source)
+setup::Setup read_setup(Context& context, SetupSource const& source, std::set<std::string>& unused)
 {
     auto const& vhost = context.settings().vhost;
     setup::ReadOptions options{.path = {},
-                               .default_vhost = vhost,
-                               .vhost_given = is_vhost_given(context),
+                               .default_vhost = source.to_vhost.value_or(vhost),
+                               .vhost_given = source.to_vhost || is_vhost_given(context),
                                .allow_unknown = source.allow_unknown,
+                               .skips_unfilled_links = source.to_vhost.has_value(),
                                .variables = variables_of(source),
                                .checkpoint = [&context] { context.stop.throw_if_requested(); }};
     setup::Setup all;
     for (auto const& path : source.files) {
-        options.path = path;
-        auto state = setup::parse_setup(text_of(path, "Create one with `rmqha setup export`."), options);
+        options.path = config::document_name(path);
+        auto const text = config::read_document(path, "Create one with `rmqha setup export`.");
+        auto state = setup::parse_setup(text, options);
+        std::erase_if(unused, [&](std::string const& name) {
+            return state.version.empty() && (text.find("${" + name + "}") != std::string::npos ||
+                                             text.find("${" + name + ":") != std::string::npos);
+        });
         warn_if_readable(context, path, state);
         setup::add(all, std::move(state));
     }
     for (auto const& note : all.notes) {
         context.console.warn(note);
     }
+    for (auto const& id : source.to_vhost ? setup::relocate(all, *source.to_vhost) : std::vector<setup::Identity>{}) {
+        context.console.warn(
+            fmt::format("leaving out {}: a copy would take messages from the same source; add one with "
+                        "URIs of its own with `rmqha setup set`",
+                        title_of(id)));
+    }
     find_passwords(context, all);
     return all;
+}
+
+std::set<std::string> typed_variables(Context& context, SetupSource const& source)
+{
+    std::set<std::string> names;
+    for (auto const& [option, values] : {std::pair("--set", &source.set), {"--set-file", &source.set_file}}) {
+        for (auto const& given : context.is_typed(option) ? *values : std::vector<std::string>{}) {
+            if (auto const name = given.substr(0, given.find('=')); !names.insert(name).second) {
+                context.console.warn(
+                    fmt::format("variable {} was given more than once, and only one value counts", name));
+            }
+        }
+    }
+    return names;
+}
+
+void warn_of_unused_variables(Context& context, std::set<std::string> const& unused)
+{
+    for (auto const& name : unused) {
+        context.console.warn(fmt::format("variable {0} has no effect: no file uses ${{{0}}}", name));
+    }
 }
 
 } // namespace rmqha::cmd

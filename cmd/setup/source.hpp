@@ -16,13 +16,15 @@ struct SetupSource {
     std::vector<std::string> set;      ///< "name=value"
     std::vector<std::string> set_file; ///< "name=FILE"
     bool allow_unknown = false;
+    std::optional<std::string> to_vhost;
 };
 
 /// --set, --set-file and --allow-unknown.
 void add_variable_options(Command command, SetupSource& source);
 
-/// --only-vhost, and the warning that --vhost is not that. `verb`: "exported".
-void add_only_vhost(Command command, std::vector<std::string>& vhosts, std::string const& verb);
+/// --only-vhost, and the warning that --vhost is not that. `verb`: "exported". No warning once `graph` is set.
+void add_only_vhost(Command command, std::vector<std::string>& vhosts, std::string const& verb,
+                    std::string const* graph = nullptr);
 
 /// Replaces each password_file, password_command and password_variable by the password that it gives.
 void find_passwords(Context& context, setup::Setup& state);
@@ -31,7 +33,11 @@ void find_passwords(Context& context, setup::Setup& state);
 bool is_vhost_given(Context& context);
 
 /// All files as one. Users with a password from a file, a command or a variable have it as plain_text_password. The
-/// values of --set-file are secret.
-setup::Setup read_setup(Context& context, SetupSource const& source);
+/// values of --set-file are secret. Takes the variables that the files use out of `unused`.
+setup::Setup read_setup(Context& context, SetupSource const& source, std::set<std::string>& unused);
+
+/// The names of those on the command line.
+std::set<std::string> typed_variables(Context& context, SetupSource const& source);
+void warn_of_unused_variables(Context& context, std::set<std::string> const& unused);
 
 } // namespace rmqha::cmd

@@ -73,7 +73,7 @@ ExitCode set_up_sites(Context& context, SiteSetupOptions const& options)
     auto const page = site_plan_page(plan, objections, context.console.layout());
     bool const is_possible = plan.obstacles.empty() && compared.plan.obstacles.empty() && objections.empty();
     if (options.only_plans || context.dry_run() || !is_possible) {
-        answer(context, page, site_plan_json(plan, objections));
+        answer(context, page, with_changed(context, site_plan_json(plan, objections), false));
         note_differences(context, plan.link_losses, {});
         if (!options.only_plans && !context.dry_run()) {
             throw base::Error(ExitCode::no, "nothing changed: the plan names what is not possible, or needs --accept");
@@ -97,7 +97,7 @@ ExitCode set_up_sites(Context& context, SiteSetupOptions const& options)
            "\n" +
                site_paragraph(fmt::format("{} is the standby of {}; {}", plan.standby.name, plan.active.name, result),
                               context.console.layout()),
-           site_plan_json(plan, objections));
+           with_changed(context, site_plan_json(plan, objections), !plan.empty()));
     return ExitCode::ok;
 }
 
@@ -133,7 +133,10 @@ ExitCode remove_pair(Context& context, site::PairNames const& names)
         is_complete = site::apply_removal(pair, changes, hosts_of) && is_complete;
     }
     answer(context, site_paragraph((context.dry_run() ? "would delete " : "deleted ") + what, context.console.layout()),
-           output::document({{"dry_run", context.dry_run()}, {"objects", changes.size()}, {"sites", members}}));
+           output::document({{"dry_run", context.dry_run()},
+                             {"objects", changes.size()},
+                             {"sites", members},
+                             {"changed", !context.dry_run()}}));
     return is_complete ? ExitCode::ok : ExitCode::partial;
 }
 
@@ -183,6 +186,7 @@ void add_site_remove(Command site)
     auto const command = site.add_command("remove", "Delete the links, buffers and copies at both sites");
     add_pair(command, *names);
     command.set_examples({{"rmqha site remove --active east --standby west", "east goes on without a standby"}});
+    command.add_if_exists("pair");
     command.set_action(Effect::plans, remove_pair, names);
 }
 

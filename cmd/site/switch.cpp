@@ -124,7 +124,7 @@ ExitCode run_switch(Context& context, site::Pair& pair, site::Switch const& plan
         auto const idle = fmt::format("nothing to do: {} is active, and {} is the standby", pair.active().name(),
                                       pair.standby().name());
         answer(context, procedure.steps.empty() ? site_paragraph(idle, console.layout()) : page,
-               switch_json(context, planned, {}));
+               with_changed(context, switch_json(context, planned, {}), false));
         return ExitCode::ok;
     }
     if (planned.bounds) {
@@ -141,7 +141,7 @@ ExitCode run_switch(Context& context, site::Pair& pair, site::Switch const& plan
     }
     auto const outcome = site::run(pair, procedure);
     answer(context, site_paragraph(outcome_text(pair, outcome), console.layout()),
-           switch_json(context, planned, outcome));
+           with_changed(context, switch_json(context, planned, outcome), true));
     if (!outcome.missing_users.empty()) {
         throw base::Error(
             ExitCode::partial,

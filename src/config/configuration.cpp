@@ -2,6 +2,7 @@
 
 #include "base/error.hpp"
 #include "base/file.hpp"
+#include "base/not_found.hpp"
 #include "base/remedy.hpp"
 #include "base/shell.hpp"
 #include "base/spelling.hpp"
@@ -275,7 +276,7 @@ ContextEntry const& Configuration::context(std::string const& name)
 {
     auto const found = std::ranges::find(contexts(), name, &ContextEntry::name);
     if (found == contexts().end()) {
-        throw Error(ExitCode::config, fmt::format("no such context: \"{}\"", name), hint_for(name));
+        throw base::NotFound(ExitCode::config, fmt::format("no such context: \"{}\"", name), hint_for(name));
     }
     return *found;
 }

@@ -1,9 +1,12 @@
 #include "config/document.hpp"
 
 #include "base/error.hpp"
+#include "base/file.hpp"
 #include "base/json.hpp"
 #include "base/utf8.hpp"
+#include "config/saved_document.hpp"
 #include "config/toml_limits.hpp"
+#include "config/toml_value.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -85,8 +88,12 @@ json parse_toml(std::string const& text, std::string const& path)
     try {
         return json_of(toml::parse(text, path), path, 0);
     } catch (toml::parse_error const& error) {
-        base::fail(ExitCode::data, "{}:{}: invalid TOML: {}", path, error.source().begin.line,
-                   without_values(std::string(error.description())));
+        std::string const description(error.description());
+        throw Error(
+            ExitCode::data,
+            fmt::format("{}:{}: invalid TOML: {}", path, error.source().begin.line, without_values(description)),
+            is_toml(path) ? toml_hint(description)
+                          : "The input must be TOML or JSON; YAML is not supported. " + toml_hint(description));
     }
 }
 
@@ -129,14 +136,18 @@ json parse_json(std::string const& text, std::string const& path, FileKind const
 {
     auto const first = text.find_first_not_of(" \t\r\n");
     if (text[first] != '{' && text[first] != '[') {
-        throw Error(ExitCode::data, fmt::format("{}: not JSON", path),
-                    "JSON must begin with \"{\". For TOML, the file name must end in .toml; YAML is not supported.");
+        throw Error(
+            ExitCode::data, fmt::format("{}: not JSON", path),
+            "JSON must begin with \"{\". For TOML, the file name must not end in .json; YAML is not supported.");
     }
     if (base::is_too_deep(text)) {
         base::fail(ExitCode::data, "{}: nested deeper than {} levels", path, base::k_deepest_json);
     }
     try {
         auto root = base::required_json<json>(text);
+        if (root.is_array() && std::ranges::all_of(root, [](json const& one) { return one.contains("definition"); })) {
+            root = {{"policies", std::move(root)}}; // as /api/policies has them
+        }
         if (!root.is_object()) {
             throw Error(ExitCode::data, fmt::format("{}: not a JSON object", path),
                         fmt::format("It looks like this: {}", kind.example));
@@ -200,10 +211,11 @@ EntryLines lines_in_json(std::string const& text)
     return lines;
 }
 
-std::string without_mark(std::string const& text)
+bool has_ending(std::string const& path, std::string_view ending)
 {
-    constexpr std::string_view k_mark = "\xEF\xBB\xBF";
-    return text.starts_with(k_mark) ? text.substr(k_mark.size()) : text;
+    return path.size() >= ending.size() &&
+           std::equal(ending.rbegin(), ending.rend(), path.rbegin(),
+                      [](char wanted, char letter) { return wanted == letter || wanted == letter + ('a' - 'A'); });
 }
 
 /// Text that can be parsed: not empty, and UTF-8.
@@ -211,9 +223,6 @@ void require_text(std::string_view text, std::string const& path, FileKind const
 {
     if (text.find_first_not_of(" \t\r\n") == std::string_view::npos) {
         throw Error(ExitCode::data, path + ": the file is empty", fmt::format("To create one: {}", kind.made_by));
-    }
-    if (text.starts_with("\xFF\xFE") || text.starts_with("\xFE\xFF")) {
-        throw Error(ExitCode::data, path + ": saved as UTF-16", "Save it as UTF-8.");
     }
     std::size_t line = 1;
     for (std::size_t at = 0; at < text.size();) {
@@ -231,23 +240,44 @@ void require_text(std::string_view text, std::string const& path, FileKind const
 
 bool is_toml(std::string const& path)
 {
-    constexpr std::string_view k_ending = ".toml";
-    return path.size() >= k_ending.size() &&
-           std::equal(k_ending.rbegin(), k_ending.rend(), path.rbegin(),
-                      [](char wanted, char letter) { return wanted == letter || wanted == letter + ('a' - 'A'); });
+    return has_ending(path, ".toml");
+}
+
+bool holds_toml(std::string const& text, std::string const& path)
+{
+    if (is_toml(path) || has_ending(path, ".json") || has_ending(path, ".yaml") || has_ending(path, ".yml")) {
+        return is_toml(path);
+    }
+    auto const plain = plain_document(text);
+    auto const first = plain.find_first_not_of("[ \t\r\n");
+    return first != std::string::npos && plain[first] != '{' && plain[first] != ']';
 }
 
 json object_in_file(std::string const& text, std::string const& path, FileKind const& kind)
 {
-    auto const plain = without_mark(text);
+    auto const plain = plain_document(text);
     require_text(plain, path, kind);
-    return is_toml(path) ? parse_toml(plain, path) : parse_json(plain, path, kind);
+    return holds_toml(plain, path) ? parse_toml(plain, path) : parse_json(plain, path, kind);
 }
 
 EntryLines entry_lines(std::string const& text, std::string const& path)
 {
-    auto const plain = without_mark(text);
-    return is_toml(path) ? lines_in_toml(plain) : lines_in_json(plain);
+    auto const plain = plain_document(text);
+    return holds_toml(plain, path) ? lines_in_toml(plain) : lines_in_json(plain);
+}
+
+std::string read_document(std::string const& path, std::string const& hint_if_missing)
+{
+    auto text = base::read_file(path == "-" ? "/dev/stdin" : path, ExitCode::data);
+    if (!text) {
+        throw Error(ExitCode::data, fmt::format("{}: no such file", path), hint_if_missing);
+    }
+    return plain_document(std::move(*text));
+}
+
+std::string document_name(std::string const& path)
+{
+    return path == "-" ? "standard input" : path;
 }
 
 } // namespace rmqha::config

@@ -9,8 +9,15 @@
 
 namespace rmqha::config {
 
-/// Whether a file of this name is TOML: it ends in .toml, in whatever case. All others are JSON.
+/// Whether a file of this name is TOML: it ends in .toml, in whatever case. All others are written as JSON.
 bool is_toml(std::string const& path);
+/// Whether it is read as TOML: by its name, or by its beginning if the name does not say.
+bool holds_toml(std::string const& text, std::string const& path);
+
+/// The text of a file, or of standard input for "-", as plain_document() makes it. Throws Error(data).
+std::string read_document(std::string const& path, std::string const& hint_if_missing);
+/// What messages call it.
+std::string document_name(std::string const& path);
 
 /// What hints say of the kind of file that was expected.
 struct FileKind {

@@ -7,6 +7,7 @@
 #include <toml++/toml.h>
 
 #include <algorithm>
+#include <set>
 
 namespace rmqha::config {
 
@@ -100,7 +101,51 @@ public:
         m_root = toml::parse(m_text);
     }
 
+    /// A key of any kind, with all that is below it. Its tables may be spread over the file.
+    void remove_all(Path const& path, std::string const& key)
+    {
+        auto const* const table = find(path);
+        std::set<toml::source_index, std::greater<>> lines;
+        if (table != nullptr && table->contains(key)) {
+            add_lines(*table->get(key), lines);
+        }
+        for (auto const line : lines) {
+            remove_lines(line, line);
+        }
+        m_root = toml::parse(m_text);
+    }
+
 private:
+    /// The lines of its values and headers, with the comments right above them and the blank line above a header.
+    void add_lines(toml::node const& node, std::set<toml::source_index, std::greater<>>& lines) const
+    {
+        auto const begins_with = [this](toml::source_index line, std::string_view letters) {
+            auto const first = m_text.find_first_not_of(" \t", line_start(line));
+            return first != std::string::npos && letters.find(m_text[first]) != std::string_view::npos;
+        };
+        auto first = node.source().begin.line;
+        while (first > 1 && begins_with(first - 1, "#")) {
+            --first;
+        }
+        if (first == 1) {
+            first = node.source().begin.line; // that comment may be about the whole file
+        } else if (headed(node) && begins_with(first - 1, "\r\n")) {
+            --first;
+        }
+        for (auto line = first; line <= (headed(node) ? node.source().begin.line : node.source().end.line); ++line) {
+            lines.insert(line);
+        }
+        if (auto const* const table = node.as_table()) {
+            for (auto const& [key, value] : *table) {
+                add_lines(value, lines);
+            }
+        } else if (headed(node)) {
+            for (auto const& element : *node.as_array()) {
+                add_lines(element, lines);
+            }
+        }
+    }
+
     /// Whether it stands under a [header] or [[headers]] of its own instead of behind a key.
     static bool headed(toml::node const& node)
     {
@@ -287,6 +332,29 @@ std::string with_context(std::string const& text, std::string const& path, std::
         }
     });
     if (!as_expected(before, parse_file(result, path, {}), name, changes)) {
+        refuse(what);
+    }
+    return result;
+}
+
+std::string without_context(std::string const& text, std::string const& path, std::string const& name)
+{
+    auto const what = fmt::format("context \"{}\"", name);
+    auto before = parse_file(text, path, {});
+    auto result = edited(text, what, [&](Editor& editor) {
+        editor.remove_all({"contexts"}, name);
+        if (before.current == name) {
+            editor.remove({}, "current");
+        }
+    });
+    auto const after = parse_file(result, path, {});
+    std::erase_if(before.contexts, [&](ContextEntry const& entry) { return entry.name == name; });
+    auto const is_kept = [](ContextEntry const& a, ContextEntry const& b) {
+        return a.name == b.name && a.source.values == b.source.values && same(a.commands, b.commands) &&
+               a.source.queues.size() == b.source.queues.size();
+    };
+    if (!std::ranges::equal(before.contexts, after.contexts, is_kept) || !same(before.commands, after.commands) ||
+        after.current != (before.current == name ? "" : before.current)) {
         refuse(what);
     }
     return result;

@@ -19,4 +19,7 @@ std::string with_current(std::string const& text, std::string const& name);
 std::string with_context(std::string const& text, std::string const& path, std::string const& name,
                          Values const& changes);
 
+/// Takes a context out, with its tables and the comments right above them, and `current` if that names it.
+std::string without_context(std::string const& text, std::string const& path, std::string const& name);
+
 } // namespace rmqha::config

@@ -6,6 +6,8 @@
 #include "base/spelling.hpp"
 #include "config/home_path.hpp"
 #include "config/queue_thresholds_file.hpp"
+#include "config/saved_document.hpp"
+#include "config/toml_limits.hpp"
 #include "config/toml_value.hpp"
 
 #include <fmt/format.h>
@@ -99,8 +101,10 @@ private:
     [[noreturn]] void refuse_key(toml::node const& node, std::string_view key, std::string const& hint,
                                  Words const& known) const
     {
+        bool const is_address = key == "host" || key == "hosts" || key == "hostname" || key == "port";
         refuse(line_of(node), fmt::format("unknown {} \"{}\"", node.is_table() ? "table" : "key", key),
-               hint + base::did_you_mean(key, known));
+               hint + (is_address && std::ranges::count(known, "node") > 0 ? R"( Name a host with node = "HOST:PORT".)"
+                                                                           : base::did_you_mean(key, known)));
     }
 
     toml::table const& table_of(toml::node const& node, std::string_view what) const
@@ -328,14 +332,16 @@ private:
     Vocabulary const& m_commands;
 };
 
-toml::table parse(std::string_view text, std::string const& path)
+toml::table parse(std::string_view saved, std::string const& path)
 {
+    auto const text = plain_document(std::string(saved));
     require_short_keys(text, path, ExitCode::config);
     try {
         return toml::parse(text, path);
     } catch (toml::parse_error const& error) {
         throw Error(ExitCode::config,
-                    fmt::format("{}:{}: invalid TOML: {}", path, error.source().begin.line, error.description()));
+                    fmt::format("{}:{}: invalid TOML: {}", path, error.source().begin.line, error.description()),
+                    toml_hint(error.description()));
     }
 }
 

@@ -1,5 +1,7 @@
 #include "config/toml_value.hpp"
 
+#include "base/units.hpp"
+
 #include <fmt/format.h>
 
 namespace rmqha::config {
@@ -45,11 +47,11 @@ std::string_view wanted(OptionType type)
 {
     switch (type) {
     case OptionType::number:
-        return "a whole number, without quotes";
+        return "a whole number";
     case OptionType::levels:
-        return "a whole number, without quotes, or a string of two, such as \"85,95\"";
+        return "a whole number, or a string of two, such as \"85,95\"";
     case OptionType::toggle:
-        return "true or false, without quotes";
+        return "true or false";
     case OptionType::duration:
         return "a string with its unit, such as \"30s\"";
     case OptionType::text:
@@ -60,12 +62,21 @@ std::string_view wanted(OptionType type)
 
 bool fits(toml::node const& node, OptionType type)
 {
-    if (type == OptionType::levels && node.is_string()) {
-        return node.as_string()->get().find(',') != std::string::npos;
-    }
-    return type == OptionType::number || type == OptionType::levels ? node.is_integer()
-           : type == OptionType::toggle                             ? node.is_boolean()
-                                                                    : node.is_string();
+    auto const text = scalar_text(node).value_or("");
+    bool const is_whole = base::parse_integer(text, INT64_MIN, INT64_MAX).has_value(); // also "2" and 2.0
+    return type == OptionType::levels   ? is_whole || text.find(',') != std::string::npos
+           : type == OptionType::number ? is_whole
+           : type == OptionType::toggle ? text == "true" || text == "false"
+                                        : node.is_string();
+}
+
+std::string toml_hint(std::string_view description)
+{
+    auto const has = [description](char const* text) { return description.find(text) != std::string_view::npos; };
+    return has("escape sequence") ? R"(Put a pattern or path with backslashes in single quotes, such as '^orders\.'.)"
+           : has("inline table")  ? "A table in braces must be on one line, without a comma at its end."
+           : has("value type")    ? "Put text in straight quotes."
+                                  : "";
 }
 
 } // namespace rmqha::config

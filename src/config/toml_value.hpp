@@ -22,4 +22,7 @@ std::string_view wanted(OptionType type);
 /// Whether the value has the form that wanted() tells.
 bool fits(toml::node const& node, OptionType type);
 
+/// The hint for what the parser says of a text; may be empty.
+std::string toml_hint(std::string_view description);
+
 } // namespace rmqha::config

@@ -106,7 +106,8 @@ void add_unroutable(Evidence const& evidence, std::vector<Problem> const& proble
                              .text = fmt::format("in the last minute, {} from {} reached no queue, and were {}",
                                                  base::counted(group.messages, "message"),
                                                  connections_text(group.connections, evidence.facts),
-                                                 key.second ? "returned" : "dropped")});
+                                                 key.second ? "returned" : "dropped"),
+                             .vhost = key.first});
         }
     }
 }

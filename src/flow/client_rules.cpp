@@ -45,13 +45,13 @@ void add_usage_problems(Evidence const& evidence, std::vector<Problem>& out)
             out[place->second].evidence += "; " + text;
             continue;
         }
-        out.push_back(
-            {.code = k_limit_reached,
-             .subject = subject,
-             .evidence = text,
-             .remedy = fmt::format("look for a leak, or raise the limit: rmqha {} list {} {}",
-                                   things == "queues" ? "queue" : "client", limit.is_of_user ? "--of-user" : "--vhost",
-                                   base::shell_word(limit.owner))});
+        out.push_back({.code = k_limit_reached,
+                       .subject = subject,
+                       .evidence = text,
+                       .remedy = fmt::format("look for a leak, or raise the limit: rmqha {} list {} {}",
+                                             things == "queues" ? "queue" : "client",
+                                             limit.is_of_user ? "--of-user" : "--vhost", base::shell_word(limit.owner)),
+                       .vhost = limit.is_of_user ? "" : limit.owner});
     }
 }
 

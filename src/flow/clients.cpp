@@ -1,6 +1,7 @@
 #include "flow/clients.hpp"
 
 #include "base/encoding.hpp"
+#include "base/not_found.hpp"
 #include "base/spelling.hpp"
 #include "flow/answers.hpp"
 #include "flow/phrases.hpp"
@@ -36,7 +37,7 @@ std::set<std::string> connections_called(std::string const& name, std::vector<Cl
     std::set<std::string> by_address;
     std::set<std::string> by_given_name;
     std::vector<std::string> known;
-    for (auto const& [connection, channels, consumers] : clients) {
+    for (auto const& [connection, channels, consumers, activity] : clients) {
         if (connection.name == name || client_address(connection.name) == name) {
             by_address.insert(connection.name);
         } else if (!name.empty() && connection.given_name == name) {
@@ -50,9 +51,9 @@ std::set<std::string> connections_called(std::string const& name, std::vector<Cl
                           fmt::format(R"(Give the full name, such as "{}".)", *by_address.begin()));
     }
     if (by_address.empty() && by_given_name.empty()) {
-        throw base::Error(base::ExitCode::no, fmt::format(R"(no connection "{}")", name),
-                          "It may have been closed already. See `rmqha client list`." +
-                              base::did_you_mean(name, known));
+        throw base::NotFound(base::ExitCode::no, fmt::format(R"(no connection "{}")", name),
+                             "It may have been closed already. See `rmqha client list`." +
+                                 base::did_you_mean(name, known));
     }
     return by_address.empty() ? by_given_name : by_address;
 }
@@ -106,11 +107,31 @@ std::vector<Client> get_clients(session::Management& api)
     return clients;
 }
 
+void add_activity(session::Management& api, std::vector<Client>& clients, std::chrono::system_clock::time_point now,
+                  bool needs_idle_times)
+{
+    constexpr std::size_t k_most_sampled = 1000;
+    auto all = get_activity(api, now, needs_idle_times || clients.size() <= k_most_sampled);
+    for (auto& client : clients) {
+        client.activity = all[client.connection.name];
+        if (client.unacknowledged() > 0U) {
+            client.activity.idle = std::chrono::seconds(0);
+            client.activity.may_be_idle_longer = false;
+        }
+    }
+}
+
 std::vector<Client> chosen_clients(std::vector<Client> const& clients, ClientChoice const& choice)
 {
     std::set<std::string> named;
     for (auto const& name : choice.names) {
-        named.merge(connections_called(name, clients));
+        try {
+            named.merge(connections_called(name, clients));
+        } catch (base::NotFound const&) {
+            if (!choice.if_exists) {
+                throw;
+            }
+        }
     }
     std::vector<Client> chosen;
     for (auto const& client : clients) {
@@ -120,7 +141,8 @@ std::vector<Client> chosen_clients(std::vector<Client> const& clients, ClientCho
         }
         if ((choice.names.empty() || named.contains(client.connection.name)) &&
             (choice.user.empty() || client.connection.user == choice.user) &&
-            (!choice.queue || consumes(client, *choice.queue))) {
+            (!choice.queue || consumes(client, *choice.queue)) &&
+            (!choice.idle_for || (client.activity.idle && *client.activity.idle >= *choice.idle_for))) {
             chosen.push_back(client);
         }
     }

@@ -27,6 +27,7 @@ struct Note {
     std::optional<QueueKey> queue{};
     std::string subject{}; ///< what it is about, if that is no queue
     std::string text{};
+    std::string vhost{}; ///< of a subject
 };
 
 /// What the rules work on; it must outlive them. `history` includes this collection.

@@ -22,7 +22,11 @@ std::string status_text(Link const& link)
 
 Problem shovel_problem(Link const& shovel, Facts const& facts)
 {
-    Problem problem{.code = k_link_down, .critical = true, .queue = shovel.source, .subject = owner_label(shovel)};
+    Problem problem{.code = k_link_down,
+                    .critical = true,
+                    .queue = shovel.source,
+                    .subject = owner_label(shovel),
+                    .vhost = shovel.vhost};
     problem.cause = problem.subject;
     problem.evidence = shovel.source ? fmt::format(R"(its shovel "{}" )", shovel.name) : "the shovel ";
     if (shovel.state == Link::State::blocked) {
@@ -73,7 +77,8 @@ Problem upstream_problem(std::vector<Link const*> const& links)
             .critical = true,
             .subject = owner_label(first),
             .evidence = fmt::format("the link of {} {}{}", title_of(*first.federated), state, more),
-            .remedy = remedy};
+            .remedy = remedy,
+            .vhost = first.vhost};
 }
 
 /// This cluster is the upstream: the link runs elsewhere, and shows here only as the consumer of its queue.

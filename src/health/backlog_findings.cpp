@@ -91,7 +91,7 @@ std::optional<Finding> backlog(Queue const& queue, flow::Limits const& limits)
     return Finding{.code = "QUEUE-BACKLOG",
                    .severity = broken->severity,
                    .object = queue_object(queue),
-                   .evidence = fmt::format("{} messages{} (queue_backlog_max {})", base::format_count(all), parts,
+                   .evidence = fmt::format("{}{} (queue_backlog_max {})", base::counted(all, "message"), parts,
                                            base::format_count(static_cast<std::uint64_t>(broken->limit))),
                    .remedy = remedy,
                    .cause = "QUEUE-BACKLOG",

@@ -4,6 +4,7 @@
 #include "base/file.hpp"
 #include "base/json.hpp"
 #include "base/node_name.hpp"
+#include "base/not_found.hpp"
 #include "base/spelling.hpp"
 #include "base/units.hpp"
 #include "local/ports.hpp"
@@ -183,10 +184,10 @@ LocalCluster require_manifest(std::string const& name)
                     fmt::format("Remove what is left of it: rmqha cluster down --name {}", name));
     }
     auto const start = name == "local" ? std::string("rmqha cluster up") : "rmqha cluster up --name " + name;
-    throw Error(ExitCode::usage, fmt::format("no local cluster is called \"{}\"", name),
-                known.empty() ? fmt::format("Start it: {}", start)
-                              : fmt::format("The local clusters are: {}.{}", fmt::join(known, ", "),
-                                            base::did_you_mean(name, known)));
+    throw base::NotFound(ExitCode::usage, fmt::format("no local cluster is called \"{}\"", name),
+                         known.empty() ? fmt::format("Start it: {}", start)
+                                       : fmt::format("The local clusters are: {}.{}", fmt::join(known, ", "),
+                                                     base::did_you_mean(name, known)));
 }
 
 std::vector<std::string> cluster_names()

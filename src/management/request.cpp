@@ -63,8 +63,8 @@ std::string names_path(std::string_view kind, std::string_view vhost, std::strin
     if (kind == "vhosts") {
         return path::k_vhosts;
     }
-    if (kind == "nodes") {
-        return "/api/nodes?columns=name";
+    if (kind == "nodes" || kind == "users") {
+        return fmt::format("/api/{}?columns=name", kind);
     }
     auto list = fmt::format("/api/{}/{}", kind, base::percent_encoded(vhost));
     if (kind != "queues" && kind != "exchanges") {

@@ -51,8 +51,19 @@ void ConsumeRun::tell_broker(Handler const& handler)
     apply_verdicts();
 }
 
+/// Before any verdict, which may cover their tags: the broker refuses a second acknowledgement.
+void ConsumeRun::acknowledge_unselected()
+{
+    for (auto const tag : std::exchange(m_unselected, {})) {
+        if (m_at.channel && m_options.acknowledges()) {
+            m_at.channel->ack(tag, false);
+        }
+    }
+}
+
 void ConsumeRun::apply_verdicts()
 {
+    acknowledge_unselected();
     auto const verdicts = std::exchange(m_verdicts, {}); // one that cannot be applied is not tried again
     if (m_at.channel || !m_options.acknowledges()) {
         std::ranges::for_each(verdicts, [this](Verdict const& verdict) { apply(verdict); });
@@ -148,6 +159,7 @@ void ConsumeRun::recover(amqp::Failure const& failure, Handler& handler)
     m_in_hand = 0;
     m_fetching = 0;
     m_verdicts.clear();
+    m_unselected.clear();
     bool const was_subscribed = std::exchange(m_subscribed, false);
     m_cancelled = false;
     if (will_pass(failure)) {

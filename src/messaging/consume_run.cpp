@@ -79,6 +79,10 @@ void ConsumeRun::on_delivery(amqp::Delivery&& delivery)
     if (m_options.temporary != nullptr && m_options.temporary->intercepts(delivery)) {
         return;
     }
+    if (m_options.temporary != nullptr && !m_options.temporary->selects(delivery)) {
+        m_unselected.push_back(delivery.delivery_tag);
+        return;
+    }
     if (m_options.guard != nullptr) {
         m_options.guard->delivered(delivery);
     }
@@ -330,6 +334,7 @@ bool ConsumeRun::turn(Handler& handler)
 {
     auto const now = m_clock.now();
     throw_if_late();
+    acknowledge_unselected();
     bool const may_idle = m_options.idle_timeout && !handler.busy() && !m_channel_gone;
     auto const idle_until =
         may_idle ? std::max(m_last_message + *m_options.idle_timeout, m_not_idle_until) : base::k_never;

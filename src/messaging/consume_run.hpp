@@ -76,6 +76,7 @@ private:
     bool hand_over(Handler& handler);
 
     void tell_broker(Handler const& handler);
+    void acknowledge_unselected();
     void apply_verdicts();
     void apply(Verdict const& verdict);
     void refuse_requeue();
@@ -131,6 +132,7 @@ private:
     std::uint64_t m_done = 0;             ///< messages that count
     std::vector<pollfd> m_waits;          ///< the handler's
     std::vector<Verdict> m_verdicts;
+    std::vector<std::uint64_t> m_unselected; ///< tags that are still to be acknowledged: see TemporaryQueue::selects()
     base::TimePoint m_subscribed_at{};
     base::TimePoint m_last_message{};                  ///< or subscription
     base::TimePoint m_looked_after{};                  ///< the queue, as nothing came

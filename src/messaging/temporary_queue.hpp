@@ -15,6 +15,8 @@ public:
     virtual std::string declare(amqp::Channel& channel, base::TimePoint deadline) = 0;
     /// Whether the delivery is of a subscription that declare() has made, and so not for the handler.
     virtual bool intercepts(amqp::Delivery const& delivery) = 0;
+    /// Whether the handler is to get it; if not, it is acknowledged, and does not count.
+    virtual bool selects(amqp::Delivery const& delivery) = 0;
 };
 
 } // namespace rmqha::messaging

@@ -3,6 +3,7 @@
 #include "base/shell.hpp"
 #include "config/document.hpp"
 #include "policy/desired.hpp"
+#include "policy/key.hpp"
 #include "policy/members.hpp"
 
 #include <fmt/format.h>
@@ -26,10 +27,11 @@ void read_content(Members& members, Policy& policy, ReadOptions const& options)
     auto const dashed = members.text("apply-to");
     policy.apply_to = plain ? *plain : dashed.value_or("all");
     if (auto const* const priority = members.find("priority")) {
-        if (!priority->is_number()) {
+        auto const number = priority->is_string() ? base::parsed_json<json>(priority->get<std::string>()) : *priority;
+        if (!number.is_number()) {
             base::fail(ExitCode::data, "{}: priority: not a number", members.place());
         }
-        policy.priority = priority->get<double>();
+        policy.priority = number.get<double>();
     }
     auto const* const definition = members.find("definition");
     if (definition == nullptr || !definition->is_object()) {
@@ -37,7 +39,7 @@ void read_content(Members& members, Policy& policy, ReadOptions const& options)
                    definition == nullptr ? "missing" : "not an object");
     }
     for (auto const& [key, value] : definition->items()) {
-        policy.definition[key] = base::json_text(value);
+        policy.definition[key] = base::json_text(typed_value(key, value));
     }
     constexpr std::string_view k_targets[] = {"all",           "queues",  "classic_queues",
                                               "quorum_queues", "streams", "exchanges"};
@@ -113,8 +115,8 @@ ReadOptions with_vhost_of(json const& root, ReadOptions options, DesiredState& s
         throw Error(ExitCode::data,
                     fmt::format("{}: the definitions are for vhost \"{}\", not \"{}\"", options.path, vhost,
                                 options.default_vhost),
-                    fmt::format("Give --vhost {}. To copy its policies to another vhost, first remove "
-                                "original_vhost_name from the file.",
+                    fmt::format("Give --vhost {}. To copy its definitions to another vhost, use `rmqha setup apply "
+                                "--to-vhost`.",
                                 base::shell_word(vhost)));
     }
     options.default_vhost = vhost;
@@ -140,6 +142,12 @@ WantedPolicy read_policy(json const& object, std::string const& place, ReadOptio
             base::fail(ExitCode::data, "{}: operator: not true or false", place);
         }
         wanted.policy.kind = operators->get<bool>() ? PolicyKind::operator_policy : PolicyKind::policy;
+    }
+    if (auto const kind = members.text("kind")) { // as `policy list` prints it
+        if (*kind != "policy" && *kind != "operator_policy") {
+            base::fail(ExitCode::data, "{}: kind: must be policy or operator_policy", place);
+        }
+        wanted.policy.kind = *kind == "policy" ? wanted.policy.kind : PolicyKind::operator_policy;
     }
     read_content(members, wanted.policy, options);
     members.refuse_others();
@@ -175,6 +183,9 @@ DesiredState parse_desired(std::string const& text, ReadOptions const& options)
         Members members(root, path);
         for (auto const* const name : {"policies", "vhosts", "parameters"}) {
             members.find(name);
+        }
+        if (root.contains("schema_version")) {
+            members.find("schema_version");
         }
         members.refuse_others();
     }

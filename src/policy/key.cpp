@@ -4,6 +4,7 @@
 #include "base/json.hpp"
 #include "base/spelling.hpp"
 #include "base/units.hpp"
+#include "policy/export.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -271,6 +272,26 @@ std::string value_of(std::string const& key, std::string const& text)
                           near(*known, found).empty() ? "" : near(*known, found).substr(1));
     }
     return base::json_text(found);
+}
+
+json typed_value(std::string const& key, json const& value)
+{
+    auto const* const known = find_key(key);
+    if (known == nullptr || fits(*known, value)) {
+        return value;
+    }
+    auto const text = value.is_string() ? value.get<std::string>() : base::json_text(value);
+    auto number = base::parsed_json<json>(text);
+    if (number.is_number_float()) {
+        number = base::required_json<json>(base::json_text(number_json(number.get<double>())));
+    }
+    number = number.is_discarded() ? without_unit(*known, text) : number;
+    return number.is_number() && fits(*known, number) ? number : value;
+}
+
+std::string value_problem(Key const& key, json const& value)
+{
+    return fits(key, value) ? "" : fmt::format("{} is not {}", base::json_text(value), wanted(key));
 }
 
 std::vector<std::string> problems_of(management::PolicyDefinition const& definition, CheckOptions const& options)

@@ -2,6 +2,8 @@
 
 #include "management/types.hpp"
 
+#include <nlohmann/json_fwd.hpp>
+
 #include <span>
 #include <string>
 #include <string_view>
@@ -53,6 +55,13 @@ bool lacks_for_at_least_once(management::PolicyDefinition const& definition, std
 /// What a written value is as JSON text: a number or a list where the key has one, else a string. `text` may be JSON
 /// already. Throws Error(usage) when it cannot be, saying what the key takes.
 std::string value_of(std::string const& key, std::string const& text);
+
+/// A value in a file as the broker needs it: "1h", "5" and 5.0 become whole numbers where the key takes one. What
+/// cannot be read so stays as it is, for problems_of().
+nlohmann::json typed_value(std::string const& key, nlohmann::json const& value);
+
+/// `"soon" is not a whole number`; empty if the key takes the value.
+std::string value_problem(Key const& key, nlohmann::json const& value);
 
 struct CheckOptions {
     management::PolicyKind kind = management::PolicyKind::policy;

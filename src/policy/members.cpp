@@ -58,9 +58,13 @@ std::vector<std::string> Members::others() const
 void Members::refuse_others() const
 {
     if (auto const names = others(); !names.empty()) {
-        throw base::Error(
-            ExitCode::data, fmt::format("{}: unknown member \"{}\"", m_place, names.front()),
-            fmt::format("It has: {}.{}", fmt::join(m_known, ", "), base::did_you_mean(names.front(), m_known)));
+        auto const guess = base::did_you_mean(names.front(), m_known);
+        bool const may_be_misplaced = guess.empty() && m_object.at(names.front()).is_array();
+        throw base::Error(ExitCode::data, fmt::format("{}: unknown member \"{}\"", m_place, names.front()),
+                          fmt::format("It has: {}.{}", fmt::join(m_known, ", "),
+                                      may_be_misplaced
+                                          ? " In TOML, the file's own lists must come before its first [[header]]."
+                                          : guess));
     }
 }
 

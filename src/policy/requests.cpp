@@ -2,6 +2,7 @@
 
 #include "base/encoding.hpp"
 #include "base/json.hpp"
+#include "base/not_found.hpp"
 #include "base/stop.hpp"
 #include "management/fields.hpp"
 #include "output/console.hpp"
@@ -35,8 +36,8 @@ std::string within(std::string path, std::optional<std::string> const& vhost)
 void check_vhost(management::Problem const* problem, std::optional<std::string> const& vhost)
 {
     if (problem != nullptr && problem->kind == management::Problem::Kind::not_supported && vhost) {
-        throw base::Error(base::ExitCode::no, fmt::format("no such vhost \"{}\"", *vhost),
-                          "Choose the vhost with --vhost.");
+        throw base::NotFound(base::ExitCode::no, fmt::format("no such vhost \"{}\"", *vhost),
+                             "Choose the vhost with --vhost.");
     }
 }
 

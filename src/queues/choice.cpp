@@ -1,9 +1,12 @@
 #include "queues/choice.hpp"
 
 #include "base/error.hpp"
+#include "base/not_found.hpp"
 #include "base/spelling.hpp"
+#include "management/problem.hpp"
+#include "management/request.hpp"
 #include "management/site_objects.hpp"
-#include "session/session.hpp"
+#include "session/management.hpp"
 
 #include <fmt/format.h>
 
@@ -56,7 +59,7 @@ std::vector<Listed> chosen_queues(session::Session& session, View const& view, C
         }
     }
     for (auto const& name : choice.names) {
-        if (std::ranges::find(known, name) == known.end()) {
+        if (!choice.if_exists && std::ranges::find(known, name) == known.end()) {
             throw base::Error(
                 base::ExitCode::no, fmt::format(R"(queue "{}" in vhost "{}": no such queue)", name, vhost),
                 "See `rmqha queue list`, or choose the vhost with --vhost." + base::did_you_mean(name, known));
@@ -64,6 +67,20 @@ std::vector<Listed> chosen_queues(session::Session& session, View const& view, C
     }
     sort_by_name(chosen);
     return chosen;
+}
+
+void require_vhost(session::Session& session, std::string const& vhost)
+{
+    constexpr base::milliseconds k_vhost_time = std::chrono::seconds(5);
+    if (!management::has_address(vhost)) {
+        return;
+    }
+    session::Management api(session, session.clock.now() + k_vhost_time);
+    auto const problem = management::problem_in(api.get(management::names_path("exchanges", vhost, "amq.direct")));
+    if (problem && problem->kind == management::Problem::Kind::not_supported) {
+        throw base::NotFound(base::ExitCode::no, fmt::format(R"(no such vhost "{}")", vhost),
+                             "Check its spelling; names are case-sensitive.");
+    }
 }
 
 std::size_t skip_site_queues(std::vector<Listed>& chosen, Choice const& choice)

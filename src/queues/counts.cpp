@@ -12,11 +12,12 @@ namespace {
 
 constexpr auto k_count_timeout = std::chrono::seconds(3);
 
-/// The names of those that may be declared.
-std::set<std::string> declarable(session::Session& session, std::vector<health::Queue> const& queues)
+/// The names of those that need to be declared, and may be.
+std::set<std::string> declarable(session::Session& session, std::vector<health::Queue> const& queues, Counted counted)
 {
     std::set<std::string> names;
-    if (std::ranges::count(queues, "quorum", &health::Queue::type) == 0) {
+    auto const needs = [counted](health::Queue const& one) { return one.type == "quorum" || counted == Counted::all; };
+    if (std::ranges::none_of(queues, needs)) {
         return names;
     }
     try {
@@ -28,7 +29,7 @@ std::set<std::string> declarable(session::Session& session, std::vector<health::
         auto const& vhost = queues.front().vhost;
         topology::Policies const policies({}, vhost, policy::get_policies(api, vhost));
         for (auto const& queue : queues) {
-            if (queue.type == "quorum" &&
+            if (needs(queue) &&
                 !policies
                      .behavior(topology::Queue{.name = queue.name, .type = queue.type, .arguments = queue.arguments})
                      .expires) {
@@ -43,9 +44,10 @@ std::set<std::string> declarable(session::Session& session, std::vector<health::
 
 } // namespace
 
-std::vector<topology::QueueCount> count_now(session::Session& session, std::vector<health::Queue> const& queues)
+std::vector<topology::QueueCount> count_now(session::Session& session, std::vector<health::Queue> const& queues,
+                                            Counted counted)
 {
-    auto const names = declarable(session, queues);
+    auto const names = declarable(session, queues, counted);
     topology::Counter counter(session, k_count_timeout);
     std::vector<topology::QueueCount> counts;
     counts.reserve(queues.size());
@@ -65,6 +67,34 @@ void set_lengths(health::Queue& queue, topology::QueueCount const& count)
         queue.messages_ready = count.ready.number;
         queue.messages_unacknowledged = count.unacknowledged;
     }
+}
+
+void refresh_counts(session::Session& session, std::vector<health::Queue*> queues, Counted counted)
+{
+    std::erase_if(queues, [](health::Queue const* one) { return one->type == "stream"; });
+    std::vector<health::Queue> copies;
+    std::ranges::transform(queues, std::back_inserter(copies), [](auto const* one) { return *one; });
+    auto const counts = count_now(session, copies, counted);
+    for (std::size_t i = 0; i < counts.size(); ++i) {
+        auto const& count = counts[i];
+        set_lengths(*queues[i], count);
+        // A busy quorum queue can answer with no consumers.
+        if (counted == Counted::all && count.consumers &&
+            (!count.is_ticked || *count.consumers > 0 || !queues[i]->consumers)) {
+            queues[i]->consumers = count.consumers;
+        }
+    }
+}
+
+void refresh_counts(session::Session& session, std::vector<Listed*> const& queues, Counted counted)
+{
+    std::vector<health::Queue*> running;
+    for (auto* const one : queues) {
+        if (!one->has("QUEUE-DOWN")) {
+            running.push_back(&one->queue);
+        }
+    }
+    refresh_counts(session, std::move(running), counted);
 }
 
 } // namespace rmqha::queues

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "health/snapshot.hpp"
+#include "queues/listing.hpp"
 #include "topology/message_count.hpp"
 
 #include <vector>
@@ -11,12 +11,22 @@ class Session;
 
 namespace rmqha::queues {
 
+/// More queues are not counted one by one.
+inline constexpr std::size_t k_most_counted = 10;
+
+enum class Counted { messages, all }; ///< all: consumers too
+
 /// What these queues of one vhost hold now, in their order; the statistics are up to ten seconds old. Changes nothing:
 /// a passive declaration, which a quorum queue needs for this, is left out where it would renew an expiry or be
 /// refused.
-std::vector<topology::QueueCount> count_now(session::Session& session, std::vector<health::Queue> const& queues);
+std::vector<topology::QueueCount> count_now(session::Session& session, std::vector<health::Queue> const& queues,
+                                            Counted counted = Counted::messages);
 
 /// Replaces the queue's lengths by those that were counted. Pure.
 void set_lengths(health::Queue& queue, topology::QueueCount const& count);
+
+/// Both, for those of the queues that can be counted.
+void refresh_counts(session::Session& session, std::vector<health::Queue*> queues, Counted counted);
+void refresh_counts(session::Session& session, std::vector<Listed*> const& queues, Counted counted);
 
 } // namespace rmqha::queues

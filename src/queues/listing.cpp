@@ -150,6 +150,7 @@ bool matches(Listed const& one, Filter const& filter)
     return there && is_named_by(queue, filter) && (!filter.at_risk || one.at_risk()) &&
            (!filter.under_replicated || one.has("QUEUE-UNDER-REPLICATED") || one.has(health::k_stream_one_replica)) &&
            (!filter.unsynchronised || one.has("MIRROR-UNSYNCED")) && (!filter.leaderless || one.has("QUEUE-DOWN")) &&
+           (!filter.unused || (queue.type != "stream" && queue.consumers == 0U)) &&
            (!filter.backlog || queue.messages >= *filter.backlog || *filter.backlog == 0);
 }
 

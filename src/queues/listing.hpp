@@ -40,6 +40,7 @@ struct Filter {
     bool unsynchronised = false;          ///< a mirror is not
     bool leaderless = false;              ///< nobody serves it
     std::optional<std::uint64_t> backlog; ///< so many messages or more
+    bool unused = false;                  ///< it is known to have no consumer, and is no stream
 };
 bool matches(Listed const& one, Filter const& filter);
 /// The same by vhost, name and type alone: what is known of a queue from the start.

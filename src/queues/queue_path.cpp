@@ -17,9 +17,11 @@ bool is_about(health::Finding const& finding, QueuePath const& path, std::vector
     auto const& [vhost, name] = path.queue.key;
     auto const& object = finding.object;
     return object == health::Object::of_queue(vhost, name) || codes::depends_on(finding.code, codes::Fact::alarms) ||
-           std::ranges::any_of(
-               problems,
-               [&](flow::Problem const& one) { return one.vhost == vhost && one.subject == object.text(); }) ||
+           std::ranges::any_of(problems,
+                               [&](flow::Problem const& one) {
+                                   return one.code == flow::k_messages_unroutable && one.vhost == vhost &&
+                                          one.subject == object.text();
+                               }) ||
            std::ranges::any_of(path.links(), [&](flow::Link const* link) {
                return link->state != flow::Link::State::running &&
                       (object.text() == owner_label(*link) || finding.cause == owner_label(*link));

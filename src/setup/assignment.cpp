@@ -191,6 +191,11 @@ nlohmann::json assigned_value(Assignment const& given)
     return value.is_discarded() ? nlohmann::json(given.text) : value;
 }
 
+std::span<NamedKind const> named_kinds()
+{
+    return k_named_kinds;
+}
+
 NamedKind const* find_kind(std::string word)
 {
     std::ranges::transform(word, word.begin(),

@@ -19,6 +19,7 @@ struct NamedKind {
     bool is_limits = false;       ///< the limits of a vhost
 };
 
+std::span<NamedKind const> named_kinds();
 /// Singular or plural, in any letter case. Null if there is no such kind.
 NamedKind const* find_kind(std::string word);
 /// The same, but throws Error(usage).

@@ -7,6 +7,7 @@
 #include "policy/export.hpp"
 #include "policy/key.hpp"
 #include "policy/members.hpp"
+#include "setup/arguments.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -143,11 +144,13 @@ json limits_of(json const& value, Member const& member, std::string const& place
 {
     auto limits = json::object();
     for (auto const& [name, limit] : value.items()) {
-        if (!limit.is_number_integer()) {
+        auto number = limit.is_string() ? base::parsed_json<json>(limit.get<std::string>()) : limit;
+        make_whole(number);
+        if (!number.is_number_integer()) {
             refuse(place, member, "must be whole numbers, such as { max-queues = 100 }");
         }
-        if (limit >= 0) {
-            limits[name] = limit;
+        if (number >= 0) {
+            limits[name] = number;
         }
     }
     return limits;
@@ -180,6 +183,9 @@ json checked(json const& value, Member const& member, std::string const& place)
         }
         return value;
     case Type::truth:
+        if (value == "true" || value == "false") {
+            return value == "true";
+        }
         if (!value.is_boolean()) {
             refuse(place, member, "not true or false");
         }
@@ -324,6 +330,12 @@ Wanted read_entry(json entry, Form const& form, std::string const& place, EntryO
     bool const has_password_member = entry.contains("password");
     if (entry.is_object()) {
         normalise(entry, form.kind, options.strict);
+    }
+    if (form.kind == Kind::queue && options.checks_arguments && entry.is_object() &&
+        entry.value("arguments", json()).is_object()) {
+        for (auto const& [name, value] : entry["arguments"].items()) {
+            value = queue_argument(name, value, place);
+        }
     }
     if (form.kind == Kind::user && options.strict && has_password_member) {
         throw Error(ExitCode::data, place + ": password: not accepted in plain text",

@@ -204,6 +204,17 @@ void escape_entry(ordered_json& entry, std::string_view list, PasswordVariables&
 
 } // namespace
 
+void remove_password_hashes(Desired& actual)
+{
+    for (auto& object : actual.objects) {
+        // An empty hash is no secret, and says that the user logs in with a certificate.
+        if (object.id.kind == Kind::user && !text_of(object, "password_hash").empty()) {
+            object.fields.erase("password_hash");
+            object.fields.erase("hashing_algorithm");
+        }
+    }
+}
+
 Exported to_toml(Desired const& actual)
 {
     PasswordVariables secrets;

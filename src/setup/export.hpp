@@ -14,6 +14,9 @@ struct Exported {
     std::vector<std::string> variables;
 };
 
+/// Applied again, such users keep the passwords that they have.
+void remove_password_hashes(Desired& actual);
+
 /// As parse_setup() reads it, one line per object, without what has its usual value.
 Exported to_toml(Desired const& actual);
 /// The same as definitions that RabbitMQ imports, unless they have variables. `version` is that of the cluster.

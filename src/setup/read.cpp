@@ -58,12 +58,14 @@ public:
     {
         options.checkpoint();
         m_lines = config::entry_lines(text, options.path);
-        bool const toml = config::is_toml(options.path);
-        m_entries = {.folder = std::filesystem::path(options.path).parent_path().string(),
+        bool const toml = config::holds_toml(text, options.path);
+        bool const is_pipe = options.path.starts_with("/dev/") || options.path.starts_with("/proc/");
+        m_entries = {.folder = is_pipe ? "" : std::filesystem::path(options.path).parent_path().string(),
                      .vhost = options.default_vhost,
                      .patterns = m_version.empty(),
                      .strict = toml,
-                     .definitions = !m_version.empty()};
+                     .definitions = !m_version.empty(),
+                     .checks_arguments = m_version.empty() && !options.of_cluster};
         m_policies = {.path = options.path,
                       .default_vhost = options.default_vhost,
                       .vhost_given = options.vhost_given,
@@ -113,7 +115,7 @@ private:
         }
         if (!found->is_array()) {
             throw Error(ExitCode::data, fmt::format("{}: {}: not a list", m_options.path, name),
-                        config::is_toml(m_options.path) ? fmt::format("Begin each entry with [[{}]].", name) : "");
+                        m_entries.strict ? fmt::format("Begin each entry with [[{}]].", name) : "");
         }
         return &*found;
     }
@@ -135,6 +137,16 @@ private:
             auto const kept = message.starts_with(place) ? place.size() : 0;
             throw Error(error.code(), place.substr(0, kept) + masked_text(std::string(message.substr(kept)), secrets),
                         error.hint());
+        }
+    }
+
+    bool is_unfilled_link(json entry, std::string const& place) const
+    {
+        try {
+            filled(entry, place);
+            return false;
+        } catch (Error const&) {
+            return text_in(entry, "component") == "shovel" || text_in(entry, "component") == "federation-upstream";
         }
     }
 
@@ -170,7 +182,7 @@ private:
         std::ranges::transform(forms(), std::back_inserter(known),
                                [](Form const& form) { return std::string(form.list); });
         for (auto const& [name, value] : m_root.items()) {
-            if (!m_version.empty() || std::ranges::find(known, name) != known.end()) {
+            if (!m_version.empty() || name == "schema_version" || std::ranges::find(known, name) != known.end()) {
                 continue;
             }
             if (m_entries.strict) {
@@ -192,6 +204,12 @@ private:
         for (std::size_t i = 0; i < list->size(); ++i) {
             auto const place = place_of(form.list, form.word, i);
             auto& entry = (*list)[i];
+            if (form.kind == Kind::parameter && m_options.skips_unfilled_links && is_unfilled_link(entry, place)) {
+                m_setup.notes.push_back(fmt::format(R"(leaving out {} "{}": a variable in it is not set)",
+                                                    text_in(entry, "component"), text_in(entry, "name")));
+                m_setup.kinds.erase(Kind::parameter);
+                continue;
+            }
             read_filled(entry, place,
                         [&](Secrets const& secrets) { read_one(std::move(entry), form, place, secrets); });
         }

@@ -2,9 +2,10 @@
 
 #include "base/error.hpp"
 #include "base/json.hpp"
+#include "base/not_found.hpp"
 #include "base/shell.hpp"
 #include "base/spelling.hpp"
-#include "policy/key.hpp"
+#include "setup/arguments.hpp"
 #include "setup/entry.hpp"
 #include "setup/ownership.hpp"
 #include "setup/pruning.hpp"
@@ -107,7 +108,25 @@ bool is_selected(Selector const& selector, Object const& object)
            std::ranges::all_of(selector.assignments, holds);
 }
 
+bool is_shown(Member const& member)
+{
+    return member.name.find("password") == std::string_view::npos && member.name != "hashing_algorithm" &&
+           member.name != "properties_key";
+}
+
 } // namespace
+
+std::vector<std::string> shown_keys(Kind kind)
+{
+    auto const& form = form_of(kind);
+    std::vector<std::string> keys(form.vhost.empty() ? 0 : 1, std::string(form.vhost));
+    for (auto const& member : form.members) {
+        if (is_shown(member)) {
+            keys.emplace_back(member.name);
+        }
+    }
+    return keys;
+}
 
 nlohmann::ordered_json shown_entry(Object const& object)
 {
@@ -124,8 +143,7 @@ nlohmann::ordered_json shown_entry(Object const& object)
         if (member.identifies) {
             entry[key] = member.type == Type::text ? ordered_json(*name) : base::required_json<ordered_json>(*name);
             ++name;
-        } else if (!field.empty() && !key.starts_with("password") && key != "hashing_algorithm" &&
-                   key != "properties_key") {
+        } else if (!field.empty() && is_shown(member)) {
             entry[key] = base::required_json<ordered_json>(masked_value(field, object.secrets));
         }
     }
@@ -159,19 +177,23 @@ Object const& select_one(Selector const& selector, Desired const& actual)
     }
     if (!selector.assignments.empty() &&
         !select({selector.kind, selector.vhost, selector.name}, actual.objects).empty()) {
-        throw Error(ExitCode::no, subject + ": its fields do not have the given values",
-                    fmt::format("See `{}`.", list));
+        base::NotFound const other(ExitCode::no, subject + ": its fields do not have the given values",
+                                   fmt::format("See `{}`.", list));
+        if (std::ranges::all_of(selector.assignments, [](auto const& one) { return one.member->identifies; })) {
+            throw base::NotFound(other);
+        }
+        throw Error(other); // it exists, and is not as expected
     }
     if (auto const theirs = select(selector, actual.unmanaged); !theirs.empty()) {
         throw Error(ExitCode::no,
                     title_of(theirs.front()->id) + ": belongs to the broker, a client, a plugin or a pair of sites");
     }
-    throw Error(ExitCode::no,
-                fmt::format("{}: no such {}{}", subject, word,
-                            form_of(selector.kind.kind).vhost == "vhost"
-                                ? fmt::format(" in vhost \"{}\"", selector.vhost.value_or(""))
-                                : ""),
-                fmt::format("See `{}`.", list));
+    throw base::NotFound(ExitCode::no,
+                         fmt::format("{}: no such {}{}", subject, word,
+                                     form_of(selector.kind.kind).vhost == "vhost"
+                                         ? fmt::format(" in vhost \"{}\"", selector.vhost.value_or(""))
+                                         : ""),
+                         fmt::format("See `{}`.", list));
 }
 
 Wanted assigned(Selector const& selector, Desired const& actual)
@@ -203,6 +225,12 @@ Wanted assigned(Selector const& selector, Desired const& actual)
     return wanted;
 }
 
+Wanted creator_permission(std::string const& vhost, std::string const& user)
+{
+    auto const& kind = kind_named("permission");
+    return assigned({kind, vhost, user, parse_assignments(kind, {"configure=.*", "write=.*", "read=.*"})}, {});
+}
+
 std::vector<std::string> doubts_about(Selector const& selector, Object const& object, Desired const& actual)
 {
     std::vector<std::string> doubts;
@@ -223,8 +251,17 @@ std::vector<std::string> doubts_about(Selector const& selector, Object const& ob
             doubts.push_back(fmt::format("{} is empty, so it is not set", given.item));
         }
     }
+    std::ranges::move(doubts_about(object, actual, {}), std::back_inserter(doubts));
+    return doubts;
+}
+
+std::vector<std::string> doubts_about(Object const& object, Desired const& actual, Desired const& desired)
+{
+    std::vector<std::string> doubts;
+    auto const* const existing = find_anywhere(actual, object.id);
     auto const compare = [&](char const* what, std::string const& word, std::vector<std::string> const& known) {
-        if (auto const nearest = base::nearest_word(word, known); nearest && std::ranges::count(known, word) == 0) {
+        auto const nearest = std::ranges::count(known, "x-" + word) > 0 ? "x-" + word : base::nearest_word(word, known);
+        if (nearest && std::ranges::count(known, word) == 0) {
             doubts.push_back(
                 fmt::format(R"({} "{}" means nothing to RabbitMQ; did you mean "{}"?)", what, word, *nearest));
         }
@@ -247,16 +284,14 @@ std::vector<std::string> doubts_about(Selector const& selector, Object const& ob
     if (!entry.contains("arguments") || object.id.kind == Kind::binding) {
         return doubts;
     }
-    std::vector<std::string> arguments{"x-max-priority", "x-single-active-consumer"};
-    for (auto const& key : policy::keys()) {
-        arguments.push_back(fmt::format("x-{}", key.name));
-    }
+    auto const arguments = known_arguments();
     for (auto const& [name, value] : entry.at("arguments").items()) {
         auto const target = value.is_string() ? value.get<std::string>() : "";
         if (name != "alternate-exchange" && name != "x-dead-letter-exchange") {
             compare("argument", name, arguments);
         } else if (!target.empty() && !target.starts_with("amq.") &&
-                   find_object(actual.objects, {Kind::exchange, object.id.vhost, {target}}) == nullptr) {
+                   find_object(actual.objects, {Kind::exchange, object.id.vhost, {target}}) == nullptr &&
+                   find_object(desired.objects, {Kind::exchange, object.id.vhost, {target}}) == nullptr) {
             doubts.push_back(
                 fmt::format(R"({}: there is no exchange "{}" yet, so these messages are dropped)", name, target));
         }

@@ -20,6 +20,8 @@ struct Selector {
 
 /// The object as an entry of a set-up file, without passwords.
 nlohmann::ordered_json shown_entry(Object const& object);
+/// The keys that it can have, in its order.
+std::vector<std::string> shown_keys(Kind kind);
 
 /// The objects of this kind, vhost and name whose fields have the assigned values.
 std::vector<Object const*> select(Selector const& selector, std::vector<Object> const& objects);
@@ -33,5 +35,10 @@ Wanted assigned(Selector const& selector, Desired const& actual);
 
 /// Warnings of what the broker accepts, but is probably a typo. Pure.
 std::vector<std::string> doubts_about(Selector const& selector, Object const& object, Desired const& actual);
+/// The same of an object in files, which want `desired`.
+std::vector<std::string> doubts_about(Object const& object, Desired const& actual, Desired const& desired);
+
+/// Full permissions for a user in a vhost, as the management UI gives them to whoever creates it.
+Wanted creator_permission(std::string const& vhost, std::string const& user);
 
 } // namespace rmqha::setup

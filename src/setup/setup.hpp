@@ -33,11 +33,12 @@ struct Setup {
 };
 
 struct ReadOptions {
-    std::string path;                ///< for messages; what ends in .toml is TOML
-    std::string default_vhost = "/"; ///< for what names none
-    bool vhost_given = false;        ///< it was asked for: definitions of a single vhost are for this one
-    bool allow_unknown = false;      ///< policy keys of plugins
-    bool of_cluster = false;         ///< what a running cluster has: a queue without a type is classic
+    std::string path;                  ///< for messages; what ends in .toml is TOML
+    std::string default_vhost = "/";   ///< for what names none
+    bool vhost_given = false;          ///< it was asked for: definitions of a single vhost are for this one
+    bool allow_unknown = false;        ///< policy keys of plugins
+    bool of_cluster = false;           ///< what a running cluster has: a queue without a type is classic
+    bool skips_unfilled_links = false; ///< a shovel or upstream with a variable that is not given is only noted
     Variables variables{};
     policy::Checkpoint checkpoint = [] {}; ///< called for each entry
 };

@@ -1,5 +1,6 @@
 #include "site/pair.hpp"
 
+#include "base/not_found.hpp"
 #include "base/shell.hpp"
 
 #include <algorithm>
@@ -72,9 +73,10 @@ Record const& Pair::record() const
             throw Error(*side.failure);
         }
     }
-    throw Error(ExitCode::no,
-                fmt::format("{} and {} are not set up as a pair", m_sides[0].site.title(), m_sides[1].site.title()),
-                fmt::format("Begin with `{}`.", command("plan")));
+    throw base::NotFound(
+        ExitCode::no,
+        fmt::format("{} and {} are not set up as a pair", m_sides[0].site.title(), m_sides[1].site.title()),
+        fmt::format("Begin with `{}`.", command("plan")));
 }
 
 Slot Pair::slot_of(Site const& site) const

@@ -157,8 +157,9 @@ TapPlan plan_tap(topology::Model const& model, std::string const& exchange, std:
     return plan;
 }
 
-ExchangeTap::ExchangeTap(TapPlan plan, session::Session& session)
-    : m_plan(std::move(plan)),
+ExchangeTap::ExchangeTap(std::vector<TapPlan> plans, Selection selection, session::Session& session)
+    : m_plans(std::move(plans)),
+      m_selection(std::move(selection)),
       m_session(session),
       m_amqp(session, {.command = "consume", .timeout = k_following_time, .quiet = true, .unstoppable = true})
 {
@@ -177,20 +178,29 @@ std::string ExchangeTap::declare(amqp::Channel& channel, base::TimePoint deadlin
     m_overflow_tag = channel.consume(overflow, {}, deadline);
     std::scoped_lock const lock(m_mutex);
     m_name = name;
-    if (m_plan.follows) {
+    bool const follows = std::ranges::any_of(m_plans, &TapPlan::follows);
+    if (follows) {
         channel.declare_exchange(
             {.name = name, .type = "fanout", .durable = false, .auto_delete = true, .internal = true}, deadline);
         channel.bind_queue({.source = name, .destination = name}, deadline);
     }
-    for (auto binding : m_plan.bindings) {
-        binding.destination = name;
-        m_plan.follows ? channel.bind_exchange(binding, deadline) : channel.bind_queue(binding, deadline);
+    std::vector<std::string> exchanges;
+    for (auto const& plan : m_plans) {
+        exchanges.push_back(plan.exchange);
+        for (auto binding : plan.bindings) {
+            binding.destination = name;
+            plan.follows ? channel.bind_exchange(binding, deadline) : channel.bind_queue(binding, deadline);
+        }
     }
-    if (m_plan.follows && !m_following) {
+    if (follows && !m_following) {
         m_amqp.connector(); // it asks the session, which the other thread may not
         m_following.emplace(std::chrono::seconds(1), [this] {
             try {
-                follow();
+                for (auto& plan : m_plans) {
+                    if (plan.follows) {
+                        follow(plan);
+                    }
+                }
                 m_is_behind = false;
             } catch (base::Error const&) {
                 m_is_behind = true;
@@ -198,19 +208,20 @@ std::string ExchangeTap::declare(amqp::Channel& channel, base::TimePoint deadlin
         });
     }
     m_interrupted = !is_first;
-    m_session.console.note(fmt::format(R"(watching exchange "{}"{})", m_plan.exchange,
+    m_session.console.note(fmt::format(R"(watching exchange{} "{}"{})", exchanges.size() > 1 ? "s" : "",
+                                       fmt::join(exchanges, R"(", ")"),
                                        is_first ? "" : " again; messages of the meantime are not shown"));
     return name;
 }
 
-void ExchangeTap::follow()
+void ExchangeTap::follow(TapPlan& plan)
 {
-    auto const path = management::path_of("/api/exchanges", m_session.settings().vhost, m_plan.exchange);
+    auto const path = management::path_of("/api/exchanges", m_session.settings().vhost, plan.exchange);
     auto api = session::Management::unstoppable(m_session, k_following_time);
     topology::Model const model({.version = {},
                                  .vhost = {},
                                  .bindings = api.get(path + "/bindings/source", topology::read_bindings, "bindings")});
-    auto const wanted = copies_of(lasting_bindings(model, m_plan.exchange));
+    auto const wanted = copies_of(lasting_bindings(model, plan.exchange));
     std::scoped_lock const lock(m_mutex);
     auto const change = [this](auto const& bindings, auto const& except, auto method) {
         for (auto one : bindings) {
@@ -222,9 +233,9 @@ void ExchangeTap::follow()
             }
         }
     };
-    change(m_plan.bindings, wanted, &amqp::Channel::unbind_exchange);
-    change(wanted, m_plan.bindings, &amqp::Channel::bind_exchange);
-    m_plan.bindings = wanted;
+    change(plan.bindings, wanted, &amqp::Channel::unbind_exchange);
+    change(wanted, plan.bindings, &amqp::Channel::bind_exchange);
+    plan.bindings = wanted;
     m_amqp.disconnect(); // nobody keeps its heartbeats
 }
 
@@ -241,6 +252,15 @@ bool ExchangeTap::intercepts(amqp::Delivery const& delivery)
         m_session.console.warn("cannot keep up: some messages are not shown; the other queues still get them");
     }
     return true;
+}
+
+bool ExchangeTap::selects(amqp::Delivery const& delivery)
+{
+    auto const match = m_selection.empty() ? Match::yes : m_selection.match({delivery, m_session.clock.wall()});
+    if (match == Match::unknown_age && !std::exchange(m_told_of_age, true)) {
+        m_session.console.warn("messages without a timestamp have no age, and are not shown");
+    }
+    return match == Match::yes;
 }
 
 } // namespace rmqha::transfer

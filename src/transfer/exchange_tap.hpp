@@ -4,6 +4,7 @@
 #include "messaging/temporary_queue.hpp"
 #include "session/amqp.hpp"
 #include "topology/model.hpp"
+#include "transfer/selection.hpp"
 
 #include <atomic>
 #include <mutex>
@@ -30,18 +31,22 @@ TapPlan plan_tap(topology::Model const& model, std::string const& exchange, std:
 /// An exclusive queue that drops its oldest copies when it is full, and so never holds up a publisher.
 class ExchangeTap final : public messaging::TemporaryQueue {
 public:
-    ExchangeTap(TapPlan plan, session::Session& session);
+    /// A message that passes several of the exchanges is shown once.
+    ExchangeTap(std::vector<TapPlan> plans, Selection selection, session::Session& session);
 
     std::string declare(amqp::Channel& channel, base::TimePoint deadline) override;
     bool intercepts(amqp::Delivery const& delivery) override;
+    bool selects(amqp::Delivery const& delivery) override;
 
     /// Whether copies were dropped, or a connection was lost.
     bool has_gaps() const { return m_dropped || m_interrupted; }
 
 private:
-    void follow();
+    void follow(TapPlan& plan);
 
-    TapPlan m_plan;
+    std::vector<TapPlan> m_plans;
+    Selection m_selection;
+    bool m_told_of_age = false;
     session::Session& m_session;
     std::string m_overflow_tag; ///< of the subscription to the queue that dropped copies are dead-lettered to
     bool m_dropped = false;
@@ -50,7 +55,7 @@ private:
     bool m_was_behind = false;             ///< at the last delivery
     // Only its own connection may bind an exclusive queue, so the bindings that follow lead to an exchange before it.
     session::Amqp m_amqp;
-    std::mutex m_mutex; ///< for m_name, and the bindings of m_plan
+    std::mutex m_mutex; ///< for m_name, and the bindings of m_plans
     std::string m_name; ///< of the queue, and of that exchange
     std::optional<base::Periodic> m_following;
 };

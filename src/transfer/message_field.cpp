@@ -129,6 +129,9 @@ MessageView::MessageView(amqp::Delivery const& delivery, std::chrono::system_clo
 
 amqp::Properties const& MessageView::properties() const
 {
+    if (m_delivery.encoded_properties.empty()) {
+        return m_delivery.properties;
+    }
     if (!m_properties) {
         try {
             m_properties = amqp::decoded(m_delivery.encoded_properties);

@@ -9,7 +9,7 @@
 
 namespace rmqha::transfer {
 
-/// A delivery with encoded properties, which are decoded when they are first needed. Not thread-safe.
+/// A delivery. Encoded properties are decoded when they are first needed. Not thread-safe.
 class MessageView {
 public:
     /// `delivery` must outlive it. Ages are counted up to `now`.

@@ -101,7 +101,7 @@ TEST_CASE("a plan that starts in a tie says what each policy of it would lose")
 TEST_CASE("the definitions in a list are whole on a narrow terminal too")
 {
     auto const policy = policy_named("limit", 1, {{"max-length", "100000"}, {"overflow", "\"reject-publish\""}});
-    CHECK(cmd::policies_page({policy}, {.width = 60}) == R"(NAME   PRIORITY  APPLY TO  PATTERN  DEFINITION
+    CHECK(cmd::policy_list({policy}).table({.width = 60}) == R"(NAME   PRIORITY  APPLY TO  PATTERN  DEFINITION
 limit         1  all       ^q       max-length 100000,
                                     overflow reject-publish
 in every row: vhost /, kind policy

@@ -125,3 +125,27 @@ TEST_CASE("a change that makes the file wrong is refused with the place", "[conf
 {
     CHECK_THROWS_WITH(with_context(k_file, "prod", {{"runner.users", {"root"}}}), "/c.toml:22: unknown key \"users\"");
 }
+
+TEST_CASE("a deleted context takes its tables and comments along, and nothing else", "[config]")
+{
+    auto const* const file = R"(# mine
+current = "a"
+
+# about a
+[contexts.a]
+user = "ops"
+
+# about b
+[contexts.b] # keep
+node = "b"
+
+[[contexts.a.nodes]]
+host = "a"
+)";
+    CHECK(rmqha::config::without_context(file, "/c.toml", "a") ==
+          "# mine\n\n# about b\n[contexts.b] # keep\nnode = \"b\"\n");
+    CHECK(rmqha::config::without_context("[contexts]\na = { node = \"a\" }\nb.node = \"b\"\n", "/c.toml", "a") ==
+          "[contexts]\nb.node = \"b\"\n");
+    CHECK_THROWS_AS(rmqha::config::without_context(R"(contexts = { a.node = "a", b.node = "b" })", "/c.toml", "a"),
+                    rmqha::base::Error);
+}

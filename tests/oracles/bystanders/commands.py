@@ -120,7 +120,7 @@ COMMANDS = {
 
 NOT_DISTURBING = {
     "they only read, or write files on this host": """
-        connect, completion, context list, context show, context use, context set, context import kubernetes,
+        connect, completion, context list, context show, context use, context set, context delete, context import kubernetes,
         context import docker, client list, queue list, queue status, queue why, policy list, policy show, policy plan,
         policy export, policy explain, policy lint, setup list, setup plan, setup export, setup diff, setup backup, setup schema,
         monitor status, monitor check, monitor watch, monitor serve, monitor views, monitor audit, monitor usage, monitor bundle,

@@ -85,6 +85,7 @@ CASES = [
     reads("context show"),
     plans("context use four"),
     plans("context set new node=mq9"),
+    plans("context delete new"),
     plans("context import kubernetes orders"),
     plans("context import docker"),
 

@@ -1,0 +1,2 @@
+0
+__complete queue migrate q --accept d

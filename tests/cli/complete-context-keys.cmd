@@ -1,0 +1,2 @@
+0
+__complete context set prod pass

@@ -1,0 +1,2 @@
+0
+__complete setup set user ops ''

@@ -1,0 +1,2 @@
+0
+__complete policy set p . max-

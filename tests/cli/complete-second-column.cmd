@@ -1,0 +1,2 @@
+0
+__complete queue list --columns name,me

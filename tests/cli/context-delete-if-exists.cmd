@@ -1,0 +1,2 @@
+0
+context delete prod --if-exists --format json

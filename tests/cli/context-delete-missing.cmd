@@ -1,0 +1,4 @@
+78
+context delete prd
+config [contexts.prod]
+config node = "a"

@@ -1,0 +1,5 @@
+0
+context delete prod
+config current = "prod"
+config [contexts.prod]
+config node = "a"

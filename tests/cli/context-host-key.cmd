@@ -1,0 +1,4 @@
+78
+context list
+config [contexts.prod]
+config host = "a"

@@ -1,0 +1,4 @@
+64
+context list --columns nmae
+config [contexts.prod]
+config node = "a"

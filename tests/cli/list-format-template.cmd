@@ -1,0 +1,2 @@
+64
+queue list --format '{name}'

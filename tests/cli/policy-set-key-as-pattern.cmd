@@ -1,0 +1,2 @@
+64
+policy set ttl max-length=1000
