@@ -3,6 +3,7 @@
 A guide's <!-- test: rabbit2 crashes --> calls the method rabbit2_crashes() of its scene.
 """
 import subprocess
+import threading
 from pathlib import Path
 
 from lab import issuer
@@ -107,6 +108,23 @@ class EverydayJobs(DeadLetters):
         super().__init__(network, program)
         self.declare("rabbit1", "reply-1", "classic")
         self.declare("rabbit1", "reply-2", "quorum")
+
+
+class Scripts(Datacenter):
+    def __init__(self, network, program):
+        super().__init__(network, program)
+        self.server, = self.start_cluster("prod", ["rabbit1"], CURRENT)
+
+    def the_broker_is_starting(self):
+        self.server.kill_broker()
+        self.starting = threading.Thread(target=self.server.start_broker)
+        self.starting.start()
+
+    def a_worker_starts(self):
+        worker = ("import pika, sys\n"
+                  "channel = pika.BlockingConnection(pika.URLParameters(f'amqp://ops:{sys.argv[1]}@rabbit1/shop')).channel()\n"
+                  "for method, _, _ in channel.consume('orders'): channel.basic_ack(method.delivery_tag)")
+        self.worker = subprocess.Popen(self.operator.argv(["/usr/bin/python3", "-c", worker, PASSWORD], OPERATOR))
 
 
 class TwoSites(Datacenter):
@@ -292,7 +310,7 @@ class ReachingYourCluster(Datacenter):
 
 SCENES = {"getting-started": GettingStarted, "monitoring": Monitoring, "incidents": Incidents, "zones": Zones,
           "messages-do-not-flow": MessagesDoNotFlow, "dead-letters": DeadLetters, "everyday-jobs": EverydayJobs,
-          "reaching-your-cluster": ReachingYourCluster,
+          "reaching-your-cluster": ReachingYourCluster, "scripts": Scripts,
           "cluster-lifecycle": ClusterLifecycle, "upgrading": Upgrading,
           "migrate-to-quorum-queues": MigrateToQuorumQueues,
           "surviving-the-loss-of-a-site": TwoSites}
