@@ -3,6 +3,7 @@ import json
 from dataclasses import dataclass
 
 from lab.names import names_for
+from lab.witness import ALL_PERMISSIONS
 from oracles.definitions.state import PASSWORDS, RIGHTS, entry_of, owners_of, table_in, without_orphans
 
 LISTS = {"vhost": "vhosts", "user": "users", "permission": "permissions", "exchange": "exchanges",
@@ -139,6 +140,49 @@ class Generator:
              "--", key[2], fields["pattern"], *(f"{name}={value}" for name, value in table_in(fields, "definition").items())],
             state | {key: fields})
 
+    def delete_missing(self, state):
+        kind = self.random.choice(list(LISTS))
+        if (key := self.key(kind)) in state:
+            return None
+        words = ["policy", "delete", f"--vhost={key[1]}", *["--operator"] * (kind == "operator_policy"), "--", key[2]] \
+            if kind.endswith("policy") else self.naming("delete", key)
+        return Command([*words[:2], "--if-exists", *words[2:]], state)
+
+    def patch_policy(self, state):
+        if not (keys := self.own(state, "policy", "operator_policy")):
+            return None
+        key = self.random.choice(keys)
+        added, dropped = self.random.sample(("max-length", "message-ttl", "max-length-bytes"), 2)
+        fields = {name: value for name, value in state[key].items() if name != f"definition.{dropped}"}
+        words = ["--drop", dropped]
+        if not table_in(fields, "definition") or self.random.random() < 0.7:
+            fields[f"definition.{added}"] = self.random.choice((100, 200))
+            words += ["--add", f"{added}={fields[f'definition.{added}']}"]
+        return Command(["policy", "set", f"--vhost={key[1]}", *["--operator"] * (key[0] == "operator_policy"), *words,
+                        "--", key[2]], state | {key: fields})
+
+    def clone(self, state, prune):
+        """One vhost's objects go to another, which may be new. Upstreams stay behind."""
+        source = self.random.choice(self.own(state, "vhost") or [("vhost", "/")])[1]
+        target = self.random.choice([name for name in self.vhosts if name != source])
+        kinds = [kind for kind in LISTS if kind not in ("vhost", "user", "global parameter")]
+        file = {key: state[key] for key in self.own(state, *kinds) if key[1] == source}
+        copies = {(key[0], target, *key[2:]): fields for key, fields in file.items() if key[0] != "parameter"}
+        pruned = [kind for kind in kinds if prune and (kind != "parameter" or len(copies) == len(file))]
+        kept = {key: fields for key, fields in state.items() if key[1] != target or key not in self.own(state, *pruned)}
+        made = {} if ("vhost", target) in state else {
+            ("vhost", target): {"description": "", "tags": []}, ("permission", target, self.cluster.user): ALL_PERMISSIONS}
+        return Command(["setup", "apply", "--replace", *["--prune"] * prune, f"--to-vhost={target}",
+                        self.saved(file, kinds, source)], without_orphans(kept | made | copies))
+
+    def saved(self, objects, kinds, vhost):
+        lists = {LISTS[kind]: [] for kind in kinds} | {"vhosts": [vhost]}
+        for key, fields in objects.items():
+            lists[LISTS[key[0]]].append(entry_of(key, fields) | ({"operator": True} if key[0] == "operator_policy" else {}))
+        (path := self.folder / "definitions.json").write_text(json.dumps(lists))
+        path.chmod(0o600)
+        return path
+
     def apply(self, state, prune, kinds=tuple(LISTS)):
         """A file about one vhost: a part of its objects stays, a part changes, and some are new."""
         vhost = self.random.choice(self.own(state, "vhost") or [("vhost", "/")])[1]
@@ -149,15 +193,9 @@ class Generator:
                 for key, fields in self.filled(left, 2).items()
                 if key[0] in kinds and key[0] != "vhost" and key[1] in (vhost, None) and (key in scope or key not in state)}
         file = {key: fields for key, fields in file.items() if self.fits(key, left | file)}
-        lists = {LISTS[kind]: [] for kind in kinds} | {"vhosts": [vhost]}
-        for key, fields in file.items():
-            lists[LISTS[key[0]]].append(entry_of(key, fields) | ({"operator": True} if key[0] == "operator_policy" else {}))
-        (path := self.folder / "definitions.json").write_text(json.dumps(lists))
-        path.chmod(0o600)
         kept = {key: fields for key, fields in state.items() if not (prune and key in scope and key[1])}
         apply = ["setup", "apply", "--replace"] if "queue" in kinds else ["policy", "apply"]
-        return Command([*apply, *["--prune"] * prune, path],
-                       without_orphans(kept | file))
+        return Command([*apply, *["--prune"] * prune, self.saved(file, kinds, vhost)], without_orphans(kept | file))
 
     def commands(self):
         """Each makes a command for a state, or nothing if the state has no object for it."""
@@ -169,4 +207,5 @@ class Generator:
         choices += [self.delete_limit, lambda state: self.policy(state, self.random.choice(policies)),
                     lambda state: self.apply(state, False), lambda state: self.apply(state, True),
                     lambda state: self.apply(state, self.random.random() < 0.5, policies)]
+        choices += [self.delete_missing, self.patch_policy, lambda state: self.clone(state, self.random.random() < 0.5)]
         return self.random.sample(choices, len(choices))

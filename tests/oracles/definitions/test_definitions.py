@@ -1,6 +1,6 @@
 """A command changes what it names, what --dry-run announced and what it reported, and nothing else.
 
-Each seed builds random definitions, and runs a dozen random `setup` and `policy` commands on them, one after the other.
+Each seed builds random definitions, and runs fifteen random `setup` and `policy` commands on them, one after the other.
 Before each request that follows a change, the witness reads the users' rights: they are never wider than before or after
 the command. The administrator who runs it is exempt from that, since `apply` lends it permissions in order to delete.
 """
@@ -47,7 +47,7 @@ def changes_in(answer):
     if "outcome" in answer:  # of `policy set` and `delete`
         action = {"made": "make", "changed": "change", "deleted": "delete"}.get(answer["outcome"])
         return {(answer["kind"], answer["vhost"], answer["name"]): (action, None)} if action else {}
-    for one in answer["changes"] + answer.get("policies", {}).get("changes", []):
+    for one in answer.get("changes", []) + answer.get("policies", {}).get("changes", []):
         if policy := one.get("after") or one.get("before"):
             changes[policy["kind"], policy["vhost"], policy["name"]] = one["action"], None
         else:
@@ -70,7 +70,7 @@ def changes_between(before, after):
 
 def lifted_by(plan, before):
     """The topic permissions that the plan says will go with their exchange."""
-    return {key for key in before for one in plan["differences"] if key[0] == "topic permission"
+    return {key for key in before for one in plan.get("differences", []) if key[0] == "topic permission"
             and (one["vhost"], one["name"]) == (key[1], key[3]) and f'topic permissions of user "{key[2]}"' in one["text"]}
 
 
@@ -81,6 +81,7 @@ def check(command, before, cluster, rmqha, observer, names):
     report = rmqha.using("--yes", "--format", "json")("", *command.words)
     after = witness.read(cluster)
     plan, report = (json.loads(one.out) for one in (plan, report))
+    assert (plan["changed"], report["changed"]) == (False, after != before)
     lifted = lifted_by(plan, before) - after.keys()
     named = {key: fields for key, fields in command.wanted.items() if key not in lifted}
     assert changes_between(named, after) == {} and after == named, "other than the command line has named"
