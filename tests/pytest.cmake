@@ -43,6 +43,7 @@ add_pytest(current-applications current-applications system/applications -m curr
 add_pytest(zones zones system/zones)
 add_pytest(symptoms symptoms system/symptoms)
 add_pytest(costs costs system/costs)
+add_pytest(scripts scripts system/scripts)
 foreach(suite applications bystanders flow sites upgrade)
     add_pytest(${suite}-oracle ${suite}-oracle oracles/${suite})
 endforeach()
