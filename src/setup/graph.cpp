@@ -40,7 +40,7 @@ std::string binding_label(topology::Binding const& binding, std::string const& e
 {
     std::vector<std::string> parts;
     for (auto const& [name, value] : exchange_type == "headers" ? binding.arguments : topology::Arguments{}) {
-        parts.push_back(name + "=" + value);
+        parts.push_back(fmt::format("{}={}", name, value));
     }
     return exchange_type == "fanout" || exchange_type == "headers" ? fmt::format("{}", fmt::join(parts, ", "))
            : binding.routing_key.empty()                           ? "(empty key)"

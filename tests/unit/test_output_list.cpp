@@ -33,7 +33,8 @@ TEST_CASE("a list has plain numbers for programs, and the columns that its table
     auto list = list_of("orders", Field::count(1'234'567));
     CHECK(list.csv(true) == "name,messages,on-node\norders,1234567,a\n");
     CHECK(list.values() == "orders\t1234567\ta\n");
-    CHECK(std::move(list).table({}) == "NAME    MESSAGES\norders  1,234,567\n");
+    auto const table = std::move(list).table({});
+    CHECK(table == "NAME    MESSAGES\norders  1,234,567\n");
 }
 
 TEST_CASE("a count that is not known is not 0 in a list", "[output]")

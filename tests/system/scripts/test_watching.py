@@ -35,7 +35,8 @@ def test_a_graph_has_all_routes_and_marks_dead_ends(cluster, vhost):
     cluster.api("PUT", f"parameters/shovel/{vhost.path}/s", {"value": {
         "src-uri": uri, "src-queue": "orders", "dest-uri": uri, "dest-queue": "archive"}})
     drawn = vhost.rmqha("setup export --graph mermaid").out
-    nodes = {node: (name, bool(marked)) for node, name, marked in re.findall(r'^  (n\d+)[([]+"(\w+).*?(:::marked)?$', drawn, re.M)}
+    nodes = {node: (name, bool(marked))
+             for node, name, marked in re.findall(r'^  (n\d+)[([]+"(\w+).*?(:::marked)?$', drawn, re.M)}
     assert {name for name, marked in nodes.values() if marked} == {"unrouted", "dead", "gone"}
     assert {(nodes[a][0], label, nodes[b][0]) for a, label, b in re.findall(r'(n\d+) \S+\|"(.*)"\| (n\d+)', drawn)} == {
         ("events", "unroutable", "unrouted"), ("events", "order", "orders"), ("orders", "dead letters", "dead"),
