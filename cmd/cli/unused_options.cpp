@@ -57,7 +57,6 @@ constexpr auto k_unused_rules = std::to_array<UnusedRule>({
      "--prune-cluster deletes more, in all vhosts; omit that to prune only the files' vhosts"},
     {"setup set", "--replace", "!kind=queue|queues|exchange|exchanges",
      "it is for queues and exchanges; to remove a field, give KEY=\"\""},
-    {"setup export", "--vhost", "--only-vhost", "--only-vhost names the vhosts"},
     {"setup export", "--no-passwords", "--graph", "a graph has no passwords"},
     {"setup export", "--format", "--graph !file", "--graph chooses the format"},
     {"monitor status|monitor watch|monitor serve", "--end-to-end-max", "!--end-to-end", "add --end-to-end"},

@@ -2,6 +2,7 @@
 
 #include "cmd/cli/needs.hpp"
 #include "cmd/cli/options.hpp"
+#include "cmd/cli/unused_input.hpp"
 #include "cmd/setup/commands.hpp"
 #include "cmd/setup/source.hpp"
 
@@ -101,6 +102,9 @@ base::ExitCode write_out(Context& context, ExportOptions const& options)
     if (options.file.ends_with(".yaml") || options.file.ends_with(".yml")) {
         throw base::Error(base::ExitCode::usage, fmt::format("{}: YAML is not supported", options.file),
                           "Choose a name that ends in .toml or .json.");
+    }
+    if (!options.vhosts.empty() && std::ranges::count(options.vhosts, context.settings().vhost) == 0) {
+        warn_if_typed(context, "--vhost", "--only-vhost names the vhosts");
     }
     auto const ending = std::filesystem::path(options.file).extension().string();
     if (options.graph.empty() && is_among(ending, ".dot|.gv|.mmd|.mermaid|.svg|.png|.pdf")) {
