@@ -130,8 +130,8 @@ bindings = [{ source = "brief", destination = "jobs" }])")})
     auto const before = site.bindings();
     REQUIRE(before.size() == 5);
 
-    auto const refused = site.run(
-        {"apply", site.file(R"(queues = [{ name = "jobs", type = "quorum", arguments = { x-max-length = "many" } }])"),
+    auto const refused = site.run( // only the broker knows that this argument is for streams
+        {"apply", site.file(R"(queues = [{ name = "jobs", type = "quorum", arguments = { x-max-age = "1h" } }])"),
          "--replace", "--yes"});
     CHECK(refused.status == 3);
     CHECK_THAT(refused.output, Contains("1 failed"));
