@@ -85,7 +85,7 @@ CASES = [
     reads("context show"),
     plans("context use four"),
     plans("context set new node=mq9"),
-    plans("context delete new"),
+    plans("context delete four"),
     plans("context import kubernetes orders"),
     plans("context import docker"),
 
