@@ -234,7 +234,8 @@ TEST_CASE("a file that is no text in UTF-8, or none in JSON, is refused in words
     CHECK(refusal("\n ") == "p.json: the file is empty");
     CHECK(refusal("{\n\"policies\":[],\"gr\xf6\xdf"
                   "e\":1}") == "p.json:2: not UTF-8");
-    CHECK(refusal(std::string("\xff\xfe{\0}\0", 6)) == refusal("{}"));
+    CHECK(refusal(std::string("\xff\xfe[\0]\0", 6)) == "taken");
+    CHECK(refusal("[]") == "taken"); // /api/policies of a cluster without policies
     CHECK(refusal("policies:\n- name: a\n") == "p.json: not JSON");
     CHECK(refusal("\xef\xbb\xbf{\"policies\":[]}") == "taken");
     CHECK(refusal("vhosts = [\"/\"]\n", "POLICIES.TOML") == "taken");
