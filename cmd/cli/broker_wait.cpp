@@ -19,7 +19,7 @@ struct ReadinessPolling {
     session::Service service;
     base::TimePoint deadline;
     base::milliseconds interval;
-    int rounds = 0; ///< after so many it goes on; 0: never
+    int rounds = 0; ///< the most attempts before the command starts anyway; 0: no limit
 };
 
 /// Returns the last reason if the deadline has ended it.

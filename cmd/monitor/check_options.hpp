@@ -37,7 +37,7 @@ void add_check_options(Command command, CheckOptions& options);
 /// Throws Error(usage) when options ask for what others would have to give.
 void check(CheckOptions const& options);
 
-/// Nothing: the whole cluster. `vhost` is the one in force.
+/// Empty if the whole cluster is checked. `vhost` is for queues when no --only-vhost is given.
 std::optional<health::Scope> scope_of(CheckOptions const& options, std::string const& vhost);
 
 /// Warns of typed thresholds that none of the chosen checks reads.
