@@ -1,11 +1,13 @@
 #include "base/error.hpp"
 #include "base/json.hpp"
 #include "runner/container_tool.hpp"
+#include "runner/kubernetes_json.hpp"
 #include "runner/tool.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
+#include <algorithm>
 #include <stdexcept>
 
 namespace rmqha::runner {
@@ -88,6 +90,19 @@ public:
     }
 
 private:
+    /// Without --hostname, it is the beginning of the container's ID. Bitnami's image names its node rabbit@localhost.
+    static std::string random_host_name(nlohmann::json const& described)
+    {
+        constexpr std::size_t k_short_id = 12;
+        auto const name = text_at(described, "/Config/Hostname");
+        bool const is_node_named = std::ranges::any_of(part_at(described, "/Config/Env"), [](auto const& one) {
+            auto const variable = text_at(one, "");
+            return variable == "BITNAMI_APP_NAME=rabbitmq" ||
+                   (variable.starts_with("RABBITMQ_NODENAME=") && variable.find('@') != std::string::npos);
+        });
+        return name.size() == k_short_id && text_at(described, "/Id").starts_with(name) && !is_node_named ? name : "";
+    }
+
     Inspection read(nlohmann::json const& described) const
     {
         auto const& state = described.at("State");
@@ -103,6 +118,10 @@ private:
         if (described.value("/HostConfig/AutoRemove"_json_pointer, false)) {
             found.container->lost_on_stop = "its container was started with --rm, and is deleted when it stops";
         }
+        if (auto const limit = described.value("/HostConfig/Memory"_json_pointer, std::uint64_t{0}); limit > 0) {
+            found.container->memory_limit = limit;
+        }
+        found.container->random_host_name = random_host_name(described);
         for (auto const& mount : described.value("Mounts", nlohmann::json::array())) {
             auto const place = mount.value("Destination", "?");
             // In Bitnami's image, the directory in the home is a link to the volume.

@@ -2,6 +2,7 @@
 #include "base/shell.hpp"
 #include "runner/container_pod.hpp"
 #include "runner/container_tool.hpp"
+#include "runner/stateful_set_reading.hpp"
 #include "runner/words.hpp"
 
 #include <fmt/format.h>
@@ -72,9 +73,31 @@ public:
         if (!found->claim.empty()) { // the claim is deleted once no pod uses it
             found->inspection.container->discard_data = {
                 base::shell_line(kubectl({{"delete", "pvc", found->claim, "--wait=false"}})),
-                base::shell_line(act(node, Act::stop, {}))};
+                // Its preStop hook may wait for a majority that only its replacement can restore.
+                base::shell_line(kubectl({{"delete", "pod", pod(node), "--grace-period=1"}}))};
         }
         return found->inspection;
+    }
+
+    std::string pod_of(std::string const& node) const override { return pod(node); }
+
+    std::optional<StatefulSet> stateful_set(std::string const& node,
+                                            std::function<std::string(Words const&)> const& run) const override
+    {
+        auto const get = [&](Words const& what) { return run(kubectl({{"get"}, what, {"-o", "json"}})); };
+        auto const name = set_name_of(pod(node));
+        SetListing listing{};
+        listing.set = name.empty() ? "" : get({"statefulset", name, "--ignore-not-found"});
+        auto const selector = selector_of(listing.set);
+        if (selector.empty()) {
+            return std::nullopt;
+        }
+        listing.members = get({"pods,persistentvolumeclaims", "--selector", selector});
+        listing.now = std::chrono::system_clock::now();
+        listing.services = get({"services"});
+        auto set = read_stateful_set(listing, {.container = container(node), .data = m_names.home + "/mnesia/" + node});
+        set.kubectl = base::shell_line(kubectl({}));
+        return set;
     }
 
     Words zone_of(std::string const& machine) const override
@@ -102,7 +125,7 @@ public:
                         {{"Error from server (NotFound)", ExitCode::unavailable,
                           "Name its pod and its namespace: --runner-pod, --runner-namespace"},
                          {"Error from server (Forbidden)", ExitCode::denied,
-                          "This needs the rights to get and delete pods, to get pods/log, and to create pods/exec."},
+                          "For the rights that this needs, see NODE HOSTS in rmqha(1)."},
                          {"Error from server (BadRequest)", ExitCode::unavailable, k_starting},
                          {"must be logged in to the server", ExitCode::denied, k_login},
                          {"error: context \"", ExitCode::config, k_context},

@@ -1,6 +1,8 @@
 #include "runner/container_pod.hpp"
 
 #include "base/json.hpp"
+#include "base/units.hpp"
+#include "runner/kubernetes_json.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -11,36 +13,6 @@ namespace rmqha::runner {
 namespace {
 
 using PodJson = nlohmann::json;
-
-/// Null if there is none.
-PodJson const& part_at(PodJson const& object, char const* path)
-{
-    static PodJson const none;
-    PodJson::json_pointer const pointer(path);
-    return object.contains(pointer) ? object.at(pointer) : none;
-}
-
-std::string text_at(PodJson const& object, char const* path)
-{
-    auto const& part = part_at(object, path);
-    return part.is_string() ? part.get<std::string>() : "";
-}
-
-/// The item of the list that has this name; null if there is none.
-PodJson const& item_named(PodJson const& list, std::string const& name)
-{
-    static PodJson const none;
-    auto const found =
-        std::find_if(list.begin(), list.end(), [&](auto const& item) { return text_at(item, "/name") == name; });
-    return found == list.end() ? none : *found;
-}
-
-/// As kubectl exec and kubectl logs choose it.
-std::string default_container(PodJson const& pod)
-{
-    auto const annotated = text_at(pod, "/metadata/annotations/kubectl.kubernetes.io~1default-container");
-    return annotated.empty() ? text_at(pod, "/spec/containers/0/name") : annotated;
-}
 
 /// The Cluster Operator and rmqha call rabbitmq-upgrade. Bitnami's script stops the node without draining it.
 bool has_draining_hook(PodJson const& container)
@@ -60,19 +32,11 @@ bool probes_client_port(PodJson const& container)
     return std::ranges::any_of(k_signs, [&](char const* sign) { return probe.find(sign) != std::string::npos; });
 }
 
-/// The volume that holds the data; null if that lies in the container's own file system.
-PodJson const& data_volume(PodJson const& pod, PodJson const& container, std::string const& data)
+/// A quantity of Kubernetes: "2Gi", "512M" or bytes.
+std::optional<std::uint64_t> memory_limit_of(PodJson const& container)
 {
-    std::string name;
-    std::size_t longest = 0;
-    for (auto const& mount : part_at(container, "/volumeMounts")) {
-        auto const path = text_at(mount, "/mountPath");
-        if (path.size() > longest && is_within(data, path)) {
-            longest = path.size();
-            name = text_at(mount, "/name");
-        }
-    }
-    return item_named(part_at(pod, "/spec/volumes"), name);
+    auto const text = text_at(container, "/resources/limits/memory");
+    return text.empty() ? std::nullopt : base::parse_size(text + (text.back() > '9' ? "B" : ""));
 }
 
 std::string loss_by_deleting(PodJson const& pod, PodJson const& volume)
@@ -99,14 +63,14 @@ std::optional<Pod> read_pod(std::string_view json, PodLayout const& layout)
     if (!pod.is_object()) {
         return std::nullopt;
     }
-    auto const name = layout.container.empty() ? default_container(pod) : layout.container;
-    auto const& container = item_named(part_at(pod, "/spec/containers"), name);
+    auto const& container = container_in(pod, layout.container);
+    auto const name = text_at(container, "/name");
     if (container.is_null()) {
         return std::nullopt;
     }
     // By its name: the kubelet sorts these, so a sidecar may come first.
     auto const& status = item_named(part_at(pod, "/status/containerStatuses"), name);
-    auto const& volume = data_volume(pod, container, layout.data);
+    auto const& volume = item_named(part_at(pod, "/spec/volumes"), volume_at(container, layout.data));
     auto const& count = part_at(status, "/restartCount");
     auto const restarts = count.is_number_unsigned() ? count.get<unsigned>() : 0U;
     bool const running = !part_at(status, "/state/running").is_null();
@@ -120,7 +84,8 @@ std::optional<Pod> read_pod(std::string_view json, PodLayout const& layout)
                                                      .out_of_memory = last_exit == "OOMKilled",
                                                      .drains_on_stop = has_draining_hook(container),
                                                      .restarts_when_drained = probes_client_port(container),
-                                                     .lost_on_stop = loss_by_deleting(pod, volume)},
+                                                     .lost_on_stop = loss_by_deleting(pod, volume),
+                                                     .memory_limit = memory_limit_of(container)},
                               .run = text_at(status, "/containerID"),
                               .started = !deleted && (running || has_exited),
                               // While it waits for its restart, the current log is that of its last run.

@@ -123,6 +123,12 @@ public:
         return inspect(node, deadline, stop).container;
     }
 
+    std::optional<StatefulSet> stateful_set(std::string const& node, base::TimePoint deadline,
+                                            base::Stop const& stop) override
+    {
+        return m_tool->stateful_set(node, [&](Words const& words) { return run_tool(words, node, deadline, stop); });
+    }
+
     std::string zone(std::string const& node, base::TimePoint deadline, base::Stop const& stop) override
     {
         auto const machine = m_pods ? run_tool(m_tool->inspect(node, "{.spec.nodeName}"), node, deadline, stop) : "";
@@ -139,7 +145,8 @@ public:
                 .cookie = m_containers.home + "/.erlang.cookie",
                 .platform = m_pods ? Platform::kubernetes : Platform::docker,
                 .log_is_output = is_output,
-                .status_command = typed(m_tool->status(node))};
+                .status_command = typed(m_tool->status(node)),
+                .pod = m_tool->pod_of(node)};
     }
 
     std::unique_ptr<Stream> read(std::string const& node, std::string const& path, std::uint64_t most) override

@@ -3,6 +3,7 @@
 #include "runner/make.hpp"
 #include "runner/runner.hpp"
 
+#include <functional>
 #include <initializer_list>
 #include <memory>
 #include <optional>
@@ -23,8 +24,8 @@ struct Inspection {
 };
 
 /// The command lines of docker or kubectl for a node that runs in a container or pod, and what their answers mean.
-/// Nodes are named as the cluster names them. No shell reads these lines, here or in the container. All functions are
-/// pure, and throw Error(data) when a node's container cannot have such a name.
+/// Nodes are named as the cluster names them. No shell reads these lines, here or in the container. All functions but
+/// stateful_set() are pure, and throw Error(data) when a node's container cannot have such a name.
 class ContainerTool {
 public:
     using Words = std::vector<std::string>;
@@ -47,6 +48,14 @@ public:
     virtual Inspection inspection_of(std::string const& node, std::string_view output) const = 0;
     /// Prints the zone of a machine that runs containers. Empty if the tool knows no zones.
     virtual Words zone_of(std::string const& /*machine*/) const { return {}; }
+    /// Empty if the tool has no pods.
+    virtual std::string pod_of(std::string const& /*node*/) const { return {}; }
+    /// See Runner::stateful_set(). `run` returns the output of a command line, and throws Error if that fails.
+    virtual std::optional<StatefulSet> stateful_set(std::string const& /*node*/,
+                                                    std::function<std::string(Words const&)> const& /*run*/) const
+    {
+        return std::nullopt;
+    }
     /// Shows a person how the container is doing.
     virtual Words status(std::string const& node) const = 0;
     /// What the node has written to its standard output: its log, unless it is configured to have a file. About the

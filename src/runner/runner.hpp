@@ -2,6 +2,7 @@
 
 #include "base/clock.hpp"
 #include "base/process.hpp"
+#include "runner/stateful_set.hpp"
 
 #include <cstdint>
 #include <memory>
@@ -49,6 +50,7 @@ struct Places {
     /// with the container or pod: even if it begins with a start of the node, the node may have run before.
     bool log_is_output = false;
     std::string status_command = {}; ///< shows how its container or pod is doing; empty on a host
+    std::string pod = {};            ///< its name; empty on other platforms
 };
 
 /// What Docker or Kubernetes reports of a node's container.
@@ -62,6 +64,10 @@ struct Container {
     std::string lost_on_stop{};         ///< why it must not be stopped: "its data is in an emptyDir"; empty: it may
     /// Command lines that delete its data for good and let it start empty; only on Kubernetes, and only if known.
     std::vector<std::string> discard_data{};
+    std::optional<std::uint64_t> memory_limit{}; ///< in bytes; nothing: it has none
+    /// The host name that Docker has made up for it. The node is named after it, and so is the directory of its data.
+    /// Empty if the container has a fixed host name, or the node a fixed name.
+    std::string random_host_name{};
 };
 
 /// Whether a node starts when its host boots.
@@ -112,6 +118,13 @@ public:
     /// Nothing for a node on a host, or while its pod does not exist.
     virtual std::optional<Container> container(std::string const& /*node*/, base::TimePoint /*deadline*/,
                                                base::Stop const& /*stop*/)
+    {
+        return std::nullopt;
+    }
+    /// The one that its pod belongs to, whether or not that exists just now. Nothing on other platforms, or if the pod
+    /// has none.
+    virtual std::optional<StatefulSet> stateful_set(std::string const& /*node*/, base::TimePoint /*deadline*/,
+                                                    base::Stop const& /*stop*/)
     {
         return std::nullopt;
     }

@@ -215,7 +215,7 @@ TEST_CASE("of a pod, the broker's container counts: its restarts, hook, probe an
     CHECK((crashing.restarts == 3 && crashing.backing_off && crashing.out_of_memory));
     CHECK((!crashing.drains_on_stop && !crashing.restarts_when_drained && crashing.lost_on_stop.empty()));
     CHECK(crashing.discard_data ==
-          Lines{"kubectl -n prod delete pvc data-mq-0 --wait=false", "kubectl -n prod delete pod mq-0"});
+          Lines{"kubectl -n prod delete pvc data-mq-0 --wait=false", "kubectl -n prod delete pod mq-0 --grace-period=1"});
 
     auto const with = [&](std::string const& spec) {
         pod.describe(PodText{.spec = spec}.json());

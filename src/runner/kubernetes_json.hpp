@@ -1,0 +1,23 @@
+#pragma once
+
+// Internal to src/runner.
+
+#include <nlohmann/json_fwd.hpp>
+
+#include <string>
+
+namespace rmqha::runner {
+
+/// The value at a JSON pointer such as "/spec/replicas"; null if there is none.
+nlohmann::json const& part_at(nlohmann::json const& object, char const* path);
+/// Empty if there is no text there.
+std::string text_at(nlohmann::json const& object, char const* path);
+/// The item of the list that has this name; null if there is none.
+nlohmann::json const& item_named(nlohmann::json const& list, std::string const& name);
+/// Of a pod or its template: the one with this name or, without a name, the one that kubectl exec takes. Null if there
+/// is none.
+nlohmann::json const& container_in(nlohmann::json const& pod, std::string const& name);
+/// The name of the volume that holds `path` in the container; empty if that lies in its own file system.
+std::string volume_at(nlohmann::json const& container, std::string const& path);
+
+} // namespace rmqha::runner
