@@ -59,6 +59,19 @@ private:
     bool m_within_line = false;
 };
 
+constexpr int k_input_lost = 97;
+
+/// Now and then `kubectl exec -i` ends a program's input before it has arrived, and dd would write an empty file. So
+/// the program starts only with all of it.
+Job with_checked_input(Job job)
+{
+    auto const script = fmt::format(
+        R"sh(in=$(cat; echo .); in=${{in%.}}; [ "$(printf %s "$in" | wc -c)" -eq {} ] || exit {}; printf %s "$in" | "$@")sh",
+        job.input.size(), k_input_lost);
+    job.argv.insert(job.argv.begin(), {"sh", "-c", script, "sh"});
+    return job;
+}
+
 /// Nodes in containers of docker, or in pods of Kubernetes.
 class ContainerRunner final : public Runner {
 public:
@@ -71,7 +84,18 @@ public:
 
     base::Finished run(std::string const& node, Job const& job, base::Stop const& stop) override
     {
-        return finish(m_tool->exec(node, addressed(node, job)), node, job, stop);
+        if (!m_pods || job.input.empty()) {
+            return finish(m_tool->exec(node, addressed(node, job)), node, job, stop);
+        }
+        constexpr int k_attempts = 5;
+        for (int attempt = 0; attempt < k_attempts; ++attempt) {
+            auto finished = finish(m_tool->exec(node, with_checked_input(addressed(node, job))), node, job, stop);
+            if (finished.status != k_input_lost) {
+                return finished;
+            }
+        }
+        throw Error(ExitCode::unavailable, fmt::format("{}: kubectl exec does not pass on its standard input", node),
+                    "The program was not run. Check the connection to Kubernetes, and try again.");
     }
 
     base::Finished run_offline(std::string const& node, Job const& job, base::Stop const& stop) override
@@ -159,7 +183,9 @@ public:
 
     std::string describe(std::string const& node, std::vector<std::string> const& argv) const override
     {
-        return typed(m_tool->exec(node, addressed(node, job_of(argv))));
+        auto job = job_of(argv);
+        job.input = argv.at(0) == "dd" ? "a file's text" : ""; // it stands at the end of a pipe, which needs -i
+        return typed(m_tool->exec(node, addressed(node, job)));
     }
 
     std::string describe(std::string const& node, Act act) const override
