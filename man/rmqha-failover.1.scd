@@ -549,6 +549,18 @@ A container that is restarted again and again counts as a node that failed to bo
 files of a stopped container through a temporary one. Kubernetes cannot keep a pod stopped: instead of *replace*,
 *recover* says which volume claim to delete, and instead of *cookie*, to correct the Secret.
 
+*recover* reads the pods' StatefulSet, claims and Services, and changes none of them. Where Kubernetes is the obstacle, it
+prints the _kubectl_ commands and exits with 1: for a set that was scaled down, for an OrderedReady set whose first pod waits
+for the others, for a pod that cannot start, for preStop hooks that wait for each other, and for the way to a single
+survivor and back. *monitor status*, *detect* and *diagnose* name the same obstacles. The Cluster Operator would undo most of
+those changes, so the commands pause it first, by the label _rabbitmq.com/pauseReconciliation_.
+
+If the nodes run as separate clusters, the one with the older data is kept, however few its nodes are; after *--lost*, it is
+the one that went on. If clients have left queues or messages in the other one, *--cluster* stops, and says how to save them.
+With Khepri, a node that came back empty can be a member and still have other users and queues; its cluster ID differs then,
+and it counts as a separate cluster.
+A step that fails in the same way twice, at least 10 seconds apart, is not tried again.
+
 *--cluster*
 	@help. If no node is running, those that stopped
 	last are started first, because the others need their data. With Khepri, all are started at once.
@@ -743,6 +755,12 @@ The causes have these codes:
 
 *NODE-LOST*
 	Other nodes lost contact with a node whose log is missing, or does not mention the event.
+
+*CONTAINER-REPLACED*
+	The same, but the node has a new pod or container since then. The log of the old one is gone.
+
+*POD-BLOCKED*
+	Kubernetes will not run a node's pod by itself; see *recover*.
 
 *NODE-STOPPED*
 	Other nodes lost contact with a node because it was shut down cleanly.

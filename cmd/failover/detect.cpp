@@ -1,9 +1,11 @@
 #include "cmd/cli/options.hpp"
+#include "cmd/cli/orchestrator.hpp"
 #include "cmd/failover/commands.hpp"
 #include "cmd/failover/detect_page.hpp"
 
 #include "base/event_log.hpp"
 #include "failover/event_text.hpp"
+#include "health/obstacles.hpp"
 #include "health/snapshots.hpp"
 #include "health/unreached.hpp"
 
@@ -48,7 +50,10 @@ void record_changes(Context& context, DetectReport const& report)
 ExitCode detect(Context& context, DetectOptions const& options)
 {
     auto const snapshot = health::take_snapshot(context, {.queues = false, .certificates = true});
+    auto const orchestrated =
+        health::lacks_a_node(snapshot) ? orchestrator_facts(context, orchestrator::Depth::set) : orchestrator::Facts{};
     if (snapshot.tunnel_failure) { // nothing was seen
+        warn_of_obstacles(context, orchestrated);
         fail_unless_reached(snapshot);
     }
     auto const& settings = context.settings();
@@ -58,6 +63,7 @@ ExitCode detect(Context& context, DetectOptions const& options)
                         .took = snapshot.took,
                         .detection = health::detect(snapshot),
                         .sightings = {}};
+    health::explain(report.detection, orchestrated, snapshot.reach);
     failover::SightingsFile file(failover::SightingsFile::path_for(settings.nodes));
     report.sightings =
         file.add(report.detection.nodes, snapshot.taken, context.clock.now() + k_lock_time, seen_up(report));

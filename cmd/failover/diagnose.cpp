@@ -1,4 +1,5 @@
 #include "cmd/cli/options.hpp"
+#include "cmd/cli/orchestrator.hpp"
 #include "cmd/cli/runner.hpp"
 #include "cmd/failover/commands.hpp"
 #include "cmd/failover/diagnose_page.hpp"
@@ -7,6 +8,7 @@
 #include "bundle/archive.hpp"
 #include "health/snapshots.hpp"
 #include "logs/diagnosis.hpp"
+#include "orchestrator/causes.hpp"
 
 #include <fmt/format.h>
 
@@ -23,7 +25,6 @@ using base::Error;
 using base::ExitCode;
 
 constexpr std::size_t k_default_rows = 50;
-constexpr base::milliseconds k_inspect_time = std::chrono::seconds(30);
 
 struct DiagnoseOptions {
     std::vector<std::string> logs;
@@ -50,23 +51,6 @@ std::optional<logs::Time> time_of(char const* option, std::string const& text, C
 }
 
 using Containers = std::map<std::string, runner::Container>;
-
-/// Of the nodes that run in one. One that cannot be inspected is left out: reading its log reports the problem.
-Containers containers_of(Context& context, runner::Runner& runner, std::vector<std::string> const& names)
-{
-    auto const deadline = std::min(context.deadline(base::milliseconds::max()), context.clock.now() + k_inspect_time);
-    Containers containers;
-    for (auto const& node : names) {
-        try {
-            if (auto container = runner.container(node, deadline, context.stop)) {
-                containers.emplace(node, std::move(*container));
-            }
-        } catch (Error const&) {
-            continue;
-        }
-    }
-    return containers;
-}
 
 /// Kubernetes keeps the logs of a pod's current and previous container only.
 void warn_of_restarts(Context& context, runner::Runner& runner, Containers const& containers)
@@ -211,7 +195,9 @@ ExitCode diagnose(Context& context, DiagnoseOptions const& options)
         return logs::diagnose(inputs, wanted,
                               {.deadline = context.deadline(base::milliseconds::max()), .stop = context.stop});
     };
-    auto const containers = runner ? containers_of(context, *runner, names) : Containers();
+    auto const orchestrated =
+        runner ? orchestrator_facts(context, orchestrator::Depth::containers) : orchestrator::Facts{};
+    auto const& containers = orchestrated.containers;
     auto diagnosis = diagnose(runner ? fetched_logs(*runner, names, containers, {}) : named_logs(options));
     if (runner && wanted.since && lacks_older(diagnosis, *wanted.since)) {
         // Rotated by logrotate, and by RabbitMQ itself.
@@ -219,6 +205,10 @@ ExitCode diagnose(Context& context, DiagnoseOptions const& options)
         drop_empty(diagnosis);
     }
     if (runner) {
+        orchestrator::explain(diagnosis.causes, orchestrated, context.clock.wall());
+        if (!orchestrated.gap.empty() && diagnosis.not_read() < diagnosis.logs.size()) {
+            context.console.warn("the state of the containers is not known: " + orchestrated.gap);
+        }
         health::make_typed(diagnosis.causes, health::reach_of(context));
         warn_of_restarts(context, *runner, containers);
     }

@@ -1,11 +1,13 @@
 #include "cmd/page/status.hpp"
 
 #include "cmd/cli/options.hpp"
+#include "cmd/cli/orchestrator.hpp"
 #include "cmd/cli/recent_logs.hpp"
 #include "cmd/cli/rules.hpp"
 #include "cmd/monitor/commands.hpp"
 #include "cmd/monitor/reports.hpp"
 
+#include "health/obstacles.hpp"
 #include "health/prometheus.hpp"
 #include "health/snapshots.hpp"
 #include "health/unreached.hpp"
@@ -71,11 +73,18 @@ Status status_of(Context& context, StatusOptions const& options)
                                         .names_causes = true,
                                         .certificates = true,
                                         .logs = options.no_logs ? health::LogSource{} : available_logs(context)});
+    auto const orchestrated = health::lacks_a_node(status.snapshot)
+                                  ? orchestrator_facts(context, orchestrator::Depth::set)
+                                  : orchestrator::Facts{};
+    if (why_not_reached(status.snapshot) || !orchestrated.containers.empty()) {
+        warn_of_obstacles(context, orchestrated);
+    }
     fail_unless_reached(status.snapshot);
 
     status.context = settings.context;
     status.score_min = rules.thresholds.cluster_health_min;
     status.findings = health::findings_of(status.snapshot, rules);
+    health::explain(status.findings, orchestrated, status.snapshot.reach);
     status.silenced = options.applies_silences ? health::silence(status.findings, rules.silences) : 0;
     status.score = health::score_of(status.snapshot, status.findings);
 

@@ -76,11 +76,8 @@ void add_different_clusters(Snapshot const& snapshot, std::vector<Finding>& out)
     out.push_back(
         {"VIEWS-DISAGREE", Severity::critical, "cluster",
          fmt::format("nodes belong to different clusters: {}", fmt::join(parts, "; ")),
-         separate.size() == 1
-             ? fmt::format("leave {} out if it belongs elsewhere, or let it join again, which deletes its own "
-                           "data: rmqha failover recover {}",
-                           *separate.begin(), shell_word(*separate.begin()))
-             : "leave out the nodes of other clusters, or join them to this one: rmqha cluster join NODE --to NODE",
+         "leave out the nodes that belong elsewhere. If some have lost their data, reset none by hand; this finds the "
+         "side that has the data: rmqha failover recover --cluster --dry-run",
          "different clusters"});
 }
 

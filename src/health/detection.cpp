@@ -210,12 +210,11 @@ private:
     void judge_partitioned(Detected& found) const
     {
         found.condition = Condition::partitioned;
-        auto const& name = found.node.label();
         if (is_cluster_of_its_own(found.node, m_snapshot)) {
             found.why = fmt::format("runs as a separate cluster from {}: {}", fmt::join(found.apart, ", "),
                                     knows_no_member(found.node) ? "it knows no other member" : "different cluster ID");
-            found.remedy =
-                fmt::format("rmqha failover recover {} (joins the cluster again, and loses its own data)", name);
+            found.remedy = "reset no node by hand; this finds the side that has the data: rmqha failover recover "
+                           "--cluster --dry-run";
             return;
         }
         found.why = fmt::format("does not see {}, and vice versa", fmt::join(found.apart, ", "));
@@ -287,8 +286,10 @@ std::vector<Gap> unknown_of(Snapshot const& snapshot)
             auto const why = node.amqp.by_tls_server ? node.amqp.reason : "only its peers report it as running";
             unknown.push_back({"NODE-UNREACHABLE", node.object(), why, {}});
         } else if (node.state == NodeState::running && !node.view && some_told) {
-            unknown.push_back(
-                {"VIEWS-DISAGREE", node.object(), "does not report which peers it sees: " + node.management.reason, {}});
+            unknown.push_back({"VIEWS-DISAGREE",
+                               node.object(),
+                               "does not report which peers it sees: " + node.management.reason,
+                               {}});
         }
     }
     return unknown;

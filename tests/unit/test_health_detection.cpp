@@ -5,8 +5,8 @@
 using namespace rmqha;
 using namespace std::chrono_literals;
 using Catch::Contains;
-using health::Condition;
 using health::Asked;
+using health::Condition;
 using health::NodeState;
 using Outcome = Asked::Outcome;
 
@@ -286,7 +286,7 @@ TEST_CASE("a node that runs as a separate cluster is no partition of the network
     snapshot.nodes[2].cluster_id = "other";
     auto const detection = health::detect(snapshot);
     CHECK_THAT(detection.nodes[2].why, Contains("runs as a separate cluster"));
-    CHECK_THAT(detection.nodes[2].remedy, Contains("rmqha failover recover r3@h3"));
+    CHECK_THAT(detection.nodes[2].remedy, Contains("rmqha failover recover --cluster --dry-run") && !Contains("r3@h3"));
     CHECK(detection.nodes[0].remedy.empty());
 }
 

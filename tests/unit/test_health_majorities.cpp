@@ -288,7 +288,7 @@ TEST_CASE("a node that runs as a cluster of its own is not blamed on the network
     brokers.set_view(1, {1, 2});
     brokers.set_view(2, {1, 2});
     brokers.set_view(3, {3}, {}, {3});
-    CHECK_THAT(brokers.only("VIEWS-DISAGREE").remedy, Catch::EndsWith("rmqha failover recover r3@h3"));
+    CHECK_THAT(brokers.only("VIEWS-DISAGREE").remedy, Catch::EndsWith("rmqha failover recover --cluster --dry-run"));
     for (auto const& node : health::detect(brokers.snapshot()).nodes) {
         CHECK_THAT(node.remedy, !Contains("network"));
     }

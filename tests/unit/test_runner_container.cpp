@@ -1,5 +1,6 @@
 #include "base/file.hpp"
 #include "base/stop.hpp"
+#include "orchestrator/facts.hpp"
 #include "runner/make.hpp"
 #include "runner/tool.hpp"
 #include "support/catch.hpp"
@@ -165,7 +166,9 @@ TEST_CASE("a node's pod is reached by kubectl, which starts it again by itself",
     StandIn const pod(
         {.tool = Containers::Tool::kubectl, .container = "rabbitmq", .pod = "x-{host}", .name_space = "mq"});
     pod.run({"cat"}, "in");
-    CHECK(pod.calls() == "kubectl[-n][mq][exec][-i][x-mq-0.mq-nodes.prod][-c][rabbitmq][--][cat]\n");
+    CHECK_THAT(pod.calls(),
+               Catch::StartsWith("kubectl[-n][mq][exec][-i][x-mq-0.mq-nodes.prod][-c][rabbitmq][--][sh]") &&
+                   Catch::EndsWith("[cat]\n"));
     CHECK(pod.state() == ProcessState::stopped); // nothing said: there is no such pod
     CHECK_THAT(pod.calls(), Contains("[get][pod][x-mq-0.mq-nodes.prod][--ignore-not-found][-o][json]"));
     pod.describe(PodText{}.json());
@@ -176,6 +179,21 @@ TEST_CASE("a node's pod is reached by kubectl, which starts it again by itself",
     CHECK(test::error_of([&] { pod.run_offline({"mv", "a", "b"}); }).code() == base::ExitCode::usage);
     pod.describe(PodText{.status = k_crash_loop}.json());
     CHECK_THAT(pod.act(Act::kill), Contains("[eval][erlang:halt(") && !Contains("[delete]"));
+}
+
+TEST_CASE("a program in a pod runs only with all its input, which kubectl may lose", "[runner]")
+{
+    StandIn const pod({.tool = Containers::Tool::kubectl});
+    test::TemporaryFolder const folder;
+    test::Variable const path{"PATH", folder.path().string() + ":" + base::environment("PATH").value_or("/bin")};
+    auto const install = [&](std::string const& middle) {
+        base::write_file(folder / "kubectl", "#!/bin/sh\nshift 4\n" + middle + "\nexec \"$@\"\n", 0700);
+    };
+    install(R"([ -e "$0.ran" ] || exec </dev/null; : >"$0.ran")");
+    CHECK(pod.run({"cat"}, "gr\u00fcn\n\n").output == "gr\u00fcn\n\n");
+    install("exec </dev/null");
+    CHECK_THROWS_WITH(pod.run({"cat"}, "text"), Contains("does not pass on its standard input"));
+    CHECK_THAT(pod.runner()->describe(k_pod_node, Lines{"dd", "of=file"}), Contains("exec -i "));
 }
 
 TEST_CASE("a pod that does not exist yet, or is being deleted, has not started", "[runner]")
@@ -214,8 +232,8 @@ TEST_CASE("of a pod, the broker's container counts: its restarts, hook, probe an
     auto const crashing = pod.container();
     CHECK((crashing.restarts == 3 && crashing.backing_off && crashing.out_of_memory));
     CHECK((!crashing.drains_on_stop && !crashing.restarts_when_drained && crashing.lost_on_stop.empty()));
-    CHECK(crashing.discard_data ==
-          Lines{"kubectl -n prod delete pvc data-mq-0 --wait=false", "kubectl -n prod delete pod mq-0 --grace-period=1"});
+    CHECK(crashing.discard_data == Lines{"kubectl -n prod delete pvc data-mq-0 --wait=false",
+                                         "kubectl -n prod delete pod mq-0 --grace-period=1"});
 
     auto const with = [&](std::string const& spec) {
         pod.describe(PodText{.spec = spec}.json());
@@ -226,6 +244,41 @@ TEST_CASE("of a pod, the broker's container counts: its restarts, hook, probe an
     CHECK_FALSE(with(R"("lifecycle": {"preStop": {"exec": {"command": ["rabbitmqctl", "stop"]}}})").drains_on_stop);
     CHECK(with(R"("livenessProbe": {"exec": {"command": ["curl", "127.0.0.1:15672"]}})").restarts_when_drained);
     CHECK_FALSE(with(R"("livenessProbe": {"tcpSocket": {"port": 25672}})").restarts_when_drained);
+}
+
+TEST_CASE("a container's memory limit is read, and a host name that Docker has made up", "[runner]")
+{
+    StandIn const pod({.tool = Containers::Tool::kubectl});
+    pod.describe(PodText{}.json());
+    CHECK_FALSE(pod.container().memory_limit);
+    auto const [quantity, bytes] = GENERATE(table<std::string, std::uint64_t>(
+        {{"2Gi", 2ULL << 30U}, {"1500M", 1'500'000'000}, {"1.5Gi", 3ULL << 29U}, {"1000000", 1'000'000}}));
+    pod.describe(PodText{.spec = R"("resources": {"limits": {"memory": ")" + quantity + "\"}}"}.json());
+    CHECK(pod.container().memory_limit == bytes);
+
+    StandIn const docker({.tool = Containers::Tool::docker});
+    auto const with = [&](std::string const& config) {
+        docker.describe(docker_state(
+            "running", R"("Id": "0123456789abcdef", "HostConfig": {"Memory": 4096}, "Config": {)" + config + "}"));
+        return docker.container();
+    };
+    CHECK(with(R"("Hostname": "0123456789ab")").random_host_name == "0123456789ab");
+    CHECK(with(R"("Hostname": "rabbitmq-one")").random_host_name.empty());
+    CHECK(
+        with(R"("Hostname": "0123456789ab", "Env": ["RABBITMQ_NODENAME=rabbit@localhost"])").random_host_name.empty());
+    CHECK(with("").memory_limit == 4096U);
+}
+
+TEST_CASE("without the right to read it, the StatefulSet is a gap", "[runner]")
+{
+    StandIn const pod({.tool = Containers::Tool::kubectl});
+    auto const collected = [&] {
+        return orchestrator::collect(*pod.runner(), {k_pod_node}, orchestrator::Depth::set, base::k_never,
+                                     base::Stop());
+    };
+    CHECK((!collected().set && collected().gap.empty())); // the pod belongs to none
+    pod.answer("", "Error from server (Forbidden): statefulsets.apps \"mq\" is forbidden", 1);
+    CHECK_THAT(collected().gap, Catch::Contains("is forbidden"));
 }
 
 TEST_CASE("a container or pod that would be lost by a stop is not stopped", "[runner]")

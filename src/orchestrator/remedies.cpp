@@ -1,0 +1,201 @@
+#include "orchestrator/remedies.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <set>
+
+namespace rmqha::orchestrator {
+namespace {
+
+using runner::StatefulSet;
+
+void append(Lines& lines, Lines const& more)
+{
+    lines.insert(lines.end(), more.begin(), more.end());
+}
+
+/// At each reconciliation the Operator sets the replicas, the pod template and the Services' selectors back. It does
+/// not know `ordinals`, so it would count its replicas from a changed start.
+Lines pause_operator(StatefulSet const& set)
+{
+    if (set.operator_cluster.empty()) {
+        return {};
+    }
+    return {fmt::format("{} label rabbitmqcluster {} rabbitmq.com/pauseReconciliation=true --overwrite", set.kubectl,
+                        set.operator_cluster)};
+}
+
+std::string wanting(StatefulSet const& set, std::set<int> const& ordinals)
+{
+    auto const first = *ordinals.begin();
+    auto const replicas = *ordinals.rbegin() - first + 1;
+    return first == set.first_ordinal
+               ? fmt::format("{} scale statefulset {} --replicas {}", set.kubectl, set.name, replicas)
+               : fmt::format(
+                     R"({} patch statefulset {} --type merge -p '{{"spec":{{"replicas":{},"ordinals":{{"start":{}}}}}}}')",
+                     set.kubectl, set.name, replicas, first);
+}
+
+/// `pod`: in JSON.
+std::string selecting(StatefulSet const& set, runner::ClientService const& service, std::string const& pod)
+{
+    return fmt::format(
+        R"({} patch service {} --type merge -p '{{"spec":{{"selector":{{"statefulset.kubernetes.io/pod-name":{}}}}}}}')",
+        set.kubectl, service.name, pod);
+}
+
+Lines in_pods(Facts const& facts, std::vector<std::string> const& nodes, char const* command)
+{
+    auto const& set = facts.set.value();
+    Lines lines;
+    for (auto const& node : nodes) {
+        lines.push_back(
+            fmt::format("{} exec {} -c {} -- {}", set.kubectl, facts.members.at(node).pod, set.container, command));
+    }
+    return lines;
+}
+
+std::set<int> all_ordinals(Facts const& facts)
+{
+    std::set<int> ordinals;
+    for (auto const& [node, member] : facts.members) {
+        ordinals.insert(member.ordinal);
+    }
+    return ordinals;
+}
+
+} // namespace
+
+Lines scale_up(Facts const& facts)
+{
+    auto const& set = facts.set.value();
+    auto ordinals = all_ordinals(facts);
+    if (set.replicas > 0) { // the context may lack a node
+        ordinals.insert({set.first_ordinal, set.first_ordinal + set.replicas - 1});
+    }
+    // The Operator refuses to scale down, except to 0; any other count was set behind its back, or while it is paused.
+    if (!set.operator_cluster.empty() && set.replicas == 0) {
+        return {fmt::format(R"({} patch rabbitmqcluster {} --type merge -p '{{"spec":{{"replicas":{}}}}}')",
+                            set.kubectl, set.operator_cluster, ordinals.size())};
+    }
+    return {wanting(set, ordinals)};
+}
+
+Lines make_parallel(Facts const& facts)
+{
+    auto const& set = facts.set.value();
+    auto lines = pause_operator(set);
+    append(lines, {fmt::format(R"({0} get statefulset {1} -o yaml | {0} patch --local -f - --type merge )"
+                               R"(-p '{{"spec":{{"podManagementPolicy":"Parallel"}}}}' -o yaml > {1}-parallel.yaml)",
+                               set.kubectl, set.name),
+                   fmt::format("{} replace --force --cascade=orphan -f {}-parallel.yaml", set.kubectl, set.name)});
+    return lines;
+}
+
+Lines end_hooks(Facts const& facts, std::vector<std::string> const& nodes)
+{
+    return in_pods(facts, nodes, "rabbitmqctl stop || true"); // it ends with the container, which may be gone already
+}
+
+Lines close_connections(Facts const& facts, std::vector<std::string> const& nodes)
+{
+    return in_pods(facts, nodes, "rabbitmqctl close_all_connections --global 'this node has lost its data'");
+}
+
+Lines send_clients_to(Facts const& facts, std::string const& node)
+{
+    auto const& set = facts.set.value();
+    auto const& pod = facts.members.at(node).pod;
+    auto lines = pause_operator(set);
+    for (auto const& service : set.services) {
+        if (service.only_pod != pod) {
+            lines.push_back(selecting(set, service, fmt::format(R"("{}")", pod)));
+        }
+    }
+    return lines;
+}
+
+Lines keep_only(Facts const& facts, std::vector<std::string> const& nodes)
+{
+    auto const& set = facts.set.value();
+    std::set<int> kept;
+    std::vector<std::string> others;
+    std::vector<std::string> pods;
+    for (auto const& [node, member] : facts.members) {
+        if (std::ranges::count(nodes, node) > 0) {
+            kept.insert(member.ordinal);
+        } else {
+            others.push_back(node);
+            pods.push_back(member.pod);
+        }
+    }
+    if (kept.empty() || pods.empty() || *kept.rbegin() - *kept.begin() + 1 != std::ssize(kept)) {
+        return {};
+    }
+    auto lines = pause_operator(set);
+    lines.push_back(wanting(set, kept));
+    if (set.hook_needs_peers) {
+        append(lines, end_hooks(facts, others));
+    }
+    // With OrderedReady, Kubernetes removes none while a pod that it wants is not ready.
+    lines.push_back(fmt::format("{} delete pod {} --ignore-not-found", set.kubectl, fmt::join(pods, " ")));
+    return lines;
+}
+
+Lines return_empty(Facts const& facts, std::vector<std::string> const& nodes)
+{
+    auto const& set = facts.set.value();
+    Lines lines;
+    std::vector<std::string> claims;
+    for (auto const& [node, member] : facts.members) {
+        if (std::ranges::count(nodes, node) == 0 && lines.empty()) {
+            lines = send_clients_to(facts, node);
+        } else if (std::ranges::count(nodes, node) > 0 && member.claim_age) {
+            claims.push_back(member.claim);
+        }
+    }
+    if (!claims.empty()) {
+        lines.push_back(fmt::format("{} delete pvc {}", set.kubectl, fmt::join(claims, " ")));
+    }
+    lines.push_back(wanting(set, all_ordinals(facts)));
+    return lines;
+}
+
+Lines send_clients_to_all(Facts const& facts)
+{
+    auto const& set = facts.set.value();
+    Lines lines;
+    for (auto const& service : set.services) {
+        if (!service.only_pod.empty()) {
+            lines.push_back(selecting(set, service, "null"));
+        }
+    }
+    return lines;
+}
+
+Lines resume_operator(Facts const& facts)
+{
+    auto const& set = facts.set.value();
+    if (set.operator_cluster.empty()) {
+        return {};
+    }
+    return {fmt::format("{} label rabbitmqcluster {} rabbitmq.com/pauseReconciliation-", set.kubectl,
+                        set.operator_cluster)};
+}
+
+std::string home_of_settings(Facts const& facts)
+{
+    auto const& set = facts.set.value();
+    return !set.operator_cluster.empty() ? "spec.rabbitmq.additionalConfig of RabbitmqCluster " + set.operator_cluster
+           : set.config_maps.empty()     ? ""
+                                         : fmt::format("ConfigMap {}", fmt::join(set.config_maps, " or "));
+}
+
+std::string shown(Lines const& lines)
+{
+    return lines.empty() ? "" : fmt::format("\n  {}", fmt::join(lines, "\n  "));
+}
+
+} // namespace rmqha::orchestrator
