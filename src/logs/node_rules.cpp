@@ -121,6 +121,19 @@ Causes node_silent(Case const& the_case)
     return causes;
 }
 
+/// Its container's log begins with a start after the loss: the log that would explain it went with the old container.
+void note_replacement(Cause& cause, std::vector<LogReport> const& logs)
+{
+    auto const log = std::ranges::find(logs, cause.nodes.front(), &LogReport::node);
+    if (log != logs.end() && log->container && log->from_start && log->first > cause.first) {
+        cause.code = "CONTAINER-REPLACED";
+        cause.certainty = Certainty::probable;
+        cause.summary = fmt::format("{} has a new pod or container since {}", log->node, moment_text(*log->first));
+        cause.remedy = "nothing, if it was restarted or updated on purpose; else see why it was replaced: " +
+                       log->container->status_command;
+    }
+}
+
 Causes node_lost(Case const& the_case)
 {
     Causes causes;
@@ -161,6 +174,9 @@ Causes node_lost(Case const& the_case)
         cause.remedy = has_log ? fmt::format("its log does not explain it; check its host and the network at {}",
                                              moment_text(losses.front()->first))
                                : fmt::format("to find out which, run this again with the log of {} as well", node);
+        if (!ticked) {
+            note_replacement(cause, logs);
+        }
         causes.push_back(std::move(cause));
     }
     return causes;

@@ -157,7 +157,9 @@ void Scanner::begin_message(Prefix const& prefix, std::string_view message)
 {
     end_message();
     // RabbitMQ 3.10 lists the feature flags before it logs its boot. They do not show that the node ran before.
-    if (!m_head.starts_with("Feature flags: ")) {
+    // Nor does a replica of a stream at the head of a log: the peers start it as soon as they can reach the node.
+    bool const is_early_replica = m_before.empty() && m_head.find("osiris") != std::string::npos;
+    if (!m_head.starts_with("Feature flags: ") && !is_early_replica) {
         m_before.assign(m_prefix, 0, m_stamp);
     }
     m_prefix = prefix.text;

@@ -49,6 +49,12 @@ public:
         return *this;
     }
 
+    Logs& in_containers()
+    {
+        m_container = logs::ContainerInfo{.status_command = "kubectl describe pod"};
+        return *this;
+    }
+
     logs::Diagnosis diagnose(logs::DiagnoseOptions const& options = {}) const
     {
         TemporaryFolder const folder;
@@ -56,7 +62,7 @@ public:
         for (auto const& [node, text] : m_texts) {
             auto const path = folder / (node + ".log");
             std::ofstream(path, std::ios::binary) << text;
-            inputs.push_back({path.string(), {}});
+            inputs.push_back({.path = path.string(), .node = {}, .container = m_container});
         }
         base::Stop const stop;
         return logs::diagnose(inputs, options, {.stop = stop});
@@ -64,6 +70,7 @@ public:
 
 private:
     std::map<std::string, std::string> m_texts;
+    std::optional<logs::ContainerInfo> m_container;
 };
 
 /// All logs of that folder.

@@ -254,6 +254,18 @@ TEST_CASE("a node that was stopped in order is told as that")
     CHECK(cause_of(logs).code == "NODE-STOPPED");
 }
 
+TEST_CASE("a new pod has not died, even if a stream's replica logs before its boot")
+{
+    Logs logs;
+    logs.add("a@h", 100, "node b@h down: connection_closed").add("a@h", 900, "node b@h up");
+    logs.add("b@h", 110, "events_1 [osiris_replica:handle_continue/2] osiris replica starting in epoch 2")
+        .add("b@h", 116, "Logging: configured log handlers are now ACTIVE", "notice")
+        .add("b@h", 118, " Starting RabbitMQ 4.3.6 on Erlang 27.3 [jit]")
+        .add("b@h", 121, "Server startup complete; 5 plugins started.");
+    CHECK(codes_of(logs.diagnose()) == Codes{"NODE-LOST"});
+    CHECK(codes_of(logs.in_containers().diagnose()) == Codes{"CONTAINER-REPLACED"});
+}
+
 TEST_CASE("a node that pauses because others are gone is told besides what became of them")
 {
     Logs logs;
