@@ -726,6 +726,16 @@ Rules:
 *AUDIT-NODE-CORES*
 	A node has a single CPU core.
 
+*AUDIT-CONTAINER-ORDER*
+	The StatefulSet is OrderedReady, and its readiness probe needs a booted node: after all pods have stopped, the first
+	waits for the others, which are not created. The rules on containers need *--runner-kind* _kubectl_ or _docker_.
+
+*AUDIT-CONTAINER-HOST-NAME*
+	A Docker container has no fixed host name, so its replacement would be a new, empty node.
+
+*AUDIT-CONTAINER-MEMORY*
+	A node's memory watermark is not below the memory limit of its container.
+
 *AUDIT-ZONE-UNKNOWN*
 	UNKNOWN: a node has no zone, or its sources disagree. SKIPPED if Kubernetes could not be asked.
 

@@ -1,17 +1,20 @@
-#include "audit/collect.hpp"
+#include "cmd/page/audit.hpp"
+
 #include "cmd/cli/environment_files.hpp"
 #include "cmd/cli/options.hpp"
+#include "cmd/cli/orchestrator.hpp"
 #include "cmd/cli/runner.hpp"
 #include "cmd/cli/zones.hpp"
 #include "cmd/monitor/commands.hpp"
 #include "cmd/monitor/reports.hpp"
-#include "cmd/page/audit.hpp"
-#include "session/connection.hpp"
 
+#include "audit/collect.hpp"
 #include "health/snapshots.hpp"
 #include "health/unreached.hpp"
 #include "maintenance/brokers.hpp"
+#include "orchestrator/remedies.hpp"
 #include "safety/zone_loss.hpp"
+#include "session/connection.hpp"
 #include "zones/round_trips.hpp"
 
 #include <algorithm>
@@ -93,10 +96,14 @@ Audit audit_of(Context& context, AuditOptions const& options)
     facts.environments = std::move(environments);
     facts.deep = static_cast<std::uint64_t>(settings.thresholds.queue_backlog_max.warning);
     facts.zones = zone_report(context, facts, options);
+    facts.orchestrator = orchestrator_facts(context, orchestrator::Depth::containers);
+    if (auto const home = facts.orchestrator.set ? home_of_settings(facts.orchestrator) : ""; !home.empty()) {
+        context.console.note("where a remedy says rabbitmq.conf, change " + home);
+    }
 
     audit.context = settings.context;
     audit.cluster = facts.snapshot.cluster_name;
-    audit.rules = audit::applicable_rules(audit.rules, facts.zones.layout);
+    audit.rules = audit::applicable_rules(audit.rules, facts);
     audit.findings = audit::findings_of(facts, audit.rules);
     audit.zones = std::move(facts.zones);
     audit.took = context.clock.now() - start;
@@ -105,7 +112,8 @@ Audit audit_of(Context& context, AuditOptions const& options)
 
 ExitCode run(Context& context, AuditOptions const& options)
 {
-    auto const audit = audit_of(context, options);    auto& console = context.console;
+    auto const audit = audit_of(context, options);
+    auto& console = context.console;
     switch (context.format()) {
     case output::Format::table:
         console.answer(audit_page(audit, console.layout()));

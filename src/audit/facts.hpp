@@ -4,6 +4,7 @@
 
 #include "health/snapshot.hpp"
 #include "management/users.hpp"
+#include "orchestrator/facts.hpp"
 #include "policy/targets.hpp"
 #include "zones/report.hpp"
 
@@ -58,6 +59,7 @@ struct Facts {
     std::vector<Environment> environments;
     std::uint64_t deep = 1000; ///< messages from which on a queue is deep: queue_backlog_max
     zones::Report zones{};
+    orchestrator::Facts orchestrator{};
 };
 
 } // namespace rmqha::audit

@@ -68,6 +68,10 @@ Findings disk_limit(Facts const& facts);
 Findings version_ended(Facts const& facts);
 Findings few_cores(Facts const& facts);
 
+Findings container_order(Facts const& facts);
+Findings container_host_name(Facts const& facts);
+Findings container_memory(Facts const& facts);
+
 Findings zone_unknown(Facts const& facts);
 Findings zone_cluster(Facts const& facts);
 Findings zone_queues(Facts const& facts);

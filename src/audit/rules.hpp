@@ -42,6 +42,8 @@ inline constexpr char const* k_zone_round_trip = "AUDIT-ZONE-ROUND-TRIP";
 
 /// Without the rules on zones if the cluster has none: it has not passed them. Pure.
 std::vector<Rule> applicable_rules(std::vector<Rule> chosen, zones::Layout const& layout);
+/// The same, and without the rules on containers if the nodes run on hosts.
+std::vector<Rule> applicable_rules(std::vector<Rule> chosen, Facts const& facts);
 
 /// What these rules find, the worst first. What could not be asked is UNKNOWN, what this broker does not tell is
 /// SKIPPED; a rule that says nothing has looked and found nothing. Pure.

@@ -16,7 +16,7 @@ cmd::Audit audit_of(audit::Facts const& facts)
     audit.context = "prod";
     audit.cluster = "big";
     audit.took = 42ms;
-    audit.rules = audit::applicable_rules(audit::rules_without({"AUDIT-PREFETCH"}), facts.zones.layout);
+    audit.rules = audit::applicable_rules(audit::rules_without({"AUDIT-PREFETCH"}), facts);
     audit.left_out = {"AUDIT-PREFETCH"};
     audit.findings = audit::findings_of(facts, audit.rules);
     return audit;

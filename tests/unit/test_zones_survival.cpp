@@ -84,7 +84,7 @@ TEST_CASE("the audit names the queues that depend on a zone, and has no zone rul
     facts.hidden_vhosts = std::set<std::string>{"shop"};
     CHECK(test::verdict(audited(facts), "AUDIT-ZONE-UNREPLICATED") == health::Severity::unknown);
     CHECK(test::judged(audited(test::zone_facts({"a1", "a2", "b1"})), "AUDIT-ZONE-CLUSTER").size() == 1);
-    CHECK(audit::applicable_rules(audit::rules(), {}).size() == audit::rules().size() - 5);
+    CHECK(audit::applicable_rules(audit::rules(), zones::Layout{}).size() == audit::rules().size() - 5);
 }
 
 TEST_CASE("round trips are measured on a host that can be reached, and judged by the slowest", "[zones]")
