@@ -6,6 +6,8 @@
 
 #include <fmt/format.h>
 
+#include <map>
+
 namespace rmqha::procedure {
 namespace {
 
@@ -101,7 +103,9 @@ private:
             throw;
         } catch (base::Error const& error) {
             problem = error.what();
-            if (!step.finishing && ++m_failures >= m_world.attempts) {
+            auto const now = m_world.clock.now();
+            bool const lasts = now - m_first_seen.try_emplace(problem, now).first->second >= k_passing_failure;
+            if (!step.finishing && (++m_failures >= m_world.attempts || lasts)) {
                 write_end(step, problem);
                 throw;
             }
@@ -164,8 +168,9 @@ private:
 
     Work& m_work;
     World const& m_world;
-    std::optional<Step> m_agreed; ///< the last step with a loss that was agreed to
-    int m_failures = 0;           ///< one after the other
+    std::optional<Step> m_agreed;                        ///< the last step with a loss that was agreed to
+    int m_failures = 0;                                  ///< one after the other
+    std::map<std::string, base::TimePoint> m_first_seen; ///< of each problem
     Outcome m_outcome;
 };
 

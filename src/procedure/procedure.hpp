@@ -33,6 +33,9 @@ struct World {
     std::function<void()> restore = {};
 };
 
+/// A step that fails in the same way again after this time is not tried a third time.
+inline constexpr std::chrono::seconds k_passing_failure{10};
+
 struct Taken {
     Step step;
     std::string problem = {}; ///< why it failed, of a finishing one; else empty

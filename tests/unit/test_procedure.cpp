@@ -182,6 +182,18 @@ TEST_CASE("a step that fails is tried as often as the world has it, and left whe
     CHECK(procedure::run(finishing, scene.world()).taken.front().problem == "not now");
 }
 
+TEST_CASE("a failure that lasts is not tried a third time", "[procedure]")
+{
+    WorkScene scene;
+    ScriptedWork work({step_of("join"), step_of("join"), step_of("join")});
+    work.fails = 3;
+    auto world = scene.world();
+    world.attempts = 5;
+    world.begins = [&scene](Step const& /*step*/) { scene.clock.advance(procedure::k_passing_failure); };
+    CHECK_THROWS_WITH(procedure::run(work, world), Contains("not now"));
+    CHECK(work.taken.size() == 2);
+}
+
 TEST_CASE("what is in doubt after a step ends the work", "[procedure]")
 {
     WorkScene scene;
