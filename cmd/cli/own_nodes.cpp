@@ -2,9 +2,11 @@
 
 #include "cmd/cli/command.hpp"
 #include "cmd/cli/node_naming.hpp"
+#include "cmd/cli/orchestrator.hpp"
 #include "cmd/cli/runner.hpp"
 
 #include "config/configuration.hpp"
+#include "orchestrator/obstacles.hpp"
 
 #include <fmt/format.h>
 
@@ -51,6 +53,13 @@ void require_own_nodes(Context& context, runner::Runner& runner, maintenance::Pr
 {
     if (runs_local_cluster(context)) { // its addresses and its processes are in the same manifest
         return;
+    }
+    if (runs_in_pods(context)) {
+        proof = proof == maintenance::Proof::some ? maintenance::Proof::one : proof;
+    } else if (auto const renamed = obstacles_in(orchestrator_facts(context, orchestrator::Depth::containers));
+               !renamed.empty()) {
+        throw base::Error(base::ExitCode::no, fmt::format("{}: {}", renamed.front().node, renamed.front().reason),
+                          "Nothing was changed. Remedy: " + renamed.front().remedy);
     }
     health::Snapshot snapshot;
     auto const ask = [&] {

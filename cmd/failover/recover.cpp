@@ -6,6 +6,7 @@
 #include "cmd/page/steps.hpp"
 
 #include "base/error.hpp"
+#include "base/shell.hpp"
 #include "maintenance/step_costs.hpp"
 #include "output/text.hpp"
 #include "recover/given_up.hpp"
@@ -47,6 +48,9 @@ ExitCode answer(Context& context, RecoveryReport report, std::vector<std::string
     constexpr std::size_t k_most_doubts = 3;
     for (std::size_t i = 0; !report.stuck && i < std::min(doubts.size(), k_most_doubts); ++i) {
         context.console.warn(doubts[i]);
+    }
+    if (!report.facts.orchestrator.gap.empty()) {
+        context.console.warn("what Kubernetes wants of the pods is not known: " + report.facts.orchestrator.gap);
     }
     report.has_doubts = !doubts.empty();
     report.given_up = recover::given_up_nodes(report.facts);
@@ -173,6 +177,12 @@ ExitCode recover_nodes(Context& context, RecoverOptions const& options)
                    .seen = known.serving},
         .what = "cluster " + cluster_label(context.settings()),
         .backup = !options.no_backup};
+    auto const& context_name = context.settings().context; // without it, --node would not use its login
+    for (std::size_t i = 0; i < known.names.size(); ++i) {
+        request.wanted.node_options[known.names[i]] =
+            (context_name.empty() ? "" : "--context " + base::shell_word(context_name) + " ") + "--node " +
+            base::shell_word(config::to_text(context.settings().nodes.at(i)));
+    }
     request.what = options.node.empty() ? request.what : request.wanted.node;
     for (auto const& word : options.lost) {
         auto const name = word.find('@') == std::string::npos ? known_or_new_node(context, known.names, word) : word;

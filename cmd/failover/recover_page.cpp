@@ -4,6 +4,7 @@
 
 #include "base/units.hpp"
 #include "output/json.hpp"
+#include "recover/pod_decision.hpp"
 #include "runner/tool.hpp"
 
 #include <fmt/format.h>
@@ -44,15 +45,24 @@ std::string emptied_note(std::vector<recover::ReplicaGroup> const& queues)
     for (auto const& queue : queues) {
         text += fmt::format("  {}, on {}\n", recover::label_of(queue), queue.members.front().node);
     }
-    return text.empty() ? "" : "These had their only replica on a node that came back without its data,\nand have lost their messages:\n" + text + "\n";
+    return text.empty() ? ""
+                        : "These had their only replica on a node that came back without its data,\nand have lost "
+                          "their messages:\n" +
+                              text + "\n";
 }
 
-std::string given_up_note(std::vector<std::string> const& names)
+std::string given_up_note(std::vector<std::string> const& names, recover::Facts const& facts)
 {
+    if (!names.empty() && facts.orchestrator.set) {
+        return fmt::format("Given up: {}\nNever start these with their old volumes. To bring them back empty: rmqha "
+                           "failover recover --cluster\n\n",
+                           fmt::join(names, ", "));
+    }
     return names.empty() ? ""
                          : fmt::format("Given up: {}\nNever start these with their old data: disable their services, "
                                        "or wipe their disks.\nTo bring one back empty: rmqha failover recover NODE\nTo "
-                                       "get back to full strength, name the survivors and the new hosts in the\ncluster's file: rmqha cluster form FILE\n\n",
+                                       "get back to full strength, name the survivors and the new hosts in "
+                                       "the\ncluster's file: rmqha cluster form FILE\n\n",
                                        fmt::join(names, ", "));
 }
 
@@ -107,11 +117,16 @@ std::string recovery_page(RecoveryReport const& report)
     if (!report.complete) {
         return text + "What each queue loses is known only when the survivors are running; rmqha then asks again.\n";
     }
-    text += report.dry_run && !report.entries.empty() ? "" : given_up_note(report.given_up);
+    text += report.dry_run && !report.entries.empty() ? "" : given_up_note(report.given_up, report.facts);
+    text += report.given_up.empty() && report.waits.empty() ? recover::left_to_undo(report.facts) : "";
     auto const* const nothing = report.has_doubts ? "needs no recovery: nothing to do, but see rmqha monitor check"
                                                   : "is healthy: nothing to do";
+    auto const* const foreseen = !report.facts.orchestrator.gap.empty()
+                                     ? "needs nothing else, if Kubernetes runs its pods"
+                                 : !report.waits.empty() ? "needs nothing else, if these waits end"
+                                                         : "would be healthy after this";
     auto const* const end = report.entries.empty() && report.waits.empty() ? nothing
-                            : report.dry_run                               ? "would be healthy after this"
+                            : report.dry_run                               ? foreseen
                                                                            : "has recovered";
     return text + fmt::format("{} {}\n", report.what, end);
 }

@@ -109,18 +109,23 @@ IdentityVerdict judge_identity(health::Snapshot const& snapshot, std::vector<Hos
     bool proven = false;
     bool serves = false;
     HostAnswer const* silent = nullptr;
+    std::optional<IdentityVerdict> foreign;
     for (std::size_t i = 0; i < answers.size(); ++i) {
         auto const& answer = answers[i];
         auto const node = i < snapshot.nodes.size() ? snapshot.nodes[i] : health::Node{};
         if (answer.identity) {
             if (auto reason = contradiction(snapshot, node, answer); !reason.empty()) {
-                return {.kind = IdentityKind::foreign, .node = answer.node, .reason = std::move(reason)};
+                foreign = foreign.value_or(IdentityVerdict{IdentityKind::foreign, answer.node, std::move(reason)});
+                continue;
             }
             proven = proven || (reports_identity(node) && (node.uptime || !answer.identity->cluster_id.empty()));
             serves = serves || !answer.identity->cluster_id.empty();
         } else if (silent == nullptr && reports_identity(node) && (answer.process_runs || proof == Proof::each)) {
             silent = &answer;
         }
+    }
+    if (foreign && (proof != Proof::one || !proven)) {
+        return *foreign;
     }
     if (silent != nullptr && (proof == Proof::each || !proven)) {
         return {.kind = IdentityKind::silent, .node = silent->node, .reason = silent->problem};

@@ -37,6 +37,7 @@ struct HostAnswer {
 enum class Proof {
     some, ///< enough for work with RabbitMQ's tools, which only reach a node of that name
     each, ///< for signals, which reach whatever runs there
+    one,  ///< for the pods of one namespace: one proves the way to all, and another may have come back empty
 };
 
 struct IdentityVerdict {

@@ -24,7 +24,7 @@ using GroupKind = ReplicaGroup::Kind;
 /// is in Base64, because the tool recodes text and prints log lines in between.
 constexpr auto* k_census = R"erl(
 Nodes = [binary_to_atom(N, utf8) || N <- binary:split(_1, <<",">>, [global])],
-Deep = _2 == <<"positions">>,
+Contents = _2 == <<"contents">>, Deep = Contents orelse _2 == <<"positions">>,
 Call = fun(N, M, F, A) -> true = lists:member(N, Nodes), rpc:call(N, M, F, A, 5000) end,
 Or = fun(Default, F) -> try F() catch _:_ -> Default end end,
 Raft = maps:from_list([{N, Or(unknown, fun() ->
@@ -44,7 +44,8 @@ Member = fun(Name, N) -> case maps:get(N, Raft, unknown) of
     unknown -> #{node => N, state => unknown};
     #{Name := {_, follower, promotable}} -> (Position(Name, N))#{node => N, state => syncing};
     #{Name := Row} -> (Position(Name, N))#{node => N, state => element(2, Row)};
-    _ -> #{node => N, state => stopped} end end,
+    _ -> #{node => N, state => stopped,
+           lost => Or(false, fun() -> Call(N, ra_directory, uid_of, [quorum_queues, Name]) == undefined end)} end end,
 Group = fun(Kind, Name) ->
     [#{kind => Kind, members => Or([], fun() ->
          {ok, Ids, _} = ra:members({local, {Name, Host}}, 5000), [Member(Name, N) || {_, N} <- Ids] end)}
@@ -75,14 +76,16 @@ Size = fun(Q, Key) -> case lists:keyfind(Key, 1, amqqueue:get_arguments(Q)) of
     {_, _, Count} when is_integer(Count), Count > 0 -> Count; _ -> null end end,
 Queue = fun(Q) ->
     {resource, VHost, _, Name} = amqqueue:get_name(Q),
-    Homed = Deep orelse (_2 == <<"homes">> andalso amqqueue:is_durable(Q) andalso amqqueue:get_exclusive_owner(Q) == none),
+    Homed = _2 == <<"positions">> orelse (_2 /= <<"states">> andalso amqqueue:is_durable(Q) andalso amqqueue:get_exclusive_owner(Q) == none),
     Shape = case {amqqueue:get_type(Q), amqqueue:get_pid(Q), amqqueue:get_type_state(Q)} of
         {rabbit_quorum_queue, {Ra, _}, #{nodes := Homes}} ->
             [#{kind => quorum, size => Size(Q, <<"x-quorum-initial-group-size">>),
                members => [Member(Ra, N) || N <- if is_map(Homes) -> maps:keys(Homes); true -> Homes end]}];
         {rabbit_stream_queue, _, Stream} ->
             [#{kind => stream, size => Size(Q, <<"x-initial-cluster-size">>), members => Replicas(Stream)}];
-        {_, Pid, _} when Homed, is_pid(Pid) -> [#{kind => classic, members => [#{node => node(Pid), state => unknown}]}];
+        {_, Pid, _} when Homed, is_pid(Pid) -> [#{kind => classic, members => [#{node => node(Pid), state => unknown,
+            messages => Or(null, fun() -> true = Contents,
+                [{messages, Count}] = Call(node(Pid), rabbit_amqqueue, info, [Q, [messages]]), Count end)}]}];
         _ -> [] end,
     [Fields#{vhost => VHost, name => Name} || Fields <- Shape] end,
 Serves = rabbit:is_running(),
@@ -119,6 +122,7 @@ Replica replica_in(nlohmann::json const& member)
     if (auto const messages = member.find("messages"); messages != member.end() && messages->is_number_unsigned()) {
         replica.messages = messages->get<std::uint64_t>();
     }
+    replica.is_lost = member.value("lost", false);
     replica.pending = member.value("pending", std::uint64_t{0});
     return replica;
 }
@@ -167,7 +171,7 @@ std::string label_of(ReplicaGroup const& group)
 
 std::vector<std::string> census_command(std::vector<std::string> const& nodes, CensusDepth depth)
 {
-    constexpr std::array k_depths{"states", "homes", "positions"};
+    constexpr std::array k_depths{"states", "homes", "positions", "contents"};
     return eval_command(k_census,
                         {fmt::format("{}", fmt::join(nodes, ",")), k_depths.at(static_cast<std::size_t>(depth))});
 }

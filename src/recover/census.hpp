@@ -28,6 +28,7 @@ struct Replica {
     base::Told<std::pair<std::uint64_t, std::uint64_t>> position{};
     base::Told<std::uint64_t> messages{};
     std::uint64_t pending = 0; ///< log entries that `messages` does not count yet, as after a crash
+    bool is_lost = false;      ///< its node has no data of it, and so cannot start it
 };
 
 /// Something that needs a majority of its members, or a classic queue with its one.
@@ -64,6 +65,7 @@ enum class CensusDepth {
     states,
     homes,     ///< also durable classic queues
     positions, ///< all classic queues, and the position and messages of each member: a call for each
+    contents,  ///< durable queues only, with the messages of classic ones too
 };
 
 /// The command that asks `nodes`, all from the node that it is run for. Pure.

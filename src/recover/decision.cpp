@@ -1,7 +1,9 @@
 #include "recover/decision.hpp"
 
 #include "recover/given_up.hpp"
+#include "recover/pod_decision.hpp"
 #include "recover/replica_decision.hpp"
+#include "recover/sides.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -186,14 +188,15 @@ std::optional<Stuck> stuck_at_wiped_majority(Facts const& facts)
 {
     Words wiped;
     for (auto const& node : facts.nodes) {
-        if (node.is_wiped() && node.members.empty()) {
+        bool const is_new_pod =
+            facts.orchestrator.member(node.name) != nullptr && !node.serves && node.life.began_empty;
+        if ((node.is_wiped() || is_new_pod) && node.members.empty()) {
             wiped.push_back(node.name);
         }
     }
-    auto const has_khepri = [](Node const& node) { // Mnesia records who outlived a node
-        auto const flag = node.feature_flags.find("khepri_db");
-        return node.serves ? flag != node.feature_flags.end() && flag->second && node.members.size() > 1
-                           : node.has_data || node.process == ProcessState::running;
+    auto const has_khepri = [&wiped](Node const& node) { // Mnesia records who outlived a node
+        return node.serves ? node.uses_khepri() && node.members.size() > 1
+                           : !contains(wiped, node.name) && (node.has_data || node.process == ProcessState::running);
     };
     bool const may_be_mnesia = std::ranges::any_of(facts.nodes, [](Node const& node) {
         return !node.serves && (node.outlived_by || !node.no_database.empty());
@@ -201,12 +204,16 @@ std::optional<Stuck> stuck_at_wiped_majority(Facts const& facts)
     if (2 * wiped.size() < facts.nodes.size() || may_be_mnesia || std::ranges::none_of(facts.nodes, has_khepri)) {
         return std::nullopt;
     }
-    return Stuck{wiped.front(),
-                 fmt::format("it has no data in {}, and the cluster has no majority that an empty node could join",
-                             facts.node(wiped.front()).places.data),
-                 fmt::format("If the data is elsewhere, start the nodes yourself. If it is gone, go on without it: rmqha "
-                             "failover recover --lost {}\nThen bring the nodes back empty: rmqha failover recover --cluster",
-                             fmt::join(wiped, " "))};
+    if (facts.orchestrator.set) {
+        return without_emptied(facts, wiped, "has lost its data, and the cluster has no majority that it could join");
+    }
+    return Stuck{
+        wiped.front(),
+        fmt::format("it has no data in {}, and the cluster has no majority that an empty node could join",
+                    facts.node(wiped.front()).places.data),
+        fmt::format("If the data is elsewhere, start the nodes yourself. If it is gone, go on without it: rmqha "
+                    "failover recover --lost {}\nThen bring the nodes back empty: rmqha failover recover --cluster",
+                    fmt::join(wiped, " "))};
 }
 
 /// For nodes none of which was given up. Done: they need nothing more.
@@ -219,6 +226,9 @@ Decision step_for_nodes(Facts const& facts, Wanted const& wanted, Tried const& t
         }
     }
     if (auto const stuck = tried.renewed.empty() ? stuck_at_wiped_majority(facts) : std::nullopt) {
+        return *stuck;
+    }
+    if (auto const stuck = stuck_at_obstacle(facts, wanted)) {
         return *stuck;
     }
     if (facts.nodes.size() > 1 && facts.serving(node).empty()) {
@@ -252,6 +262,17 @@ Decision step_for_all(Facts const& facts, Wanted const& wanted, Tried const& tri
     if (cluster.nodes.empty()) {
         return Stuck{names.front(), "the nodes have given each other up: they are separate clusters now",
                      "Name only the nodes of one of them (--node)."};
+    }
+    // A node that was given up and runs with its old data is no side: step_for_returning() replaces it.
+    auto const old = [&](std::string const& name) {
+        return facts.missing({name}).empty() && std::ranges::any_of(facts.node(name).members, [&](auto const& member) {
+                   return cluster.missing({member}).empty();
+               });
+    };
+    if (auto const decision = std::ranges::none_of(names, old) && is_divided(facts)
+                                  ? step_for_sides(facts, wanted, tried)
+                                  : std::nullopt) {
+        return *decision;
     }
     if (!contains(names, wanted.node)) {
         if (auto decision = step_for_nodes(cluster, wanted, tried); !std::holds_alternative<Done>(decision)) {

@@ -27,6 +27,7 @@ struct Wanted {
     /// Nodes that were seen to take clients, or to run by their peers' word: whatever their hosts do not tell, they are
     /// neither dead nor lost.
     std::set<std::string> seen = {};
+    std::map<std::string, std::string> node_options = {}; ///< for remedies: what makes a command ask each node alone
 };
 
 /// What has been done about it so far.
@@ -40,6 +41,7 @@ struct Tried {
     /// there.
     std::set<std::string> renewed;
     std::map<std::pair<std::string, std::string>, int> counts; ///< of the steps that this very process has taken
+    std::map<std::pair<std::string, std::string>, std::string> failing{}; ///< steps that fail again, and why
 
     void add(std::string const& code, std::string const& node, std::optional<logs::Time> booted);
     bool contains(std::string const& code, std::string const& node) const { return steps.contains({code, node}); }
@@ -60,6 +62,8 @@ bool needs_census(Facts const& facts, Wanted const& wanted, Tried const& tried);
 Decision step_for_node(Facts const& facts, std::string const& node, Tried const& tried);
 /// For a node whose data is of no use, for this reason: a new member begins in its place.
 Decision step_to_replace(Facts const& facts, Node const& node, Tried const& tried, std::string const& why);
+/// For a node that serves in another cluster than `peer`: it joins that one, and loses its own data.
+Decision step_to_join(Facts const& facts, Node const& node, Node const& peer, Tried const& tried);
 /// For nodes that see each other again after a partition, each side with its own metadata. Nothing: none reports one.
 std::optional<Decision> step_for_partition(Facts const& facts, Wanted const& wanted, Tried const& tried);
 /// For nodes that were given up, once the others need nothing more: they return empty, one by one.

@@ -10,6 +10,12 @@ bool contains(std::vector<std::string> const& names, std::string const& name)
     return std::ranges::find(names, name) != names.end();
 }
 
+bool Node::uses_khepri() const
+{
+    auto const flag = feature_flags.find("khepri_db");
+    return flag != feature_flags.end() && flag->second;
+}
+
 bool Node::is_wiped() const
 {
     return unreached.empty() && process == runner::ProcessState::stopped && !has_data && no_database.empty();

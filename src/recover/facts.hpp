@@ -1,6 +1,7 @@
 #pragma once
 
 #include "base/told.hpp"
+#include "orchestrator/facts.hpp"
 #include "recover/census.hpp"
 #include "recover/life.hpp"
 #include "runner/runner.hpp"
@@ -53,13 +54,19 @@ struct Node {
     std::vector<std::string> gave_up;           ///< nodes that it went on without: see given_up.hpp
     std::optional<runner::Container> container; ///< nothing on a host
     bool crash_loop = false;                    ///< its container exits whenever it is restarted
-    /// By its host's clock: of its record of given-up nodes; of its database, if it serves although it was given up.
+    /// By its host's clock: of its record of given-up nodes; of its database, if it serves although it was given up,
+    /// or the nodes are not all one cluster.
     base::Told<std::chrono::seconds> record_age{};
     base::Told<std::chrono::seconds> data_age{};
     bool may_have_mirrors = false; ///< of classic queues, on its disk; looked for by a rescue while it does not serve
+    /// The durable queues of its cluster; asked of one node of each while the nodes are not all one cluster.
+    base::Told<std::vector<ReplicaGroup>> queues{};
+    base::Told<std::string> cluster_id{}; ///< in its own copy of Khepri; asked while all members of its cluster run
 
     /// It does not run, and is known to have no data.
     bool is_wiped() const;
+    /// By its own account, so only when it serves.
+    bool uses_khepri() const;
 };
 
 struct Facts {
@@ -68,6 +75,7 @@ struct Facts {
     base::Told<Census> census = {}; ///< taken when the nodes are up
     std::string no_census = {};     ///< why it could not be taken
     bool settled = false;           ///< the cluster has had the time to mend what it mends by itself
+    orchestrator::Facts orchestrator = {};
 
     Node const& node(std::string const& name) const; ///< throws std::out_of_range
     Node& node(std::string const& name);

@@ -19,6 +19,8 @@ void add(std::vector<std::string>& names, std::string const& name)
 
 void serve_alone(Node& node)
 {
+    node.queues.reset();
+    node.cluster_id.reset();
     node.process = ProcessState::running;
     node.life = {.booted = node.life.booted, .state = Life::State::serves, .trouble = {}, .refused = {}};
     node.serves = true;
@@ -51,6 +53,7 @@ void join_groups(Facts& facts, std::string const& node, std::function<bool(Repli
 void serve_with_peers(Facts& facts, Node& node)
 {
     auto const outside = given_up_nodes(facts);
+    facts.orchestrator.members.erase(node.name); // its pod is no longer in the way
     serve_alone(node);
     for (auto& group : facts.census->groups) {
         for (auto& member : group.members) {

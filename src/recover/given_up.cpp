@@ -45,8 +45,7 @@ std::vector<std::string> given_up_nodes(Facts const& facts)
 
 base::Told<bool> has_old_data(Facts const& facts, Node const& member)
 {
-    auto const khepri = member.feature_flags.find("khepri_db");
-    if (khepri != member.feature_flags.end() && khepri->second) {
+    if (member.uses_khepri()) {
         return false;
     }
     base::Told<bool> is_old = false;

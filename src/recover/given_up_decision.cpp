@@ -1,5 +1,6 @@
 #include "recover/decision.hpp"
 #include "recover/given_up.hpp"
+#include "recover/pod_decision.hpp"
 
 #include <fmt/format.h>
 
@@ -11,11 +12,19 @@ namespace {
 using runner::ProcessState;
 using Words = std::vector<std::string>;
 
+/// Whether its data is younger than the record that gave it up.
+bool has_new_data(Facts const& facts, Node const& node)
+{
+    return node.data_age && std::ranges::any_of(facts.nodes, [&](Node const& survivor) {
+               return contains(survivor.gave_up, node.name) && survivor.record_age > *node.data_age;
+           });
+}
+
 /// Whether a node that was given up may be running with what it had then.
-bool runs_with_old_data(Node const& node, Tried const& tried)
+bool runs_with_old_data(Facts const& facts, Node const& node, Tried const& tried)
 {
     return node.unreached.empty() && node.process != ProcessState::stopped && !tried.renewed.contains(node.name) &&
-           node.members != Words{node.name};
+           node.members != Words{node.name} && !has_new_data(facts, node);
 }
 
 /// For a node that was given up: it returns empty. `cluster` has the nodes that were not.
@@ -26,8 +35,8 @@ Decision step_for_given_up(Facts cluster, Node const& node, Tried const& tried)
                      "Recover the whole cluster: rmqha failover recover --cluster"};
     }
     cluster.nodes.push_back(node);
-    if (node.unreached.empty() && !tried.renewed.contains(node.name)) {
-        if (runs_with_old_data(node, tried) || node.has_data) {
+    if (node.unreached.empty() && !tried.renewed.contains(node.name) && !has_new_data(cluster, node)) {
+        if (runs_with_old_data(cluster, node, tried) || node.has_data) {
             return step_to_replace(cluster, node, tried,
                                    "it was removed with --lost, so its data must be reset before it rejoins");
         }
@@ -70,7 +79,8 @@ Decision step_for_returning(Facts const& facts, Wanted const& wanted, Tried cons
     std::vector<Node const*> returning;
     for (auto const& node : facts.nodes) {
         bool const meant = wanted.node.empty() ? node.unreached.empty() : node.name == wanted.node;
-        if (contains(names, node.name) && !meant && runs_with_old_data(node, tried) && !cluster.serving().empty()) {
+        if (contains(names, node.name) && !meant && runs_with_old_data(facts, node, tried) &&
+            !cluster.serving().empty()) {
             return Stuck{node.name, "it was given up, but is running with its old data",
                          "Stop it at once. To bring it back empty: rmqha failover recover --cluster"};
         }
@@ -79,9 +89,12 @@ Decision step_for_returning(Facts const& facts, Wanted const& wanted, Tried cons
         }
     }
     std::stable_partition(returning.begin(), returning.end(),
-                          [&](Node const* node) { return runs_with_old_data(*node, tried); });
+                          [&](Node const* node) { return runs_with_old_data(facts, *node, tried); });
     if (returning.empty()) {
         return step_for_rejoined(cluster, wanted, tried);
+    }
+    if (auto const stuck = stuck_at_removed_pods(facts, names)) {
+        return *stuck;
     }
     auto decision = step_for_given_up(cluster, *returning.front(), tried);
     return std::holds_alternative<Done>(decision) ? Decision{Wait{returning.front()->name, "the nodes are joining"}}

@@ -31,6 +31,9 @@ void add(Life& life, logs::Event const& event)
                 .refused = {},
                 .earlier_trouble = life.trouble};
         break;
+    case Kind::database_new:
+        life.began_empty = true;
+        break;
     case Kind::peers_awaited:
         life.awaits = true;
         break;

@@ -5,7 +5,9 @@
 #include "base/last_line.hpp"
 #include "base/units.hpp"
 #include "logs/words.hpp"
+#include "recover/erlang.hpp"
 #include "recover/given_up.hpp"
+#include "recover/sides.hpp"
 #include "runner/startup_output.hpp"
 #include "runner/tool.hpp"
 
@@ -299,6 +301,61 @@ void add_ages(Facts& facts, runner::Runner& runner, base::TimePoint deadline, ba
     }
 }
 
+/// See sides_of().
+void add_cluster_ids(Facts& facts, runner::Runner& runner, base::TimePoint deadline, base::Stop const& stop)
+{
+    constexpr auto* k_ids = R"erl(
+        [io:format("~nid: ~s ~s~n", [N, Id]) || N <- rabbit_nodes:list_running(),
+            Id <- [rpc:call(N, rabbit_runtime_parameters, value_global, [internal_cluster_id], 5000)], is_binary(Id)], ok.)erl";
+    for (auto const& side : sides_of(facts)) {
+        auto const& first = *side.front();
+        if (!first.uses_khepri() || first.cluster_id || side.size() < 2 ||
+            first.running.size() < first.members.size()) {
+            continue;
+        }
+        try {
+            std::istringstream words(runner::run_well(
+                runner, first.name, {.argv = eval_command(k_ids), .input = {}, .deadline = deadline}, stop));
+            for (std::string mark, name, id; words >> mark;) {
+                if (mark == "id:" && words >> name >> id && facts.missing({name}).empty()) {
+                    facts.node(name).cluster_id = id;
+                }
+            }
+        } catch (base::Error const&) { // then they are not known
+        }
+    }
+}
+
+/// See is_divided().
+void add_sides(Facts& facts, runner::Runner& runner, base::TimePoint deadline, base::Stop const& stop)
+{
+    for (auto& node : facts.nodes) {
+        if (auto const* const member = facts.orchestrator.member(node.name); member != nullptr && member->claim_age) {
+            node.data_age = *member->claim_age;
+        } else if (node.unreached.empty() && !node.data_age && !node.is_wiped()) {
+            node.data_age = age_of(runner, node.name, node.places.data + "/msg_stores", deadline, stop);
+        }
+        if (node.serves && !node.gave_up.empty()) {
+            node.record_age = age_of(runner, node.name, given_up_file(node.places), deadline, stop);
+        }
+    }
+    for (auto const& side : sides_of(facts)) {
+        if (side.front()->queues) { // from the look before, while a node is waited for
+            continue;
+        }
+        std::vector<std::string> names;
+        std::ranges::transform(side, std::back_inserter(names), &Node::name);
+        try {
+            auto census = take_census(runner, names, CensusDepth::contents, deadline, stop);
+            std::erase_if(census.groups, [](ReplicaGroup const& group) { return !group.is_queue(); });
+            for (auto const& name : census.has_queues ? names : std::vector<std::string>{}) {
+                facts.node(name).queues = census.groups;
+            }
+        } catch (base::Error const&) { // then they are not known
+        }
+    }
+}
+
 } // namespace
 
 Node look_at(runner::Runner& runner, std::string const& node, base::TimePoint deadline, base::Stop const& stop)
@@ -321,6 +378,23 @@ Facts look_at_all(runner::Runner& runner, std::vector<std::string> const& nodes,
     }
     add_ages(facts, runner, deadline, stop);
     return facts;
+}
+
+void look_around(Facts& facts, runner::Runner& runner, base::TimePoint deadline, base::Stop const& stop)
+{
+    std::vector<std::string> names;
+    std::ranges::transform(facts.nodes, std::back_inserter(names), &Node::name);
+    facts.orchestrator = orchestrator::collect(runner, names, orchestrator::Depth::set, deadline, stop);
+    for (auto& node : facts.nodes) { // Kubernetes cannot look into the volume of a pod that does not run
+        auto const* const member = facts.orchestrator.member(node.name);
+        if (member != nullptr && node.process == ProcessState::stopped) {
+            node.has_data = member->claim_age || member->claim.empty();
+        }
+    }
+    add_cluster_ids(facts, runner, deadline, stop);
+    if (is_divided(facts)) {
+        add_sides(facts, runner, deadline, stop);
+    }
 }
 
 } // namespace rmqha::recover

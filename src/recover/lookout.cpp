@@ -35,6 +35,19 @@ Facts Lookout::look(std::vector<std::string> const& nodes)
     return facts;
 }
 
+void Lookout::look_around(Facts& facts) const
+{
+    recover::look_around(facts, m_world.runner, look_until(), m_world.stop);
+}
+
+void Lookout::failed(Step const& step, std::string const& problem)
+{
+    auto const now = m_world.clock.now();
+    if (now - m_failures.try_emplace(problem, now).first->second >= procedure::k_passing_failure) {
+        m_tried.failing[{step.code, step.node}] = problem;
+    }
+}
+
 void Lookout::add_census(Facts& facts, std::vector<std::string> const& nodes, CensusDepth depth) const
 {
     facts.census.reset();

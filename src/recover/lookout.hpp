@@ -17,6 +17,9 @@ public:
     /// while it becomes another program, nor before systemd gets round to starting it.
     Facts look(std::vector<std::string> const& nodes);
 
+    /// See recover::look_around().
+    void look_around(Facts& facts) const;
+
     /// Asks `nodes` for the census, through the first of them. A failure is noted in the facts.
     void add_census(Facts& facts, std::vector<std::string> const& nodes, CensusDepth depth) const;
     /// The decision, with Facts::settled set once the cluster has been stuck for a minute. It is not Done while
@@ -24,6 +27,8 @@ public:
     Decision decide(Facts& facts, std::function<Decision()> const& decision_of_facts, HealthCheck const& health);
 
     void ended(Step const& step); ///< it was taken
+    /// Notes in Tried::failing a step that has failed in the same way before, and not just a moment ago.
+    void failed(Step const& step, std::string const& problem);
     Tried const& tried() const noexcept { return m_tried; }
 
     /// For a look that begins now: none goes on for long after the deadline.
@@ -36,9 +41,10 @@ private:
     procedure::World const& m_world;
     Tried m_tried;
     std::map<std::string, std::optional<logs::Time>> m_booted; ///< when each had, at the last look
-    std::set<std::string> m_gone;               ///< nodes whose process has surely ended since they were started
-    std::set<std::string> m_wiped;              ///< nodes that had no data at the last look
-    std::map<std::string, unsigned> m_restarts; ///< of containers, at the first look since their last step
+    std::set<std::string> m_gone;                      ///< nodes whose process has surely ended since they were started
+    std::set<std::string> m_wiped;                     ///< nodes that had no data at the last look
+    std::map<std::string, unsigned> m_restarts;        ///< of containers, at the first look since their last step
+    std::map<std::string, base::TimePoint> m_failures; ///< when each problem was first seen
     std::optional<base::TimePoint> m_stuck_since;
 };
 

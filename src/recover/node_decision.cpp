@@ -1,5 +1,7 @@
+#include "orchestrator/remedies.hpp"
 #include "recover/backup.hpp"
 #include "recover/decision.hpp"
+#include "recover/pod_decision.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -28,7 +30,7 @@ Stuck no_help(Node const& node, std::string const& reason)
 }
 
 /// What only a person can do about it.
-std::string remedy_of(Node const& node)
+std::string remedy_of(Facts const& facts, Node const& node)
 {
     switch (node.life.trouble ? node.life.trouble->kind : Kind::boot_failed) {
     case Kind::disk_full:
@@ -42,6 +44,11 @@ std::string remedy_of(Node const& node)
     case Kind::cookie_exposed:
         return fmt::format("Run chmod 400 {} there, and try again.", node.life.trouble->subject);
     case Kind::setting_refused:
+        if (auto const home = facts.orchestrator.set ? home_of_settings(facts.orchestrator) : ""; !home.empty()) {
+            return fmt::format("Correct or remove that in {}. Then delete the pod, which skips its back-off, and try "
+                               "again:\n  {} delete pod {}",
+                               home, facts.orchestrator.set->kubectl, node.places.pod);
+        }
         return "Correct or remove that in its rabbitmq.conf, and try again.";
     case Kind::files_short:
     case Kind::files_out:
@@ -165,29 +172,7 @@ Decision join(Facts const& facts, Node const& node, Node const& peer, Tried cons
                       {node.name, Words{"rabbitmqctl", "reset"}},
                       {node.name, Words{"rabbitmqctl", "start_app"}}}};
     }
-    if (tried.contains("join", node.name)) {
-        return no_help(node, "not in a cluster");
-    }
-    bool const counted_in = contains(peer.members, node.name);
-    if (counted_in) {
-        if (auto const stuck = waits_for_member(facts, peer, node, "runs as a separate cluster")) {
-            return *stuck;
-        }
-    }
-    Step step{
-        .code = "join",
-        .node = node.name,
-        .reason = "runs as a separate cluster",
-        .loss = tried.emptied.contains(node.name)
-                    ? std::string() // it has begun a moment ago
-                    : fmt::format("the data of {} as a separate cluster: queues, messages, users, policies", node.name),
-        .commands = {{node.name, Words{"rabbitmqctl", "stop_app"}}}};
-    if (counted_in) {
-        step.commands.push_back({peer.name, Words{"rabbitmqctl", "forget_cluster_node", node.name}});
-    }
-    step.commands.push_back({node.name, Words{"rabbitmqctl", "join_cluster", peer.name}});
-    step.commands.push_back({node.name, Words{"rabbitmqctl", "start_app"}});
-    return step;
+    return step_to_join(facts, node, peer, tried);
 }
 
 /// It serves: whether it does so as part of the cluster.
@@ -228,7 +213,7 @@ bool is_removed(Facts const& facts, Node const& node, Tried const& tried)
 Decision after_failure(Facts const& facts, Node const& node, Tried const& tried)
 {
     if (!node.life.trouble) {
-        return Stuck{node.name, "exited during startup", remedy_of(node)};
+        return Stuck{node.name, "exited during startup", remedy_of(facts, node)};
     }
     auto const kind = node.life.trouble->kind;
     // With Khepri one that was removed waits for a leader who does not know it.
@@ -237,7 +222,7 @@ Decision after_failure(Facts const& facts, Node const& node, Tried const& tried)
     if (kind == Kind::database_corrupt || kind == Kind::cluster_disagrees || removed) {
         return replace(facts, node, tried, trouble_text(*node.life.trouble));
     }
-    return Stuck{node.name, trouble_text(*node.life.trouble), remedy_of(node)};
+    return Stuck{node.name, trouble_text(*node.life.trouble), remedy_of(facts, node)};
 }
 
 /// Its container is restarted again and again, so its last start has failed, or the one before.
@@ -253,6 +238,12 @@ Decision in_crash_loop(Facts const& facts, Node node, Tried const& tried)
     }
     if (life.trouble && life.trouble->kind == Kind::peers_timeout && facts.serving(node.name).empty()) {
         return Wait{node.name, node.name + " is waiting for the other nodes"};
+    }
+    // An empty pod can fail once, when its old cluster's leader reaches it in the middle of its first boot.
+    if (node.places.platform == runner::Platform::kubernetes && life.trouble &&
+        life.trouble->kind == Kind::boot_failed && node.container &&
+        node.container->restarts + (node.container->backing_off ? 1U : 0U) < 2) {
+        return Wait{node.name, node.name + " has failed to boot once, and Kubernetes starts it again"};
     }
     if (!life.trouble) {
         return Stuck{node.name, "its container exits again and again",
@@ -285,7 +276,8 @@ Decision step_for_process(Facts const& facts, Node const& node, Tried const& tri
                 fmt::format("Copy the others' cookie to {}, restart the node, and try again.", node.places.cookie)};
         }
         if (!tried.started.contains(node.name) && node.life.trouble && node.life.trouble->kind == Kind::files_short) {
-            return Stuck{node.name, "its boot has not ended: " + trouble_text(*node.life.trouble), remedy_of(node)};
+            return Stuck{node.name, "its boot has not ended: " + trouble_text(*node.life.trouble),
+                         remedy_of(facts, node)};
         }
         return wait_for_silent(node, tried).value_or(Wait{node.name, node.name + " is starting"});
     }
@@ -315,6 +307,45 @@ Decision step_for_process(Facts const& facts, Node const& node, Tried const& tri
 
 } // namespace
 
+Decision step_to_join(Facts const& facts, Node const& node, Node const& peer, Tried const& tried)
+{
+    if (tried.contains("join", node.name)) {
+        return no_help(node, "not in a cluster");
+    }
+    bool const counted_in = contains(peer.members, node.name);
+    if (counted_in) {
+        if (auto const stuck = waits_for_member(facts, peer, node, "runs as a separate cluster")) {
+            return *stuck;
+        }
+    }
+    Step step{
+        .code = "join",
+        .node = node.name,
+        .reason = counted_in && contains(node.members, peer.name)
+                      ? "came back empty, and its metadata store differs from the cluster's"
+                      : "runs as a separate cluster",
+        .loss = tried.emptied.contains(node.name)
+                    ? std::string() // it has begun a moment ago
+                    : fmt::format("the data of {} as a separate cluster: queues, messages, users, policies", node.name),
+        .commands = {{node.name, Words{"rabbitmqctl", "stop_app"}}}};
+    auto queues = node.queues.known();
+    std::erase_if(queues, [&peer](ReplicaGroup const& queue) { return queue.on(peer.name) != nullptr; });
+    if (!queues.empty() && !step.loss.empty()) {
+        step.loss += fmt::format("; it has {}{}", label_of(queues.front()),
+                                 queues.size() > 1 ? fmt::format(" and {} more", queues.size() - 1) : "");
+    }
+    if (node.members.size() > 1 &&
+        !contains(node.members, peer.name)) { // so that the others of its cluster keep their majority
+        step.commands.push_back({node.name, Words{"rabbitmqctl", "reset"}});
+    }
+    if (counted_in) {
+        step.commands.push_back({peer.name, Words{"rabbitmqctl", "forget_cluster_node", node.name}});
+    }
+    step.commands.push_back({node.name, Words{"rabbitmqctl", "join_cluster", peer.name}});
+    step.commands.push_back({node.name, Words{"rabbitmqctl", "start_app"}});
+    return step;
+}
+
 Decision step_to_replace(Facts const& facts, Node const& node, Tried const& tried, std::string const& why)
 {
     return replace(facts, node, tried, why);
@@ -325,6 +356,9 @@ Decision step_for_node(Facts const& facts, std::string const& name, Tried const&
     auto const& node = facts.node(name);
     if (!node.unreached.empty()) {
         return Stuck{name, node.unreached, "Bring its host back, or let rmqha log in there, and try again."};
+    }
+    if (auto const wait = wait_for_pod(facts, node)) {
+        return *wait;
     }
     if (node.process == ProcessState::paused) {
         return Step{.code = "resume",

@@ -1,5 +1,6 @@
 #include "recover/procedure.hpp"
 
+#include "base/error.hpp"
 #include "recover/given_up.hpp"
 
 #include <algorithm>
@@ -58,7 +59,12 @@ public:
     std::optional<Stuck> take(Step const& step) override
     {
         m_facts.stamp.clear();
-        procedure::run_commands(step.commands, m_world, m_world.stop);
+        try {
+            procedure::run_commands(step.commands, m_world, m_world.stop);
+        } catch (base::Error const& error) {
+            m_lookout.failed(step, error.what());
+            throw;
+        }
         return std::nullopt;
     }
 
@@ -99,12 +105,14 @@ private:
                 for (auto const& node : now.nodes) {
                     m_facts.node(node.name) = node;
                 }
+                m_lookout.look_around(m_facts);
                 return;
             }
         }
         auto const stamp = m_facts.stamp; // names what is agreed to, so that it stays until something is done
         m_facts = m_lookout.look(m_nodes);
         m_facts.stamp = stamp.empty() ? m_facts.stamp : stamp;
+        m_lookout.look_around(m_facts);
     }
 
     std::vector<std::string> const& m_nodes;
@@ -135,6 +143,7 @@ Facts look_ahead(std::vector<std::string> const& nodes, procedure::World const& 
 {
     Lookout lookout(world);
     auto facts = lookout.look(nodes);
+    lookout.look_around(facts);
     lookout.add_census(facts, census_nodes(facts), CensusDepth::states);
     return facts;
 }

@@ -4,6 +4,7 @@
 #include "base/pattern.hpp"
 #include "base/shell.hpp"
 #include "recover/erlang.hpp"
+#include "recover/sides.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -213,8 +214,16 @@ std::optional<Decision> step_for_groups(Facts const& facts, std::vector<std::str
     }
     auto const steps = steps_for_groups(facts, growing, tried);
     for (auto const& step : steps) {
-        if (tried.times(step.code, step.node) < k_replica_attempts) {
+        if (tried.times(step.code, step.node) < k_replica_attempts && !tried.failing.contains({step.code, step.node})) {
             return step;
+        }
+    }
+    for (auto const& step : steps) {
+        if (auto const failure = tried.failing.find({step.code, step.node}); failure != tried.failing.end()) {
+            return Stuck{
+                step.node,
+                fmt::format("{}, and the step \"{}\" has failed twice: {}", step.reason, step.code, failure->second),
+                "Check the node's log, and run the same command again."};
         }
     }
     if (!steps.empty()) {
@@ -277,6 +286,9 @@ std::optional<Decision> step_for_members(Facts const& facts, Tried const& tried)
 
 std::optional<Decision> step_for_replicas(Facts const& facts, Wanted const& wanted, Tried const& tried)
 {
+    if (auto const stuck = facts.census ? stuck_at_lost_replicas(facts) : std::nullopt) {
+        return *stuck;
+    }
     auto nodes = nodes_in_service(facts);
     std::erase_if(nodes, [&](std::string const& node) { return !wanted.node.empty() && node != wanted.node; });
     std::stable_partition(nodes.begin(), nodes.end(),

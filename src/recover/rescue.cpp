@@ -72,6 +72,7 @@ public:
         auto const stamp = m_facts.stamp; // names the copies, and so what was agreed to
         m_facts = m_lookout.look(m_nodes);
         m_facts.stamp = stamp.empty() ? m_facts.stamp : stamp;
+        m_lookout.look_around(m_facts);
         add_mirrors(m_facts, m_options, m_lookout, m_world);
         add_survivors_census(m_facts, m_options, m_lookout);
         auto decision = m_lookout.decide(
@@ -141,6 +142,7 @@ RescueForecast forecast_rescue(std::vector<std::string> const& nodes, RescueOpti
     Lookout lookout(world);
     RescueForecast forecast{.facts = lookout.look(nodes), .plan = {}, .decisions = {}};
     auto& facts = forecast.facts;
+    lookout.look_around(facts);
     add_mirrors(facts, options, lookout, world);
     add_survivors_census(facts, options, lookout);
     facts.settled = true;

@@ -1,3 +1,4 @@
+#include "orchestrator/remedies.hpp"
 #include "recover/given_up.hpp"
 #include "recover/replica_decision.hpp"
 #include "recover/rescue_steps.hpp"
@@ -35,8 +36,14 @@ std::optional<Stuck> stuck_at_living(Facts const& facts, Facts const& survivors,
                     stuck.commands.push_back({one.name, runner::Act::stop});
                 }
             }
+        } else if (managed && facts.orchestrator.set) {
+            std::vector<std::string> kept;
+            std::ranges::transform(survivors.nodes, std::back_inserter(kept), &Node::name);
+            auto const lines = keep_only(facts.orchestrator, kept);
+            stuck.remedy += lines.empty() ? ". A StatefulSet cannot leave out a pod between two others."
+                                          : ":" + orchestrator::shown(lines);
         } else {
-            stuck.remedy += managed ? ": scale its StatefulSet down." : ".";
+            stuck.remedy += managed ? ": remove its pod, and keep Kubernetes from creating it again." : ".";
         }
         return stuck;
     }

@@ -66,7 +66,10 @@ TEST_CASE("a dry run does not call a node well that would be waited for", "[reco
     facts.node(test::k_b).process = runner::ProcessState::running;
     facts.node(test::k_b).life.state = recover::Life::State::boots;
     auto const report = foreseen_recovery(facts);
-    CHECK(cmd::recovery_page(report) == "would wait: rabbit@b is starting\n\nrabbit@b would be healthy after this\n");
+    CHECK(cmd::recovery_page(report) ==
+          "would wait: rabbit@b is starting\n\nrabbit@b needs nothing else, if these waits end\n");
+    facts.orchestrator.gap = "forbidden";
+    CHECK(cmd::recovery_page(foreseen_recovery(facts)).ends_with("needs nothing else, if Kubernetes runs its pods\n"));
     CHECK(cmd::recovery_json(report).at("waits").at(0) == "rabbit@b is starting");
 }
 

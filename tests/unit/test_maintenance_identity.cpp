@@ -94,6 +94,15 @@ TEST_CASE("a node that was reset, or whose RabbitMQ is stopped, is still ours", 
     CHECK(scene.verdict() == IdentityKind::confirmed);
 }
 
+TEST_CASE("one pod proves the way to all, although another has come back empty", "[maintenance]")
+{
+    IdentityScene scene;
+    scene.answers[1].identity.value().cluster_id = k_other_id;
+    CHECK(scene.verdict(maintenance::Proof::one) == IdentityKind::confirmed);
+    scene.answers[0].identity.value().cluster_id = k_other_id;
+    CHECK(scene.verdict(maintenance::Proof::one) == IdentityKind::foreign);
+}
+
 TEST_CASE("what cannot be compared is not confirmed", "[maintenance]")
 {
     IdentityScene scene;

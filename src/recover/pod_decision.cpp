@@ -1,0 +1,69 @@
+#include "recover/pod_decision.hpp"
+
+#include "orchestrator/obstacles.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cctype>
+
+namespace rmqha::recover {
+
+std::optional<Stuck> stuck_at_obstacle(Facts const& facts, Wanted const& wanted)
+{
+    for (auto const& obstacle : obstacles_in(facts.orchestrator)) {
+        bool const is_meant = facts.missing({obstacle.node}).empty() && !contains(wanted.lost, obstacle.node) &&
+                              (wanted.node.empty() || wanted.node == obstacle.node || facts.serving().empty());
+        auto const earlier = std::ranges::find(facts.nodes, obstacle.waits_for, &Node::name);
+        // With Mnesia, the node that stopped last boots without the others.
+        bool const may_boot =
+            earlier != facts.nodes.end() && (earlier->serves || (earlier->outlived_by && !earlier->life.awaits));
+        if (is_meant && !may_boot) {
+            auto remedy = obstacle.remedy;
+            remedy.front() = static_cast<char>(std::toupper(static_cast<unsigned char>(remedy.front())));
+            return Stuck{obstacle.node, obstacle.reason,
+                         fmt::format("{}:{}\nThen: rmqha failover recover --cluster", remedy,
+                                     orchestrator::shown(obstacle.commands))};
+        }
+    }
+    return std::nullopt;
+}
+
+std::optional<Wait> wait_for_pod(Facts const& facts, Node const& node)
+{
+    auto const* const member = facts.orchestrator.member(node.name);
+    if (member == nullptr || (member->state != runner::SetMember::State::terminating &&
+                              (node.process != runner::ProcessState::stopped || node.crash_loop))) {
+        return std::nullopt;
+    }
+    return Wait{node.name, progress_of(facts.orchestrator, node.name)};
+}
+
+std::optional<Stuck> stuck_at_removed_pods(Facts const& facts, std::vector<std::string> const& given_up)
+{
+    auto removed = given_up;
+    std::erase_if(removed, [&facts](std::string const& name) {
+        auto const* const member = facts.orchestrator.member(name);
+        return member == nullptr || facts.orchestrator.set->wants(member->ordinal);
+    });
+    if (removed.empty()) {
+        return std::nullopt;
+    }
+    return Stuck{
+        removed.front(), "it was given up, and its StatefulSet has no pod for it",
+        fmt::format("It must return with an empty volume. New pods may form a cluster of their own at first, so "
+                    "clients are kept away from them:{}\nThen: rmqha failover recover --cluster",
+                    orchestrator::shown(return_empty(facts.orchestrator, removed)))};
+}
+
+std::string left_to_undo(Facts const& facts)
+{
+    auto lines = facts.orchestrator.set ? send_clients_to_all(facts.orchestrator) : orchestrator::Lines{};
+    if (lines.empty()) {
+        return {};
+    }
+    std::ranges::copy(resume_operator(facts.orchestrator), std::back_inserter(lines));
+    return fmt::format("Clients still reach only one pod. To give them all:{}\n", orchestrator::shown(lines));
+}
+
+} // namespace rmqha::recover

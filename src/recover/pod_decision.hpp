@@ -1,0 +1,20 @@
+#pragma once
+
+#include "recover/decision.hpp"
+
+// Where Kubernetes, and not rmqha, has to bring a node back. All of it is pure.
+namespace rmqha::recover {
+
+/// For the first obstacle of these nodes that concerns `wanted`.
+std::optional<Stuck> stuck_at_obstacle(Facts const& facts, Wanted const& wanted);
+
+/// For a node whose pod is on its way in or out.
+std::optional<Wait> wait_for_pod(Facts const& facts, Node const& node);
+
+/// For nodes that were given up, and whose pods the StatefulSet no longer wants.
+std::optional<Stuck> stuck_at_removed_pods(Facts const& facts, std::vector<std::string> const& given_up);
+
+/// What is left to undo in Kubernetes once all nodes are back; empty if nothing is.
+std::string left_to_undo(Facts const& facts);
+
+} // namespace rmqha::recover

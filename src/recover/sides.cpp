@@ -1,0 +1,297 @@
+#include "recover/sides.hpp"
+
+#include "base/shell.hpp"
+#include "base/units.hpp"
+#include "orchestrator/remedies.hpp"
+#include "recover/pod_decision.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+
+namespace rmqha::recover {
+namespace {
+
+using NodeNames = std::vector<std::string>;
+using Queues = std::vector<ReplicaGroup>;
+
+/// Nodes that were set up together differ by less.
+constexpr std::chrono::seconds k_same_age{20};
+
+bool have_diverged(Node const& one, Node const& other)
+{
+    return one.cluster_id && other.cluster_id && *one.cluster_id != *other.cluster_id;
+}
+
+NodeNames names_in(Side const& side)
+{
+    NodeNames names;
+    std::ranges::transform(side, std::back_inserter(names), &Node::name);
+    return names;
+}
+
+base::Told<std::chrono::seconds> age_of_side(Side const& side)
+{
+    return (*std::ranges::max_element(side, {}, &Node::data_age))->data_age;
+}
+
+bool has_given_up(Side const& side)
+{
+    return std::ranges::any_of(side, [](Node const* node) { return !node->gave_up.empty(); });
+}
+
+bool has_queues(Side const& side)
+{
+    return !side.front()->queues.known().empty();
+}
+
+/// The one that has given up the others, else the oldest, else the only one with queues. Null: none of that is known.
+Side const* side_with_the_data(std::vector<Side> const& sides)
+{
+    auto const only = [&sides](auto const& test) {
+        return std::ranges::count_if(sides, test) == 1 ? &*std::ranges::find_if(sides, test) : nullptr;
+    };
+    auto const* found = only([](Side const& side) { return has_given_up(side); });
+    found = found != nullptr ? found : only([&sides](Side const& side) {
+        return std::ranges::all_of(sides, [&](Side const& other) {
+            auto const age = age_of_side(other);
+            return &other == &side || (age && age_of_side(side) > *age + k_same_age);
+        });
+    });
+    return found != nullptr ? found : only(has_queues);
+}
+
+/// Those of `side` that `other` lacks, and those that may hold messages of which `other` has no replica.
+Queues queues_at_stake(Side const& side, Side const& other)
+{
+    auto queues = side.front()->queues.known();
+    std::erase_if(queues, [&](ReplicaGroup const& queue) {
+        auto const is_empty = [](Replica const& member) { return member.messages == 0U; };
+        auto const is_same = [&](ReplicaGroup const& one) {
+            return one.vhost == queue.vhost && one.name == queue.name;
+        };
+        auto const has_replica = [&](Node const* node) { return queue.on(node->name) != nullptr; };
+        return std::ranges::any_of(other.front()->queues.known(), is_same) &&
+               (std::ranges::all_of(queue.members, is_empty) || std::ranges::any_of(other, has_replica));
+    });
+    return queues;
+}
+
+/// How to keep clients away from that side, and save what they have left there.
+std::string saving(Facts const& facts, Wanted const& wanted, Side const& side, Side const& keeper)
+{
+    constexpr std::size_t k_most_saved = 20;
+    auto const queues = queues_at_stake(side, keeper);
+    if (queues.empty()) {
+        return {};
+    }
+    orchestrator::Lines lines;
+    if (facts.orchestrator.member(keeper.front()->name) != nullptr) {
+        lines = send_clients_to(facts.orchestrator, keeper.front()->name);
+        std::ranges::copy(close_connections(facts.orchestrator, names_in(side)), std::back_inserter(lines));
+    }
+    auto const options = wanted.node_options.find(side.front()->name);
+    auto const node = options == wanted.node_options.end() ? "--node ADDRESS" : options->second;
+    for (std::size_t i = 0; i < std::min(queues.size(), k_most_saved); ++i) {
+        lines.push_back(fmt::format("rmqha queue dump {} --vhost {} --output saved-{}-{}.dump -- {}", node,
+                                    base::shell_word(queues[i].vhost), facts.stamp, i + 1,
+                                    base::shell_word(queues[i].name)));
+    }
+    return fmt::format("Clients have used the new cluster of {}: {} there may hold messages that exist nowhere else. "
+                       "Stop those clients or send them elsewhere, and save the messages:{}{}\nGo on only when all "
+                       "are saved; rmqha queue load puts them back later.\n",
+                       fmt::join(names_in(side), ", "), base::counted(queues.size(), "queue"),
+                       orchestrator::shown(lines), queues.size() > k_most_saved ? "\n  and so on" : "");
+}
+
+/// Its metadata store or its queues count members that are in another cluster now, and have no majority without them.
+NodeNames emptied_majority(Facts const& facts, Side const& keeper)
+{
+    auto const& first = *keeper.front();
+    NodeNames emptied;
+    std::ranges::copy_if(first.members, std::back_inserter(emptied), [&](std::string const& name) {
+        return !contains(names_in(keeper), name) && facts.missing({name}).empty() &&
+               (facts.node(name).serves || facts.node(name).life.began_empty);
+    });
+    bool const needs_majority =
+        first.uses_khepri() ||
+        std::ranges::any_of(first.queues.known(), [](ReplicaGroup const& queue) { return queue.members.size() > 1; });
+    return needs_majority && 2 * emptied.size() >= first.members.size() ? emptied : NodeNames{};
+}
+
+/// Whether a pod that is on its way has its data decides what is left of the cluster.
+std::optional<Decision> wait_for_members(Facts const& facts, Wanted const& wanted, Node const& speaker)
+{
+    for (auto const& node : facts.nodes) {
+        if (facts.orchestrator.member(node.name) != nullptr && !node.serves && !node.crash_loop &&
+            contains(speaker.members, node.name)) {
+            auto const stuck = stuck_at_obstacle(facts, {.lost = wanted.lost});
+            return stuck ? Decision{*stuck}
+                         : wait_for_pod(facts, node).value_or(Wait{node.name, node.name + " is starting"});
+        }
+    }
+    return std::nullopt;
+}
+
+/// A node that waits in vain for its peers looks like one that was removed, but they may be the ones that are new.
+std::optional<Decision> stuck_at_older_outsider(Facts const& facts, Wanted const& wanted, Side const& side,
+                                                Tried const& tried)
+{
+    auto const age = age_of_side(side);
+    for (auto const& node : facts.nodes) {
+        bool const is_outside = !node.serves && !contains(side.front()->members, node.name);
+        // On a host, "replace" keeps the data, and a cluster with queues may well have removed its oldest node.
+        bool const is_at_stake = node.places.platform == runner::Platform::kubernetes || !has_queues(side);
+        if (is_outside && is_at_stake && age && node.data_age > *age + k_same_age && side.front()->queues &&
+            !has_given_up(side) && !tried.renewed.contains(node.name)) {
+            return without_emptied(
+                facts, names_in(side),
+                fmt::format("runs in a new cluster, whose data is younger than that of {}", node.name),
+                saving(facts, wanted, side, {&node}));
+        }
+    }
+    return std::nullopt;
+}
+
+} // namespace
+
+std::vector<Side> sides_of(Facts const& facts)
+{
+    std::vector<Side> sides;
+    for (auto const* const node : facts.serving()) {
+        auto const own = std::ranges::find_if(sides, [node](Side const& side) {
+            return contains(side.front()->members, node->name) && contains(node->members, side.front()->name) &&
+                   !have_diverged(*node, *side.front());
+        });
+        (own != sides.end() ? *own : sides.emplace_back()).push_back(node);
+    }
+    return sides;
+}
+
+bool is_divided(Facts const& facts)
+{
+    return std::ranges::any_of(facts.serving(), [&facts](Node const* node) {
+        return std::ranges::any_of(facts.nodes, [node](Node const& other) {
+            return other.unreached.empty() && (!contains(node->members, other.name) || have_diverged(*node, other));
+        });
+    });
+}
+
+std::optional<Decision> step_for_sides(Facts const& facts, Wanted const& wanted, Tried const& tried)
+{
+    auto const sides = sides_of(facts);
+    if (sides.size() == 1) {
+        return stuck_at_older_outsider(facts, wanted, sides.front(), tried);
+    }
+    auto const* const keeper = side_with_the_data(sides);
+    if (keeper == nullptr) {
+        if (std::ranges::count_if(sides, has_queues) < 2 || !wanted.node.empty()) {
+            return std::nullopt;
+        }
+        return Stuck{sides.front().front()->name, "the nodes are separate clusters, and each has queues",
+                     "rmqha cannot tell which one to keep. Compare them: rmqha queue list --all-vhosts --node ADDRESS"};
+    }
+    auto const& speaker = *keeper->front();
+    bool const is_chosen = !wanted.node.empty() && !contains(names_in(*keeper), wanted.node);
+    auto const found = std::ranges::find_if(sides, [&](Side const& side) {
+        return &side != keeper && (!is_chosen || contains(names_in(side), wanted.node));
+    });
+    if (found == sides.end()) { // the chosen node does not serve
+        return std::nullopt;
+    }
+    auto const& other = *found;
+    if (auto const emptied = emptied_majority(facts, *keeper); !emptied.empty() && tried.renewed.empty()) {
+        std::string before;
+        for (auto const& side : sides) {
+            before += &side == keeper ? "" : saving(facts, wanted, side, *keeper);
+        }
+        return without_emptied(facts, emptied, "has lost its data, and runs in a new cluster", before);
+    }
+    if (auto const decision = wait_for_members(facts, wanted, speaker)) {
+        return decision;
+    }
+    auto const& node = is_chosen ? facts.node(wanted.node) : *other.back();
+    if (!is_chosen && !tried.emptied.contains(node.name)) {
+        if (auto const text = saving(facts, wanted, other, *keeper); !text.empty()) {
+            return Stuck{
+                node.name, fmt::format("runs in a separate cluster from {}", speaker.name),
+                fmt::format("{}When nothing there is needed any more: rmqha failover recover {}", text, node.name)};
+        }
+    }
+    if (!wanted.node.empty() && !is_chosen) {
+        if (!has_queues(*keeper)) {
+            return std::nullopt;
+        }
+        return Stuck{node.name, fmt::format("runs in a separate cluster from {}, which has the data", wanted.node),
+                     "Recover that node: rmqha failover recover " + node.name};
+    }
+    bool const is_usual = other.size() == 1 && keeper->size() > 1;
+    bool const is_known = has_queues(*keeper) || has_given_up(*keeper);
+    if (!have_diverged(node, speaker) && (is_usual || !is_known || !node.queues)) {
+        return std::nullopt;
+    }
+    if (!node.queues) {
+        return Wait{node.name, fmt::format("the queues of {} are not known", node.name)};
+    }
+    return step_to_join(facts, node, speaker, tried);
+}
+
+Stuck without_emptied(Facts const& facts, std::vector<std::string> const& emptied, std::string const& reason,
+                      std::string const& before)
+{
+    NodeNames survivors;
+    for (auto const& node : facts.nodes) {
+        if (!contains(emptied, node.name)) {
+            survivors.push_back(node.name);
+        }
+    }
+    Stuck stuck{emptied.front(),
+                fmt::format("{}{}. The cluster's data is on {} alone", reason,
+                            emptied.size() > 1 ? fmt::format("; the same goes for {}",
+                                                             fmt::join(emptied.begin() + 1, emptied.end(), ", "))
+                                               : "",
+                            fmt::join(survivors, ", ")),
+                before + fmt::format("Do not reset {}. ", fmt::join(survivors, " or "))};
+    auto const& pods = facts.orchestrator;
+    if (pods.member(survivors.front()) != nullptr &&
+        std::ranges::count(pods.set->services, "", &runner::ClientService::only_pod) > 0) {
+        auto serving = emptied;
+        std::erase_if(serving, [&](std::string const& name) { return !facts.node(name).serves; });
+        auto lines = send_clients_to(pods, survivors.front());
+        std::ranges::copy(close_connections(pods, serving), std::back_inserter(lines));
+        stuck.remedy = fmt::format("Do not reset {}. First keep clients away from the empty pods, which may accept "
+                                   "messages:{}\nThen, for the next steps: rmqha failover recover --cluster",
+                                   fmt::join(survivors, " or "), orchestrator::shown(lines));
+        return stuck;
+    }
+    auto const rescue = fmt::format("rmqha failover recover --lost {}", fmt::join(emptied, " "));
+    if (auto lines = facts.orchestrator.set ? keep_only(facts.orchestrator, survivors) : orchestrator::Lines{};
+        !lines.empty()) {
+        lines.push_back(rescue);
+        stuck.remedy += "Remove the other pods, and go on without them:" + orchestrator::shown(lines);
+    } else {
+        stuck.remedy += "Stop the other nodes, and go on without them: " + rescue;
+    }
+    stuck.remedy += "\nThen bring them back empty: rmqha failover recover --cluster";
+    return stuck;
+}
+
+std::optional<Stuck> stuck_at_lost_replicas(Facts const& facts)
+{
+    for (auto const& queue : facts.census->groups) {
+        NodeNames lost;
+        for (auto const& member : queue.members) {
+            if (member.is_lost) {
+                lost.push_back(member.node);
+            }
+        }
+        if (queue.kind == ReplicaGroup::Kind::quorum && 2 * lost.size() >= queue.members.size() &&
+            lost.size() < queue.members.size()) {
+            return without_emptied(facts, lost, "has lost its replica of " + label_of(queue));
+        }
+    }
+    return std::nullopt;
+}
+
+} // namespace rmqha::recover

@@ -1,0 +1,223 @@
+#include "orchestrator/obstacles.hpp"
+#include "recover/pod_decision.hpp"
+#include "recover/procedure.hpp"
+#include "support/catch.hpp"
+#include "support/recover_samples.hpp"
+
+using namespace rmqha;
+using namespace std::chrono_literals;
+using Catch::Contains;
+
+namespace {
+
+using PodState = runner::SetMember::State;
+using test::k_a;
+using test::k_b;
+using test::k_c;
+
+/// With Khepri, in the pods mq-0 to mq-2, whose claims are a day old.
+recover::Facts cluster_in_pods()
+{
+    auto facts = test::well_cluster();
+    auto& set = facts.orchestrator.set.emplace(runner::StatefulSet{
+        .name = "mq", .kubectl = "k", .container = "c", .replicas = 3, .services = {{"mq", "mq-2"}}});
+    for (int ordinal = 0; auto& node : facts.nodes) {
+        node.places.platform = runner::Platform::kubernetes;
+        node.outlived_by.reset();
+        node.feature_flags["khepri_db"] = true;
+        node.data_age = 24h;
+        auto const pod = "mq-" + std::to_string(ordinal);
+        facts.orchestrator.members[node.name] = set.members.emplace_back(runner::SetMember{
+            .pod = pod, .ordinal = ordinal++, .state = PodState::ready, .claim = "data-" + pod, .claim_age = 24h});
+    }
+    return facts;
+}
+
+void set_pod(recover::Facts& facts, std::string const& node, PodState state)
+{
+    auto& member = facts.orchestrator.members.at(node);
+    member.state = facts.orchestrator.set->members.at(static_cast<std::size_t>(member.ordinal)).state = state;
+    if (state == PodState::absent) {
+        test::kill(facts, node);
+        facts.node(node).has_data = true;
+        facts.node(node).members.clear();
+        std::ranges::for_each(facts.nodes, [](auto& one) { one.outlived_by.reset(); });
+    }
+}
+
+/// a and b have new volumes and a cluster of their own; c has the queue.
+recover::Facts two_came_back_empty()
+{
+    auto facts = cluster_in_pods();
+    for (auto const* const name : {k_a, k_b}) {
+        auto& node = facts.node(name);
+        node.members = node.running = {k_a, k_b};
+        node.data_age = 1min;
+        node.queues.emplace();
+    }
+    facts.node(k_c).running = {k_c};
+    facts.node(k_c).queues = facts.census->groups;
+    return facts;
+}
+
+std::string advice_of(recover::Facts const& facts, recover::Wanted const& wanted = {})
+{
+    auto const decision = recover::next_step(facts, wanted, {});
+    REQUIRE(std::holds_alternative<recover::Stuck>(decision));
+    auto const& stuck = std::get<recover::Stuck>(decision);
+    CHECK(stuck.commands.empty());
+    return stuck.reason + "\n" + stuck.remedy;
+}
+
+} // namespace
+
+TEST_CASE("a set that was scaled down is scaled up, and no node is given up", "[recover]")
+{
+    auto facts = cluster_in_pods();
+    facts.orchestrator.set->replicas = 1;
+    set_pod(facts, k_b, PodState::absent);
+    set_pod(facts, k_c, PodState::absent);
+    CHECK_THAT(advice_of(facts), Contains("\n  k scale statefulset mq --replicas 3\n") && !Contains("--lost"));
+}
+
+TEST_CASE("pods in order are a deadlock only if the first cannot boot alone", "[recover]")
+{
+    auto facts = cluster_in_pods();
+    facts.orchestrator.set->is_ordered = facts.orchestrator.set->readiness_needs_peers = true;
+    set_pod(facts, k_a, PodState::starting);
+    set_pod(facts, k_b, PodState::absent);
+    set_pod(facts, k_c, PodState::absent);
+    facts.node(k_a).serves = false;
+    facts.node(k_a).life.state = recover::Life::State::boots;
+    CHECK_THAT(advice_of(facts), Contains("OrderedReady") && Contains("k replace --force --cascade=orphan"));
+    facts.node(k_a).outlived_by = std::vector<std::string>{k_a};
+    CHECK(!recover::stuck_at_obstacle(facts, {}));
+    CHECK(recover::wait_for_pod(facts, facts.node(k_b)).value_or(recover::Wait{}).reason ==
+          "Kubernetes creates pod mq-1 when mq-0 is ready");
+}
+
+TEST_CASE("a pod whose boot fails for no known reason gets a second try", "[recover]")
+{
+    auto facts = cluster_in_pods();
+    set_pod(facts, k_b, PodState::starting);
+    auto& node = facts.node(k_b);
+    node.serves = false;
+    node.crash_loop = true;
+    node.life.trouble.emplace().kind = logs::Kind::boot_failed;
+    node.container = {.restarts = 1};
+    CHECK(std::holds_alternative<recover::Wait>(recover::next_step(facts, {}, {})));
+    node.container = {.restarts = 1, .backing_off = true};
+    CHECK_THAT(advice_of(facts), Contains("Check its log"));
+}
+
+TEST_CASE("a preStop hook is cut short only if no pod is on its way back", "[recover]")
+{
+    auto facts = cluster_in_pods();
+    facts.orchestrator.set->hook_needs_peers = true;
+    set_pod(facts, k_a, PodState::terminating);
+    facts.orchestrator.members.at(k_a).terminating_for = 1h;
+    CHECK_THAT(advice_of(facts), Contains("k exec mq-0 -c c -- rabbitmqctl stop"));
+    set_pod(facts, k_b, PodState::starting);
+    CHECK(obstacles_in(facts.orchestrator).empty());
+}
+
+TEST_CASE("the only node with data is the cluster, whichever node is named", "[recover]")
+{
+    auto facts = two_came_back_empty();
+    facts.orchestrator.set->operator_cluster = "shop";
+    auto exposed = facts;
+    exposed.orchestrator.set->services = {{"mq"}};
+    CHECK_THAT(advice_of(exposed),
+               Contains(R"(pod-name":"mq-2")") && Contains("exec mq-1 -c c -- rabbitmqctl close_all"));
+    for (auto const* const node : {"", k_a, k_c}) {
+        CHECK_THAT(advice_of(facts, {.node = node}), Contains("pauseReconciliation=true") &&
+                                                         Contains(R"("replicas":1,"ordinals":{"start":2})") &&
+                                                         Contains("--lost rabbit@a rabbit@b") && !Contains("pvc"));
+    }
+}
+
+TEST_CASE("the only node with data is not replaced while it waits for the others", "[recover]")
+{
+    auto facts = two_came_back_empty();
+    auto& survivor = facts.node(k_c);
+    survivor.serves = false;
+    survivor.members.clear();
+    survivor.life.state = recover::Life::State::boots;
+    survivor.life.awaits = true;
+    CHECK_THAT(advice_of(facts), Contains("--lost rabbit@a rabbit@b") && !Contains("PersistentVolumeClaim"));
+}
+
+TEST_CASE("members without their replicas are not restored if they are the majority", "[recover]")
+{
+    auto facts = cluster_in_pods();
+    for (auto& member : facts.census->groups.front().members) {
+        member.is_lost = member.node != k_a;
+        member.state = member.is_lost ? recover::Replica::State::stopped : recover::Replica::State::electing;
+    }
+    CHECK_THAT(advice_of(facts),
+               Contains("k scale statefulset mq --replicas 1") && Contains("--lost rabbit@b rabbit@c"));
+}
+
+TEST_CASE("new pods join the survivor once their messages are saved", "[recover]")
+{
+    auto facts = two_came_back_empty();
+    auto& survivor = facts.node(k_c);
+    survivor.members = {k_c};
+    survivor.gave_up = {k_a, k_b};
+    survivor.record_age = 1h;
+    auto const next = recover::next_step(facts, {}, {});
+    REQUIRE(std::holds_alternative<recover::Step>(next));
+    CHECK(std::get<recover::Step>(next).code + " " + std::get<recover::Step>(next).node == "join rabbit@b");
+    auto same_name = facts.census->groups.front();
+    same_name.members = {{.node = k_a}, {.node = k_b}};
+    facts.node(k_a).queues = facts.node(k_b).queues = std::vector{same_name};
+    CHECK_THAT(advice_of(facts), Contains("rmqha queue dump") && Contains("close_all_connections"));
+}
+
+TEST_CASE("a member that kept its own metadata joins again, unless such members are the majority", "[recover]")
+{
+    auto facts = cluster_in_pods();
+    for (auto& node : facts.nodes) {
+        node.cluster_id = "old";
+        node.queues = facts.census->groups;
+    }
+    auto const diverge = [&facts](char const* name) {
+        facts.node(name).cluster_id = "new";
+        facts.node(name).data_age = 1min;
+    };
+    diverge(k_a);
+    auto const next = recover::next_step(facts, {}, {});
+    REQUIRE(std::holds_alternative<recover::Step>(next));
+    CHECK(std::get<recover::Step>(next).code + " " + std::get<recover::Step>(next).node == "join rabbit@a");
+    auto with_own_queue = facts;
+    auto own = facts.census->groups.front();
+    own.name = "declared there";
+    with_own_queue.node(k_a).queues = std::vector{own};
+    CHECK_THAT(advice_of(with_own_queue), Contains("rmqha queue dump") && Contains("declared there"));
+    diverge(k_b);
+    CHECK_THAT(advice_of(facts), Contains("--lost rabbit@a rabbit@b"));
+}
+
+TEST_CASE("given-up nodes get pods again only with new claims", "[recover]")
+{
+    auto facts = cluster_in_pods();
+    facts.orchestrator.set->replicas = 1;
+    facts.orchestrator.set->first_ordinal = 2;
+    set_pod(facts, k_a, PodState::absent);
+    set_pod(facts, k_b, PodState::absent);
+    facts.node(k_c).members = {k_c};
+    facts.node(k_c).gave_up = {k_a, k_b};
+    auto const advice = advice_of(facts);
+    CHECK(advice.find("k delete pvc data-mq-0 data-mq-1\n") < advice.find(R"("replicas":3,"ordinals":{"start":0})"));
+}
+
+TEST_CASE("a step that keeps failing ends the recovery with its reason", "[recover]")
+{
+    auto facts = test::well_cluster();
+    facts.census->groups.front().members.back().state = recover::Replica::State::stopped;
+    recover::Tried tried;
+    tried.failing[{"restore", k_c}] = "no majority";
+    auto const next = recover::next_step(facts, {}, tried);
+    REQUIRE(std::holds_alternative<recover::Stuck>(next));
+    CHECK(std::get<recover::Stuck>(next).reason.ends_with("has failed twice: no majority"));
+}
