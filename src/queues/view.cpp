@@ -3,8 +3,10 @@
 #include "base/broker_tool.hpp"
 #include "base/connection_options.hpp"
 #include "base/error.hpp"
+#include "health/detection.hpp"
 #include "health/snapshots.hpp"
 #include "health/unreached.hpp"
+#include "output/console.hpp"
 #include "session/session.hpp"
 
 #include <fmt/format.h>
@@ -27,6 +29,15 @@ std::string way_to_queues(health::Snapshot const& snapshot)
     return any ? "If a node hangs, allow more time with --deadline."
                : "Check that the plugin rabbitmq_management is enabled and which port it uses (--node "
                  "HOST,management=PORT).";
+}
+
+void warn_of_other_clusters(session::Session& session, health::Snapshot const& snapshot)
+{
+    if (std::ranges::any_of(snapshot.nodes,
+                            [&](auto const& node) { return health::is_cluster_of_its_own(node, snapshot); })) {
+        session.console.warn("the nodes belong to different clusters, and only the queues of one are seen here; see "
+                             "`rmqha monitor status`");
+    }
 }
 
 } // namespace
@@ -73,6 +84,7 @@ View read_view(session::Session& session, base::milliseconds default_deadline, T
 {
     auto snapshot = health::take_snapshot(
         session, {.default_deadline = default_deadline, .extends = true, .stream_members = std::move(stream_members)});
+    warn_of_other_clusters(session, snapshot);
     auto layout = locate ? locate(snapshot) : zones::Layout{};
     auto view = view_of(std::move(snapshot), health::rules_of(session.settings()));
     view.zones = std::move(layout);
@@ -81,11 +93,12 @@ View read_view(session::Session& session, base::milliseconds default_deadline, T
 
 View read_vhost_view(session::Session& session, Test stream_members)
 {
-    return view_of(health::take_snapshot(session, {.extends = true,
-                                                   .traffic = false,
-                                                   .stream_members = std::move(stream_members),
-                                                   .only_vhost = session.settings().vhost}),
-                   health::rules_of(session.settings()));
+    auto snapshot = health::take_snapshot(session, {.extends = true,
+                                                    .traffic = false,
+                                                    .stream_members = std::move(stream_members),
+                                                    .only_vhost = session.settings().vhost});
+    warn_of_other_clusters(session, snapshot);
+    return view_of(std::move(snapshot), health::rules_of(session.settings()));
 }
 
 void check_visible(session::Session& session, View const& view)
