@@ -80,6 +80,25 @@ config::Values imported_settings(config::Configuration& configuration, discovery
     return settings;
 }
 
+/// A node that is missing now may be the one with the data, and the context is the last place that has its name.
+void warn_of_dropped_nodes(Context& context, config::ContextEntry const& earlier, discovery::Cluster const& cluster)
+{
+    auto const before = earlier.source.values.find("node");
+    for (auto const& text : before == earlier.source.values.end() ? std::vector<std::string>{} : before->second) {
+        auto const name = config::parse_node(text).name;
+        if (name.empty() || std::ranges::count(cluster.nodes, name, &config::Node::name) > 0) {
+            continue;
+        }
+        context.console.warn(fmt::format(
+            "{} is no longer among the nodes. If you have not removed it, {}", name,
+            cluster.place.contains("runner.namespace")
+                ? "scale the StatefulSet up, and import it again"
+                : fmt::format(
+                      R"(its data may still be in the volume: give its container "hostname: {}", and import it again)",
+                      name.substr(name.find('@') + 1))));
+    }
+}
+
 /// The user's name as the broker has it.
 std::string log_in_to(Context& context, config::ContextEntry const& entry)
 {
@@ -98,6 +117,9 @@ base::ExitCode import_cluster(Context& context, ImportOptions const& options)
     std::ranges::for_each(cluster.warnings, [&](std::string const& warning) { console.warn(warning); });
     auto const name = options.name.empty() ? cluster.name : options.name;
     auto const* const earlier = earlier_import(configuration, name, cluster);
+    if (earlier != nullptr) {
+        warn_of_dropped_nodes(context, *earlier, cluster);
+    }
     auto const* const current = configuration.context();
     bool const is_default = current == nullptr || current->name == name;
 
