@@ -116,7 +116,9 @@ void add_cluster_objections(StopFacts const& facts, StopQuestion const& question
                        .severity = Severity::critical,
                        .object = k_cluster,
                        .reason = "no running node would be left",
-                       .remedy = "stop fewer nodes at once, or bring others back first",
+                       .remedy = snapshot.nodes.size() == 1
+                                     ? "a single node cannot stop without an outage: add nodes, or plan for downtime"
+                                     : "stop fewer nodes at once, or bring others back first",
                        .left = 0,
                        .needed = 1});
         return;

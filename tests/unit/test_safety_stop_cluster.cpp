@@ -4,12 +4,12 @@
 
 using namespace rmqha;
 using Catch::Contains;
-using safety::Objection;
-using safety::StopFacts;
-using safety::StopQuestion;
 using health::NodeState;
 using health::Severity;
 using management::Problem;
+using safety::Objection;
+using safety::StopFacts;
+using safety::StopQuestion;
 
 namespace {
 
@@ -92,6 +92,10 @@ TEST_CASE("one of three nodes may go whatever the metadata store is")
 
 TEST_CASE("some node must be left")
 {
+    auto single = test::stop_facts();
+    single.snapshot.nodes.resize(1);
+    single.snapshot.running = {single.snapshot.nodes.front().name};
+    CHECK(the("STOP-NO-NODE-LEFT", of_cluster(single, k_r1)).remedy.starts_with("a single node"));
     auto const one = the("STOP-NO-NODE-LEFT", of_cluster(test::stop_facts(), k_all));
     CHECK(one.severity == Severity::critical);
 }
