@@ -75,7 +75,9 @@ private:
             return;
         }
         add("NODE-DOWN", Severity::critical, m_node.why + "; it is not a member of the cluster",
-            "never start it with its old data; remove it from the context, or bring it back empty: " + recover,
+            "if it was removed, never start it with its old data, and take it out of the context. If the other nodes "
+            "have lost their data, do not reset it. To bring it back in either case: " +
+                recover,
             own_cause());
     }
 

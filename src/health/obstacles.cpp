@@ -23,6 +23,9 @@ void add_obstacle(Explained const& explained, orchestrator::Facts const& facts, 
     } else if (auto const* const member = facts.member(explained.node);
                member != nullptr && member->state != runner::SetMember::State::ready) {
         explained.evidence += "; " + orchestrator::progress_of(facts, explained.node);
+        // The pods that run may be the ones that have lost their data.
+        explained.remedy = base::as_typed(
+            "delete no claim by hand; to see what the pods need: rmqha failover recover --cluster --dry-run", reach);
     } else if (!facts.gap.empty()) {
         explained.evidence += "; the state of its container is not known: " + facts.gap;
     }

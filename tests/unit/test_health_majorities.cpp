@@ -313,5 +313,6 @@ TEST_CASE("a node that is down and no longer a member must not be started with i
     CHECK(brokers.only("NODE-DOWN").remedy == "rmqha failover recover r3@h3");
     brokers.set_view(1, {1, 2}, {}, {1, 2});
     brokers.set_view(2, {1, 2}, {}, {1, 2});
-    CHECK_THAT(brokers.only("NODE-DOWN").remedy, Catch::StartsWith("never start it with its old data"));
+    CHECK_THAT(brokers.only("NODE-DOWN").remedy,
+               Catch::Contains("never start it with its old data") && Catch::Contains("do not reset it"));
 }

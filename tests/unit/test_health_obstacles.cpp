@@ -40,6 +40,7 @@ TEST_CASE("a node that is down gets what keeps it so, or that this is not known"
     CHECK_THAT(explained(facts, "rabbit@mq-1").why, Contains("scaled to 1 replica") && Contains("is still there"));
     facts.set.value().replicas = 2;
     CHECK_THAT(explained(facts, "rabbit@mq-1").why, Contains("pod mq-1 is yet to be created"));
+    CHECK_THAT(explained(facts, "rabbit@mq-1").remedy, Contains("delete no claim by hand"));
     facts.members.at("rabbit@mq-1").blocked_by = "it cannot be scheduled";
     CHECK_THAT(explained(facts, "rabbit@mq-1").why, Contains("is pending: it cannot be scheduled"));
     CHECK_THAT(explained({.gap = "forbidden"}, "rabbit@mq-1").why, Contains("is not known: forbidden"));
