@@ -55,8 +55,8 @@ std::string given_up_note(std::vector<std::string> const& names, recover::Facts 
 {
     if (!names.empty() && facts.orchestrator.set) {
         return fmt::format("Given up: {}\nNever start these with their old volumes. To bring them back empty: rmqha "
-                           "failover recover --cluster\n\n",
-                           fmt::join(names, ", "));
+                           "failover recover --cluster\n{}\n",
+                           fmt::join(names, ", "), recover::unready_survivors(facts));
     }
     return names.empty() ? ""
                          : fmt::format("Given up: {}\nNever start these with their old data: disable their services, "

@@ -68,15 +68,15 @@ std::optional<Obstacle> deadlock(Facts const& facts, std::string const& node, Se
                     .waits_for = *earlier};
 }
 
-/// While another pod is on its way back, the hook does what it is for.
+/// While another pod is on its way back, or has just arrived, the hook does what it is for.
 std::optional<Obstacle> waiting_hook(Facts const& facts, std::string const& node, SetMember const& member)
 {
     std::vector<std::string> terminating;
     for (auto const& [name, other] : facts.members) {
         if (other.state == PodState::terminating) {
             terminating.push_back(name);
-        } else if (other.state != PodState::ready && facts.set->wants(other.ordinal) &&
-                   node_in_the_way(facts, other) == nullptr) {
+        } else if ((other.state != PodState::ready || other.ready_for < k_long_hook) &&
+                   facts.set->wants(other.ordinal) && node_in_the_way(facts, other) == nullptr) {
             return std::nullopt;
         }
     }
@@ -139,9 +139,10 @@ std::vector<Obstacle> obstacles_in(Facts const& facts)
 std::string short_remedy(Obstacle const& obstacle)
 {
     // Scaling up must not bring back a node that was given up, which only recover knows.
+    auto const* const unless = obstacle.kind == Obstacle::Kind::scaled_down ? ", unless the node was given up" : "";
     return obstacle.commands.empty()
                ? obstacle.remedy
-               : obstacle.remedy + "; for the commands: rmqha failover recover --cluster --dry-run";
+               : obstacle.remedy + unless + "; for the commands: rmqha failover recover --cluster --dry-run";
 }
 
 std::string progress_of(Facts const& facts, std::string const& node)
@@ -155,7 +156,7 @@ std::string progress_of(Facts const& facts, std::string const& node)
                        member.state == PodState::absent        ? "is yet to be created"
                        : member.state == PodState::terminating ? "is being deleted"
                        : member.state == PodState::pending     ? "is being scheduled, or runs its init containers"
-                                                               : "is starting its container");
+                                                               : "is not ready");
 }
 
 } // namespace rmqha::orchestrator

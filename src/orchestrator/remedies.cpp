@@ -104,6 +104,16 @@ Lines close_connections(Facts const& facts, std::vector<std::string> const& node
     return in_pods(facts, nodes, "rabbitmqctl close_all_connections --global 'this node has lost its data'");
 }
 
+Lines pass_startup_probe(Facts const& facts, std::string const& node)
+{
+    if (!facts.set.value().startup_needs_all || facts.members.at(node).state != runner::SetMember::State::starting) {
+        return {};
+    }
+    return in_pods(facts, {node},
+                   "rabbitmqctl eval 'application:set_env(rabbit, cluster_formation, [{target_cluster_size_hint, 1} | "
+                   "application:get_env(rabbit, cluster_formation, [])]).'");
+}
+
 Lines send_clients_to(Facts const& facts, std::string const& node)
 {
     auto const& set = facts.set.value();
@@ -141,6 +151,9 @@ Lines keep_only(Facts const& facts, std::vector<std::string> const& nodes)
     }
     // With OrderedReady, Kubernetes removes none while a pod that it wants is not ready.
     lines.push_back(fmt::format("{} delete pod {} --ignore-not-found", set.kubectl, fmt::join(pods, " ")));
+    for (auto const& node : nodes) {
+        append(lines, pass_startup_probe(facts, node));
+    }
     return lines;
 }
 

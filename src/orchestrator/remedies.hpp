@@ -20,6 +20,9 @@ Lines end_hooks(Facts const& facts, std::vector<std::string> const& nodes);
 /// Sends clients only to the pod of this node, and not to one that has formed an empty cluster.
 Lines send_clients_to(Facts const& facts, std::string const& node);
 
+/// Lets the pod of this node become ready without its peers, until its container restarts. Empty if it needs nothing.
+Lines pass_startup_probe(Facts const& facts, std::string const& node);
+
 /// For the clients that are connected to these nodes already.
 Lines close_connections(Facts const& facts, std::vector<std::string> const& nodes);
 

@@ -49,11 +49,28 @@ std::optional<Stuck> stuck_at_removed_pods(Facts const& facts, std::vector<std::
     if (removed.empty()) {
         return std::nullopt;
     }
-    return Stuck{
-        removed.front(), "it was given up, and its StatefulSet has no pod for it",
-        fmt::format("It must return with an empty volume. New pods may form a cluster of their own at first, so "
-                    "clients are kept away from them:{}\nThen: rmqha failover recover --cluster",
-                    orchestrator::shown(return_empty(facts.orchestrator, removed)))};
+    return Stuck{removed.front(), "it was given up, and its StatefulSet has no pod for it",
+                 fmt::format("It must return with an empty volume, so what is on its old one is lost. New pods may "
+                             "form a cluster of their own at first, so "
+                             "clients are kept away from them:{}\nThen: rmqha failover recover --cluster",
+                             orchestrator::shown(return_empty(facts.orchestrator, removed)))};
+}
+
+std::string unready_survivors(Facts const& facts)
+{
+    std::string text;
+    for (auto const* const node : facts.serving()) {
+        auto const* const member = facts.orchestrator.member(node->name);
+        if (auto const lines =
+                member != nullptr ? pass_startup_probe(facts.orchestrator, node->name) : orchestrator::Lines{};
+            !lines.empty()) {
+            text +=
+                fmt::format("Pod {} is not ready yet. Its startup probe waits for all nodes; until it passes, the pod "
+                            "gets no clients, and may be restarted. If you have not done so:{}\n",
+                            member->pod, orchestrator::shown(lines));
+        }
+    }
+    return text;
 }
 
 std::string left_to_undo(Facts const& facts)
@@ -63,7 +80,9 @@ std::string left_to_undo(Facts const& facts)
         return {};
     }
     std::ranges::copy(resume_operator(facts.orchestrator), std::back_inserter(lines));
-    return fmt::format("Clients still reach only one pod. To give them all:{}\n", orchestrator::shown(lines));
+    return fmt::format("Clients still reach only one pod. To give them all:{}\nIf you have saved messages, put them "
+                       "back: rmqha queue load FILE\n",
+                       orchestrator::shown(lines));
 }
 
 } // namespace rmqha::recover

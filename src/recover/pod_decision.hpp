@@ -14,6 +14,9 @@ std::optional<Wait> wait_for_pod(Facts const& facts, Node const& node);
 /// For nodes that were given up, and whose pods the StatefulSet no longer wants.
 std::optional<Stuck> stuck_at_removed_pods(Facts const& facts, std::vector<std::string> const& given_up);
 
+/// For survivors that their startup probe keeps from clients; empty if there are none.
+std::string unready_survivors(Facts const& facts);
+
 /// What is left to undo in Kubernetes once all nodes are back; empty if nothing is.
 std::string left_to_undo(Facts const& facts);
 

@@ -20,8 +20,9 @@ struct SetMember {
     int ordinal = -1; ///< -1: the name is not one of this set
     State state = State::absent;
     std::string blocked_by{};               ///< of a pending pod, what Kubernetes says that will not pass by itself
-    std::chrono::seconds terminating_for{}; ///< by this host's clock, as is the following
-    std::string claim{};                    ///< the name of that for its data; empty: the set has no template
+    std::chrono::seconds terminating_for{}; ///< by this host's clock, as are the following
+    std::chrono::seconds ready_for{};
+    std::string claim{};                             ///< the name of that for its data; empty: the set has no template
     std::optional<std::chrono::seconds> claim_age{}; ///< nothing: it does not exist, or is being deleted
 };
 
@@ -40,6 +41,7 @@ struct StatefulSet {
     int first_ordinal = 0;
     bool is_ordered = false;            ///< OrderedReady: a pod is created only when those before it are ready
     bool readiness_needs_peers = false; ///< a node is not ready while it waits for other nodes
+    bool startup_needs_all = false;     ///< a new container is ready only when the cluster has its target size
     bool hook_needs_peers = false;      ///< the preStop hook waits until the other nodes have a majority
     std::string operator_cluster{};     ///< the RabbitmqCluster that owns it
     std::string helm_release{};

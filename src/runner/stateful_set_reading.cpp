@@ -83,9 +83,13 @@ std::string what_blocks(json const& pod)
 void read_member_pod(SetMember& member, json const& pod, Instant now)
 {
     using enum SetMember::State;
-    bool const is_ready = std::ranges::any_of(part_at(pod, "/status/conditions"), [](json const& one) {
-        return text_at(one, "/type") == "Ready" && text_at(one, "/status") == "True";
-    });
+    bool is_ready = false;
+    for (auto const& condition : part_at(pod, "/status/conditions")) {
+        if (text_at(condition, "/type") == "Ready" && text_at(condition, "/status") == "True") {
+            is_ready = true;
+            member.ready_for = age_at(condition, "/lastTransitionTime", now);
+        }
+    }
     member.state = !text_at(pod, "/metadata/deletionTimestamp").empty() ? terminating
                    : is_ready                                           ? ready
                    : text_at(pod, "/status/phase") == "Running"         ? starting
@@ -189,6 +193,9 @@ StatefulSet read_stateful_set(SetListing const& listing, PodLayout const& layout
                     .is_ordered = text_at(described, "/spec/podManagementPolicy") != "Parallel",
                     .readiness_needs_peers = needs_booted_node(part_at(container, "/readinessProbe")) ||
                                              needs_booted_node(part_at(container, "/startupProbe")),
+                    .startup_needs_all =
+                        base::json_text(part_at(container, "/startupProbe")).find("reached-target-cluster-size") !=
+                        std::string::npos,
                     .hook_needs_peers = hook.find("await_online_") != std::string::npos,
                     .helm_release = text_at(described, "/metadata/annotations/meta.helm.sh~1release-name"),
                     .config_maps = config_maps_in(part_at(pod, "/spec/volumes"))};

@@ -116,6 +116,8 @@ TEST_CASE("a preStop hook is cut short only if no pod is on its way back", "[rec
     facts.orchestrator.set->hook_needs_peers = true;
     set_pod(facts, k_a, PodState::terminating);
     facts.orchestrator.members.at(k_a).terminating_for = 1h;
+    CHECK(obstacles_in(facts.orchestrator).empty()); // the others have only just become ready
+    facts.orchestrator.members.at(k_b).ready_for = facts.orchestrator.members.at(k_c).ready_for = 1h;
     CHECK_THAT(advice_of(facts), Contains("k exec mq-0 -c c -- rabbitmqctl stop"));
     set_pod(facts, k_b, PodState::starting);
     CHECK(obstacles_in(facts.orchestrator).empty());
@@ -145,6 +147,17 @@ TEST_CASE("the only node with data is not replaced while it waits for the others
     survivor.life.state = recover::Life::State::boots;
     survivor.life.awaits = true;
     CHECK_THAT(advice_of(facts), Contains("--lost rabbit@a rabbit@b") && !Contains("PersistentVolumeClaim"));
+}
+
+TEST_CASE("a survivor is let past a startup probe that waits for all nodes", "[recover]")
+{
+    auto facts = two_came_back_empty();
+    facts.orchestrator.set->startup_needs_all = true;
+    CHECK(recover::unready_survivors(facts).empty());
+    set_pod(facts, k_c, PodState::starting);
+    CHECK_THAT(advice_of(facts),
+               Contains("exec mq-2 -c c -- rabbitmqctl eval") && Contains("target_cluster_size_hint"));
+    CHECK_THAT(recover::unready_survivors(facts), Contains("Pod mq-2 is not ready"));
 }
 
 TEST_CASE("members without their replicas are not restored if they are the majority", "[recover]")
