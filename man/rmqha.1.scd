@@ -54,6 +54,9 @@ _messages-do-not-flow.md_
 _dead-letters.md_
 	See them, send them back, save them.
 
+_kubernetes.md_
+	Checks from a CronJob, pods that wait for each other, and lost volumes.
+
 _cluster-lifecycle.md_
 	Form, secure, maintain and dissolve a cluster.
 
@@ -928,7 +931,8 @@ rmqha runs a temporary one with the same image and volumes, and without a networ
 Pods are stopped by _kubectl delete pod_ and started again by Kubernetes, so stopping a node restarts it. A pod cannot
 be paused or upgraded in place, and its data cannot be moved aside; commands that would have to do so refuse, and say
 what works instead. To kill a node, rmqha halts its Erlang VM, and Kubernetes restarts the container. rmqha needs the
-rights to get and delete pods, to get pods/log, and to create pods/exec.
+rights to get and delete pods, to get pods/log, and to create pods/exec. To see why a pod is missing, it needs to get
+statefulsets, and to list pods, persistentvolumeclaims and services; without those rights it says that this is not known.
 
 rmqha does not stop a container that was started with _--rm_, a pod that has no controller, or a pod whose data would
 be deleted with it.

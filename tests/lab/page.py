@@ -62,10 +62,10 @@ def normalised(line):
 
 
 def read_block(language, first, lines):
-    if language == "toml" and lines and (name := re.fullmatch(r"# (\S+)", lines[0])):
+    if language in ("toml", "yaml") and lines and (name := re.fullmatch(r"# (\S+)", lines[0])):
         return [File(first, name[1], "\n".join(lines) + "\n")]
     if language != "console" or not lines or not lines[0].startswith("$ "):
-        raise PageError(f'line {first}: neither a console block that begins with "$ " nor a toml block that begins with "# NAME"')
+        raise PageError(f'line {first}: neither a console block that begins with "$ " nor a file that begins with "# NAME"')
     commands = []
     for number, line in enumerate(lines, first):
         if line.startswith("$ "):

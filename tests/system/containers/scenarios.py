@@ -8,32 +8,22 @@ from unittest import mock
 
 import pytest
 
-from lab.containers import engines, images, sandbox
+from lab.containers import engines
 from lab.page import read_page
 from lab.program import ROOT, run
 from lab.wait import wait_until
 from lab.witness import take_all
 from system.containers.deployments import Compose, StatefulSet, rmqha
+from system.containers.engine import SERIES, start_engine
 
-SERIES = "4.3"
 NOT_YET = (AssertionError, OSError)
 docker, kubernetes = pytest.mark.docker, pytest.mark.kubernetes  # only there
 
 
 @pytest.fixture(scope="module")
 def deployment():
-    work, tools, broker = (Path(os.environ[name]) for name in ("WORK", "TOOLS", "BROKER"))
-    sandbox.furnish(work)
-    monitor = work / "given.image"
-    if not monitor.exists():
-        monitor = images.monitor_image(work, work / "bin/rmqha")
-    loaded = [images.broker_image(work, broker, SERIES), monitor]
-    if in_docker := os.environ["PLATFORM"] == "docker":
-        engines.start_docker(work, tools, loaded)
-    else:
-        engines.start_kubernetes(work, tools, [*loaded, images.pause_image(work, tools / "debian/usr/bin/catatonit")])
-    os.chdir(os.environ["HOME"])
-    cluster = (Compose if in_docker else StatefulSet)(work, SERIES, images.name_of(monitor))
+    work, monitor = start_engine()
+    cluster = (Compose if os.environ["PLATFORM"] == "docker" else StatefulSet)(work, SERIES, monitor)
     cluster.deploy()
     cluster.fill_queue()
     cluster.await_health()
@@ -227,3 +217,33 @@ def test_forwards_follow_their_pods(cluster):
             found = {body for _, _, body in take_all(channel, "numbers")}
             channel.queue_delete("numbers")
         assert len(found) == 200
+
+
+@docker
+def test_compose_without_hostname(cluster, tmp_path, monkeypatch):
+    """A new container is a new node. The remedy is followed as it is printed."""
+    def bring_up(**more):
+        service = {"image": f"rabbitmq:{SERIES}-management", "pull_policy": "never", "volumes": ["data:/var/lib/rabbitmq"],
+                   "ports": ["5772:5672", "15772:15672"], "ulimits": {"nofile": min(65536, engines.OPEN_FILES)}}
+        engines.write_yaml(Path("compose.yaml"), {"name": "plain", "services": {"mq": service | more}, "volumes": {"data": {}}})
+        run("docker compose down && docker compose up -d")
+        wait_until("the node", lambda: "startup complete" in run("docker compose logs"))
+
+    monkeypatch.chdir(tmp_path)
+    with from_outside(cluster):
+        bring_up()
+        rmqha("context import docker plain")
+        plain = rmqha.using("--context", "plain")
+        plain("queue declare orders")
+        plain("publish -r orders kept")
+        expect("AUDIT-CONTAINER-HOST-NAME", plain("monitor audit", exits=1))
+        bring_up()
+        assert "orders" not in plain("queue list").out
+        name = re.search(r'NODE-RENAMED.*?"hostname: (\w+)"', plain("failover diagnose", exits=1).flat)[1]
+        for command in ("monitor status", "failover recover --cluster"):
+            expect(f"hostname: {name}", plain(command, exits=1).flat)
+        expect(f"hostname: {name}", rmqha("context import docker plain --dry-run").flat)
+        bring_up(hostname=name)
+        assert plain("consume orders --count 1").out == "kept\n"
+        assert not [one for one in plain.json("monitor audit", exits=1)["findings"] if "CONTAINER" in one["code"]]
+        run("docker compose down --volumes")

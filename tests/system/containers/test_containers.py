@@ -1,4 +1,4 @@
-"""Runs scenarios.py on a real Docker and a real Kubernetes, each in a sandbox. See README.md here."""
+"""Runs scenarios.py and incidents.py on a real Docker and a real Kubernetes, each in a sandbox. See README.md here."""
 import os
 import shutil
 import sys
@@ -10,11 +10,13 @@ import pytest
 from lab.cluster import server_of
 from lab.containers import sandbox
 from lab.program import ROOT, Unavailable, run
-from system.containers import scenarios
+from system.containers import engine, incidents, scenarios
 
 
-@pytest.mark.parametrize("platform, other", [("docker", "kubernetes"), ("kubernetes", "docker")], ids=["docker", "kubernetes"])
-def test_scenarios(pytestconfig, platform, other):
+@pytest.mark.parametrize("module, platform, other", [
+    (scenarios, "docker", "kubernetes"), (scenarios, "kubernetes", "docker"), (incidents, "kubernetes", "docker")],
+    ids=["docker", "kubernetes", "incidents"])
+def test_scenarios(pytestconfig, module, platform, other):
     if os.geteuid() != 0:
         raise Unavailable("the sandbox needs root")
     tools = Path(run([ROOT / "tests/lab/containers/tools"]).out.strip())
@@ -28,12 +30,13 @@ def test_scenarios(pytestconfig, platform, other):
     # Nothing of the caller's environment, which may name a Docker host or a Kubernetes cluster.
     path = f"{work}/bin:{tools}/debian/usr/bin:{tools}/debian/usr/sbin:{tools}/conda/bin:/usr/sbin:/usr/bin"
     environment = {"PATH": path, "HOME": work / "home", "KUBECONFIG": work / "kubeconfig", "LANG": "C.UTF-8",
-                   "WORK": work, "TOOLS": tools, "BROKER": server_of(scenarios.SERIES)[1], "PLATFORM": platform}
+                   "WORK": work, "TOOLS": tools, "BROKER": server_of(engine.SERIES)[1], "PLATFORM": platform}
     status = 1
     try:
         status = sandbox.run_inside(
             ["env", "-i", *(f"{name}={value}" for name, value in environment.items()), sys.executable, "-B", "-m",
-             "pytest", "-v", scenarios.__file__, "-m", f"not {other}", "-k", pytestconfig.option.scenario or ""],
+             "pytest", "-v", f"--capture={pytestconfig.option.capture}", "--show-capture=stdout", module.__file__,
+             "-m", f"not {other}", "-k", pytestconfig.option.scenario or ""],
             init=tools / "debian/usr/bin/catatonit")
     finally:
         run(["rm", "-rf", "--one-file-system", *([*work.glob("*.image"), work / "lib", work / "bin"] if status else [work])])

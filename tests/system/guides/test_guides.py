@@ -15,6 +15,7 @@ from system.guides.terminal import Terminal
 REPEATABLE = re.compile(r"curl |rmqha (--context \S+ )?(monitor (status|check|audit)|"
                         r"queue list|client list|site status|cluster status|failover (detect|can-stop))")
 STATISTICS_TIMEOUT = 90  # seconds
+GUIDES = sorted(set(ROOT.glob("docs/*.md")) - {ROOT / "docs/kubernetes.md"})  # the suite containers runs that one
 
 
 def type_command(terminal, command):
@@ -33,7 +34,7 @@ def type_command(terminal, command):
     return command.missing_line(output)
 
 
-@pytest.mark.parametrize("guide", sorted(ROOT.glob("docs/*.md")), ids=lambda guide: guide.stem)
+@pytest.mark.parametrize("guide", GUIDES, ids=lambda guide: guide.stem)
 def test_as_printed(program, network, guide):
     steps, names = read_page(guide.read_text())
     events = {step.text: getattr(SCENES[guide.stem], step.text.replace(" ", "_")) for step in steps if isinstance(step, Event)}
