@@ -112,7 +112,9 @@ Decision finish(Facts const& facts, Wanted const& wanted, Tried const& tried)
 std::optional<Stuck> stuck_at_seen(Facts const& facts, std::set<std::string> const& seen, Tried const& tried)
 {
     for (auto const& node : facts.nodes) {
-        bool const lost_sight = !node.unreached.empty() || node.process == ProcessState::stopped;
+        // A pod that its StatefulSet accounts for has ended since it was seen.
+        bool const lost_sight = !node.unreached.empty() || (node.process == ProcessState::stopped &&
+                                                            facts.orchestrator.member(node.name) == nullptr);
         if (lost_sight && seen.contains(node.name) && !tried.started.contains(node.name)) {
             auto const& why = !node.unreached.empty() ? node.unreached : node.no_answer;
             return Stuck{node.name,

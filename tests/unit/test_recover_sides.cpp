@@ -96,6 +96,15 @@ TEST_CASE("pods in order are a deadlock only if the first cannot boot alone", "[
           "Kubernetes creates pod mq-1 when mq-0 is ready");
 }
 
+TEST_CASE("pods that have ended since they were seen are waited for", "[recover]")
+{
+    auto facts = cluster_in_pods();
+    for (auto const* const name : {k_a, k_b, k_c}) {
+        set_pod(facts, name, PodState::absent);
+    }
+    CHECK(std::holds_alternative<recover::Wait>(recover::next_step(facts, {.seen = {k_a}}, {})));
+}
+
 TEST_CASE("a pod whose boot fails for no known reason gets a second try", "[recover]")
 {
     auto facts = cluster_in_pods();
