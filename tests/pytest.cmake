@@ -52,6 +52,7 @@ foreach(platform docker kubernetes incidents)
     set_tests_properties(containers.${platform} PROPERTIES RUN_SERIAL ON)
 endforeach()
 file(GLOB guides CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/docs/*.md)
+list(FILTER guides EXCLUDE REGEX "/kubernetes.md$") # containers.incidents runs it
 foreach(guide IN LISTS guides)
     get_filename_component(name ${guide} NAME_WE)
     add_pytest(guide.${name} guides "system/guides/test_guides.py::test_as_printed[${name}]")
