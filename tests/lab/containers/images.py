@@ -64,6 +64,7 @@ def broker_image(work, root, series):
         for directory in ("etc/rabbitmq", "etc/rabbitmq/conf.d", "var/lib/rabbitmq", "var/log/rabbitmq"):
             add(archive, directory, type=tarfile.DIRTYPE, mode=0o1777, **own)
         add(archive, "etc/rabbitmq/conf.d/10-defaults.conf", "loopback_users.guest = false\nlog.console = true\n", **own)
+        add(archive, "etc/rabbitmq/enabled_plugins", "[rabbitmq_management,rabbitmq_prometheus].\n", **own)
         add(archive, "usr/local/bin/docker-entrypoint.sh", ENTRYPOINT, mode=0o755)
     return pack(layer, f"rabbitmq:{series}-management", {
         "Entrypoint": ["docker-entrypoint.sh"], "Cmd": ["rabbitmq-server"], "Volumes": {"/var/lib/rabbitmq": {}},
