@@ -49,13 +49,14 @@ void record_changes(Context& context, DetectReport const& report)
 
 ExitCode detect(Context& context, DetectOptions const& options)
 {
-    auto const snapshot = health::take_snapshot(context, {.queues = false, .certificates = true});
+    auto snapshot = health::take_snapshot(context, {.queues = false, .certificates = true});
     auto const orchestrated =
         health::lacks_a_node(snapshot) ? orchestrator_facts(context, orchestrator::Depth::set) : orchestrator::Facts{};
     if (snapshot.tunnel_failure) { // nothing was seen
         warn_of_obstacles(context, orchestrated);
         fail_unless_reached(snapshot);
     }
+    health::mark_replaced_nodes(snapshot, orchestrated);
     auto const& settings = context.settings();
     DetectReport report{.context = settings.context,
                         .cluster = snapshot.cluster_name,

@@ -76,10 +76,11 @@ Status status_of(Context& context, StatusOptions const& options)
     auto const orchestrated = health::lacks_a_node(status.snapshot)
                                   ? orchestrator_facts(context, orchestrator::Depth::set)
                                   : orchestrator::Facts{};
-    if (why_not_reached(status.snapshot) || !orchestrated.containers.empty()) {
+    if (why_not_reached(status.snapshot)) {
         warn_of_obstacles(context, orchestrated);
     }
     fail_unless_reached(status.snapshot);
+    health::mark_replaced_nodes(status.snapshot, orchestrated);
 
     status.context = settings.context;
     status.score_min = rules.thresholds.cluster_health_min;

@@ -38,6 +38,17 @@ bool lacks_a_node(Snapshot const& snapshot)
     return std::ranges::any_of(snapshot.nodes, [](Node const& node) { return !node.up() || node.address.empty(); });
 }
 
+void mark_replaced_nodes(Snapshot& snapshot, orchestrator::Facts const& facts)
+{
+    for (auto const& obstacle : orchestrator::obstacles_in(facts)) {
+        auto const node = std::ranges::find(snapshot.nodes, obstacle.node, &Node::name);
+        if (obstacle.kind == orchestrator::Obstacle::Kind::renamed && node != snapshot.nodes.end()) {
+            node->state = NodeState::down;
+            node->why = obstacle.reason;
+        }
+    }
+}
+
 void explain(std::vector<Finding>& findings, orchestrator::Facts const& facts, base::Reach const& reach)
 {
     for (auto& finding : findings) {

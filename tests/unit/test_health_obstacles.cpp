@@ -52,6 +52,12 @@ TEST_CASE("a container with another random host name runs another node")
     CHECK(explained(facts, "rabbit@0123456789ab").remedy.empty());
     facts.containers.begin()->second.random_host_name = "ba9876543210";
     CHECK_THAT(explained(facts, "rabbit@0123456789ab").remedy, Contains("hostname: 0123456789ab"));
+    health::Snapshot snapshot;
+    auto& node = snapshot.nodes.emplace_back();
+    node.name = "rabbit@0123456789ab";
+    node.state = health::NodeState::running;
+    health::mark_replaced_nodes(snapshot, facts);
+    CHECK_FALSE(node.up());
 }
 
 TEST_CASE("an obstacle is the first cause, in place of its symptoms")

@@ -240,7 +240,7 @@ def test_compose_without_hostname(cluster, tmp_path, monkeypatch):
         bring_up()
         assert "orders" not in plain("queue list").out
         name = re.search(r'NODE-RENAMED.*?"hostname: (\w+)"', plain("failover diagnose", exits=1).flat)[1]
-        for command in ("monitor status", "failover recover --cluster"):
+        for command in ("monitor status", "failover detect", "failover recover --cluster"):
             expect(f"hostname: {name}", plain(command, exits=1).flat)
         expect(f"hostname: {name}", rmqha("context import docker plain --dry-run").flat)
         bring_up(hostname=name)
