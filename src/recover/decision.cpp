@@ -190,8 +190,9 @@ std::optional<Stuck> stuck_at_wiped_majority(Facts const& facts)
 {
     Words wiped;
     for (auto const& node : facts.nodes) {
-        bool const is_new_pod =
-            facts.orchestrator.member(node.name) != nullptr && !node.serves && node.life.began_empty;
+        auto const* const member = facts.orchestrator.member(node.name);
+        bool const is_new_pod = member != nullptr && !node.serves &&
+                                (node.life.began_empty || (!member->claim.empty() && !member->claim_age));
         if ((node.is_wiped() || is_new_pod) && node.members.empty()) {
             wiped.push_back(node.name);
         }
@@ -200,8 +201,8 @@ std::optional<Stuck> stuck_at_wiped_majority(Facts const& facts)
         return node.serves ? node.uses_khepri() && node.members.size() > 1
                            : !contains(wiped, node.name) && (node.has_data || node.process == ProcessState::running);
     };
-    bool const may_be_mnesia = std::ranges::any_of(facts.nodes, [](Node const& node) {
-        return !node.serves && (node.outlived_by || !node.no_database.empty());
+    bool const may_be_mnesia = std::ranges::any_of(facts.nodes, [&wiped](Node const& node) {
+        return !node.serves && (node.outlived_by || (!node.no_database.empty() && !contains(wiped, node.name)));
     });
     if (2 * wiped.size() < facts.nodes.size() || may_be_mnesia || std::ranges::none_of(facts.nodes, has_khepri)) {
         return std::nullopt;

@@ -169,6 +169,22 @@ TEST_CASE("a survivor is let past a startup probe that waits for all nodes", "[r
     CHECK_THAT(recover::unready_survivors(facts), Contains("Pod mq-2 is not ready"));
 }
 
+TEST_CASE("a pod without a claim has lost its data, even while Kubernetes has not created it", "[recover]")
+{
+    auto facts = cluster_in_pods();
+    facts.orchestrator.set->is_ordered = true;
+    set_pod(facts, k_c, PodState::absent);
+    facts.orchestrator.members.at(k_c).claim_age.reset();
+    facts.node(k_c).no_database = "there is no such pod";
+    set_pod(facts, k_b, PodState::starting);
+    auto& joining = facts.node(k_b);
+    joining.serves = false;
+    joining.members.clear();
+    joining.life = {
+        .booted = {}, .state = recover::Life::State::boots, .trouble = {}, .refused = {}, .began_empty = true};
+    CHECK_THAT(advice_of(facts), Contains("--lost rabbit@b rabbit@c"));
+}
+
 TEST_CASE("members without their replicas are not restored if they are the majority", "[recover]")
 {
     auto facts = cluster_in_pods();
