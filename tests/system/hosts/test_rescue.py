@@ -6,8 +6,13 @@ def test_the_mirrors_of_a_stopped_survivor_keep_their_messages(site):
     survivor, *lost = site.three_nodes("3.13")
     site.api("rabbit1", "PUT", "policies/%2F/mirrors", {"pattern": "^mirrored", "definition": {"ha-mode": "all"}})
     site.declare("rabbit2", "mirrored", "classic")
-    wait_until("it has its mirrors", lambda: len(site.api("rabbit1", "GET", "queues/%2F/mirrored").get(
-        "synchronised_slave_nodes", ())) == 2)
+
+    def count(mirrors):  # the statistics of an idle queue can be out of date
+        return len(site.api("rabbit1", "GET", "queues/%2F?disable_stats=true")[0].get(mirrors, ()))
+
+    wait_until("it has its mirrors", lambda: count("slave_nodes") == 2)
+    site.api("rabbit1", "POST", "queues/%2F/mirrored/actions", {"action": "sync"})
+    wait_until("they are synchronised", lambda: count("synchronised_slave_nodes") == 2)
     site.publish("rabbit2", "mirrored", 50)
     survivor.run("systemctl stop rabbitmq-server")
     for server in lost:
