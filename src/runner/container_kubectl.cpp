@@ -92,9 +92,9 @@ public:
         if (selector.empty()) {
             return std::nullopt;
         }
-        listing.members = get({"pods,persistentvolumeclaims", "--selector", selector});
+        listing.pods = get({"pods", "--selector", selector});
+        listing.others = get({"persistentvolumeclaims,services"});
         listing.now = std::chrono::system_clock::now();
-        listing.services = get({"services"});
         auto set = read_stateful_set(listing, {.container = container(node), .data = m_names.home + "/mnesia/" + node});
         set.kubectl = base::shell_line(kubectl({}));
         return set;

@@ -24,7 +24,7 @@ struct Inspection {
 };
 
 /// The command lines of docker or kubectl for a node that runs in a container or pod, and what their answers mean.
-/// Nodes are named as the cluster names them. No shell reads these lines, here or in the container. All functions but
+/// Nodes are named as the cluster names them. No shell reads the words of these lines. All functions but
 /// stateful_set() are pure, and throw Error(data) when a node's container cannot have such a name.
 class ContainerTool {
 public:

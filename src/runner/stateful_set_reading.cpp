@@ -102,23 +102,21 @@ void read_member_pod(SetMember& member, json const& pod, Instant now)
     }
 }
 
-std::vector<SetMember> members_of(StatefulSet const& set, SetListing const& listing)
+std::vector<SetMember> members_of(StatefulSet const& set, json const& pods, json const& others, Instant now)
 {
     std::map<int, SetMember> found;
-    auto const list = base::parsed_json<json>(listing.members);
-    for (auto const& item : part_at(list, "/items")) {
-        auto const name = text_at(item, "/metadata/name");
-        bool const is_pod = text_at(item, "/kind") == "Pod";
-        auto const blank =
-            set.member(is_pod ? name : name.substr(std::min(set.claim_template.size() + 1, name.size())));
-        if (blank.ordinal < 0 || (!is_pod && blank.claim != name)) {
-            continue;
+    for (auto const& item : part_at(pods, "/items")) {
+        if (auto const blank = set.member(text_at(item, "/metadata/name")); blank.ordinal >= 0) {
+            read_member_pod(found.try_emplace(blank.ordinal, blank).first->second, item, now);
         }
-        auto& member = found.try_emplace(blank.ordinal, blank).first->second;
-        if (is_pod) {
-            read_member_pod(member, item, listing.now);
-        } else if (text_at(item, "/metadata/deletionTimestamp").empty()) {
-            member.claim_age = age_at(item, "/metadata/creationTimestamp", listing.now);
+    }
+    for (auto const& item : part_at(others, "/items")) {
+        auto const name = text_at(item, "/metadata/name");
+        auto const blank = set.member(name.substr(std::min(set.claim_template.size() + 1, name.size())));
+        if (text_at(item, "/kind") == "PersistentVolumeClaim" && blank.ordinal >= 0 && blank.claim == name &&
+            text_at(item, "/metadata/deletionTimestamp").empty()) {
+            found.try_emplace(blank.ordinal, blank).first->second.claim_age =
+                age_at(item, "/metadata/creationTimestamp", now);
         }
     }
     std::vector<SetMember> members;
@@ -126,13 +124,13 @@ std::vector<SetMember> members_of(StatefulSet const& set, SetListing const& list
     return members;
 }
 
-std::vector<ClientService> services_of(json const& labels, std::string const& listed)
+std::vector<ClientService> services_of(json const& labels, json const& others)
 {
     std::vector<ClientService> services;
-    auto const list = base::parsed_json<json>(listed);
-    for (auto const& item : part_at(list, "/items")) {
+    for (auto const& item : part_at(others, "/items")) {
         auto selector = part_at(item, "/spec/selector");
-        if (!selector.is_object() || text_at(item, "/spec/clusterIP") == "None") {
+        if (text_at(item, "/kind") != "Service" || !selector.is_object() ||
+            text_at(item, "/spec/clusterIP") == "None") {
             continue;
         }
         ClientService service{text_at(item, "/metadata/name"), selector.value(k_pod_name_label, "")};
@@ -209,8 +207,9 @@ StatefulSet read_stateful_set(SetListing const& listing, PodLayout const& layout
             set.claim_template = name;
         }
     }
-    set.members = members_of(set, listing);
-    set.services = services_of(part_at(pod, "/metadata/labels"), listing.services);
+    auto const others = base::parsed_json<json>(listing.others);
+    set.members = members_of(set, base::parsed_json<json>(listing.pods), others, listing.now);
+    set.services = services_of(part_at(pod, "/metadata/labels"), others);
     return set;
 }
 

@@ -14,16 +14,18 @@ TEST_CASE("a StatefulSet is read with its pods, claims and Services", "[runner]"
             "volumeClaimTemplates": [{"metadata": {"name": "logs"}}, {"metadata": {"name": "data"}}],
             "template": {"metadata": {"labels": {"app": "mq"}}, "spec": {"containers": [{"name": "c",
             "readinessProbe": {"tcpSocket": {"port": "amqp"}}, "volumeMounts": [{"name": "data", "mountPath": "/d"}]}]}}}})",
-        .members = R"({"items": [
+        .pods = R"({"items": [
             {"kind": "Pod", "metadata": {"name": "mq-1", "deletionTimestamp": "2026-01-01T01:00:00Z",
              "deletionGracePeriodSeconds": 3600}},
             {"kind": "Pod", "metadata": {"name": "mq-2"}, "status": {"conditions": [{"reason": "Unschedulable", "message": "full"}]}},
-            {"kind": "Pod", "metadata": {"name": "mq-backup-0"}},
+            {"kind": "Pod", "metadata": {"name": "mq-backup-0"}}]})",
+        .others = R"({"items": [
             {"kind": "PersistentVolumeClaim", "metadata": {"name": "logs-mq-2", "creationTimestamp": "2026-01-01T00:00:00Z"}},
-            {"kind": "PersistentVolumeClaim", "metadata": {"name": "data-mq-0", "creationTimestamp": "2026-01-01T00:00:00Z"}}]})",
-        .services = R"({"items": [{"metadata": {"name": "mq"}, "spec": {"selector": {"app": "mq"}}},
-            {"metadata": {"name": "nodes"}, "spec": {"clusterIP": "None", "selector": {"app": "mq"}}},
-            {"metadata": {"name": "web"}, "spec": {"selector": {"app": "web"}}}]})",
+            {"kind": "PersistentVolumeClaim", "metadata": {"name": "data-mq-0", "creationTimestamp": "2026-01-01T00:00:00Z"}},
+            {"kind": "Service", "metadata": {"name": "data-mq-2", "creationTimestamp": "2026-01-01T00:00:00Z"}},
+            {"kind": "Service", "metadata": {"name": "mq"}, "spec": {"selector": {"app": "mq"}}},
+            {"kind": "Service", "metadata": {"name": "nodes"}, "spec": {"clusterIP": "None", "selector": {"app": "mq"}}},
+            {"kind": "Service", "metadata": {"name": "web"}, "spec": {"selector": {"app": "web"}}}]})",
         .now = base::parse_time("2026-01-01T00:05:00Z").value_or(std::chrono::system_clock::time_point{})};
     auto const set = read_stateful_set(listing, {.container = "", .data = "/d/rabbit@mq-0"});
     CHECK(runner::selector_of(listing.set) == "app=mq");
