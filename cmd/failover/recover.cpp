@@ -50,7 +50,7 @@ ExitCode answer(Context& context, RecoveryReport report, std::vector<std::string
         context.console.warn(doubts[i]);
     }
     if (!report.facts.orchestrator.gap.empty()) {
-        context.console.warn("what Kubernetes wants of the pods is not known: " + report.facts.orchestrator.gap);
+        context.console.warn("cannot read the StatefulSet: " + report.facts.orchestrator.gap);
     }
     report.has_doubts = !doubts.empty();
     report.given_up = recover::given_up_nodes(report.facts);

@@ -72,6 +72,10 @@ Decision whole(Facts const& facts, Wanted const& wanted)
             return *hindered;
         }
     }
+    if (!facts.no_cluster_id.empty()) {
+        return wait_or_stuck(facts, {facts.no_cluster_id, "cannot check whether it has the cluster's metadata",
+                                     "Check its log, and run the same command again."});
+    }
     return Done{};
 }
 
@@ -183,40 +187,6 @@ Decision step_for_each(Facts const& facts, Wanted const& wanted, Tried const& tr
         }
     }
     return found;
-}
-
-/// With Khepri, an empty node can only join a cluster that has a majority without it.
-std::optional<Stuck> stuck_at_wiped_majority(Facts const& facts)
-{
-    Words wiped;
-    for (auto const& node : facts.nodes) {
-        auto const* const member = facts.orchestrator.member(node.name);
-        bool const is_new_pod = member != nullptr && !node.serves &&
-                                (node.life.began_empty || (!member->claim.empty() && !member->claim_age));
-        if ((node.is_wiped() || is_new_pod) && node.members.empty()) {
-            wiped.push_back(node.name);
-        }
-    }
-    auto const has_khepri = [&wiped](Node const& node) { // Mnesia records who outlived a node
-        return node.serves ? node.uses_khepri() && node.members.size() > 1
-                           : !contains(wiped, node.name) && (node.has_data || node.process == ProcessState::running);
-    };
-    bool const may_be_mnesia = std::ranges::any_of(facts.nodes, [&wiped](Node const& node) {
-        return !node.serves && (node.outlived_by || (!node.no_database.empty() && !contains(wiped, node.name)));
-    });
-    if (2 * wiped.size() < facts.nodes.size() || may_be_mnesia || std::ranges::none_of(facts.nodes, has_khepri)) {
-        return std::nullopt;
-    }
-    if (facts.orchestrator.set) {
-        return without_emptied(facts, wiped, "has lost its data, and the cluster has no majority that it could join");
-    }
-    return Stuck{
-        wiped.front(),
-        fmt::format("it has no data in {}, and the cluster has no majority that an empty node could join",
-                    facts.node(wiped.front()).places.data),
-        fmt::format("If the data is elsewhere, start the nodes yourself. If it is gone, go on without it: rmqha "
-                    "failover recover --lost {}\nThen bring the nodes back empty: rmqha failover recover --cluster",
-                    fmt::join(wiped, " "))};
 }
 
 /// For nodes none of which was given up. Done: they need nothing more.

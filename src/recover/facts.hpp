@@ -61,7 +61,7 @@ struct Node {
     bool may_have_mirrors = false; ///< of classic queues, on its disk; looked for by a rescue while it does not serve
     /// The durable queues of its cluster; asked of one node of each while the nodes are not all one cluster.
     base::Told<std::vector<ReplicaGroup>> queues{};
-    base::Told<std::string> cluster_id{}; ///< in its own copy of Khepri; asked while all members of its cluster run
+    base::Told<std::string> cluster_id{}; ///< in its own copy of the metadata store; see look_around()
 
     /// It does not run, and is known to have no data.
     bool is_wiped() const;
@@ -76,6 +76,7 @@ struct Facts {
     std::string no_census = {};     ///< why it could not be taken
     bool settled = false;           ///< the cluster has had the time to mend what it mends by itself
     orchestrator::Facts orchestrator = {};
+    std::string no_cluster_id = {}; ///< a member of a cluster with Khepri that did not tell Node::cluster_id
 
     Node const& node(std::string const& name) const; ///< throws std::out_of_range
     Node& node(std::string const& name);

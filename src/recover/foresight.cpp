@@ -53,7 +53,10 @@ void join_groups(Facts& facts, std::string const& node, std::function<bool(Repli
 void serve_with_peers(Facts& facts, Node& node)
 {
     auto const outside = given_up_nodes(facts);
-    facts.orchestrator.members.erase(node.name); // its pod is no longer in the way
+    if (auto const pod = facts.orchestrator.members.find(node.name); pod != facts.orchestrator.members.end()) {
+        pod->second.state = runner::SetMember::State::ready;
+        pod->second.blocked_by.clear();
+    }
     serve_alone(node);
     for (auto& group : facts.census->groups) {
         for (auto& member : group.members) {

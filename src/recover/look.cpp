@@ -2,12 +2,9 @@
 
 #include "base/error.hpp"
 #include "base/json.hpp"
-#include "base/last_line.hpp"
-#include "base/units.hpp"
 #include "logs/words.hpp"
-#include "recover/erlang.hpp"
 #include "recover/given_up.hpp"
-#include "recover/sides.hpp"
+#include "recover/look_around.hpp"
 #include "runner/startup_output.hpp"
 #include "runner/tool.hpp"
 
@@ -271,91 +268,6 @@ private:
     bool m_lacks_cookie = false;
 };
 
-/// The time since a file or directory was last changed, by the clock of its host.
-base::Told<std::chrono::seconds> age_of(runner::Runner& runner, std::string const& node, std::string const& path,
-                                        base::TimePoint deadline, base::Stop const& stop)
-{
-    auto const seconds = [&](std::vector<std::string> argv) {
-        auto const output = runner::run_well(runner, node, {.argv = std::move(argv), .input = {}, .deadline = deadline}, stop);
-        return base::parse_integer(base::last_line(output), 0, INT64_MAX);
-    };
-    try {
-        auto const changed = seconds({"stat", "-c", "%Y", path});
-        auto const now = seconds({"date", "+%s"});
-        return changed && now ? base::Told<std::chrono::seconds>(std::chrono::seconds(*now - *changed)) : std::nullopt;
-    } catch (base::Error const&) {
-        return {};
-    }
-}
-
-/// See has_old_data(). The directory msg_stores is made with the database, and gets no further entry.
-void add_ages(Facts& facts, runner::Runner& runner, base::TimePoint deadline, base::Stop const& stop)
-{
-    for (auto& node : facts.nodes) {
-        for (auto& survivor : facts.nodes) {
-            if (node.serves && survivor.serves && contains(survivor.gave_up, node.name)) {
-                survivor.record_age = age_of(runner, survivor.name, given_up_file(survivor.places), deadline, stop);
-                node.data_age = age_of(runner, node.name, node.places.data + "/msg_stores", deadline, stop);
-            }
-        }
-    }
-}
-
-/// See sides_of().
-void add_cluster_ids(Facts& facts, runner::Runner& runner, base::TimePoint deadline, base::Stop const& stop)
-{
-    constexpr auto* k_ids = R"erl(
-        [io:format("~nid: ~s ~s~n", [N, Id]) || N <- rabbit_nodes:list_running(),
-            Id <- [rpc:call(N, rabbit_runtime_parameters, value_global, [internal_cluster_id], 5000)], is_binary(Id)], ok.)erl";
-    for (auto const& side : sides_of(facts)) {
-        auto const& first = *side.front();
-        if (!first.uses_khepri() || first.cluster_id || side.size() < 2 ||
-            first.running.size() < first.members.size()) {
-            continue;
-        }
-        try {
-            std::istringstream words(runner::run_well(
-                runner, first.name, {.argv = eval_command(k_ids), .input = {}, .deadline = deadline}, stop));
-            for (std::string mark, name, id; words >> mark;) {
-                if (mark == "id:" && words >> name >> id && facts.missing({name}).empty()) {
-                    facts.node(name).cluster_id = id;
-                }
-            }
-        } catch (base::Error const&) { // then they are not known
-        }
-    }
-}
-
-/// See is_divided().
-void add_sides(Facts& facts, runner::Runner& runner, base::TimePoint deadline, base::Stop const& stop)
-{
-    for (auto& node : facts.nodes) {
-        if (auto const* const member = facts.orchestrator.member(node.name); member != nullptr && member->claim_age) {
-            node.data_age = *member->claim_age;
-        } else if (node.unreached.empty() && !node.data_age && !node.is_wiped()) {
-            node.data_age = age_of(runner, node.name, node.places.data + "/msg_stores", deadline, stop);
-        }
-        if (node.serves && !node.gave_up.empty()) {
-            node.record_age = age_of(runner, node.name, given_up_file(node.places), deadline, stop);
-        }
-    }
-    for (auto const& side : sides_of(facts)) {
-        if (side.front()->queues) { // from the look before, while a node is waited for
-            continue;
-        }
-        std::vector<std::string> names;
-        std::ranges::transform(side, std::back_inserter(names), &Node::name);
-        try {
-            auto census = take_census(runner, names, CensusDepth::contents, deadline, stop);
-            std::erase_if(census.groups, [](ReplicaGroup const& group) { return !group.is_queue(); });
-            for (auto const& name : census.has_queues ? names : std::vector<std::string>{}) {
-                facts.node(name).queues = census.groups;
-            }
-        } catch (base::Error const&) { // then they are not known
-        }
-    }
-}
-
 } // namespace
 
 Node look_at(runner::Runner& runner, std::string const& node, base::TimePoint deadline, base::Stop const& stop)
@@ -376,25 +288,8 @@ Facts look_at_all(runner::Runner& runner, std::vector<std::string> const& nodes,
     for (auto& look : looks) {
         facts.nodes.push_back(look.get());
     }
-    add_ages(facts, runner, deadline, stop);
+    add_ages_of_given_up(facts, runner, deadline, stop);
     return facts;
-}
-
-void look_around(Facts& facts, runner::Runner& runner, base::TimePoint deadline, base::Stop const& stop)
-{
-    std::vector<std::string> names;
-    std::ranges::transform(facts.nodes, std::back_inserter(names), &Node::name);
-    facts.orchestrator = orchestrator::collect(runner, names, orchestrator::Depth::set, deadline, stop);
-    for (auto& node : facts.nodes) { // Kubernetes cannot look into the volume of a pod that does not run
-        auto const* const member = facts.orchestrator.member(node.name);
-        if (member != nullptr && node.process == ProcessState::stopped) {
-            node.has_data = member->claim_age || member->claim.empty();
-        }
-    }
-    add_cluster_ids(facts, runner, deadline, stop);
-    if (is_divided(facts)) {
-        add_sides(facts, runner, deadline, stop);
-    }
 }
 
 } // namespace rmqha::recover

@@ -14,8 +14,4 @@ Node look_at(runner::Runner& runner, std::string const& node, base::TimePoint de
 Facts look_at_all(runner::Runner& runner, std::vector<std::string> const& nodes, base::TimePoint deadline,
                   base::Clock const& clock, base::Stop const& stop);
 
-/// Adds what takes all nodes of the cluster to know: what the orchestrator wants of them and, if they are not one
-/// cluster, what each side has. Throws Interrupted.
-void look_around(Facts& facts, runner::Runner& runner, base::TimePoint deadline, base::Stop const& stop);
-
 } // namespace rmqha::recover

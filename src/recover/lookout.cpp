@@ -2,6 +2,7 @@
 
 #include "base/error.hpp"
 #include "recover/look.hpp"
+#include "recover/look_around.hpp"
 #include "recover/replica_decision.hpp"
 
 #include <algorithm>

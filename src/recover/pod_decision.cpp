@@ -80,9 +80,10 @@ std::string left_to_undo(Facts const& facts)
         return {};
     }
     std::ranges::copy(resume_operator(facts.orchestrator), std::back_inserter(lines));
-    return fmt::format("Clients still reach only one pod. To give them all:{}\nIf you have saved messages, put them "
-                       "back: rmqha queue load FILE\n",
-                       orchestrator::shown(lines));
+    return fmt::format(
+        "Clients still reach only one pod. To send clients to all pods again:{}\nIf you have saved messages, put them "
+        "back: rmqha queue load FILE\n",
+        orchestrator::shown(lines));
 }
 
 } // namespace rmqha::recover

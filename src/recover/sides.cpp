@@ -19,16 +19,14 @@ using Queues = std::vector<ReplicaGroup>;
 /// Nodes that were set up together differ by less.
 constexpr std::chrono::seconds k_same_age{20};
 
-bool have_diverged(Node const& one, Node const& other)
+bool have_other_ids(Node const& one, Node const& other)
 {
     return one.cluster_id && other.cluster_id && *one.cluster_id != *other.cluster_id;
 }
 
-NodeNames names_in(Side const& side)
+bool have_diverged(Node const& one, Node const& other)
 {
-    NodeNames names;
-    std::ranges::transform(side, std::back_inserter(names), &Node::name);
-    return names;
+    return have_other_ids(one, other) && contains(one.members, other.name) && contains(other.members, one.name);
 }
 
 base::Told<std::chrono::seconds> age_of_side(Side const& side)
@@ -46,6 +44,16 @@ bool has_queues(Side const& side)
     return !side.front()->queues.known().empty();
 }
 
+/// Whether `other` began anew after `side`. On hosts, age alone does not show that: a cluster that has removed its
+/// oldest node is younger than that node, too, but has the same cluster ID.
+bool is_origin(Side const& side, Side const& other)
+{
+    auto const age = age_of_side(other);
+    bool const is_new = other.front()->places.platform == runner::Platform::kubernetes ||
+                        have_other_ids(*side.front(), *other.front()) || (other.front()->queues && !has_queues(other));
+    return is_new && age && age_of_side(side) > *age + k_same_age;
+}
+
 /// The one that has given up the others, else the oldest, else the only one with queues. Null: none of that is known.
 Side const* side_with_the_data(std::vector<Side> const& sides)
 {
@@ -54,10 +62,7 @@ Side const* side_with_the_data(std::vector<Side> const& sides)
     };
     auto const* found = only([](Side const& side) { return has_given_up(side); });
     found = found != nullptr ? found : only([&sides](Side const& side) {
-        return std::ranges::all_of(sides, [&](Side const& other) {
-            auto const age = age_of_side(other);
-            return &other == &side || (age && age_of_side(side) > *age + k_same_age);
-        });
+        return std::ranges::all_of(sides, [&](Side const& other) { return &other == &side || is_origin(side, other); });
     });
     return found != nullptr ? found : only(has_queues);
 }
@@ -78,6 +83,20 @@ Queues queues_at_stake(Side const& side, Side const& other)
     return queues;
 }
 
+std::string options_for(Side const& side, Wanted const& wanted)
+{
+    auto const options = wanted.node_options.find(side.front()->name);
+    return options == wanted.node_options.end() ? "--node ADDRESS" : options->second;
+}
+
+std::string checking(Wanted const& wanted, Side const& side)
+{
+    return fmt::format(
+        "The queues of {} could not be listed, and may hold messages that exist nowhere else. Check "
+        "them first, and save what is there with rmqha queue dump:\n  rmqha queue list --all-vhosts {}\n",
+        fmt::join(names_in(side), ", "), options_for(side, wanted));
+}
+
 /// How to keep clients away from that side, and save what they have left there.
 std::string saving(Facts const& facts, Wanted const& wanted, Side const& side, Side const& keeper)
 {
@@ -91,8 +110,7 @@ std::string saving(Facts const& facts, Wanted const& wanted, Side const& side, S
         lines = send_clients_to(facts.orchestrator, keeper.front()->name);
         std::ranges::copy(close_connections(facts.orchestrator, names_in(side)), std::back_inserter(lines));
     }
-    auto const options = wanted.node_options.find(side.front()->name);
-    auto const node = options == wanted.node_options.end() ? "--node ADDRESS" : options->second;
+    auto const node = options_for(side, wanted);
     for (std::size_t i = 0; i < std::min(queues.size(), k_most_saved); ++i) {
         lines.push_back(fmt::format("rmqha queue dump {} --vhost {} --output saved-{}-{}.dump -- {}", node,
                                     base::shell_word(queues[i].vhost), facts.stamp, i + 1,
@@ -156,6 +174,13 @@ std::optional<Decision> stuck_at_older_outsider(Facts const& facts, Wanted const
 
 } // namespace
 
+std::vector<std::string> names_in(Side const& side)
+{
+    NodeNames names;
+    std::ranges::transform(side, std::back_inserter(names), &Node::name);
+    return names;
+}
+
 std::vector<Side> sides_of(Facts const& facts)
 {
     std::vector<Side> sides;
@@ -204,7 +229,9 @@ std::optional<Decision> step_for_sides(Facts const& facts, Wanted const& wanted,
     if (auto const emptied = emptied_majority(facts, *keeper); !emptied.empty() && tried.renewed.empty()) {
         std::string before;
         for (auto const& side : sides) {
-            before += &side == keeper ? "" : saving(facts, wanted, side, *keeper);
+            if (&side != keeper) {
+                before += side.front()->queues ? saving(facts, wanted, side, *keeper) : checking(wanted, side);
+            }
         }
         return without_emptied(facts, emptied, "has lost its data, and runs in a new cluster", before);
     }
@@ -277,6 +304,39 @@ Stuck without_emptied(Facts const& facts, std::vector<std::string> const& emptie
     return stuck;
 }
 
+std::optional<Stuck> stuck_at_wiped_majority(Facts const& facts)
+{
+    NodeNames wiped;
+    for (auto const& node : facts.nodes) {
+        auto const* const member = facts.orchestrator.member(node.name);
+        bool const is_new_pod = member != nullptr && !node.serves &&
+                                (node.life.began_empty || (!member->claim.empty() && !member->claim_age));
+        if ((node.is_wiped() || is_new_pod) && node.members.empty()) {
+            wiped.push_back(node.name);
+        }
+    }
+    auto const has_khepri = [&wiped](Node const& node) { // Mnesia records who outlived a node
+        return node.serves ? node.uses_khepri() && node.members.size() > 1
+                           : !contains(wiped, node.name) && (node.has_data || node.process == ProcessState::running);
+    };
+    bool const may_be_mnesia = std::ranges::any_of(facts.nodes, [&wiped](Node const& node) {
+        return !node.serves && (node.outlived_by || (!node.no_database.empty() && !contains(wiped, node.name)));
+    });
+    if (2 * wiped.size() < facts.nodes.size() || may_be_mnesia || std::ranges::none_of(facts.nodes, has_khepri)) {
+        return std::nullopt;
+    }
+    if (facts.orchestrator.set) {
+        return without_emptied(facts, wiped, "has lost its data, and the cluster has no majority that it could join");
+    }
+    return Stuck{
+        wiped.front(),
+        fmt::format("it has no data in {}, and the cluster has no majority that an empty node could join",
+                    facts.node(wiped.front()).places.data),
+        fmt::format("If the data is elsewhere, start the nodes yourself. If it is gone, go on without it: rmqha "
+                    "failover recover --lost {}\nThen bring the nodes back empty: rmqha failover recover --cluster",
+                    fmt::join(wiped, " "))};
+}
+
 std::optional<Stuck> stuck_at_lost_replicas(Facts const& facts)
 {
     for (auto const& queue : facts.census->groups) {
@@ -288,6 +348,15 @@ std::optional<Stuck> stuck_at_lost_replicas(Facts const& facts)
         }
         if (queue.kind == ReplicaGroup::Kind::quorum && 2 * lost.size() >= queue.members.size() &&
             lost.size() < queue.members.size()) {
+            auto const unnamed = std::ranges::find_if(
+                queue.members, [&facts](Replica const& member) { return !facts.missing({member.node}).empty(); });
+            if (unnamed != queue.members.end()) {
+                return Stuck{unnamed->node,
+                             fmt::format("a member of {}, which has lost most of its replicas, and not among the "
+                                         "nodes given",
+                                         label_of(queue)),
+                             "Name all nodes of the cluster (--node), and try again."};
+            }
             return without_emptied(facts, lost, "has lost its replica of " + label_of(queue));
         }
     }

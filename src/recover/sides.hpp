@@ -11,6 +11,7 @@ namespace rmqha::recover {
 /// Raft log in place of the cluster's: it has another cluster ID, and may lack users and queues.
 using Side = std::vector<Node const*>;
 std::vector<Side> sides_of(Facts const& facts);
+std::vector<std::string> names_in(Side const& side);
 
 /// Whether a node is no member for another one that serves. Then the ages of their data and their queues count.
 bool is_divided(Facts const& facts);
@@ -21,6 +22,9 @@ std::optional<Decision> step_for_sides(Facts const& facts, Wanted const& wanted,
 /// How to go on without nodes that are the majority, and have lost their data. `before`: what to do first.
 Stuck without_emptied(Facts const& facts, std::vector<std::string> const& emptied, std::string const& reason,
                       std::string const& before = {});
+
+/// With Khepri, an empty node can only join a cluster that has a majority without it.
+std::optional<Stuck> stuck_at_wiped_majority(Facts const& facts);
 
 /// By Facts::census: for queues without a leader, most of whose members are lost.
 std::optional<Stuck> stuck_at_lost_replicas(Facts const& facts);

@@ -1,6 +1,7 @@
 #include "orchestrator/obstacles.hpp"
 #include "recover/pod_decision.hpp"
 #include "recover/procedure.hpp"
+#include "recover/sides.hpp"
 #include "support/catch.hpp"
 #include "support/recover_samples.hpp"
 
@@ -233,6 +234,62 @@ TEST_CASE("a member that kept its own metadata joins again, unless such members 
     with_own_queue.node(k_a).queues = std::vector{own};
     CHECK_THAT(advice_of(with_own_queue), Contains("rmqha queue dump") && Contains("declared there"));
     diverge(k_b);
+    CHECK_THAT(advice_of(facts), Contains("--lost rabbit@a rabbit@b"));
+}
+
+TEST_CASE("queues that could not be listed are not taken for none", "[recover]")
+{
+    auto facts = two_came_back_empty();
+    CHECK_THAT(advice_of(facts), !Contains("could not be listed"));
+    facts.node(k_a).queues.reset();
+    CHECK_THAT(advice_of(facts), Contains("could not be listed") && Contains("rmqha queue list"));
+}
+
+TEST_CASE("lost replicas are judged only if all their nodes are named", "[recover]")
+{
+    auto facts = cluster_in_pods();
+    for (auto& member : facts.census->groups.front().members) {
+        member.is_lost = member.node != k_c;
+    }
+    facts.nodes.pop_back();
+    auto const stuck = recover::stuck_at_lost_replicas(facts).value_or(recover::Stuck{});
+    CHECK(stuck.node == k_c);
+    CHECK_THAT(stuck.remedy, Contains("Name all nodes"));
+}
+
+TEST_CASE("a dry run keeps the pods that it has waited for", "[recover]")
+{
+    auto facts = two_came_back_empty();
+    facts.orchestrator.set->services = {{"mq"}};
+    set_pod(facts, k_b, PodState::starting);
+    facts.node(k_b).serves = false;
+    facts.node(k_b).life.state = recover::Life::State::boots;
+    facts.node(k_a).members = facts.node(k_a).running = {k_a};
+    auto const steps = recover::foreseen_steps(facts, {}, {});
+    REQUIRE(std::holds_alternative<recover::Wait>(steps.front()));
+    CHECK(!std::holds_alternative<recover::Wait>(steps.back()));
+}
+
+TEST_CASE("a cluster is not recovered while a member does not tell its cluster ID", "[recover]")
+{
+    auto facts = cluster_in_pods();
+    facts.settled = true;
+    CHECK(std::holds_alternative<recover::Done>(recover::next_step(facts, {}, {})));
+    facts.no_cluster_id = k_b;
+    CHECK_THAT(advice_of(facts), Contains("cannot check whether it has the cluster's metadata"));
+}
+
+TEST_CASE("on hosts, a cluster that has removed its oldest node is not taken for a new one", "[recover]")
+{
+    auto facts = two_came_back_empty();
+    facts.orchestrator = {};
+    for (auto& node : facts.nodes) {
+        node.places.platform = runner::Platform::host;
+        node.queues = facts.census->groups;
+        node.cluster_id = "old";
+    }
+    CHECK_THAT(advice_of(facts), Contains("cannot tell which one to keep") && !Contains("--lost"));
+    facts.node(k_a).cluster_id = facts.node(k_b).cluster_id = "new";
     CHECK_THAT(advice_of(facts), Contains("--lost rabbit@a rabbit@b"));
 }
 

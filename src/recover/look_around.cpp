@@ -1,0 +1,152 @@
+#include "recover/look_around.hpp"
+
+#include "base/error.hpp"
+#include "base/last_line.hpp"
+#include "base/units.hpp"
+#include "recover/erlang.hpp"
+#include "recover/given_up.hpp"
+#include "recover/sides.hpp"
+#include "runner/tool.hpp"
+
+#include <algorithm>
+#include <iterator>
+#include <sstream>
+
+namespace rmqha::recover {
+namespace {
+
+/// Leaves unknown what a host does not answer.
+struct Hosts {
+    runner::Runner& runner;
+    base::TimePoint deadline;
+    base::Stop const& stop;
+
+    std::string output_of(std::string const& node, std::vector<std::string> argv) const
+    {
+        try {
+            return runner::run_well(runner, node, {.argv = std::move(argv), .input = {}, .deadline = deadline}, stop);
+        } catch (base::Error const&) {
+            return {};
+        }
+    }
+
+    /// The time since a file or directory was last changed, by the clock of its host.
+    base::Told<std::chrono::seconds> age_of(std::string const& node, std::string const& path) const
+    {
+        auto const seconds = [&](std::vector<std::string> argv) {
+            return base::parse_integer(base::last_line(output_of(node, std::move(argv))), 0, INT64_MAX);
+        };
+        auto const changed = seconds({"stat", "-c", "%Y", path});
+        auto const now = changed ? seconds({"date", "+%s"}) : std::nullopt;
+        return changed && now ? base::Told<std::chrono::seconds>(std::chrono::seconds(*now - *changed)) : std::nullopt;
+    }
+
+    /// The directory msg_stores is made with the database, and gets no further entry.
+    void add_data_age(Node& node) const { node.data_age = age_of(node.name, node.places.data + "/msg_stores"); }
+
+    void add_record_age(Node& node) const { node.record_age = age_of(node.name, given_up_file(node.places)); }
+
+    void add_cluster_ids(Facts& facts, Side const& side) const
+    {
+        constexpr auto* k_ids = R"erl(
+            [io:format("~nid: ~s ~s~n", [N, Id]) || N <- [node() | nodes()],
+                Id <- [rpc:call(N, rabbit_runtime_parameters, value_global, [internal_cluster_id], 5000)], not is_tuple(Id)], ok.)erl";
+        if (std::ranges::all_of(side, [](Node const* node) { return node->cluster_id.has_value(); })) {
+            return; // from the look before, while a node is waited for
+        }
+        std::istringstream words(output_of(side.front()->name, eval_command(k_ids)));
+        for (std::string mark, name, id; words >> mark;) {
+            if (mark == "id:" && words >> name >> id && contains(names_in(side), name)) {
+                facts.node(name).cluster_id = id;
+            }
+        }
+    }
+
+    void add_queues(Facts& facts, Side const& side) const
+    {
+        if (side.front()->queues) { // from the look before
+            return;
+        }
+        auto const names = names_in(side);
+        try {
+            auto census = take_census(runner, names, CensusDepth::contents, deadline, stop);
+            std::erase_if(census.groups, [](ReplicaGroup const& group) { return !group.is_queue(); });
+            for (auto const& name : census.has_queues ? names : std::vector<std::string>{}) {
+                facts.node(name).queues = census.groups;
+            }
+        } catch (base::Error const&) { // then they are not known
+        }
+    }
+};
+
+/// See Side. It can be told once all members run.
+void find_diverged(Facts& facts, Hosts const& hosts)
+{
+    facts.no_cluster_id.clear();
+    for (auto const& side : sides_of(facts)) {
+        auto const& first = *side.front();
+        if (first.uses_khepri() && side.size() > 1 && first.running.size() >= first.members.size()) {
+            hosts.add_cluster_ids(facts, side);
+            for (auto const* const node : side) {
+                facts.no_cluster_id = node->cluster_id ? facts.no_cluster_id : node->name;
+            }
+        }
+    }
+}
+
+/// See is_divided().
+void compare_sides(Facts& facts, Hosts const& hosts)
+{
+    for (auto& node : facts.nodes) {
+        if (auto const* const member = facts.orchestrator.member(node.name); member != nullptr && member->claim_age) {
+            node.data_age = *member->claim_age;
+        } else if (node.unreached.empty() && !node.data_age && !node.is_wiped()) {
+            hosts.add_data_age(node);
+        }
+        if (node.serves && !node.gave_up.empty()) {
+            hosts.add_record_age(node);
+        }
+    }
+    auto const sides = sides_of(facts);
+    for (auto const& side : sides) {
+        hosts.add_queues(facts, side);
+        if (sides.size() > 1 && side.front()->places.platform != runner::Platform::kubernetes) {
+            hosts.add_cluster_ids(facts, side);
+        }
+    }
+}
+
+} // namespace
+
+void add_ages_of_given_up(Facts& facts, runner::Runner& runner, base::TimePoint deadline, base::Stop const& stop)
+{
+    Hosts const hosts{runner, deadline, stop};
+    for (auto& node : facts.nodes) {
+        for (auto& survivor : facts.nodes) {
+            if (node.serves && survivor.serves && contains(survivor.gave_up, node.name)) {
+                hosts.add_record_age(survivor);
+                hosts.add_data_age(node);
+            }
+        }
+    }
+}
+
+void look_around(Facts& facts, runner::Runner& runner, base::TimePoint deadline, base::Stop const& stop)
+{
+    std::vector<std::string> names;
+    std::ranges::transform(facts.nodes, std::back_inserter(names), &Node::name);
+    facts.orchestrator = orchestrator::collect(runner, names, orchestrator::Depth::set, deadline, stop);
+    for (auto& node : facts.nodes) { // Kubernetes cannot look into the volume of a pod that does not run
+        auto const* const member = facts.orchestrator.member(node.name);
+        if (member != nullptr && node.process == runner::ProcessState::stopped) {
+            node.has_data = member->claim_age || member->claim.empty();
+        }
+    }
+    Hosts const hosts{runner, deadline, stop};
+    find_diverged(facts, hosts);
+    if (is_divided(facts)) {
+        compare_sides(facts, hosts);
+    }
+}
+
+} // namespace rmqha::recover
