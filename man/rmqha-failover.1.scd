@@ -556,7 +556,9 @@ survivor and back. *monitor status*, *detect* and *diagnose* name the same obsta
 those changes, so the commands pause it first, by the label _rabbitmq.com/pauseReconciliation_.
 
 If the nodes run as separate clusters, the one with the older data is kept, however few its nodes are; after *--lost*, it is
-the one that went on. If clients have left queues or messages in the other one, *--cluster* stops, and says how to save them.
+the one that went on. Outside Kubernetes, age counts only if the younger cluster has no queues or another cluster ID;
+otherwise it may just have removed its oldest node, and rmqha leaves the choice to you.
+If clients have left queues or messages in the other one, *--cluster* stops, and says how to save them.
 With Khepri, a node that came back empty can be a member and still have other users and queues; its cluster ID differs then,
 and it counts as a separate cluster.
 A step that fails in the same way twice, at least 10 seconds apart, is not tried again.
