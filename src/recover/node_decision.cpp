@@ -40,6 +40,9 @@ std::string remedy_of(Facts const& facts, Node const& node)
     case Kind::name_taken:
         return "Find the node with that name (epmd -names), stop it, and try again.";
     case Kind::name_unknown:
+        if (node.places.platform == runner::Platform::kubernetes) {
+            return "Check the cluster's DNS, and that the headless Service has publishNotReadyAddresses: true.";
+        }
         return "Make its host name resolve on that host (/etc/hosts, DNS), and try again.";
     case Kind::cookie_exposed:
         return fmt::format("Run chmod 400 {} there, and try again.", node.life.trouble->subject);
@@ -225,6 +228,13 @@ Decision after_failure(Facts const& facts, Node const& node, Tried const& tried)
     return Stuck{node.name, trouble_text(*node.life.trouble), remedy_of(facts, node)};
 }
 
+/// How often the boot of a sound pod can fail. An empty one fails if its old cluster's leader reaches it in the middle
+/// of its first boot. The name of a new one may not resolve yet, and DNS caches keep that answer for 30 seconds.
+unsigned passing_failures(Kind kind)
+{
+    return kind == Kind::name_unknown ? 3 : kind == Kind::boot_failed ? 1 : 0;
+}
+
 /// Its container is restarted again and again, so its last start has failed, or the one before.
 Decision in_crash_loop(Facts const& facts, Node node, Tried const& tried)
 {
@@ -239,11 +249,11 @@ Decision in_crash_loop(Facts const& facts, Node node, Tried const& tried)
     if (life.trouble && life.trouble->kind == Kind::peers_timeout && facts.serving(node.name).empty()) {
         return Wait{node.name, node.name + " is waiting for the other nodes"};
     }
-    // An empty pod can fail once, when its old cluster's leader reaches it in the middle of its first boot.
-    if (node.places.platform == runner::Platform::kubernetes && life.trouble &&
-        life.trouble->kind == Kind::boot_failed && node.container &&
-        node.container->restarts + (node.container->backing_off ? 1U : 0U) < 2) {
-        return Wait{node.name, node.name + " has failed to boot once, and Kubernetes starts it again"};
+    if (node.places.platform == runner::Platform::kubernetes && life.trouble && node.container &&
+        std::max(1U, node.container->restarts + (node.container->backing_off ? 1U : 0U)) <=
+            passing_failures(life.trouble->kind)) {
+        return Wait{node.name, fmt::format("{} has failed to boot, and Kubernetes starts it again: {}", node.name,
+                                           trouble_text(*life.trouble))};
     }
     if (!life.trouble) {
         return Stuck{node.name, "its container exits again and again",

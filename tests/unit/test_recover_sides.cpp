@@ -120,6 +120,20 @@ TEST_CASE("a pod whose boot fails for no known reason gets a second try", "[reco
     CHECK_THAT(advice_of(facts), Contains("Check its log"));
 }
 
+TEST_CASE("a pod whose name does not resolve is waited for until DNS caches have expired", "[recover]")
+{
+    auto facts = cluster_in_pods();
+    set_pod(facts, k_b, PodState::starting);
+    auto& node = facts.node(k_b);
+    node.serves = false;
+    node.crash_loop = true;
+    node.life.trouble.emplace().kind = logs::Kind::name_unknown;
+    node.container = {.restarts = 2, .backing_off = true};
+    CHECK(std::holds_alternative<recover::Wait>(recover::next_step(facts, {}, {})));
+    node.container = {.restarts = 3, .backing_off = true};
+    CHECK_THAT(advice_of(facts), Contains("publishNotReadyAddresses"));
+}
+
 TEST_CASE("a preStop hook is cut short only if no pod is on its way back", "[recover]")
 {
     auto facts = cluster_in_pods();
