@@ -74,6 +74,8 @@ class PodNames:
         while True:  # the API server ends a watch after a while
             with urllib.request.urlopen(request, context=self.tls) as events:
                 for event in map(json.loads, events):
+                    if event["type"] in ("BOOKMARK", "ERROR"):  # about the watch itself
+                        continue
                     about = event["object"]["metadata"]
                     domain = f"{about['labels']['kubernetes.io/service-name']}.{about['namespace']}.svc.cluster.local"
                     endpoints = event["object"]["endpoints"] if event["type"] != "DELETED" else None
