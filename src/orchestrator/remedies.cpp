@@ -165,6 +165,7 @@ Lines return_empty(Facts const& facts, std::vector<std::string> const& nodes)
     for (auto const& [node, member] : facts.members) {
         if (std::ranges::count(nodes, node) == 0 && lines.empty()) {
             lines = send_clients_to(facts, node);
+            append(lines, pass_startup_probe(facts, node));
         } else if (std::ranges::count(nodes, node) > 0 && member.claim_age) {
             claims.push_back(member.claim);
         }

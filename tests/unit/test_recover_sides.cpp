@@ -318,6 +318,9 @@ TEST_CASE("given-up nodes get pods again only with new claims", "[recover]")
     facts.node(k_c).gave_up = {k_a, k_b};
     auto const advice = advice_of(facts);
     CHECK(advice.find("k delete pvc data-mq-0 data-mq-1\n") < advice.find(R"("replicas":3,"ordinals":{"start":0})"));
+    facts.orchestrator.set->startup_needs_all = true;
+    set_pod(facts, k_c, PodState::starting);
+    CHECK_THAT(advice_of(facts), Contains("target_cluster_size_hint"));
 }
 
 TEST_CASE("a step that keeps failing ends the recovery with its reason", "[recover]")
