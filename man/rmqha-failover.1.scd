@@ -522,7 +522,7 @@ possible steps:
 	data, or with *--cluster*.
 
 *readmit*
-	Nodes that were given up have joined again without their old data, and are taken off the record (see *--lost*).
+	Removes a node from the list of given-up nodes once it has rejoined empty (see *--lost*).
 
 *rebalance*
 	Leaders of quorum queues are spread over all nodes. Leaders of mirrored queues and streams stay,

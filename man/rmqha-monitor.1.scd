@@ -190,8 +190,8 @@ become critical at the second level.
 
 *MESSAGES-UNROUTABLE* (flow)
 	All messages of a channel, or all that an exchange gets, are dropped because they reach no queue. Messages that are
-	returned to their publisher do not count. Critical: a shovel takes them from a queue. With *--unroutable-max*,
-	reported only above that rate. RabbitMQ 3.8 counts these messages only with the feature flag drop_unroutable_metric.
+	returned to their publisher do not count. Critical if the publisher is a shovel, which removes them from its source
+	queue. With *--unroutable-max*, reported only above that rate. RabbitMQ 3.8 counts these messages only with the feature flag drop_unroutable_metric.
 
 *MESSAGES-DROPPED* (flow)
 	Critical: quorum queues without a dead-letter exchange have dropped messages at their delivery limit. The broker
@@ -214,7 +214,7 @@ become critical at the second level.
 	the tag _policymaker_ or _administrator_.
 
 *LINK-STALLED* (links)
-	A shovel is blocked by its destination, or a link has held the messages of a queue in this cluster for
+	A shovel is blocked by its destination, or a link has not forwarded the messages of a local queue for
 	_stuck\_after_.
 
 *LEADERS-SKEWED* (leaders)
@@ -997,7 +997,7 @@ Grafana, import /usr/share/rmqha/grafana-dashboard.json (Dashboards, New, Import
 
 Run the exporter as a service, with the installed unit: *systemctl enable --now rmqha-monitor*.
 
-Audit the configuration, with settings that only a node's own tools report, and without one rule:
+Audit the configuration, include the output of _rabbitmqctl environment_, and skip one rule:
 
 	*rabbitmqctl environment --formatter json | rmqha monitor audit --environment - --skip AUDIT-LENGTH-LIMIT*
 

@@ -141,7 +141,7 @@ _FILE_
 	@help.
 
 *--prune*
-	Delete objects that are missing from the files. Only kinds of objects that have a list in the files are pruned: a
+	Delete objects that are missing from the files. A kind of object is pruned only if the files have a list for it: a
 	file without _queues_ deletes no queue. In the vhosts listed under _vhosts_, all those kinds are pruned, so
 	_queues = []_ deletes all queues there. In any other vhost, a kind is pruned only if the files define an object of
 	that kind in that vhost. Vhost patterns do not count. Queues with _auto\_delete_ or _x-expires_ come and go with

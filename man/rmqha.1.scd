@@ -454,7 +454,7 @@ override a refusal. These options do:
 
 A key may also be the name of a policy key or an argument, such as _max-length_ or _x-delivery-limit_, whose effect
 would change or drop messages; the type of an exchange or queue that rmqha does not know; or _policy-tie_, for
-policies that tie. The upgrade commands take the names of plugins, files and releases. For any other word, rmqha
+policies that tie. For upgrades, a key can also name a plugin, file or release. For any other word, rmqha
 prints a warning; *site status*, *switch*, *rejoin*, *failover drill* and *bench stress* refuse it. Several keys can be separated by commas.
 
 _alternate-exchange_

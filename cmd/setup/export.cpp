@@ -124,7 +124,7 @@ base::ExitCode write_out(Context& context, ExportOptions const& options)
         write_export(context, options.file, exported.text);
     }
     if (!exported.variables.empty()) {
-        context.console.note(fmt::format("passwords in parameters are variables in this file; when applying it, add "
+        context.console.note(fmt::format("passwords in parameters were replaced by variables; to apply the file, add "
                                          "--set-file NAME=FILE for: {}",
                                          fmt::join(exported.variables, ", ")));
     }

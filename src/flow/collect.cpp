@@ -345,7 +345,7 @@ private:
         if (m_totals->channels > k_most_listed_channels) {
             m_gaps.push_back({Gap::Kind::unsupported, Fact::publishers,
                               "publishers not known: too many channels to list",
-                              "set a limit for all of them together with --unroutable-max"});
+                              "use --unroutable-max to check the rate of the whole cluster"});
             return;
         }
         request(channels_path({.vhost = m_request.focus && !m_order.empty() ? std::optional(m_order.front().first)

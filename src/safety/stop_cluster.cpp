@@ -37,8 +37,8 @@ void add_minority(StopFacts const& facts, std::string const& how_many, std::vect
                        .severity = Severity::unknown,
                        .object = k_cluster,
                        .reason = handling ? how_many + ": with pause_if_all_down it depends on which it lists"
-                                          : how_many + ": with cluster_partition_handling pause_minority they would "
-                                                       "pause, too, and the broker does not report it over HTTP",
+                                          : how_many + ": the remaining nodes pause if cluster_partition_handling is "
+                                                       "pause_minority; the management API does not show this setting",
                        .remedy = "rabbitmqctl environment --formatter json | rmqha failover can-stop --environment -"});
     }
 }

@@ -151,8 +151,8 @@ std::string Forwarder::find_origin(amqp::Delivery const& delivery, std::optional
         auto const found = std::ranges::find_if( // Spring Cloud Stream names its error queues so
             queues, [&](std::string const& one) { return queues.size() == 1 || one + ".dlq" == m_options.source; });
         if (found == queues.end()) {
-            return fmt::format(R"(its headers name no queue, and exchange "{}" is not known to route its key "{}" to )"
-                               "exactly one; `rmqha queue move --to-origin` publishes it to that exchange",
+            return fmt::format(R"(its original queue is not known: exchange "{}" may route key "{}" to no queue, )"
+                               "or to several; `rmqha queue move --to-origin` publishes it to that exchange",
                                origin->exchange, key);
         }
         origin->queue = *found;
