@@ -17,6 +17,7 @@ FINE = {"monitor check": r"^RABBITMQ OK",
         "queue why": r"^(OK|Idle|Repeats messages):",
         "queue status": r"\Aqueue .*, OK$",
         "queue list": r"\A\Z"}
+USAGE = 64
 
 
 def now():
@@ -25,8 +26,11 @@ def now():
 
 
 def calls_fine(line, answer):
+    assert answer.code != USAGE and (answer.out or answer.code == 0 or "rmqha: error: " in answer.err), \
+        f"{line} gives no answer, and exits with {answer.code}:\n{answer}"
     words = next(pattern for command, pattern in FINE.items() if line.startswith(command))
-    return bool(re.search(words, answer.out, re.MULTILINE))
+    is_silent_failure = answer.code != 0 and not answer.out
+    return not is_silent_failure and bool(re.search(words, answer.out, re.MULTILINE))
 
 
 def ask(rmqha, lines):

@@ -47,7 +47,8 @@ def test_reading_a_healthy_cluster_leaves_no_error_in_its_log(cluster, vhost, tm
     rmqha = vhost.rmqha.using("--user", tags, "--password-file", tmp_path / "password")
     before = len(log_of(cluster))
     for line in READING:
-        assert rmqha(line.format(folder=tmp_path), exits=ANY).code != 64
+        answer = rmqha(line.format(folder=tmp_path), exits=(0, 1, 2, 3, 77))
+        assert answer.code == 0 or answer.strip(), f"{line} fails without a word"
     logged = re.findall(r".*\[(?:warning|error|critical)\].*", log_of(cluster)[before:])
     observers.await_fine(rmqha, [*NODE, "queue status q", "queue why q"])
     if cluster.version < (3, 12):  # now and then, its own supervisor of channels logs an error after an orderly close

@@ -135,8 +135,10 @@ def test_healthy_applications_raise_no_alarm_and_a_frozen_worker_does(vhost, tmp
                 assert application.unfinished() == set()
             assert alarms("--observe", "15s") == []
             for queue in vhost.queue_types():
-                answer = vhost.rmqha.json("queue why", queue, exits=ANY) or {}
-                assert answer.get("verdict") != "stopped" and "; but " not in answer.get("reason", "")
+                if answer := vhost.rmqha.json("queue why", queue, exits=ANY):
+                    assert answer["verdict"] != "stopped" and "; but " not in answer["reason"]
+                else:
+                    wait_until(f"{queue} has vanished", lambda queue=queue: queue not in vhost.queue_types(), 30)
         since = f"{int(60 * pytestconfig.option.minutes)}s"
         assert vhost.rmqha.json("failover diagnose --since", since, exits=ANY)["causes"] == []
         os.killpg(applications[0].processes["worker"].pid, signal.SIGSTOP)
