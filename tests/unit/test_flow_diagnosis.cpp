@@ -267,3 +267,29 @@ TEST_CASE("a link whose kept queue has other arguments is not said to reconnect 
     REQUIRE(problems.size() == 1);
     CHECK_THAT(problems.front().remedy, Catch::Contains("undo the last change of the upstream"));
 }
+
+TEST_CASE("one consumer without a prefetch limit holds the backlog while another is idle")
+{
+    WatchedQueue watched;
+    watched.add_consumer("b", 0);
+    watched.queue().ready = 0;
+    watched.facts.channels.at("a").unacknowledged = watched.queue().unacknowledged = 1200;
+    watched.queue().traffic.acknowledged = {.total = 600, .recent = 600, .rate = 10};
+    auto const is_found = [&watched] {
+        return std::ranges::count(watched.after(0s), "CONSUMER-PREFETCH", &flow::Problem::code) > 0;
+    };
+    CHECK(is_found());
+    SECTION("not with a limit")
+    {
+        watched.queue().consumers.front().prefetch = 2000;
+    }
+    SECTION("not with less than two minutes of work")
+    {
+        watched.queue().traffic.acknowledged.rate = 11;
+    }
+    SECTION("not while the other gets messages")
+    {
+        watched.facts.channels.at("b").traffic.delivered.recent = 1;
+    }
+    CHECK_FALSE(is_found());
+}

@@ -1,5 +1,7 @@
 #include "health/certificates.hpp"
+#include "health/findings.hpp"
 #include "support/catch.hpp"
+#include "support/health_samples.hpp"
 
 using namespace rmqha;
 using namespace std::chrono_literals;
@@ -24,4 +26,18 @@ TEST_CASE("a served certificate: expired, for another name, from an unknown auth
     CHECK(faults({.failure = "connection closed"}) == "is not sent (connection closed);");
     CHECK_THAT(faults({.expires = now + 1s, .matches = true, .failure = "bad signature"}, false),
                Catch::Contains("its key"));
+}
+
+TEST_CASE("a certificate that clients reject is critical, and one that has only expired is another finding")
+{
+    auto snapshot = test::healthy_snapshot();
+    auto const finds = [&snapshot](amqp::ServedCertificate const& served) {
+        snapshot.nodes.front().tls_listeners = {{"amqp/ssl", {.host = "a", .authorities = ""}, served}};
+        auto const findings = health::findings_of(snapshot, {});
+        auto const* const found = test::only(findings, "CERTIFICATE-REJECTED");
+        return found != nullptr && found->severity == health::Severity::critical;
+    };
+    CHECK(finds({.expires = snapshot.taken + 9000h}));
+    CHECK_FALSE(finds({.expires = snapshot.taken + 9000h, .matches = true}));
+    CHECK_FALSE(finds({.expires = snapshot.taken - 1h, .matches = true, .not_trusted = "certificate has expired"}));
 }
