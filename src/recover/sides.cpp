@@ -316,8 +316,9 @@ std::optional<Stuck> stuck_at_wiped_majority(Facts const& facts)
         }
     }
     auto const has_khepri = [&wiped](Node const& node) { // Mnesia records who outlived a node
-        return node.serves ? node.uses_khepri() && node.members.size() > 1
-                           : !contains(wiped, node.name) && (node.has_data || node.process == ProcessState::running);
+        return node.serves
+                   ? node.uses_khepri() && node.members.size() > 1
+                   : !contains(wiped, node.name) && (node.has_data || node.process == runner::ProcessState::running);
     };
     bool const may_be_mnesia = std::ranges::any_of(facts.nodes, [&wiped](Node const& node) {
         return !node.serves && (node.outlived_by || (!node.no_database.empty() && !contains(wiped, node.name)));
