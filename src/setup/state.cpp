@@ -236,7 +236,8 @@ std::optional<Scope> scope_of(Selector const& selector)
     case Kind::user:
         return Scope{};
     case Kind::vhost:
-        return Scope{.vhost = selector.name, .has_routing = true}; // its default queue type concerns its queues
+        // Its default queue type concerns its queues.
+        return Scope{.vhost = selector.name, .has_routing = !selector.kind.is_limits};
     default:
         return Scope{.vhost = selector.vhost, .has_routing = is_routing(kind)};
     }
