@@ -266,7 +266,8 @@ ExitStatus run_program(int argc, char** argv, Environment const& environment)
         }
         auto const context = make_context(environment, *console, options, configuration);
         warn_of_empty_values(*context, empty_values);
-        check_dry_run(root, chosen(root, behaviours).effect, options);
+        options.has_dry_run = chosen(root, behaviours).effect != Effect::changes;
+        check_dry_run(root, options);
         check_format(root, chosen(root, behaviours), options);
         auto command = chosen(root, behaviours);
         warn_of_unused_options(root, *context, command.effect, overwritten);

@@ -134,7 +134,8 @@ public:
         }
         if (::isatty(STDIN_FILENO) != 1 || ::isatty(STDERR_FILENO) != 1) {
             throw Error(ExitCode::usage, question + ": cannot ask for confirmation without a terminal",
-                        "Confirm with --yes, or preview the changes with --dry-run.");
+                        m_options.has_dry_run ? "Confirm with --yes, or preview the changes with --dry-run."
+                                              : "Confirm with --yes.");
         }
         console.ask(question + "? [y/N] ");
         auto const start = clock.now();
@@ -248,9 +249,9 @@ void add_shared_options(Command root, SharedOptions& options)
     changes.add_flag("-y,--yes", options.yes, "do not ask for confirmation");
 }
 
-void check_dry_run(CLI::App& root, Effect effect, SharedOptions const& options)
+void check_dry_run(CLI::App& root, SharedOptions const& options)
 {
-    if (options.dry_run && effect == Effect::changes) {
+    if (options.dry_run && !options.has_dry_run) {
         throw Error(ExitCode::usage, fmt::format("{} does not support --dry-run", command_name(root)),
                     "Run it without --dry-run (RMQHA_DRY_RUN).");
     }

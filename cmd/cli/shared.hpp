@@ -22,6 +22,7 @@ struct SharedOptions {
     Format format = Format::table;
     output::Console::Options console;
     bool dry_run = false;
+    bool has_dry_run = true; ///< the command does not refuse it
     bool yes = false;
     std::optional<base::milliseconds> wait_for_broker;
     std::string context;
@@ -33,7 +34,7 @@ struct SharedOptions {
 void add_shared_options(Command root, SharedOptions& options);
 
 /// Throws Error(usage) when --dry-run was asked of a command that cannot obey it.
-void check_dry_run(CLI::App& root, Effect effect, SharedOptions const& options);
+void check_dry_run(CLI::App& root, SharedOptions const& options);
 
 /// Throws Error(usage) when --format csv was typed for a command that is no list.
 void check_format(CLI::App& root, Behaviour const& command, SharedOptions const& options);

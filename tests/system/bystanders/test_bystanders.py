@@ -186,7 +186,7 @@ class TestLoads:
             assert 'discard the messages of queue "persistent"' in said.flat
         assert others.missing() == {}
         assert vhost.rmqha.json("bench run --queue persistent --count 100")["account"]["lost"] == 0
-        vhost.rmqha("bench run --queue persistent --count 100 --no-ack", exits=64)
+        assert "--dry-run" not in vhost.rmqha("bench run --queue persistent --count 100 --no-ack", exits=64)
         vhost.client.channel.basic_publish("", "persistent", b"an order")
         wait_until("it has arrived", lambda: vhost.client.ready("persistent"))
         assert "discarded 1 message of other publishers" in vhost.rmqha("bench run --queue persistent --count 100 --yes").flat
