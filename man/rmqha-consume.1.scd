@@ -63,7 +63,7 @@ Without *--count* and *--idle-timeout*, it runs until interrupted.
 	@help.
 
 *--accept* _KEY_
-	@help. The keys are _delivery-limit_ and _unsaved-messages_; only with *--peek*.
+	@help. The keys are _delivery-limit_, _delayed-retry_ and _unsaved-messages_; only with *--peek*.
 
 *--offset* _OFFSET_
 	@help. See *STREAMS*.

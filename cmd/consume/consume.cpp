@@ -177,6 +177,10 @@ base::ExitCode peek(Context& context, ConsumeOptions const& options)
     if (auto const objection = browsing.objection()) {
         topology::refuse(topology::unaccepted({*objection}, topology::Impact::loss, options.accepted.keys()));
     }
+    if (auto const delay = browsing.delay()) {
+        topology::refuse(topology::unaccepted({*delay}, topology::Impact::change, options.accepted.keys()));
+        context.console.warn(fmt::format("queue \"{}\": {}", consumed.queue, delay->text));
+    }
     transfer::SafetyCopy copy(context, facts, {.in_flight = consumed.count, .accepted = options.accepted.keys()});
     copy.guard(consumed);
     std::int64_t most_returns = 0;

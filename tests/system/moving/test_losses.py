@@ -151,13 +151,14 @@ def test_a_dump_counts_the_messages_that_wait_for_a_delayed_retry(scene):
     assert "q" in scene.vhost.queue_types()
 
 
-@pytest.mark.parametrize("command", ["inspect q", "dump q -o {folder}/dump", "copy q other", "move q other --where body=none"])
+@pytest.mark.parametrize("command", ["queue inspect q", "queue dump q -o {folder}/dump", "queue copy q other",
+                                     "queue move q other --where body=none", "consume q --peek"])
 def test_reading_does_not_put_a_backlog_out_of_reach(scene, command):
     if scene.cluster.version < (4, 3):
         pytest.skip("delayed retries need RabbitMQ 4.3")
     scene.queue("q", {**QUORUM, "x-delayed-retry-type": "all", "x-delayed-retry-min": 600000}, messages=3)
     scene.queue("other", QUORUM)
-    assert "--accept delayed-retry" in scene.rmqha("queue " + command.format(folder=scene.folder), 1).flat
+    assert "--accept delayed-retry" in scene.rmqha(command.format(folder=scene.folder), 1).flat
     assert scene.numbers("q") == [0, 1, 2]
 
 
