@@ -395,12 +395,6 @@ class BoundedBuffer(Scene):
         self.run(Publisher, "sender", "", ["q"], 10)
 
 
-class RejectsEverything(Scene):
-    def start(self):
-        self.queue(messages=900)
-        self.run(Consumer, "filter", "q", "reject", 2, seconds=1)
-
-
 class AfterReconnect(Scene):
     def start(self):
         self.queue(messages=400)

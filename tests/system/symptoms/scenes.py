@@ -95,6 +95,15 @@ class RetriedForEver(Scene):
         self.run(Publisher, "sender", "", ["q"], 1)
 
 
+class RejectsEverything(Scene):
+    code, why = "CONSUMER-FAILING", r"no acknowledgement; .* dropped \(rejected by consumers\)"
+
+    def start(self):
+        self.queue()
+        self.run(Consumer, "worker", "q", "reject")
+        self.run(Publisher, "sender", "", ["q"], 1)
+
+
 class DelayedRetries(Scene):
     code, why, since = "CONSUMER-FAILING", r"wait for a delayed retry", (4, 3)
 
