@@ -93,6 +93,10 @@ Queues = case Serves of
     true -> Or([], fun() -> true = Deep, rabbit_amqqueue:list_durable() end) ++ rabbit_amqqueue:list();
     false -> [] end,
 ByName = lists:sort(maps:to_list(maps:from_list([{amqqueue:get_name(Q), Q} || Q <- Queues]))),
+Unsynced = [#{vhost => VHost, name => Name, synced => Synced /= [], messages => Or(null, fun() ->
+                  [{messages, Count}] = rpc:call(node(), rabbit_amqqueue, info, [Q, [messages]], 500), Count end)}
+            || not Deep, {{_, VHost, _, Name}, Q} <- ByName, Synced <- [Or([], fun() -> amqqueue:get_sync_slave_pids(Q) end)],
+               Or([], fun() -> amqqueue:get_slave_pids(Q) -- Synced end) /= []],
 Khepri = Or(false, fun() -> rabbit_feature_flags:is_enabled(khepri_db, non_blocking) == true end),
 Missing = [iolist_to_binary(io_lib:format("~s:~s", [M, F])) || {M, F, A} <- [
     {ra, add_member, 2}, {ra, remove_member, 2}, {ra, pipeline_command, 4}, {amqqueue, set_type_state, 2},
@@ -102,7 +106,7 @@ Missing = [iolist_to_binary(io_lib:format("~s:~s", [M, F])) || {M, F, A} <- [
 io:format("~ncensus:~s~n", [base64:encode(iolist_to_binary(rabbit_json:encode(#{
     groups => [G || Khepri, G <- Group(metadata, rabbitmq_metadata)] ++ Group(coordinator, rabbit_stream_coordinator)
               ++ [G || {_, Q} <- ByName, G <- Queue(Q)],
-    has_queues => Serves, missing => Missing,
+    has_queues => Serves, unsynced => Unsynced, missing => Missing,
     can_force => erlang:function_exported(ra_server_proc, force_shrink_members_to_current_member, 1)})))]).
 )erl";
 
@@ -190,6 +194,15 @@ Census parse_census(std::string_view output)
                       .missing_functions = answer.value("missing", std::vector<std::string>{})};
         for (auto const& entry : answer.at("groups")) {
             census.groups.push_back(group_in(entry));
+        }
+        for (auto const& entry : answer.value("unsynced", nlohmann::json::array())) {
+            auto& queue =
+                census.unsynced.emplace_back(UnsyncedQueue{.vhost = entry.at("vhost").get<std::string>(),
+                                                           .name = entry.at("name").get<std::string>(),
+                                                           .has_synced_mirror = entry.at("synced").get<bool>()});
+            if (entry.at("messages").is_number_unsigned()) {
+                queue.messages = entry.at("messages").get<std::uint64_t>();
+            }
         }
         return census;
     } catch (std::exception const&) { // JSON of another form, or an unknown kind

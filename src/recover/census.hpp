@@ -45,6 +45,17 @@ struct ReplicaGroup {
     Replica const* on(std::string const& node) const;
 };
 
+/// A classic queue of RabbitMQ 3 with a mirror that lacks some of its messages.
+struct UnsyncedQueue {
+    /// A queue accepts no messages while it synchronises, so for a longer one the operator chooses the time.
+    static constexpr std::uint64_t k_most_to_sync = 10'000;
+
+    std::string vhost;
+    std::string name;
+    base::Told<std::uint64_t> messages{}; ///< it does not answer while it synchronises
+    bool has_synced_mirror = false;
+};
+
 /// Where a cluster keeps its replicas, and how they are doing, according to the nodes themselves. The management API
 /// does not report this for the stream coordinator or the metadata store, and lags behind for streams.
 struct Census {
@@ -53,6 +64,7 @@ struct Census {
     bool has_queues = true;                       ///< false: the node that was asked is still booting, and lists none
     bool can_force = true;                        ///< this RabbitMQ can make a minority of a group its only members
     std::vector<std::string> missing_functions{}; ///< of those that a rescue calls, as "module:function"
+    std::vector<UnsyncedQueue> unsynced{};
 
     /// The first of that kind; null: there is none.
     ReplicaGroup const* find(ReplicaGroup::Kind kind) const;

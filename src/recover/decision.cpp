@@ -1,6 +1,7 @@
 #include "recover/decision.hpp"
 
 #include "recover/given_up.hpp"
+#include "recover/mirror_decision.hpp"
 #include "recover/pod_decision.hpp"
 #include "recover/replica_decision.hpp"
 #include "recover/sides.hpp"
@@ -72,6 +73,9 @@ Decision whole(Facts const& facts, Wanted const& wanted)
             return *hindered;
         }
     }
+    if (auto const stuck = stuck_at_mirrors(facts)) {
+        return *stuck;
+    }
     if (!facts.no_cluster_id.empty()) {
         return wait_or_stuck(facts, {facts.no_cluster_id, "cannot check whether it has the cluster's metadata",
                                      "Check its log, and run the same command again."});
@@ -92,6 +96,9 @@ Decision finish(Facts const& facts, Wanted const& wanted, Tried const& tried)
 {
     if (are_all_up(facts)) {
         if (auto const decision = step_for_replicas(facts, wanted, tried)) {
+            return *decision;
+        }
+        if (auto const decision = step_for_mirrors(facts, tried)) {
             return *decision;
         }
         if (auto const step = readmit_step(facts, wanted, tried)) {

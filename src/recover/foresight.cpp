@@ -101,6 +101,10 @@ void expect_in_groups(Facts& facts, Step const& step, Tried const& tried)
         std::erase_if(facts.census->groups, [](ReplicaGroup const& group) { return group.members.empty(); });
     } else if (step.code == "grow") {
         join_groups(facts, node, [&](auto const& group) { return lacks_member(group, node, facts, tried); });
+    } else if (step.code == "sync") {
+        std::erase_if(facts.census->unsynced, [](UnsyncedQueue const& queue) {
+            return queue.messages && *queue.messages <= UnsyncedQueue::k_most_to_sync;
+        });
     } else if (step.code == "restore") {
         join_groups(facts, node, [](auto const& group) { return !group.is_queue(); });
         settle_groups(facts);
@@ -161,6 +165,7 @@ std::vector<Decision> foreseen_steps(Facts facts, Wanted const& wanted, Tried tr
         if (auto const* const wait = std::get_if<Wait>(&decision)) {
             if (facts.node(wait->node).serves) {
                 settle_groups(facts);
+                std::erase_if(facts.census->unsynced, [](UnsyncedQueue const& queue) { return !queue.messages; });
             }
             serve_with_peers(facts, facts.node(wait->node));
         } else if (auto const* const step = std::get_if<Step>(&decision)) {

@@ -210,6 +210,18 @@ class TestLoads:
         assert (account["lost"], account["left"], account["held"]) == (0, 10, 10)
 
 
+def test_a_recovery_synchronises_the_mirrors_that_a_failure_has_emptied(vhost, plant):
+    if vhost.cluster.version >= (4, 0):
+        pytest.skip("RabbitMQ 4 has no mirrors")
+    others = plant(mirrored=1, mirrored_twice=2)
+    before = others.replicas()
+    for node in (3, 1):
+        vhost.cluster.control("kill", node_name(vhost.cluster, node))
+        vhost.rmqha(f"failover recover {node} --yes")
+        assert others.replicas() == before
+    assert others.missing() == {}
+
+
 def test_one_of_two_controllers_acts_during_an_alarm(vhost, cleanup, tmp_path):
     cluster, hook = vhost.cluster, tmp_path / "down"
     hook.touch()
