@@ -128,6 +128,8 @@ public:
         return base::tool_line({"rabbitmqctl", "-n", m_node, "eval", "ra_log_wal:force_roll_over(ra_log_wal)."});
     }
 
+    std::string gc_command() const { return base::tool_line({"rabbitmqctl", "-n", m_node, "force_gc"}); }
+
     std::vector<Queue const*> queues;
     std::uint64_t connections = 0;
 
@@ -233,7 +235,9 @@ std::vector<Cause> memory_causes(Facts const& facts, std::string const& node)
     }
     causes.push_back(tenants.of_connections(memory[MemoryGroup::connections] + memory[MemoryGroup::channels] +
                                             binaries(tenants.connections * k_socket_buffer)));
-    causes.push_back(tenants.of_queues(processes(UINT64_MAX)));
+    // The collector of statistics keeps what it had of deleted queues as garbage, for minutes.
+    causes.emplace_back(tenants.of_queues(processes(UINT64_MAX))).remedy +=
+        "; then free their memory: " + tenants.gc_command();
     binaries(k_idle_binaries);
     auto const rest = binaries(UINT64_MAX);
     if (std::ranges::count(tenants.queues, "quorum", &Queue::type) > 0 &&
@@ -244,8 +248,7 @@ std::vector<Cause> memory_causes(Facts const& facts, std::string const& node)
                           "flush it now: " +
                               tenants.flush_command()});
     } else if (facts.has_all_queues) {
-        causes.push_back({"binaries", rest, "binaries that no queue accounts for",
-                          base::tool_line({"rabbitmqctl", "-n", node, "force_gc"})});
+        causes.push_back({"binaries", rest, "binaries that no queue accounts for", tenants.gc_command()});
     }
     return largest_first(std::move(causes), 4 * k_mebibyte);
 }

@@ -76,6 +76,9 @@ class Memory:
         for number in range(2500):
             channel.queue_declare(f"reply-{number}", durable=True)
         channel.connection.close()
+        # Their statistics take a third of the memory, and come a few seconds later.
+        wait_until("every queue has statistics",
+                   lambda: sum("memory" in one for one in self.cluster.api("GET", "queues?columns=memory")) == 2500)
 
     def write_ahead_log(self):
         if self.cluster.version < (4, 1):
@@ -100,7 +103,9 @@ def test_the_first_cause_of_a_memory_alarm_is_right_and_its_remedy_ends_it(progr
             return int(cluster.ctl("rabbitmqctl", "eval", "vm_memory_monitor:get_process_memory().").out)
 
         # An alarm flushes the write-ahead log, unless it follows another within ten seconds. This makes it such a one.
-        cluster.ctl("rabbitmqctl", "eval", "rabbit_quorum_memory_manager:unregister().")
+        handler = "{rabbit_quorum_memory_manager, rabbit_quorum_queue}"
+        cluster.ctl("rabbitmqctl", "eval", "rabbit_quorum_memory_manager:unregister()." if cluster.version < (4, 3)
+                    else f"ok = gen_event:delete_handler(rabbit_alarm, {handler}, []).")
         before = used()
         memory = Memory(cluster)
         getattr(memory, way)()
