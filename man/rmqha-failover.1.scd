@@ -522,9 +522,9 @@ possible steps:
 	data, or with *--cluster*.
 
 *sync*
-	On RabbitMQ 3, mirrors that are not synchronised get the messages of their queue, if that has at most 10,000. A queue
-	accepts no messages meanwhile, so a longer one is left to you: if it has no synchronised mirror, *recover* names it and
-	exits with 1.
+	On RabbitMQ 3, mirrors that are not synchronised get the messages of their queue, in all vhosts, if that has at most
+	10,000 messages and 100 MiB. A queue accepts no messages meanwhile, so a longer one is left to you: if it has no
+	synchronised mirror, *recover* names it and exits with 1.
 
 *readmit*
 	Removes a node from the list of given-up nodes once it has rejoined empty (see *--lost*).

@@ -60,9 +60,10 @@ ExitCode answer(Context& context, RecoveryReport report, std::vector<std::string
     if (report.stuck) {
         return ExitCode::no;
     }
-    // Whether replicas were added was checked afterwards, and that step was repeated if need be.
+    // The result of a step for replicas was checked afterwards, and the step was repeated if need be.
     bool const whole = std::ranges::all_of(report.entries, [](auto const& entry) {
-        return entry.problem.empty() || entry.step.code == "grow" || entry.step.code == "restore";
+        return entry.problem.empty() || entry.step.code == "grow" || entry.step.code == "restore" ||
+               entry.step.code == "sync";
     });
     return whole ? ExitCode::ok : ExitCode::partial;
 }

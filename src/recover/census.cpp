@@ -93,10 +93,12 @@ Queues = case Serves of
     true -> Or([], fun() -> true = Deep, rabbit_amqqueue:list_durable() end) ++ rabbit_amqqueue:list();
     false -> [] end,
 ByName = lists:sort(maps:to_list(maps:from_list([{amqqueue:get_name(Q), Q} || Q <- Queues]))),
-Unsynced = [#{vhost => VHost, name => Name, synced => Synced /= [], messages => Or(null, fun() ->
-                  [{messages, Count}] = rpc:call(node(), rabbit_amqqueue, info, [Q, [messages]], 500), Count end)}
-            || not Deep, {{_, VHost, _, Name}, Q} <- ByName, Synced <- [Or([], fun() -> amqqueue:get_sync_slave_pids(Q) end)],
-               Or([], fun() -> amqqueue:get_slave_pids(Q) -- Synced end) /= []],
+Length = fun(Q) -> Or(#{}, fun() ->
+    maps:from_list(rpc:call(node(), rabbit_amqqueue, info, [Q, [messages, message_bytes]], 500)) end) end,
+Unsynced = [(Length(Q))#{vhost => VHost, name => Name, synced => Synced /= []}
+            || not Deep, erlang:function_exported(amqqueue, get_slave_pids, 1), {{_, VHost, _, Name}, Q} <- ByName,
+               Mirrors = [_ | _] <- [amqqueue:get_slave_pids(Q)], Synced <- [amqqueue:get_sync_slave_pids(Q)],
+               Mirrors -- Synced /= []],
 Khepri = Or(false, fun() -> rabbit_feature_flags:is_enabled(khepri_db, non_blocking) == true end),
 Missing = [iolist_to_binary(io_lib:format("~s:~s", [M, F])) || {M, F, A} <- [
     {ra, add_member, 2}, {ra, remove_member, 2}, {ra, pipeline_command, 4}, {amqqueue, set_type_state, 2},
@@ -200,8 +202,9 @@ Census parse_census(std::string_view output)
                 census.unsynced.emplace_back(UnsyncedQueue{.vhost = entry.at("vhost").get<std::string>(),
                                                            .name = entry.at("name").get<std::string>(),
                                                            .has_synced_mirror = entry.at("synced").get<bool>()});
-            if (entry.at("messages").is_number_unsigned()) {
+            if (entry.value("messages", nlohmann::json()).is_number_unsigned()) {
                 queue.messages = entry.at("messages").get<std::uint64_t>();
+                queue.bytes = entry.at("message_bytes").get<std::uint64_t>();
             }
         }
         return census;

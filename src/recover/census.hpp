@@ -47,13 +47,17 @@ struct ReplicaGroup {
 
 /// A classic queue of RabbitMQ 3 with a mirror that lacks some of its messages.
 struct UnsyncedQueue {
-    /// A queue accepts no messages while it synchronises, so for a longer one the operator chooses the time.
-    static constexpr std::uint64_t k_most_to_sync = 10'000;
+    static constexpr std::uint64_t k_most_messages = 10'000;
+    static constexpr std::uint64_t k_most_bytes = 100ULL << 20;
 
     std::string vhost;
     std::string name;
     base::Told<std::uint64_t> messages{}; ///< it does not answer while it synchronises
+    std::uint64_t bytes = 0;              ///< of those messages
     bool has_synced_mirror = false;
+
+    /// A queue accepts no messages while it synchronises, so for a longer one the operator chooses the time.
+    bool is_short() const { return messages && *messages <= k_most_messages && bytes <= k_most_bytes; }
 };
 
 /// Where a cluster keeps its replicas, and how they are doing, according to the nodes themselves. The management API

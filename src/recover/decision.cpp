@@ -77,7 +77,7 @@ Decision whole(Facts const& facts, Wanted const& wanted)
         return *stuck;
     }
     if (!facts.no_cluster_id.empty()) {
-        return wait_or_stuck(facts, {facts.no_cluster_id, "cannot check whether it has the cluster's metadata",
+        return wait_or_stuck(facts, {facts.no_cluster_id, "cannot read its cluster ID",
                                      "Check its log, and run the same command again."});
     }
     return Done{};

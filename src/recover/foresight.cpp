@@ -102,9 +102,7 @@ void expect_in_groups(Facts& facts, Step const& step, Tried const& tried)
     } else if (step.code == "grow") {
         join_groups(facts, node, [&](auto const& group) { return lacks_member(group, node, facts, tried); });
     } else if (step.code == "sync") {
-        std::erase_if(facts.census->unsynced, [](UnsyncedQueue const& queue) {
-            return queue.messages && *queue.messages <= UnsyncedQueue::k_most_to_sync;
-        });
+        std::erase_if(facts.census->unsynced, [](UnsyncedQueue const& queue) { return queue.is_short(); });
     } else if (step.code == "restore") {
         join_groups(facts, node, [](auto const& group) { return !group.is_queue(); });
         settle_groups(facts);

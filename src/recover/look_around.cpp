@@ -79,7 +79,7 @@ struct Hosts {
     }
 };
 
-/// See Side. It can be told once all members run.
+/// See Side. It can be checked once all members run.
 void find_diverged(Facts& facts, Hosts const& hosts)
 {
     facts.no_cluster_id.clear();

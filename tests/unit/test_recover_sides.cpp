@@ -290,7 +290,7 @@ TEST_CASE("a cluster is not recovered while a member does not tell its cluster I
     facts.settled = true;
     CHECK(std::holds_alternative<recover::Done>(recover::next_step(facts, {}, {})));
     facts.no_cluster_id = k_b;
-    CHECK_THAT(advice_of(facts), Contains("cannot check whether it has the cluster's metadata"));
+    CHECK_THAT(advice_of(facts), Contains("cannot read its cluster ID"));
 }
 
 TEST_CASE("on hosts, a cluster that has removed its oldest node is not taken for a new one", "[recover]")
