@@ -315,7 +315,15 @@ bool BrokerVhost::remove_unused(std::string const& queue, base::TimePoint since)
             return false;
         }
     }
-    auto const path = management::queue_path(m_vhost, queue) + (is_classic ? "?if-empty=true&if-unused=true" : "");
+    if (!is_classic) {
+        // Not over HTTP: if its client goes away meanwhile, the queue stays for good, without members. Not twice
+        // either: by then it may be a new one.
+        session::Amqp(session, {.command = "queue migrate", .timeout = k_request_time, .attempts = 1})
+            .call(queue_title(queue),
+                  [&](amqp::Channel& channel, base::TimePoint deadline) { channel.delete_queue(queue, deadline); });
+        return true;
+    }
+    auto const path = management::queue_path(m_vhost, queue) + "?if-empty=true&if-unused=true";
     auto api = api_of(session);
     auto const answer = management::read_written(api.write({.method = "DELETE", .path = path}));
     auto const* const problem = management::problem_of(answer);

@@ -8,6 +8,7 @@ import pika
 import pytest
 
 from lab.cluster import Cluster
+from lab.meter import Meter
 from lab.program import Program
 from lab.wait import wait_until
 from lab.witness import Client, take_all
@@ -107,6 +108,17 @@ def test_ten_kills_at_random_moments_lose_nothing(vhost, seed):
           len(repeating), "queues repeat their backlog")
     # A kill repeats at most what the eight running moves have in flight.
     assert sum(max(arrived[name][number] for number in range(BACKLOG)).bit_length() - 1 for name in repeating) <= 8 * kills
+
+
+def test_no_quorum_queue_is_deleted_over_http(vhost):
+    """A kill during such a request leaves a queue without members, and the migration can be neither finished nor undone."""
+    names = fill(vhost, 1)
+    with Meter(vhost.cluster) as meter:
+        vhost.rmqha(IN_PLACE, "--all", *meter.options)
+        vhost.rmqha(IN_PLACE, "--rollback", *names, *meter.options)
+        deletions = [request for request in meter.cost.requests if request.startswith("DELETE /api/queues")]
+    assert deletions == [f"DELETE /api/queues/{vhost.path}/q0?if-empty=true&if-unused=true"]  # the classic one
+    assert_intact(vhost, names, "classic")
 
 
 @pytest.mark.parametrize("step, way, kind", [("moving messages to", [], "quorum"), ("quorum queue now", [], "quorum"),
