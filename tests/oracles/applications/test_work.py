@@ -6,7 +6,6 @@ again. The operator does only what rmqha has printed: a refusal whose remedy doe
 import contextlib
 import functools
 import io
-import multiprocessing
 import random
 import tempfile
 import traceback
@@ -16,6 +15,7 @@ import pytest
 
 from lab.applications import PLUGINS, Celery, Mqtt, OsloMessaging, Rascal, Symfony
 from lab.cluster import Cluster
+from lab.parallel import side_by_side
 from lab.program import ROOT
 from lab.witness import Vhost
 from oracles.applications import scenarios
@@ -69,8 +69,7 @@ def failures(cluster_of, pytestconfig, way):
     seeds = pytestconfig.option.seeds
     trials = [(cluster_of(way[0]), cluster_of(way[-1]), f"work-{seed}-{'-'.join(way)}", functools.partial(draw, len(way) > 1))
               for seed in seeds]
-    with multiprocessing.get_context("fork").Pool(SEEDS_AT_ONCE) as pool:
-        return dict(zip(seeds, pool.starmap(run_trial, trials, 1)))
+    return dict(zip(seeds, side_by_side(run_trial, trials, SEEDS_AT_ONCE)))
 
 
 def test_seed(failures, seed):

@@ -7,13 +7,13 @@ passed on their backlog. The moment of a kill, and what is in flight then, varie
 """
 import contextlib
 import functools
-import multiprocessing
 import random
 from types import SimpleNamespace
 
 import pytest
 
 from lab.cluster import Cluster, series
+from lab.parallel import side_by_side
 from lab.random_topology import federation, rascal, symfony
 from lab.witness import QUORUM, Vhost
 from oracles.twin import changes, moves, waiting
@@ -79,8 +79,7 @@ def reports(cluster_of, pytestconfig, way):
         pytest.skip("restore needs two versions")
     options = SimpleNamespace(source=cluster_of(way[0]), target=cluster_of(way[1]) if way[1:] else None, mode=" to ".join(way),
                               scenario=given.scenario, keep=given.keep)
-    with multiprocessing.get_context("fork").Pool(SEEDS_AT_ONCE) as pool:
-        return dict(zip(given.seeds, pool.starmap(run_seed, [(options, seed) for seed in given.seeds], 1)))
+    return dict(zip(given.seeds, side_by_side(run_seed, [(options, seed) for seed in given.seeds], SEEDS_AT_ONCE)))
 
 
 def test_seed(reports, seed):
