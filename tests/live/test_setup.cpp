@@ -150,8 +150,15 @@ TEST_CASE("random set-ups are reached from each other", "[live]")
     constexpr int k_rounds = 8;
     std::mt19937 random(k_seed); // NOLINT(cert-msc32-c,cert-msc51-cpp): the same each time
     for (int round = 0; round < k_rounds; ++round) {
-        auto const wanted = test::random_setup(random, setups.cluster.credentials().user, setups.cluster.version());
+        auto const user = setups.cluster.credentials().user;
+        auto wanted = test::random_setup(random, user, setups.cluster.version());
         auto const file = setups.file("wanted.json", wanted.dump());
+        for (auto const& vhost : wanted["vhosts"]) {
+            if (vhost["name"] == "v1") { // the file gives its creator no permissions in it, so apply gives all
+                wanted["permissions"].push_back(
+                    {{"user", user}, {"vhost", "v1"}, {"configure", ".*"}, {"write", ".*"}, {"read", ".*"}});
+            }
+        }
         auto const answer =
             setups.run({"apply", file, "--prune-cluster", "--replace", "--yes", "--accept", "policy-tie"});
         INFO("round " << round << "\n" << answer.errors);
