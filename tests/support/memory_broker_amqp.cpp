@@ -70,7 +70,17 @@ public:
         return state;
     }
 
-    std::uint32_t delete_queue(std::string const& /*name*/, TimePoint /*deadline*/) override { unused(); }
+    std::uint32_t delete_queue(std::string const& name, TimePoint deadline) override
+    {
+        std::size_t deleted = 0;
+        request("delete " + name, deadline, [&] {
+            if (auto const queue = m_broker.queues.extract(name)) {
+                deleted = queue.mapped().ready.size();
+            }
+            std::erase_if(m_broker.bindings, [&](auto const& one) { return one.queue == name; });
+        });
+        return static_cast<std::uint32_t>(deleted);
+    }
     void bind_exchange(amqp::BindingSpec const& /*binding*/, TimePoint /*deadline*/) override { unused(); }
     void ask_for_queue(std::string const& /*name*/) override {}
 
