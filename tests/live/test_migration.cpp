@@ -11,6 +11,7 @@
 #include <nlohmann/json.hpp>
 
 #include <csignal>
+#include <optional>
 #include <set>
 #include <sstream>
 
@@ -59,10 +60,15 @@ struct Place {
     std::vector<std::string> way; ///< the options of `queue migrate` that lead there
 };
 
-int messages_in(test::LiveCluster& cluster, std::string const& vhost)
+/// Nothing if the node is too busy to answer.
+std::optional<int> messages_in(test::LiveCluster& cluster, std::string const& vhost)
 {
+    auto const listed = cluster.manage(1, "GET", "/api/queues");
+    if (listed.status != 200) {
+        return std::nullopt;
+    }
     int messages = 0;
-    for (auto const& queue : json::parse(cluster.manage(1, "GET", "/api/queues").body)) {
+    for (auto const& queue : json::parse(listed.body)) {
         messages += queue.at("vhost") == vhost ? queue.value("messages", 0) : 0;
     }
     return messages;
@@ -114,6 +120,7 @@ void migrate_in_use(test::OwnCluster const& old_own, Place const& place)
             CHECK(test::wait_until(5min, [&] { return moved() > enough + 20'000; }));
         }
         moving.signal(SIGKILL);
+        INFO(moving.errors());
         CHECK(moving.wait(1min) == 128 + SIGKILL);
     }
     CHECK(publishing.wait(10min) == 0);
