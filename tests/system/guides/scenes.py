@@ -3,7 +3,6 @@
 A guide's <!-- test: rabbit2 crashes --> calls the method rabbit2_crashes() of its scene.
 """
 import subprocess
-import threading
 from pathlib import Path
 
 from lab import issuer
@@ -116,9 +115,8 @@ class Scripts(Datacenter):
         self.server, = self.start_cluster("prod", ["rabbit1"], CURRENT)
 
     def the_broker_is_starting(self):
-        self.server.kill_broker()
-        self.starting = threading.Thread(target=self.server.start_broker)
-        self.starting.start()
+        self.server.run("systemctl stop rabbitmq-server")  # just after a kill, the service may still count as running
+        self.server.start_broker()
 
     def a_worker_starts(self):
         worker = ("import pika, sys\n"
