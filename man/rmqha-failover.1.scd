@@ -564,6 +564,8 @@ If the nodes run as separate clusters, the one with the older data is kept, howe
 the one that went on. Outside Kubernetes, age counts only if the younger cluster has no queues or another cluster ID;
 otherwise it may just have removed its oldest node, and rmqha leaves the choice to you.
 If clients have left queues or messages in the other one, *--cluster* stops, and says how to save them.
+If the other one is the majority, keep clients away from all nodes until it is stopped: a survivor may pass their messages to
+a quorum queue of the same name there.
 With Khepri, a node that came back empty can be a member and still have other users and queues; its cluster ID differs then,
 and it counts as a separate cluster.
 A step that fails in the same way twice, at least 10 seconds apart, is not tried again.

@@ -11,6 +11,8 @@ namespace {
 
 using runner::StatefulSet;
 
+constexpr std::string_view k_no_pod = "no-pod"; ///< the name of a set's pod ends with a number
+
 void append(Lines& lines, Lines const& more)
 {
     lines.insert(lines.end(), more.begin(), more.end());
@@ -44,6 +46,18 @@ std::string selecting(StatefulSet const& set, runner::ClientService const& servi
     return fmt::format(
         R"({} patch service {} --type merge -p '{{"spec":{{"selector":{{"statefulset.kubernetes.io/pod-name":{}}}}}}}')",
         set.kubectl, service.name, pod);
+}
+
+/// For the Services that select something else.
+Lines selecting_only(StatefulSet const& set, std::string_view pod)
+{
+    Lines lines;
+    for (auto const& service : set.services) {
+        if (service.only_pod != pod) {
+            lines.push_back(selecting(set, service, fmt::format(R"("{}")", pod)));
+        }
+    }
+    return lines;
 }
 
 Lines in_pods(Facts const& facts, std::vector<std::string> const& nodes, char const* command)
@@ -101,7 +115,7 @@ Lines end_hooks(Facts const& facts, std::vector<std::string> const& nodes)
 
 Lines close_connections(Facts const& facts, std::vector<std::string> const& nodes)
 {
-    return in_pods(facts, nodes, "rabbitmqctl close_all_connections --global 'this node has lost its data'");
+    return in_pods(facts, nodes, "rabbitmqctl close_all_connections --global 'the cluster is being recovered'");
 }
 
 Lines pass_startup_probe(Facts const& facts, std::string const& node)
@@ -117,13 +131,17 @@ Lines pass_startup_probe(Facts const& facts, std::string const& node)
 Lines send_clients_to(Facts const& facts, std::string const& node)
 {
     auto const& set = facts.set.value();
-    auto const& pod = facts.members.at(node).pod;
     auto lines = pause_operator(set);
-    for (auto const& service : set.services) {
-        if (service.only_pod != pod) {
-            lines.push_back(selecting(set, service, fmt::format(R"("{}")", pod)));
-        }
-    }
+    append(lines, selecting_only(set, facts.members.at(node).pod));
+    return lines;
+}
+
+Lines keep_clients_away(Facts const& facts)
+{
+    auto const& set = facts.set.value();
+    auto const patches = selecting_only(set, k_no_pod);
+    auto lines = patches.empty() ? Lines{} : pause_operator(set);
+    append(lines, patches);
     return lines;
 }
 
@@ -154,6 +172,7 @@ Lines keep_only(Facts const& facts, std::vector<std::string> const& nodes)
     for (auto const& node : nodes) {
         append(lines, pass_startup_probe(facts, node));
     }
+    append(lines, selecting_only(set, facts.members.at(nodes.front()).pod));
     return lines;
 }
 

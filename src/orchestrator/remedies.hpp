@@ -20,19 +20,23 @@ Lines end_hooks(Facts const& facts, std::vector<std::string> const& nodes);
 /// Sends clients only to the pod of this node, and not to one that has formed an empty cluster.
 Lines send_clients_to(Facts const& facts, std::string const& node);
 
+/// Sends clients to no pod. Empty if no Service needs it.
+Lines keep_clients_away(Facts const& facts);
+
 /// Lets the pod of this node become ready without its peers, until its container restarts. Empty if it needs nothing.
 Lines pass_startup_probe(Facts const& facts, std::string const& node);
 
 /// For the clients that are connected to these nodes already.
 Lines close_connections(Facts const& facts, std::vector<std::string> const& nodes);
 
-/// Removes the pods of all other nodes; their claims stay. Empty if the ordinals of these have a gap.
+/// Removes the pods of all other nodes, and then sends clients to the first of these. The claims stay. Empty if the
+/// ordinals of these have a gap.
 Lines keep_only(Facts const& facts, std::vector<std::string> const& nodes);
 
 /// Gives these nodes, whose pods are not wanted, empty volumes and pods.
 Lines return_empty(Facts const& facts, std::vector<std::string> const& nodes);
 
-/// Undoes send_clients_to(). Empty if no Service needs it.
+/// Undoes send_clients_to() and keep_clients_away(). Empty if no Service needs it.
 Lines send_clients_to_all(Facts const& facts);
 
 /// Undoes the first line of the remedies that change a set of the Cluster Operator. Empty for another set.

@@ -52,7 +52,7 @@ struct UnsyncedQueue {
 
     std::string vhost;
     std::string name;
-    base::Told<std::uint64_t> messages{}; ///< it does not answer while it synchronises
+    base::Told<std::uint64_t> messages{}; ///< unknown while it synchronises
     std::uint64_t bytes = 0;              ///< of those messages
     bool has_synced_mirror = false;
 

@@ -81,7 +81,7 @@ std::string left_to_undo(Facts const& facts)
     }
     std::ranges::copy(resume_operator(facts.orchestrator), std::back_inserter(lines));
     return fmt::format(
-        "Clients still reach only one pod. To send clients to all pods again:{}\nIf you have saved messages, put them "
+        "Clients still cannot reach all pods. To send them to all pods again:{}\nIf you have saved messages, put them "
         "back: rmqha queue load FILE\n",
         orchestrator::shown(lines));
 }

@@ -97,18 +97,42 @@ std::string checking(Wanted const& wanted, Side const& side)
         fmt::join(names_in(side), ", "), options_for(side, wanted));
 }
 
-/// How to keep clients away from that side, and save what they have left there.
-std::string saving(Facts const& facts, Wanted const& wanted, Side const& side, Side const& keeper)
+/// Empty where the nodes are not in pods.
+orchestrator::Lines closing_all_connections(Facts const& facts)
+{
+    auto nodes = names_in(facts.serving());
+    std::erase_if(nodes, [&facts](std::string const& name) { return facts.orchestrator.member(name) == nullptr; });
+    return nodes.empty() ? orchestrator::Lines{} : close_connections(facts.orchestrator, nodes);
+}
+
+/// Empty where the nodes are not in pods.
+orchestrator::Lines moving_clients(Facts const& facts, Side const& from, Node const& to)
+{
+    if (facts.orchestrator.member(to.name) == nullptr) {
+        return {};
+    }
+    auto lines = send_clients_to(facts.orchestrator, to.name);
+    std::ranges::copy(close_connections(facts.orchestrator, names_in(from)), std::back_inserter(lines));
+    return lines;
+}
+
+/// A survivor without a majority still looks for the leader of a quorum queue on the node that had it. If the new
+/// cluster has a queue of that name, that one confirms a channel's first messages, and then never answers it again.
+std::string stopping_all_clients(Side const& keeper)
+{
+    return fmt::format("Keep clients away from all nodes, including {}: what they publish there can end up in the new "
+                       "cluster. If any are still connected, stop them and run this command again.\n",
+                       fmt::join(names_in(keeper), ", "));
+}
+
+/// How to save what clients have left on that side. `lines`: those that keep them away from it.
+std::string saving(Facts const& facts, Wanted const& wanted, Side const& side, Side const& keeper,
+                   orchestrator::Lines lines)
 {
     constexpr std::size_t k_most_saved = 20;
     auto const queues = queues_at_stake(side, keeper);
     if (queues.empty()) {
         return {};
-    }
-    orchestrator::Lines lines;
-    if (facts.orchestrator.member(keeper.front()->name) != nullptr) {
-        lines = send_clients_to(facts.orchestrator, keeper.front()->name);
-        std::ranges::copy(close_connections(facts.orchestrator, names_in(side)), std::back_inserter(lines));
     }
     auto const node = options_for(side, wanted);
     for (std::size_t i = 0; i < std::min(queues.size(), k_most_saved); ++i) {
@@ -117,7 +141,7 @@ std::string saving(Facts const& facts, Wanted const& wanted, Side const& side, S
                                     base::shell_word(queues[i].name)));
     }
     return fmt::format("Clients have used the new cluster of {}: {} there may hold messages that exist nowhere else. "
-                       "Stop those clients or send them elsewhere, and save the messages:{}{}\nGo on only when all "
+                       "Keep clients out of that cluster, and save the messages:{}{}\nGo on only when all "
                        "are saved; rmqha queue load puts them back later.\n",
                        fmt::join(names_in(side), ", "), base::counted(queues.size(), "queue"),
                        orchestrator::shown(lines), queues.size() > k_most_saved ? "\n  and so on" : "");
@@ -166,7 +190,7 @@ std::optional<Decision> stuck_at_older_outsider(Facts const& facts, Wanted const
             return without_emptied(
                 facts, names_in(side),
                 fmt::format("runs in a new cluster, whose data is younger than that of {}", node.name),
-                saving(facts, wanted, side, {&node}));
+                stopping_all_clients({&node}) + saving(facts, wanted, side, {&node}, closing_all_connections(facts)));
         }
     }
     return std::nullopt;
@@ -227,10 +251,11 @@ std::optional<Decision> step_for_sides(Facts const& facts, Wanted const& wanted,
     }
     auto const& other = *found;
     if (auto const emptied = emptied_majority(facts, *keeper); !emptied.empty() && tried.renewed.empty()) {
-        std::string before;
+        auto before = stopping_all_clients(*keeper);
         for (auto const& side : sides) {
             if (&side != keeper) {
-                before += side.front()->queues ? saving(facts, wanted, side, *keeper) : checking(wanted, side);
+                before += side.front()->queues ? saving(facts, wanted, side, *keeper, closing_all_connections(facts))
+                                               : checking(wanted, side);
             }
         }
         return without_emptied(facts, emptied, "has lost its data, and runs in a new cluster", before);
@@ -240,7 +265,8 @@ std::optional<Decision> step_for_sides(Facts const& facts, Wanted const& wanted,
     }
     auto const& node = is_chosen ? facts.node(wanted.node) : *other.back();
     if (!is_chosen && !tried.emptied.contains(node.name)) {
-        if (auto const text = saving(facts, wanted, other, *keeper); !text.empty()) {
+        if (auto const text = saving(facts, wanted, other, *keeper, moving_clients(facts, other, speaker));
+            !text.empty()) {
             return Stuck{
                 node.name, fmt::format("runs in a separate cluster from {}", speaker.name),
                 fmt::format("{}When nothing there is needed any more: rmqha failover recover {}", text, node.name)};
@@ -280,16 +306,14 @@ Stuck without_emptied(Facts const& facts, std::vector<std::string> const& emptie
                                                : "",
                             fmt::join(survivors, ", ")),
                 before + fmt::format("Do not reset {}. ", fmt::join(survivors, " or "))};
-    auto const& pods = facts.orchestrator;
-    if (pods.member(survivors.front()) != nullptr &&
-        std::ranges::count(pods.set->services, "", &runner::ClientService::only_pod) > 0) {
-        auto serving = emptied;
-        std::erase_if(serving, [&](std::string const& name) { return !facts.node(name).serves; });
-        auto lines = send_clients_to(pods, survivors.front());
-        std::ranges::copy(close_connections(pods, serving), std::back_inserter(lines));
-        stuck.remedy = fmt::format("Do not reset {}. First keep clients away from the empty pods, which may accept "
-                                   "messages:{}\nThen, for the next steps: rmqha failover recover --cluster",
-                                   fmt::join(survivors, " or "), orchestrator::shown(lines));
+    if (auto lines = facts.orchestrator.set ? keep_clients_away(facts.orchestrator) : orchestrator::Lines{};
+        !lines.empty()) {
+        std::ranges::copy(closing_all_connections(facts), std::back_inserter(lines));
+        stuck.remedy =
+            fmt::format("Do not reset {}. First keep clients away from all pods. Whichever pod they connect to, their "
+                        "messages can end up on the empty ones:{}\nThen, for the next steps: rmqha "
+                        "failover recover --cluster",
+                        fmt::join(survivors, " or "), orchestrator::shown(lines));
         return stuck;
     }
     auto const rescue = fmt::format("rmqha failover recover --lost {}", fmt::join(emptied, " "));

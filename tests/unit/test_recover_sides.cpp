@@ -21,7 +21,7 @@ recover::Facts cluster_in_pods()
 {
     auto facts = test::well_cluster();
     auto& set = facts.orchestrator.set.emplace(runner::StatefulSet{
-        .name = "mq", .kubectl = "k", .container = "c", .replicas = 3, .services = {{"mq", "mq-2"}}});
+        .name = "mq", .kubectl = "k", .container = "c", .replicas = 3, .services = {{"mq", "no-pod"}}});
     for (int ordinal = 0; auto& node : facts.nodes) {
         node.places.platform = runner::Platform::kubernetes;
         node.outlived_by.reset();
@@ -151,15 +151,34 @@ TEST_CASE("the only node with data is the cluster, whichever node is named", "[r
 {
     auto facts = two_came_back_empty();
     facts.orchestrator.set->operator_cluster = "shop";
-    auto exposed = facts;
-    exposed.orchestrator.set->services = {{"mq"}};
-    CHECK_THAT(advice_of(exposed),
-               Contains(R"(pod-name":"mq-2")") && Contains("exec mq-1 -c c -- rabbitmqctl close_all"));
     for (auto const* const node : {"", k_a, k_c}) {
         CHECK_THAT(advice_of(facts, {.node = node}), Contains("pauseReconciliation=true") &&
                                                          Contains(R"("replicas":1,"ordinals":{"start":2})") &&
                                                          Contains("--lost rabbit@a rabbit@b") && !Contains("pvc"));
     }
+}
+
+TEST_CASE("clients reach a survivor without a majority only when the empty pods are gone", "[recover]")
+{
+    auto facts = two_came_back_empty();
+    for (auto const* const selected : {"", "mq-2"}) {
+        auto exposed = facts;
+        exposed.orchestrator.set->services = {{"mq", selected}};
+        CHECK_THAT(advice_of(exposed), Contains(R"(pod-name":"no-pod")") && !Contains("--lost") &&
+                                           Contains("exec mq-1 -c c -- rabbitmqctl close_all") &&
+                                           Contains("exec mq-2 -c c -- rabbitmqctl close_all"));
+    }
+    auto same_name = facts.census->groups.front();
+    same_name.members = {{.node = k_a}, {.node = k_b}};
+    facts.node(k_a).queues = facts.node(k_b).queues = std::vector{same_name};
+    auto const advice = advice_of(facts);
+    std::vector<std::size_t> places;
+    for (auto const* const step : {"exec mq-2 -c c -- rabbitmqctl close_all", "rmqha queue dump", "k delete pod",
+                                   R"(pod-name":"mq-2")", "--lost"}) {
+        REQUIRE_THAT(advice, Contains(step));
+        places.push_back(advice.find(step));
+    }
+    CHECK(std::ranges::is_sorted(places));
 }
 
 TEST_CASE("the only node with data is not replaced while it waits for the others", "[recover]")
@@ -304,7 +323,7 @@ TEST_CASE("on hosts, a cluster that has removed its oldest node is not taken for
     }
     CHECK_THAT(advice_of(facts), Contains("cannot tell which one to keep") && !Contains("--lost"));
     facts.node(k_a).cluster_id = facts.node(k_b).cluster_id = "new";
-    CHECK_THAT(advice_of(facts), Contains("--lost rabbit@a rabbit@b"));
+    CHECK_THAT(advice_of(facts), Contains("--lost rabbit@a rabbit@b") && Contains("all nodes, including rabbit@c"));
 }
 
 TEST_CASE("given-up nodes get pods again only with new claims", "[recover]")

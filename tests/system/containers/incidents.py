@@ -134,7 +134,9 @@ def test_survivor_in_the_middle_has_restarted(shape, publisher):
 
 @pytest.mark.parametrize("shape", [Chart], indirect=True)
 def test_clients_have_used_the_empty_cluster(shape, publisher):
-    """The survivor is down meanwhile, and so lacks what was confirmed between its stop and the loss."""
+    """The survivor is down meanwhile, and so lacks what was confirmed between its stop and the loss. When it is back,
+    it looks for the queue's leader on an emptied pod, and finds that of the new queue."""
+    shape.make_follower(2)
     replicated = len(publisher.confirmed)
     publisher.await_progress()
     with shape.stopped(2):
