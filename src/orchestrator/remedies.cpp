@@ -120,7 +120,9 @@ Lines close_connections(Facts const& facts, std::vector<std::string> const& node
 
 Lines pass_startup_probe(Facts const& facts, std::string const& node)
 {
-    if (!facts.set.value().startup_needs_all || facts.members.at(node).state != runner::SetMember::State::starting) {
+    auto const* const member = facts.member(node);
+    if (!facts.set.value().startup_needs_all || member == nullptr ||
+        member->state != runner::SetMember::State::starting) {
         return {};
     }
     return in_pods(facts, {node},
@@ -149,11 +151,13 @@ Lines keep_only(Facts const& facts, std::vector<std::string> const& nodes)
 {
     auto const& set = facts.set.value();
     std::set<int> kept;
+    std::string kept_pod;
     std::vector<std::string> others;
     std::vector<std::string> pods;
     for (auto const& [node, member] : facts.members) {
         if (std::ranges::count(nodes, node) > 0) {
             kept.insert(member.ordinal);
+            kept_pod = kept_pod.empty() ? member.pod : kept_pod;
         } else {
             others.push_back(node);
             pods.push_back(member.pod);
@@ -172,7 +176,7 @@ Lines keep_only(Facts const& facts, std::vector<std::string> const& nodes)
     for (auto const& node : nodes) {
         append(lines, pass_startup_probe(facts, node));
     }
-    append(lines, selecting_only(set, facts.members.at(nodes.front()).pod));
+    append(lines, selecting_only(set, kept_pod));
     return lines;
 }
 

@@ -29,7 +29,7 @@ Lines pass_startup_probe(Facts const& facts, std::string const& node);
 /// For the clients that are connected to these nodes already.
 Lines close_connections(Facts const& facts, std::vector<std::string> const& nodes);
 
-/// Removes the pods of all other nodes, and then sends clients to the first of these. The claims stay. Empty if the
+/// Removes the pods of all other nodes, and then sends clients to one pod that is left. The claims stay. Empty if the
 /// ordinals of these have a gap.
 Lines keep_only(Facts const& facts, std::vector<std::string> const& nodes);
 

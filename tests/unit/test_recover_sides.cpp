@@ -181,6 +181,15 @@ TEST_CASE("clients reach a survivor without a majority only when the empty pods 
     CHECK(std::ranges::is_sorted(places));
 }
 
+TEST_CASE("clients are sent to a survivor that has a pod in the set", "[recover]")
+{
+    auto pods = cluster_in_pods().orchestrator;
+    pods.members.erase(k_a);
+    pods.set->startup_needs_all = GENERATE(false, true);
+    CHECK_THAT(orchestrator::shown(orchestrator::keep_only(pods, {k_a, k_b})),
+               Contains("k delete pod mq-2") && Contains(R"(pod-name":"mq-1")"));
+}
+
 TEST_CASE("the only node with data is not replaced while it waits for the others", "[recover]")
 {
     auto facts = two_came_back_empty();
