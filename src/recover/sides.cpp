@@ -97,7 +97,7 @@ std::string checking(Wanted const& wanted, Side const& side)
         fmt::join(names_in(side), ", "), options_for(side, wanted));
 }
 
-/// Empty where the nodes are not in pods.
+/// Closes the connections of each node that serves in a pod.
 orchestrator::Lines closing_all_connections(Facts const& facts)
 {
     auto nodes = names_in(facts.serving());
@@ -105,7 +105,7 @@ orchestrator::Lines closing_all_connections(Facts const& facts)
     return nodes.empty() ? orchestrator::Lines{} : close_connections(facts.orchestrator, nodes);
 }
 
-/// Empty where the nodes are not in pods.
+/// Points the Services at the pod of `to`, and closes the connections of `from`. Empty if `to` has no pod.
 orchestrator::Lines moving_clients(Facts const& facts, Side const& from, Node const& to)
 {
     if (facts.orchestrator.member(to.name) == nullptr) {
@@ -114,15 +114,6 @@ orchestrator::Lines moving_clients(Facts const& facts, Side const& from, Node co
     auto lines = send_clients_to(facts.orchestrator, to.name);
     std::ranges::copy(close_connections(facts.orchestrator, names_in(from)), std::back_inserter(lines));
     return lines;
-}
-
-/// A survivor without a majority still looks for the leader of a quorum queue on the node that had it. If the new
-/// cluster has a queue of that name, that one confirms a channel's first messages, and then never answers it again.
-std::string stopping_all_clients(Side const& keeper)
-{
-    return fmt::format("Keep clients away from all nodes, including {}: what they publish there can end up in the new "
-                       "cluster. If any are still connected, stop them and run this command again.\n",
-                       fmt::join(names_in(keeper), ", "));
 }
 
 /// How to save what clients have left on that side. `lines`: those that keep them away from it.
@@ -145,6 +136,24 @@ std::string saving(Facts const& facts, Wanted const& wanted, Side const& side, S
                        "are saved; rmqha queue load puts them back later.\n",
                        fmt::join(names_in(side), ", "), base::counted(queues.size(), "queue"),
                        orchestrator::shown(lines), queues.size() > k_most_saved ? "\n  and so on" : "");
+}
+
+/// What to do before `keeper` goes on without the other sides. A survivor without a majority still looks for the leader
+/// of a quorum queue on the node that had it. If the new cluster has a queue of that name, that one confirms a
+/// channel's first messages, and then never answers it again.
+std::string before_giving_up(Facts const& facts, Wanted const& wanted, std::vector<Side> const& sides,
+                             Side const& keeper)
+{
+    auto text = fmt::format("Keep clients away from all nodes, including {}: what they publish there can end up in the "
+                            "new cluster. If any are still connected, stop them and run this command again.\n",
+                            fmt::join(names_in(keeper), ", "));
+    for (auto const& side : sides) {
+        if (side != keeper) {
+            text += side.front()->queues ? saving(facts, wanted, side, keeper, closing_all_connections(facts))
+                                         : checking(wanted, side);
+        }
+    }
+    return text;
 }
 
 /// Its metadata store or its queues count members that are in another cluster now, and have no majority without them.
@@ -190,7 +199,7 @@ std::optional<Decision> stuck_at_older_outsider(Facts const& facts, Wanted const
             return without_emptied(
                 facts, names_in(side),
                 fmt::format("runs in a new cluster, whose data is younger than that of {}", node.name),
-                stopping_all_clients({&node}) + saving(facts, wanted, side, {&node}, closing_all_connections(facts)));
+                before_giving_up(facts, wanted, {side}, {&node}));
         }
     }
     return std::nullopt;
@@ -251,14 +260,8 @@ std::optional<Decision> step_for_sides(Facts const& facts, Wanted const& wanted,
     }
     auto const& other = *found;
     if (auto const emptied = emptied_majority(facts, *keeper); !emptied.empty() && tried.renewed.empty()) {
-        auto before = stopping_all_clients(*keeper);
-        for (auto const& side : sides) {
-            if (&side != keeper) {
-                before += side.front()->queues ? saving(facts, wanted, side, *keeper, closing_all_connections(facts))
-                                               : checking(wanted, side);
-            }
-        }
-        return without_emptied(facts, emptied, "has lost its data, and runs in a new cluster", before);
+        return without_emptied(facts, emptied, "has lost its data, and runs in a new cluster",
+                               before_giving_up(facts, wanted, sides, *keeper));
     }
     if (auto const decision = wait_for_members(facts, wanted, speaker)) {
         return decision;
