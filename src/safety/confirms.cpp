@@ -9,36 +9,72 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
-namespace rmqha::safety {
+#include <algorithm>
+#include <iterator>
+#include <optional>
 
-bool all_publishers_confirm(std::string const& vhost, std::function<http::Result(std::string const&)> const& get)
+namespace rmqha::safety {
+namespace {
+
+/// Empty if it has not published. A new channel is listed as being without confirms for some seconds.
+std::optional<Confirms> confirms_of_channel(nlohmann::json const& channel)
+{
+    auto const& counters = management::object_in(channel, "message_stats");
+    auto const published = management::counter_in(counters, "publish").total;
+    if (published == 0) {
+        return std::nullopt;
+    }
+    if (management::truth(channel, "confirm") == true || management::truth(channel, "transactional") == true ||
+        management::number(counters, "confirm") > 0U) {
+        return Confirms::all;
+    }
+    return just_published(counters) >= published ? Confirms::pending : Confirms::not_all;
+}
+
+/// For publishers that have left, or that are not listed yet.
+Confirms confirms_of_vhost(nlohmann::json const& vhost)
+{
+    auto const& counters = management::object_in(vhost, "message_stats");
+    auto const confirmed = management::counter_in(counters, "confirm").recent;
+    auto const published = management::counter_in(counters, "publish").recent;
+    if (confirmed > 0 && confirmed >= published) {
+        return Confirms::all;
+    }
+    return confirmed + just_published(counters) >= published ? Confirms::pending : Confirms::not_all;
+}
+
+} // namespace
+
+std::uint64_t just_published(nlohmann::json const& counters)
+{
+    auto const samples = management::samples_of(counters, "publish");
+    if (samples.size() < 2) {
+        return 0;
+    }
+    auto const latest = samples.rbegin()->second;
+    return latest - std::min(latest, std::next(samples.rbegin())->second);
+}
+
+Confirms confirms_in(std::string const& vhost, std::function<http::Result(std::string const&)> const& get)
 {
     auto const path = "/api/vhosts/" + base::percent_encoded(vhost);
-    std::size_t with_confirms = 0;
-    std::size_t without = 0;
+    std::optional<Confirms> worst;
     auto const problem = management::for_each_item(
-        get(path + "/channels?columns=confirm,transactional,message_stats.publish,message_stats.confirm"),
-        [&](nlohmann::json const& channel) {
-            auto const& counters = management::object_in(channel, "message_stats");
-            if (management::number(counters, "publish") > 0U) {
-                bool const confirms = management::truth(channel, "confirm") == true ||
-                                      management::truth(channel, "transactional") == true ||
-                                      management::number(counters, "confirm") > 0U;
-                ++(confirms ? with_confirms : without);
-            }
-        });
-    if (problem || with_confirms + without > 0) {
-        return !problem && without == 0;
+        get(fmt::format("{}/channels?columns=confirm,transactional,message_stats.publish,"
+                        "message_stats.publish_details,message_stats.confirm&msg_rates_age=10&msg_rates_incr=5",
+                        path)),
+        [&](nlohmann::json const& channel) { worst = std::max(worst, confirms_of_channel(channel)); });
+    if (problem) {
+        return Confirms::not_all;
     }
-    // The publishers have left, so no confirm is under way, and the counters of the vhost can be compared.
+    if (worst) {
+        return *worst;
+    }
     auto const result = get(fmt::format("{}?{}", path, management::k_with_samples));
     if (management::problem_in(result)) {
-        return false;
+        return Confirms::not_all;
     }
-    auto const object = base::parsed_json<nlohmann::json>(std::get<http::Response>(result).body);
-    auto const& counters = management::object_in(object, "message_stats");
-    auto const confirmed = management::counter_in(counters, "confirm").recent;
-    return confirmed > 0 && confirmed >= management::counter_in(counters, "publish").recent;
+    return confirms_of_vhost(base::parsed_json<nlohmann::json>(std::get<http::Response>(result).body));
 }
 
 } // namespace rmqha::safety

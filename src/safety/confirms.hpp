@@ -2,13 +2,26 @@
 
 #include "http/transport.hpp"
 
+#include <nlohmann/json_fwd.hpp>
+
+#include <cstdint>
 #include <functional>
 #include <string>
 
 namespace rmqha::safety {
 
-/// Whether all that was published in the vhost within the last minute is seen to have been published with confirms, or
-/// in transactions. The broker does not report which channel publishes to which queue. `get` asks the management API.
-bool all_publishers_confirm(std::string const& vhost, std::function<http::Result(std::string const&)> const& get);
+/// The messages of the latest sample of a message_stats object, if the query asked for samples.
+std::uint64_t just_published(nlohmann::json const& counters);
+
+/// From the best to the worst.
+enum class Confirms : std::uint8_t {
+    all,     ///< every publisher is seen to use confirms, or transactions
+    pending, ///< only messages of the broker's latest sample lack them, and its next one may have them
+    not_all, ///< also where the broker does not answer
+};
+
+/// For all that was published in the vhost within the last minute: the broker does not report which channel publishes
+/// to which queue. `get` asks the management API.
+Confirms confirms_in(std::string const& vhost, std::function<http::Result(std::string const&)> const& get);
 
 } // namespace rmqha::safety

@@ -29,8 +29,8 @@ struct QueueUse {
     bool receives = false;       ///< it is being published to; only read for a step that restarts nodes
     /// Within the last minute, from a publisher that is not known to wait for confirms.
     bool received_unconfirmed = false;
-    /// Its next figures may differ: a classic queue has just grown, and the counters of its publishers are yet to come;
-    /// or a quorum queue looks empty, as it does after an election until its next tick.
+    /// Its next figures may differ: a classic queue has just grown, or a publisher has just begun, and the counters of
+    /// publishers are yet to come; or a quorum queue looks empty, as it does after an election until its next tick.
     bool awaits_counters = false;
     /// Of a quorum queue that has consumers, and has no dead-letter exchange.
     std::optional<std::int64_t> delivery_limit{};

@@ -32,11 +32,6 @@ base::Told<std::uint64_t> transient_of(nlohmann::json const& statistics, std::ui
     return *counted >= fewest ? base::Told<std::uint64_t>(0U) : std::nullopt;
 }
 
-bool has_just_grown(management::CounterSamples const& samples)
-{
-    return samples.size() > 1 && samples.rbegin()->second > std::next(samples.rbegin())->second;
-}
-
 bool is_shared_classic(management::Queue const& queue)
 {
     return queue.type == "classic" && !queue.exclusive;
@@ -204,8 +199,7 @@ void UseReader::read_statistics(std::string const& place, bool with_samples)
         auto const published = management::counter_in(counters, "publish");
         // A length also grows when the statistics begin anew after a restart, which is not worth a wait but for a kill.
         bool const is_uncounted = kills && published.recent == 0 && management::counter_in(item, "messages").recent > 0;
-        use.awaits_counters =
-            is_uncounted || (published.rate == 0 && has_just_grown(management::samples_of(counters, "publish")));
+        use.awaits_counters = is_uncounted || (published.rate == 0 && just_published(counters) > 0);
         use.receives = published.rate > 0 || use.awaits_counters;
         if (is_uncounted) {
             use.received_unconfirmed = true;
@@ -242,13 +236,15 @@ void UseReader::read_delivery_limits()
 
 void UseReader::read_confirms()
 {
-    std::map<std::string, bool> by_vhost;
+    std::map<std::string, Confirms> by_vhost;
     for (auto const& key : m_published_to) {
         auto const [vhost, is_new] = by_vhost.try_emplace(key.first);
         if (is_new) {
-            vhost->second = all_publishers_confirm(key.first, [this](auto const& path) { return get(path); });
+            vhost->second = confirms_in(key.first, [this](auto const& path) { return get(path); });
         }
-        m_uses[key].received_unconfirmed = !vhost->second;
+        auto& use = m_uses[key];
+        use.received_unconfirmed = vhost->second != Confirms::all;
+        use.awaits_counters = use.awaits_counters || vhost->second == Confirms::pending;
     }
 }
 

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 
 using namespace rmqha;
+using safety::Confirms;
 
 namespace {
 
@@ -21,14 +22,15 @@ struct OneQueueBroker {
         network.http.answer("/api/overview?disable_stats=true", 200, R"({"rabbitmq_version":"4.2.0","node":"r@a"})");
         network.http.answer(
             "/api/queues?disable_stats=true&enable_queue_totals=true", 200,
-            fmt::format(R"([{{"vhost":"/","name":"q","node":"r@a","messages":3,"messages_unacknowledged":{}}}])",
-                        held));
+            fmt::format(
+                R"([{{"vhost":"/","name":"q","type":"classic","node":"r@a","messages":3,"messages_unacknowledged":{}}}])",
+                held));
         network.http.answer(k_consumer_list, 200, "[]");
     }
 
-    safety::QueueUse use()
+    safety::QueueUse use(safety::Disturbance disturbance = safety::Disturbance::drain)
     {
-        safety::UseReader reader(context, {}, {{.nodes = {"r@a"}, .disturbance = safety::Disturbance::drain}});
+        safety::UseReader reader(context, {}, {{.nodes = {"r@a"}, .disturbance = disturbance}});
         return reader.read({}).at({"/", "q"});
     }
 
@@ -36,12 +38,12 @@ struct OneQueueBroker {
     test::FakeContext context{{{.host = "127.0.0.1", .port = 1, .management_port = 2, .name = {}}}, network};
 };
 
-bool confirms_with(http::Result const& channels, std::string const& counters = "{}")
+Confirms confirms_with(http::Result const& channels, std::string const& of_vhost = "{}")
 {
-    return safety::all_publishers_confirm("/", [&](std::string const& path) {
+    return safety::confirms_in("/", [&](std::string const& path) {
         return path.find("/channels") != std::string::npos
                    ? channels
-                   : http::Response{.status = 200, .body = fmt::format(R"({{"message_stats":{}}})", counters)};
+                   : http::Response{.status = 200, .body = fmt::format(R"({{"message_stats":{}}})", of_vhost)};
     });
 }
 
@@ -50,15 +52,25 @@ http::Result channel_list(std::string const& items)
     return http::Response{.status = 200, .body = "[" + items + "]"};
 }
 
-/// The counters of a vhost, which have grown by these numbers.
-std::string growth(int published, int confirmed)
+/// A counter that began at 0, by its last two samples.
+struct Count {
+    int before = 0;
+    int now = 0;
+};
+
+std::string counters(Count published, Count confirmed)
 {
-    auto const counter = [](char const* name, int total) {
+    auto const counter = [](char const* name, Count count) {
         return fmt::format(R"("{0}":{1},"{0}_details":{{"rate":0,"samples":[{{"timestamp":60000,"sample":{1}}},)"
-                           R"({{"timestamp":55000,"sample":1}}]}})",
-                           name, total + 1);
+                           R"({{"timestamp":55000,"sample":{2}}},{{"timestamp":50000,"sample":0}}]}})",
+                           name, count.now, count.before);
     };
     return fmt::format("{{{},{}}}", counter("publish", published), counter("confirm", confirmed));
+}
+
+std::string channel_without_confirms(Count published)
+{
+    return fmt::format(R"({{"confirm":false,"message_stats":{}}})", counters(published, {}));
 }
 
 } // namespace
@@ -93,13 +105,41 @@ TEST_CASE("without statistics, consumers and persistence are not known", "[safet
 TEST_CASE("publishers count as confirming only when each of them is seen to", "[safety]")
 {
     std::string const confirming = R"({"confirm":true,"message_stats":{"publish":4}})";
-    CHECK(confirms_with(channel_list(confirming + R"(,{"confirm":false})")));
-    CHECK_FALSE(confirms_with(channel_list(confirming + R"(,{"confirm":false,"message_stats":{"publish":1}})")));
-    CHECK_FALSE(confirms_with(http::Response{.status = 500, .body = "{}"}, growth(9, 9)));
+    CHECK(confirms_with(channel_list(confirming + R"(,{"confirm":false})")) == Confirms::all);
+    CHECK(confirms_with(channel_list(confirming + "," + channel_without_confirms({1, 1}))) == Confirms::not_all);
+    CHECK(confirms_with(http::Response{.status = 500, .body = "{}"}, counters({9, 9}, {9, 9})) == Confirms::not_all);
 
-    CHECK(confirms_with(channel_list(""), growth(9, 9))); // they have left
-    CHECK_FALSE(confirms_with(channel_list(""), growth(9, 8)));
-    CHECK_FALSE(confirms_with(channel_list("")));
+    CHECK(confirms_with(channel_list(""), counters({9, 9}, {9, 9})) == Confirms::all); // they have left
+    CHECK(confirms_with(channel_list(""), counters({9, 9}, {8, 8})) == Confirms::not_all);
+}
+
+TEST_CASE("the confirms of the latest sample may be in the next one", "[safety]")
+{
+    auto const beginner = channel_without_confirms({0, 1});
+    CHECK(confirms_with(channel_list(beginner)) == Confirms::pending);
+    CHECK(confirms_with(channel_list(channel_without_confirms({1, 9}) + "," + beginner)) == Confirms::not_all);
+
+    CHECK(confirms_with(channel_list(""), counters({40, 106}, {40, 105})) == Confirms::pending);
+    CHECK(confirms_with(channel_list(""), counters({40, 106}, {0, 0})) == Confirms::not_all);
+    CHECK(confirms_with(channel_list("")) == Confirms::pending); // the queue's counters came first
+}
+
+TEST_CASE("a kill waits for the confirms of a publisher that has just begun", "[safety]")
+{
+    OneQueueBroker broker(0);
+    broker.network.http.answer(
+        "/api/queues?columns=vhost,name,messages,messages_persistent,message_stats.redeliver,message_stats.publish,"
+        "message_stats.publish_details,messages_details&msg_rates_age=60&msg_rates_incr=5&lengths_age=10&lengths_incr="
+        "5",
+        200, fmt::format(R"([{{"vhost":"/","name":"q","message_stats":{}}}])", counters({3, 3}, {})));
+    bool const has_just_begun = GENERATE(false, true);
+    broker.network.http.answer("GET",
+                               "/api/vhosts/%2F/channels?columns=confirm,transactional,message_stats.publish,"
+                               "message_stats.publish_details,message_stats.confirm&msg_rates_age=10&msg_rates_incr=5",
+                               channel_list(channel_without_confirms({has_just_begun ? 0 : 1, 1})));
+    auto const use = broker.use(safety::Disturbance::kill);
+    CHECK(use.received_unconfirmed);
+    CHECK(use.awaits_counters == has_just_begun);
 }
 
 TEST_CASE("queues that cannot be checked before a node stops are a loss, except in a recovery", "[safety]")
