@@ -1,5 +1,7 @@
 #include "orchestrator/remedies.hpp"
 
+#include "base/shell.hpp"
+
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -60,7 +62,7 @@ Lines selecting_only(StatefulSet const& set, std::string_view pod)
     return lines;
 }
 
-Lines in_pods(Facts const& facts, std::vector<std::string> const& nodes, char const* command)
+Lines in_pods(Facts const& facts, std::vector<std::string> const& nodes, std::string_view command)
 {
     auto const& set = facts.set.value();
     Lines lines;
@@ -115,7 +117,14 @@ Lines end_hooks(Facts const& facts, std::vector<std::string> const& nodes)
 
 Lines close_connections(Facts const& facts, std::vector<std::string> const& nodes)
 {
-    return in_pods(facts, nodes, "rabbitmqctl close_all_connections --global 'the cluster is being recovered'");
+    std::string const closing = "close_all_connections --global 'the cluster is being recovered'";
+    Lines lines;
+    for (auto const& node : nodes) {
+        append(lines, facts.member(node) != nullptr
+                          ? in_pods(facts, {node}, "rabbitmqctl " + closing)
+                          : Lines{fmt::format("rabbitmqctl -n {} {}", base::shell_word(node), closing)});
+    }
+    return lines;
 }
 
 Lines pass_startup_probe(Facts const& facts, std::string const& node)

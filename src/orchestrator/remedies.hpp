@@ -26,7 +26,7 @@ Lines keep_clients_away(Facts const& facts);
 /// Lets the pod of this node become ready without its peers, until its container restarts. Empty if it needs nothing.
 Lines pass_startup_probe(Facts const& facts, std::string const& node);
 
-/// For the clients that are connected to these nodes already.
+/// For the clients that are connected to these nodes already, which need not have a pod in the set.
 Lines close_connections(Facts const& facts, std::vector<std::string> const& nodes);
 
 /// Removes the pods of all other nodes, and then sends clients to one pod that is left. The claims stay. Empty if the

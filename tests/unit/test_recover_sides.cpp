@@ -190,6 +190,14 @@ TEST_CASE("clients are sent to a survivor that has a pod in the set", "[recover]
                Contains("k delete pod mq-2") && Contains(R"(pod-name":"mq-1")"));
 }
 
+TEST_CASE("connections are also closed on a node that has no pod in the set", "[recover]")
+{
+    auto pods = cluster_in_pods().orchestrator;
+    pods.members.erase(k_a);
+    CHECK_THAT(orchestrator::shown(orchestrator::close_connections(pods, {k_a, k_b})),
+               Contains("  rabbitmqctl -n rabbit@a close_all") && Contains("exec mq-1 -c c -- rabbitmqctl close_all"));
+}
+
 TEST_CASE("the only node with data is not replaced while it waits for the others", "[recover]")
 {
     auto facts = two_came_back_empty();
