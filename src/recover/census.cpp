@@ -22,6 +22,9 @@ using GroupKind = ReplicaGroup::Kind;
 /// Uses only local state, so that it answers without a majority too. Ra leaves a row in ra_state when a member dies.
 /// A stream's replica is out of sync by the rule of `rabbitmq-streams add_replica`: 10 s behind the writer. The answer
 /// is in Base64, because the tool recodes text and prints log lines in between.
+///
+/// Holders: the record of a quorum queue can lack a node that has its data. The leader of a queue of the same name, on
+/// nodes that came back empty, writes its own members into it once both share a metadata store.
 constexpr auto* k_census = R"erl(
 Nodes = [binary_to_atom(N, utf8) || N <- binary:split(_1, <<",">>, [global])],
 Contents = _2 == <<"contents">>, Deep = Contents orelse _2 == <<"positions">>,
@@ -72,6 +75,10 @@ Replicas = fun(Stream = #{name := Id, nodes := Homes}) ->
          {_, #{N := _}, #{N := Time}} when Newest - Time > 10000 -> syncing;
          {_, #{N := _}, _} -> follower;
          _ -> stopped end} || N <- Homes] end,
+Holders = fun(Name, Listed) ->
+    Listed ++ [N || _2 == <<"positions">>, Listed -- Nodes == Listed, N <- Nodes,
+                    case Call(N, ra_directory, uid_of, [quorum_queues, Name]) of
+                        undefined -> false; {badrpc, {'EXIT', _}} -> false; _ -> true end] end,
 Size = fun(Q, Key) -> case lists:keyfind(Key, 1, amqqueue:get_arguments(Q)) of
     {_, _, Count} when is_integer(Count), Count > 0 -> Count; _ -> null end end,
 Queue = fun(Q) ->
@@ -80,7 +87,7 @@ Queue = fun(Q) ->
     Shape = case {amqqueue:get_type(Q), amqqueue:get_pid(Q), amqqueue:get_type_state(Q)} of
         {rabbit_quorum_queue, {Ra, _}, #{nodes := Homes}} ->
             [#{kind => quorum, size => Size(Q, <<"x-quorum-initial-group-size">>),
-               members => [Member(Ra, N) || N <- if is_map(Homes) -> maps:keys(Homes); true -> Homes end]}];
+               members => [Member(Ra, N) || N <- Holders(Ra, if is_map(Homes) -> maps:keys(Homes); true -> Homes end)]}];
         {rabbit_stream_queue, _, Stream} ->
             [#{kind => stream, size => Size(Q, <<"x-initial-cluster-size">>), members => Replicas(Stream)}];
         {_, Pid, _} when Homed, is_pid(Pid) -> [#{kind => classic, members => [#{node => node(Pid), state => unknown,

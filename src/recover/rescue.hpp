@@ -26,7 +26,7 @@ struct GroupPlan {
     };
     ReplicaGroup group;
     Outcome outcome = Outcome::kept;
-    std::vector<Replica> survivors{}; ///< those that can be read, the most recent first
+    std::vector<Replica> survivors{}; ///< those that can be read or started, the most recent first
 };
 using RescuePlan = std::vector<GroupPlan>;
 

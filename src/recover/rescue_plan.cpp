@@ -7,6 +7,16 @@
 #include <functional>
 
 namespace rmqha::recover {
+namespace {
+
+/// It has no other to be compared with, and is started when its queue is forced.
+bool is_one_stopped_replica(ReplicaGroup const& group, std::vector<Replica> const& survivors)
+{
+    return group.kind == ReplicaGroup::Kind::quorum && survivors.size() == 1 &&
+           survivors.front().state == Replica::State::stopped && !survivors.front().is_lost;
+}
+
+} // namespace
 
 RescuePlan plan_rescue(Census const& census, std::vector<std::string> const& lost)
 {
@@ -18,8 +28,10 @@ RescuePlan plan_rescue(Census const& census, std::vector<std::string> const& los
         if (left == group.members.size()) {
             continue;
         }
-        std::erase_if(survivors, [](Replica const& member) { return !member.position; });
-        std::ranges::stable_sort(survivors, std::greater(), [](Replica const& member) { return *member.position; });
+        if (!is_one_stopped_replica(group, survivors)) {
+            std::erase_if(survivors, [](Replica const& member) { return !member.position; });
+            std::ranges::stable_sort(survivors, std::greater(), [](Replica const& member) { return *member.position; });
+        }
         // One that cannot be read may be the most recent, so the others do not go on without it.
         auto const outcome = left == 0                         ? GroupPlan::Outcome::deleted
                              : left > group.members.size() / 2 ? GroupPlan::Outcome::kept

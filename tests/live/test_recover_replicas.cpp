@@ -284,6 +284,38 @@ TEST_CASE("a cluster goes on without two of its three nodes, and grows again", "
     }
 }
 
+TEST_CASE("a survivor's replica is kept though the queue's record does not list it", "[own]")
+{
+    if (is_older_than_3_13()) {
+        test::skip("continuing without a majority is tested from RabbitMQ 3.13 on");
+        return;
+    }
+    ReplicatedCluster const cluster(3);
+    auto const stop_replica = [&](std::string const& queue, int node) {
+        cluster.evaluate(node, fmt::format("ok = ra:stop_server(quorum_queues, {{'%2F_{}', node()}}).", queue));
+    };
+    Arguments const queues{"quorum.running", "quorum.stopped"};
+    for (auto const& queue : queues) {
+        cluster.fill(queue, 2);
+        stop_replica(queue, 3);
+        cluster.publish(queue, 2, 5); // so the survivor has them all
+        stop_replica(queue, 2);       // a leader would repair the record
+    }
+    stop_replica("quorum.stopped", 1); // as after a restart of its node
+    // What the leader of a queue of the same name does, if the other two nodes have come back empty.
+    cluster.evaluate(1, R"erl([rabbit_amqqueue:update(amqqueue:get_name(Q), fun(Old) ->
+        State = #{nodes := Nodes} = amqqueue:get_type_state(Old),
+        Others = if is_map(Nodes) -> maps:remove(node(), Nodes); true -> Nodes -- [node()] end,
+        amqqueue:set_type_state(Old, State#{nodes := Others}) end) || Q <- rabbit_amqqueue:list()], ok.)erl");
+    cluster.local("kill", {"2", "3"});
+    auto const losses = losses_in(cluster.recover({"--lost", "rabbit2", "rabbit3", "--yes"}));
+    cluster.local("restart", {"1"});
+    for (auto const& queue : queues) {
+        REQUIRE(losses.at(queue).at("outcome") == "forced");
+        CHECK(cluster.messages(queue, 1) == 15);
+    }
+}
+
 TEST_CASE("of two survivors, the one with the more recent data is followed", "[own][once]")
 {
     if (is_older_than_3_13()) {
