@@ -71,7 +71,10 @@ def mend(shape, publisher):
 def test_all_pods_restart(shape, publisher):
     is_ordered = isinstance(shape, Chart)
     assert ("AUDIT-CONTAINER-ORDER" in rmqha("monitor audit", exits=1).out) == is_ordered
-    shape.kubectl(f"delete pod --all --wait={str(is_ordered).lower()}")
+    if is_ordered:
+        shape.delete_pods("--all")
+    else:
+        shape.kubectl("delete pod --all --wait=false")  # their hooks wait for each other
     assert ("OrderedReady" in mend(shape, publisher)) == is_ordered
     assert publisher.lost() == set()
 
@@ -157,7 +160,7 @@ def test_guide_as_printed(work):
 
     def all_pods_restart():
         shape.await_pods()
-        shape.kubectl("delete pod -l app.kubernetes.io/name=mq")
+        shape.delete_pods("-l app.kubernetes.io/name=mq")
         wait_until("the first pod", lambda: "starting Ra system" in shape.kubectl("logs mq-0", exits=ANY))
 
     events = {"scaled down": scaled_down, "all pods restart": all_pods_restart}

@@ -98,10 +98,19 @@ class Shape:
     def await_boot(self, ordinal):
         wait_until("the node", lambda: "startup complete" in self.kubectl(f"logs {self.name}-{ordinal}", exits=ANY))
 
+    def delete_pods(self, which):
+        """kubectl's own wait never ends if a pod is replaced just before kubectl begins to watch it."""
+        def uids():
+            return {pod["metadata"]["name"]: pod["metadata"]["uid"] for pod in self.get("pods")["items"]}
+
+        before = uids()
+        old = {before[line.removeprefix("pod/")] for line in self.kubectl(f"delete pod --wait=false -o name {which}").out.split()}
+        wait_until("the pods are gone", lambda: old.isdisjoint(uids().values()))
+
     def lose_volumes(self, *ordinals):
         pods = [f"{self.name}-{ordinal}" for ordinal in ordinals]
         self.kubectl(f"delete pvc --wait=false {' '.join(f'{self.claim}-{pod}' for pod in pods)}")
-        self.kubectl(f"delete pod --grace-period 1 {' '.join(pods)}")
+        self.delete_pods(f"--grace-period 1 {' '.join(pods)}")
 
 
 class Operator(Shape):
