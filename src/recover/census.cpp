@@ -78,7 +78,7 @@ Replicas = fun(Stream = #{name := Id, nodes := Homes}) ->
 Holders = fun(Name, Listed) ->
     Listed ++ [N || _2 == <<"positions">>, Listed -- Nodes == Listed, N <- Nodes,
                     case Call(N, ra_directory, uid_of, [quorum_queues, Name]) of
-                        undefined -> false; {badrpc, {'EXIT', _}} -> false; _ -> true end] end,
+                        undefined -> false; {badrpc, {'EXIT', {undef, _}}} -> false; _ -> true end] end,
 Size = fun(Q, Key) -> case lists:keyfind(Key, 1, amqqueue:get_arguments(Q)) of
     {_, _, Count} when is_integer(Count), Count > 0 -> Count; _ -> null end end,
 Queue = fun(Q) ->

@@ -1,5 +1,6 @@
 // What a recovery leaves behind, as a client that shares no code with rmqha finds it.
 #include "base/file.hpp"
+#include "recover/census.hpp"
 #include "support/brokers.hpp"
 #include "support/catch.hpp"
 #include "support/own_cluster.hpp"
@@ -314,6 +315,28 @@ TEST_CASE("a survivor's replica is kept though the queue's record does not list 
         REQUIRE(losses.at(queue).at("outcome") == "forced");
         CHECK(cluster.messages(queue, 1) == 15);
     }
+}
+
+TEST_CASE("a survivor that cannot say which replicas it has may have one", "[own][once]")
+{
+    if (is_older_than_3_13()) {
+        test::skip("continuing without a majority is tested from RabbitMQ 3.13 on");
+        return;
+    }
+    ReplicatedCluster const cluster(3);
+    cluster.fill("quorum.alone", 3, R"(, {<<"x-quorum-initial-group-size">>, long, 1})");
+    auto const holders = [&] {
+        auto const command = recover::census_command({node_called(1), node_called(2)}, recover::CensusDepth::positions);
+        auto const census = recover::parse_census(test::run_tool(cluster.own().name(), "1", command));
+        auto const* const queue = census.find(recover::ReplicaGroup::Kind::quorum);
+        REQUIRE(queue != nullptr);
+        Arguments nodes;
+        std::ranges::transform(queue->members, std::back_inserter(nodes), &recover::Replica::node);
+        return nodes;
+    };
+    CHECK(holders() == Arguments{node_called(3)});
+    test::run_tool(cluster.own().name(), "2", {"rabbitmqctl", "stop_app"});
+    CHECK(holders() == Arguments{node_called(3), node_called(2)});
 }
 
 TEST_CASE("of two survivors, the one with the more recent data is followed", "[own][once]")
