@@ -603,6 +603,7 @@ A step that fails in the same way twice, at least 10 seconds apart, is not tried
 	  Messages that had not reached it are lost, and only the lost nodes knew how many those are. Messages
 	  that were consumed without its knowledge are delivered again. Old releases, such as 3.8.9 and 3.10.8, cannot do
 	  this for a quorum queue, and the command stops there.
+	  If a quorum queue's only surviving replica is stopped, rmqha starts it and goes on from it.
 	  A survivor's replica also counts if RabbitMQ no longer lists it as a member, and lists none on another survivor.
 	- With no replica left, it is deleted with its bindings. So is a mirrored queue whose leader is still on a lost node.
 	- If a surviving replica cannot be read, it stays unavailable, and the exit code is 1.

@@ -72,6 +72,17 @@ TEST_CASE("each group goes on from the survivor with the latest term, then the l
     CHECK(plan({"x", "y", "z"}).at(0).outcome == PlanOutcome::unavailable);
 }
 
+TEST_CASE("a quorum queue goes on from its only surviving replica, also if that is stopped", "[recover]")
+{
+    auto group = group_on(GroupKind::quorum, {k_a, "x", "y"});
+    auto& survivor = group.members.front();
+    survivor = {.node = k_a, .state = recover::Replica::State::stopped};
+    auto const outcome = [&] { return recover::plan_rescue({{group}}, {"x", "y"}).at(0).outcome; };
+    CHECK(outcome() == PlanOutcome::forced);
+    survivor.is_lost = true;
+    CHECK(outcome() == PlanOutcome::unavailable);
+}
+
 TEST_CASE("nothing is forced before the question and the copy, and the result is checked", "[recover]")
 {
     auto facts = lone_survivor();
