@@ -100,9 +100,8 @@ std::string checking(Wanted const& wanted, Side const& side)
 /// Closes the connections of each node that serves in a pod.
 orchestrator::Lines closing_all_connections(Facts const& facts)
 {
-    auto nodes = names_in(facts.serving());
-    std::erase_if(nodes, [&facts](std::string const& name) { return facts.orchestrator.member(name) == nullptr; });
-    return nodes.empty() ? orchestrator::Lines{} : close_connections(facts.orchestrator, nodes);
+    return facts.orchestrator.set ? close_connections(facts.orchestrator, names_in(facts.serving()))
+                                  : orchestrator::Lines{};
 }
 
 /// Points the Services at the pod of `to`, and closes the connections of `from`. Empty if `to` has no pod.
