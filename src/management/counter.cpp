@@ -29,8 +29,9 @@ void add_growth(Counter& counter, CounterSamples const& samples)
     auto const oldest = samples.lower_bound(latest - std::min(latest, k_minute_ms));
     std::uint64_t before = oldest->second;
     for (auto const& [time, value] : std::ranges::subrange(oldest, samples.end())) {
-        if (value > before) {
-            counter.recent += value - before;
+        counter.latest = value - std::min(value, before);
+        if (counter.latest > 0) {
+            counter.recent += counter.latest;
             steps.insert(steps.begin(), {time, counter.recent});
         }
         before = value;

@@ -17,10 +17,11 @@ struct Counter {
     std::uint64_t total = 0;
     std::uint64_t recent = 0; ///< growth within the last minute
     double rate = 0;          ///< per second; 0 after a single burst, and once the growth has ended
+    std::uint64_t latest = 0; ///< growth from the last sample but one to the last
 
     Counter operator+(Counter const& other) const
     {
-        return {total + other.total, recent + other.recent, rate + other.rate};
+        return {total + other.total, recent + other.recent, rate + other.rate, latest + other.latest};
     }
 };
 

@@ -10,7 +10,6 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
-#include <iterator>
 #include <optional>
 
 namespace rmqha::safety {
@@ -20,15 +19,15 @@ namespace {
 std::optional<Confirms> confirms_of_channel(nlohmann::json const& channel)
 {
     auto const& counters = management::object_in(channel, "message_stats");
-    auto const published = management::counter_in(counters, "publish").total;
-    if (published == 0) {
+    auto const published = management::counter_in(counters, "publish");
+    if (published.total == 0) {
         return std::nullopt;
     }
     if (management::truth(channel, "confirm") == true || management::truth(channel, "transactional") == true ||
         management::number(counters, "confirm") > 0U) {
         return Confirms::all;
     }
-    return just_published(counters) >= published ? Confirms::pending : Confirms::not_all;
+    return published.latest >= published.total ? Confirms::pending : Confirms::not_all;
 }
 
 /// For publishers that have left, or that are not listed yet.
@@ -36,24 +35,14 @@ Confirms confirms_of_vhost(nlohmann::json const& vhost)
 {
     auto const& counters = management::object_in(vhost, "message_stats");
     auto const confirmed = management::counter_in(counters, "confirm").recent;
-    auto const published = management::counter_in(counters, "publish").recent;
-    if (confirmed > 0 && confirmed >= published) {
+    auto const published = management::counter_in(counters, "publish");
+    if (confirmed > 0 && confirmed >= published.recent) {
         return Confirms::all;
     }
-    return confirmed + just_published(counters) >= published ? Confirms::pending : Confirms::not_all;
+    return confirmed + published.latest >= published.recent ? Confirms::pending : Confirms::not_all;
 }
 
 } // namespace
-
-std::uint64_t just_published(nlohmann::json const& counters)
-{
-    auto const samples = management::samples_of(counters, "publish");
-    if (samples.size() < 2) {
-        return 0;
-    }
-    auto const latest = samples.rbegin()->second;
-    return latest - std::min(latest, std::next(samples.rbegin())->second);
-}
 
 Confirms confirms_in(std::string const& vhost, std::function<http::Result(std::string const&)> const& get)
 {

@@ -2,16 +2,11 @@
 
 #include "http/transport.hpp"
 
-#include <nlohmann/json_fwd.hpp>
-
 #include <cstdint>
 #include <functional>
 #include <string>
 
 namespace rmqha::safety {
-
-/// The messages of the latest sample of a message_stats object, if the query asked for samples.
-std::uint64_t just_published(nlohmann::json const& counters);
 
 /// From the best to the worst.
 enum class Confirms : std::uint8_t {

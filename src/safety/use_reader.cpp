@@ -199,7 +199,7 @@ void UseReader::read_statistics(std::string const& place, bool with_samples)
         auto const published = management::counter_in(counters, "publish");
         // A length also grows when the statistics begin anew after a restart, which is not worth a wait but for a kill.
         bool const is_uncounted = kills && published.recent == 0 && management::counter_in(item, "messages").recent > 0;
-        use.awaits_counters = is_uncounted || (published.rate == 0 && just_published(counters) > 0);
+        use.awaits_counters = is_uncounted || (published.rate == 0 && published.latest > 0);
         use.receives = published.rate > 0 || use.awaits_counters;
         if (is_uncounted) {
             use.received_unconfirmed = true;
