@@ -88,6 +88,7 @@ std::optional<Pod> read_pod(std::string_view json, PodLayout const& layout)
                                                      .memory_limit = memory_limit_of(container)},
                               .run = text_at(status, "/containerID"),
                               .started = !deleted && (running || has_exited),
+                              .terminating = deleted,
                               // While it waits for its restart, the current log is that of its last run.
                               .has_previous_log = restarts > 0 && (running || exited)},
                .claim = text_at(volume, "/persistentVolumeClaim/claimName")};

@@ -128,6 +128,9 @@ public:
             throw Error(ExitCode::no, fmt::format("{}: not stopped: {}", node, now.container->lost_on_stop),
                         "Deploy the node so that it survives a restart, as the files of `rmqha cluster init` do.");
         }
+        if (act == Act::stop && m_pods) {
+            return delete_pod(node, deadline, stop);
+        }
         if (now.process == ProcessState::paused && act != Act::kill) {
             take(Act::resume); // before a stop too: else it cannot end in order
         }
@@ -280,6 +283,15 @@ private:
             }
             m_clock.sleep_until(m_clock.now() + k_between_inspections, stop);
         }
+    }
+
+    /// kubectl's own wait can miss that the pod is gone, if one of the same name replaces it at once.
+    void delete_pod(std::string const& node, base::TimePoint deadline, base::Stop const& stop)
+    {
+        auto words = m_tool->act(node, Act::stop, {});
+        words.emplace_back("--wait=false");
+        run_tool(words, node, deadline, stop);
+        await(node, "did not stop", deadline, stop, [](auto const& now) { return !now.terminating; });
     }
 
     /// The command ends with the container, so its exit status says nothing.

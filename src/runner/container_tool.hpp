@@ -19,6 +19,7 @@ struct Inspection {
     std::optional<Container> container{}; ///< nothing: there is no such pod just now
     std::string run{};                    ///< differs after each restart
     bool started = false;                 ///< its pod is past its init containers, and is not being deleted
+    bool terminating = false;             ///< its pod has been deleted, and is not gone yet
     bool has_previous_log = false;        ///< of an earlier run, which ContainerTool::logs() leaves out
     std::string offline_image{};          ///< for ContainerTool::offline(); empty: the node's home is on no volume
 };

@@ -173,7 +173,7 @@ TEST_CASE("a node's pod is reached by kubectl, which starts it again by itself",
     CHECK_THAT(pod.calls(), Contains("[get][pod][x-mq-0.mq-nodes.prod][--ignore-not-found][-o][json]"));
     pod.describe(PodText{}.json());
     CHECK(pod.state() == ProcessState::running);
-    CHECK(pod.act(Act::stop).ends_with("kubectl[-n][mq][delete][pod][x-mq-0.mq-nodes.prod]\n"));
+    CHECK_THAT(pod.act(Act::stop), Contains("kubectl[-n][mq][delete][pod][x-mq-0.mq-nodes.prod][--wait=false]\n"));
     CHECK_THAT(pod.act(Act::start), Contains("[get][pod]") && !Contains("[wait]"));
     CHECK(test::error_of([&] { pod.act(Act::pause); }).code() == base::ExitCode::usage);
     CHECK(test::error_of([&] { pod.run_offline({"mv", "a", "b"}); }).code() == base::ExitCode::usage);
@@ -208,6 +208,22 @@ TEST_CASE("a pod that does not exist yet, or is being deleted, has not started",
     CHECK_THAT(pod.runner()->describe(k_pod_node, Act::start), Contains("until kubectl get pod mq-0 "));
 }
 
+TEST_CASE("a pod that is being deleted has not stopped, and one that is gone or replaced has", "[runner]")
+{
+    StandIn const pod({.tool = Containers::Tool::kubectl});
+    auto const stop = [&] {
+        pod.runner()->act(k_pod_node, Act::stop, std::chrono::steady_clock::now() + 2s, base::Stop());
+    };
+    CHECK_NOTHROW(pod.act(Act::stop));
+    PodText text;
+    pod.describe(text.json());
+    CHECK_NOTHROW(pod.act(Act::stop));
+    text.metadata += R"(, "deletionTimestamp": "2026-01-01T00:00:00Z")";
+    pod.describe(text.json());
+    CHECK(test::error_of(stop).code() == base::ExitCode::timeout);
+    CHECK(pod.runner()->describe(k_pod_node, Act::stop) == "kubectl delete pod mq-0"); // a script must wait too
+}
+
 TEST_CASE("the context of docker or kubectl is named in every command", "[runner]")
 {
     for (auto const tool : {Containers::Tool::docker, Containers::Tool::kubectl}) {
@@ -220,7 +236,7 @@ TEST_CASE("the context of docker or kubectl is named in every command", "[runner
         for (std::string call; std::getline(calls, call); ++count) {
             CHECK_THAT(call, Contains("[--context][staging]"));
         }
-        CHECK(count == 5);
+        CHECK(count == (tool == Containers::Tool::docker ? 5 : 6));
     }
 }
 
