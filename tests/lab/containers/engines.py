@@ -160,3 +160,14 @@ def start_kubernetes(work, tools, images):
             "oomScoreAdj": OOM_SCORE, "evictionHard": {"memory.available": "1Mi"}, "imageGCHighThresholdPercent": 100}))
     run(["kubectl", "apply", "-f", write_yaml(work / "volumes.yaml", *(volume(work, i) for i in range(VOLUMES)))])
     wait_until("the kubelet", lambda: run("kubectl wait --for condition=Ready node/sandbox --timeout 5s", ANY).code == 0)
+
+
+def delete_pods(space, which, **patience):
+    """kubectl's own wait can miss that a pod is gone, if one of the same name replaces it at once."""
+    def uids():
+        pods = json.loads(run(f"kubectl -n {space} get pods -o json").out)["items"]
+        return {f"pod/{pod['metadata']['name']}": pod["metadata"]["uid"] for pod in pods}
+
+    before = uids()
+    old = {before[name] for name in run(f"kubectl -n {space} delete pod --wait=false -o name {which}").out.split()}
+    wait_until("the pods are gone", lambda: old.isdisjoint(uids().values()), **patience)

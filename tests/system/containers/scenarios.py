@@ -83,7 +83,7 @@ def test_drain(cluster):
 def test_evict_drained(cluster):
     """The preStop hook does not wait for the replicas that the drain has stopped."""
     rmqha("cluster drain rabbitmq-1")
-    run("kubectl -n mq delete pod rabbitmq-1 --timeout 180s")
+    engines.delete_pods("mq", "rabbitmq-1", seconds=180)
 
 
 def test_rolling_restart(cluster):
@@ -207,7 +207,7 @@ def test_forwards_follow_their_pods(cluster):
             wait_until("they arrive", lambda: channel.queue_declare("numbers", passive=True).method.message_count == 100)
         rmqha("cluster drain rabbitmq-0")
         expect("draining", rmqha("monitor status", exits=(0, 1, 3)))
-        run("kubectl -n mq delete pod rabbitmq-0 --timeout 180s")
+        engines.delete_pods("mq", "rabbitmq-0", seconds=180)
         expect("NODE-(DOWN|UNREACHABLE) rabbit@rabbitmq-0", rmqha("monitor status", exits=1))
         publisher.stdin.writelines(f"{number}\n" for number in range(100, 200))
         publisher.finish()

@@ -99,13 +99,7 @@ class Shape:
         wait_until("the node", lambda: "startup complete" in self.kubectl(f"logs {self.name}-{ordinal}", exits=ANY))
 
     def delete_pods(self, which):
-        """kubectl's own wait never ends if a pod is replaced just before kubectl begins to watch it."""
-        def uids():
-            return {pod["metadata"]["name"]: pod["metadata"]["uid"] for pod in self.get("pods")["items"]}
-
-        before = uids()
-        old = {before[line.removeprefix("pod/")] for line in self.kubectl(f"delete pod --wait=false -o name {which}").out.split()}
-        wait_until("the pods are gone", lambda: old.isdisjoint(uids().values()))
+        engines.delete_pods(self.space, which)
 
     def lose_volumes(self, *ordinals):
         pods = [f"{self.name}-{ordinal}" for ordinal in ordinals]
