@@ -18,7 +18,7 @@ from lab.wait import wait_until
 CONTAINERD = "/run/containerd/containerd.sock"
 CONTEXT = "sandbox"
 API_SERVER = "https://127.0.0.1:6443"
-VOLUMES = 64  # none is used twice
+VOLUMES = 128  # none is used twice, and an incident takes three to seven
 # Nothing may ask for more than this process has: the kernel refuses that without CAP_SYS_RESOURCE.
 OPEN_FILES = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
 OOM_SCORE = int(Path("/proc/self/oom_score_adj").read_text())
