@@ -40,6 +40,7 @@ void add(Life& life, logs::Event const& event)
     case Kind::ready:
         life.state = Life::State::serves;
         life.awaits = false;
+        life.began_empty = false;
         life.trouble.reset();
         life.earlier_trouble.reset();
         break;

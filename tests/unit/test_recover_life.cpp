@@ -28,6 +28,14 @@ TEST_CASE("a log tells how far the last boot came", "[recover]")
     CHECK(recover::life_of(k_ready).state == Life::State::serves); // its beginning was cut off
 }
 
+TEST_CASE("a node that began empty has data once it has served", "[recover]")
+{
+    auto const first_boot = k_boot + test::log_line(11, "info", "DB: virgin node -> run peer discovery");
+    CHECK(recover::life_of(first_boot).began_empty);
+    CHECK_FALSE(recover::life_of(first_boot + k_ready).began_empty);
+    CHECK_FALSE(recover::life_of(first_boot + k_ready + k_stopped).began_empty);
+}
+
 TEST_CASE("what kept a node from booting is the root of what its log complains of", "[recover]")
 {
     auto const life = recover::life_of(k_boot + k_corrupt + k_failed);
