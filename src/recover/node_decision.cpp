@@ -230,9 +230,13 @@ Decision after_failure(Facts const& facts, Node const& node, Tried const& tried)
 
 /// How often the boot of a sound pod can fail. An empty one fails if its old cluster's leader reaches it in the middle
 /// of its first boot. The name of a new one may not resolve yet, and DNS caches keep that answer for 30 seconds.
-unsigned passing_failures(Kind kind)
+/// Pods that join at the same time crash on a feature flag that the other is enabling, and are restarted together.
+unsigned passing_failures(logs::Event const& trouble)
 {
-    return kind == Kind::name_unknown ? 3 : kind == Kind::boot_failed ? 1 : 0;
+    if (trouble.kind == Kind::boot_failed) {
+        return trouble.detail.find("list_feature_flags_enabled_somewhere") != std::string::npos ? 4 : 1;
+    }
+    return trouble.kind == Kind::name_unknown ? 3 : 0;
 }
 
 /// Its container is restarted again and again, so its last start has failed, or the one before.
@@ -251,7 +255,7 @@ Decision in_crash_loop(Facts const& facts, Node node, Tried const& tried)
     }
     if (node.places.platform == runner::Platform::kubernetes && life.trouble && node.container &&
         std::max(1U, node.container->restarts + (node.container->backing_off ? 1U : 0U)) <=
-            passing_failures(life.trouble->kind)) {
+            passing_failures(*life.trouble)) {
         return Wait{node.name, fmt::format("{} has failed to boot, and Kubernetes starts it again: {}", node.name,
                                            trouble_text(*life.trouble))};
     }

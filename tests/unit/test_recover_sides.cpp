@@ -120,6 +120,22 @@ TEST_CASE("a pod whose boot fails for no known reason gets a second try", "[reco
     CHECK_THAT(advice_of(facts), Contains("Check its log"));
 }
 
+TEST_CASE("pods that join at the same time may break each other's boot more than once", "[recover]")
+{
+    auto facts = cluster_in_pods();
+    set_pod(facts, k_b, PodState::starting);
+    auto& node = facts.node(k_b);
+    node.serves = false;
+    node.crash_loop = true;
+    node.life.trouble.emplace().kind = logs::Kind::boot_failed;
+    node.life.trouble->detail = "Exception during startup: exit:{{function_clause,[{rabbit_ff_controller,"
+                                "'-list_feature_flags_enabled_somewhere/2-inlined-0-',['rabbitmq_4.3.0',state_changing";
+    node.container = {.restarts = 3, .backing_off = true};
+    CHECK(std::holds_alternative<recover::Wait>(recover::next_step(facts, {}, {})));
+    node.container = {.restarts = 4, .backing_off = true};
+    CHECK_THAT(advice_of(facts), Contains("Check its log"));
+}
+
 TEST_CASE("a pod whose name does not resolve is waited for until DNS caches have expired", "[recover]")
 {
     auto facts = cluster_in_pods();
