@@ -51,7 +51,7 @@ def mend(shape, publisher):
         result = rmqha("failover recover --cluster --yes --deadline 10m", exits=(0, 1))
         assert result.code == 0 or PRINTED.search(result.out), "it prints no remedy"
         said += result
-        for line in map("".join, PRINTED.findall(result.out.partition("\nClients still")[2] if result.code == 0 else result.out)):
+        for line in map("".join, PRINTED.findall(result.out.partition("Clients still")[2] if result.code == 0 else result.out)):
             print("$", line, flush=True)
             print(run(line, timeout=900, env=os.environ | {"RMQHA_YES": "true"}), flush=True)
             if " --lost " in line:
