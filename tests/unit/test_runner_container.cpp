@@ -173,7 +173,9 @@ TEST_CASE("a node's pod is reached by kubectl, which starts it again by itself",
     CHECK_THAT(pod.calls(), Contains("[get][pod][x-mq-0.mq-nodes.prod][--ignore-not-found][-o][json]"));
     pod.describe(PodText{}.json());
     CHECK(pod.state() == ProcessState::running);
-    CHECK_THAT(pod.act(Act::stop), Contains("kubectl[-n][mq][delete][pod][x-mq-0.mq-nodes.prod][--wait=false]\n"));
+    CHECK_THAT(pod.act(Act::stop),
+               Catch::EndsWith("kubectl[-n][mq][delete][pod][x-mq-0.mq-nodes.prod][--wait=false]\n"
+                               "kubectl[-n][mq][get][pod][x-mq-0.mq-nodes.prod][--ignore-not-found][-o][json]\n"));
     CHECK_THAT(pod.act(Act::start), Contains("[get][pod]") && !Contains("[wait]"));
     CHECK(test::error_of([&] { pod.act(Act::pause); }).code() == base::ExitCode::usage);
     CHECK(test::error_of([&] { pod.run_offline({"mv", "a", "b"}); }).code() == base::ExitCode::usage);
