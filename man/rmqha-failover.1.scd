@@ -550,9 +550,11 @@ A node rejoins empty if it lost its data, or if *recover* reset it. Queues and s
 replica there have lost their messages; *recover* names them (in JSON: _emptied_). With Khepri, empty nodes can join
 only a cluster that has a majority without them; if the majority has lost its data, use *--lost* first.
 
-A container that is restarted again and again counts as a node that failed to boot. With Docker, steps work on the
-files of a stopped container through a temporary one. Kubernetes cannot keep a pod stopped: instead of *replace*,
-*recover* says which volume claim to delete, and instead of *cookie*, to correct the Secret.
+A container that is restarted again and again counts as a node that failed to boot. A sound pod can fail its first
+boots, for example while its name does not resolve yet, so *recover* waits for up to four restarts, depending on the
+error. With Docker, steps work on the files of a stopped container through a temporary one. Kubernetes cannot keep a
+pod stopped: instead of *replace*, *recover* says which volume claim to delete, and instead of *cookie*, to correct
+the Secret.
 
 *recover* reads the pods' StatefulSet, claims and Services, and changes none of them. Where Kubernetes is the obstacle, it
 prints the _kubectl_ commands and exits with 1: for a set that was scaled down, for an OrderedReady set whose first pod waits

@@ -97,7 +97,7 @@ std::string checking(Wanted const& wanted, Side const& side)
         fmt::join(names_in(side), ", "), options_for(side, wanted));
 }
 
-/// Closes the connections of each node that serves in a pod.
+/// Closes the connections of each node that serves. Empty outside Kubernetes.
 orchestrator::Lines closing_all_connections(Facts const& facts)
 {
     return facts.orchestrator.set ? close_connections(facts.orchestrator, names_in(facts.serving()))
