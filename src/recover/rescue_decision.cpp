@@ -2,6 +2,7 @@
 #include "recover/given_up.hpp"
 #include "recover/replica_decision.hpp"
 #include "recover/rescue_steps.hpp"
+#include "recover/sides.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -86,6 +87,26 @@ std::optional<Stuck> stuck_at_roster(Facts const& facts, Facts const& survivors,
             return Stuck{node.name, why,
                          "It may have more recent data than the others. Let rmqha reach it, and try again.\nIf it is "
                          "lost too, add it to --lost."};
+        }
+    }
+    return std::nullopt;
+}
+
+/// A node that has lost its data is no survivor: it takes clients into a new cluster, and helps no other node to boot.
+std::optional<Stuck> stuck_at_emptied(Facts const& survivors, Tried const& tried)
+{
+    for (auto const& node : survivors.nodes) {
+        if (node.is_wiped() && node.members.empty() && !tried.renewed.contains(node.name)) {
+            return Stuck{node.name, fmt::format("it has no data in {}, so it is not a survivor", node.places.data),
+                         "If the data is elsewhere, start the node yourself. If it is gone, add the node to --lost."};
+        }
+    }
+    for (auto const& side : sides_of(survivors)) {
+        if (auto const* const older = older_outsider(survivors, side, tried)) {
+            return Stuck{
+                side.front()->name,
+                fmt::format("it runs in a new cluster, so it is not a survivor. {} has older data", older->name),
+                fmt::format("Do not reset {}. For the next steps: rmqha failover recover --cluster", older->name)};
         }
     }
     return std::nullopt;
@@ -222,6 +243,9 @@ Decision rescue_step(Facts const& facts, RescueOptions const& options, Tried con
         return *stuck;
     }
     if (auto const stuck = stuck_at_roster(facts, survivors, options)) {
+        return *stuck;
+    }
+    if (auto const stuck = stuck_at_emptied(survivors, tried)) {
         return *stuck;
     }
     if (survivors.serving().size() < survivors.nodes.size()) {

@@ -184,9 +184,9 @@ std::optional<Decision> wait_for_members(Facts const& facts, Wanted const& wante
     return std::nullopt;
 }
 
-/// A node that waits in vain for its peers looks like one that was removed, but they may be the ones that are new.
-std::optional<Decision> stuck_at_older_outsider(Facts const& facts, Wanted const& wanted, Side const& side,
-                                                Tried const& tried)
+} // namespace
+
+Node const* older_outsider(Facts const& facts, Side const& side, Tried const& tried)
 {
     auto const age = age_of_side(side);
     for (auto const& node : facts.nodes) {
@@ -195,16 +195,11 @@ std::optional<Decision> stuck_at_older_outsider(Facts const& facts, Wanted const
         bool const is_at_stake = node.places.platform == runner::Platform::kubernetes || !has_queues(side);
         if (is_outside && is_at_stake && age && node.data_age > *age + k_same_age && side.front()->queues &&
             !has_given_up(side) && !tried.renewed.contains(node.name)) {
-            return without_emptied(
-                facts, names_in(side),
-                fmt::format("runs in a new cluster, whose data is younger than that of {}", node.name),
-                before_giving_up(facts, wanted, {side}, {&node}));
+            return &node;
         }
     }
-    return std::nullopt;
+    return nullptr;
 }
-
-} // namespace
 
 std::vector<std::string> names_in(Side const& side)
 {
@@ -239,7 +234,13 @@ std::optional<Decision> step_for_sides(Facts const& facts, Wanted const& wanted,
 {
     auto const sides = sides_of(facts);
     if (sides.size() == 1) {
-        return stuck_at_older_outsider(facts, wanted, sides.front(), tried);
+        auto const* const older = older_outsider(facts, sides.front(), tried);
+        if (older == nullptr) {
+            return std::nullopt;
+        }
+        return without_emptied(facts, names_in(sides.front()),
+                               fmt::format("runs in a new cluster, whose data is younger than that of {}", older->name),
+                               before_giving_up(facts, wanted, sides, {older}));
     }
     auto const* const keeper = side_with_the_data(sides);
     if (keeper == nullptr) {

@@ -164,6 +164,41 @@ TEST_CASE("no node is given up that runs, and no member is overlooked", "[recove
     CHECK_THAT(rescue_does<recover::Stuck>(facts).reason, Contains("cannot continue"));
 }
 
+TEST_CASE("a node that has lost its data is no survivor", "[recover]")
+{
+    using namespace std::chrono_literals;
+    auto facts = lone_survivor();
+    facts.census->has_queues = false;
+    auto& emptied = facts.node(k_a);
+    auto& survivor = facts.node(k_b);
+    survivor.unreached.clear();
+    survivor.has_data = true;
+    survivor.data_age = 24h;
+    emptied.outlived_by.reset();
+    SECTION("it is not started")
+    {
+        kill(facts, k_a);
+        emptied.members.clear();
+        for (auto const& options : {k_two_lost, recover::RescueOptions{.lost = {k_c}}}) {
+            auto const stuck = rescue_does<recover::Stuck>(facts, options);
+            CHECK(stuck.node == k_a);
+            CHECK_THAT(stuck.remedy, Contains("add the node to --lost"));
+        }
+        CHECK(rescue_does<recover::Step>(facts, {.lost = {k_a, k_c}}).node == k_b);
+        emptied.has_data = true; // Khepri's files name no members
+        CHECK(rescue_does<recover::Step>(facts).code == "start");
+    }
+    SECTION("it runs in a new cluster")
+    {
+        emptied.members = emptied.running = {k_a};
+        emptied.data_age = 1min;
+        emptied.queues.emplace();
+        auto const stuck = rescue_does<recover::Stuck>(facts, {.lost = {k_c}});
+        CHECK(stuck.node == k_a);
+        CHECK_THAT(stuck.remedy, Contains("Do not reset rabbit@b"));
+    }
+}
+
 TEST_CASE("a survivor that waits for the lost nodes is made to boot, after a question of its own", "[recover]")
 {
     auto facts = lone_survivor();
