@@ -596,7 +596,7 @@ A step that fails in the same way twice, at least 10 seconds apart, is not tried
 	The cluster goes on without these nodes, even if they were its majority. They need not be reachable, or named in the
 	context. Every other member must be both. The command refuses if a lost node is running, as far as its host, its
 	peers or its ports show: if you are wrong about an unreachable node, you end up with two clusters.
-	A node that has lost its data is not a survivor, and rmqha does not start it: name it here, too.
+	A node whose data directory is missing or empty is not a survivor, and rmqha does not start it: name it here, too.
 
 	rmqha starts the survivors, compares their replicas, says what becomes of each queue and stream, and asks:
 

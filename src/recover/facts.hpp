@@ -48,8 +48,8 @@ struct Node {
     /// Nodes that ran when it last saw its cluster change, itself included. Those are the ones that may have stopped
     /// after it. Nothing: it has no database, or one (Khepri) that does not need to know.
     std::optional<std::vector<std::string>> outlived_by;
-    std::string no_database; ///< why it cannot be read whom it was outlived by; empty: it can, or there is nothing
-    bool has_data = false;   ///< there is a folder of its database; looked for when its process does not run
+    std::string no_database; ///< why its data directory cannot be read; empty: it can, or there is none
+    bool has_data = false;   ///< its data directory exists and is not empty; checked when its process does not run
     std::vector<std::string> partitioned_from;  ///< the nodes that it reports a partition from; when it serves
     std::vector<std::string> gave_up;           ///< nodes that it went on without: see given_up.hpp
     std::optional<runner::Container> container; ///< nothing on a host

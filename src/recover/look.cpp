@@ -167,15 +167,27 @@ private:
         }
     }
 
+    void look_for_data()
+    {
+        auto const offline = [this](std::vector<std::string> argv) {
+            return m_runner.run_offline(m_node.name, {.argv = std::move(argv), .input = {}, .deadline = m_deadline},
+                                        m_stop);
+        };
+        auto const& data = m_node.places.data;
+        try {
+            m_node.has_data = offline({"test", "-d", data}).status == 0 &&
+                              offline({"find", data + "/.", "-maxdepth", "0", "-empty"}).output.empty();
+        } catch (base::Error const& error) {
+            if (m_node.places.platform != runner::Platform::kubernetes) { // there, look_around() goes by its claim
+                m_node.no_database = error.what();
+            }
+        }
+    }
+
     /// Nobody knows of a process: one that was started in another way than is known here may serve all the same.
     void look_behind(Life::State state)
     {
-        try {
-            base::Finished const found = m_runner.run_offline(
-                m_node.name, {.argv = {"test", "-d", m_node.places.data}, .input = {}, .deadline = m_deadline}, m_stop);
-            m_node.has_data = found.status == 0;
-        } catch (base::Error const&) { // then it is started first, and says itself what it has
-        }
+        look_for_data();
         // No node runs on a wiped host, and the broker's tools would leave a new Erlang cookie there.
         bool const wiped = m_lacks_cookie && !m_node.has_data;
         if (!wiped && (state == Life::State::serves || state == Life::State::unknown)) {

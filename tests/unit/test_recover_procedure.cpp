@@ -105,6 +105,7 @@ public:
         std::erase_if(lines, [](std::string const& line) {
             return line.ends_with(k_status) || line.ends_with(" contents") || line.ends_with(": date +%s") ||
                    line.find(": test -d ") != std::string::npos || line.find(": stat -c ") != std::string::npos ||
+                   line.ends_with(" -maxdepth 0 -empty") ||
                    line.find("value_global, [internal_cluster_id]") != std::string::npos;
         });
         return lines;
@@ -319,6 +320,31 @@ TEST_CASE("what Mnesia goes by is there, is not there, or cannot be read", "[rec
     scene.runner.denied(k_b, data + "/nodes_running_at_shutdown");
     CHECK_FALSE(look().outlived_by);
     CHECK_THAT(look().no_database, Catch::Contains("Permission denied"));
+}
+
+TEST_CASE("a stopped node is wiped if its data directory is seen to be missing or empty", "[recover]")
+{
+    Scene scene;
+    auto const data = scene.runner.places(k_b).data;
+    auto const look = [&] { return recover::look_at(scene.runner, k_b, scene.clock.now() + 1min, scene.stop); };
+    CHECK(look().has_data);
+    SECTION("missing")
+    {
+        scene.runner.answer(k_b, "test -d " + data, base::Finished{.status = 1, .output = {}, .errors = {}});
+        CHECK(look().is_wiped());
+    }
+    SECTION("empty")
+    {
+        scene.runner.answer(k_b, "find " + data + "/. -maxdepth 0 -empty",
+                            base::Finished{.status = 0, .output = data + "/.\n", .errors = {}});
+        CHECK(look().is_wiped());
+    }
+    SECTION("not checked")
+    {
+        scene.runner.answer(k_b, "test -d " + data, base::Error(base::ExitCode::timeout, "no answer in time"));
+        CHECK_FALSE(look().is_wiped());
+        CHECK(look().no_database == "no answer in time");
+    }
 }
 
 TEST_CASE("recoveries exclude each other as soon as they have a node in common", "[recover]")
