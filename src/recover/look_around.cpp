@@ -10,6 +10,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <set>
 #include <sstream>
 
 namespace rmqha::recover {
@@ -59,6 +60,25 @@ struct Hosts {
             if (mark == "id:" && words >> name >> id && contains(names_in(side), name)) {
                 facts.node(name).cluster_id = id;
             }
+        }
+    }
+
+    /// Of a node that does not serve. Mnesia's and Khepri's files have the ID as text.
+    void add_stored_cluster_id(Node& node) const
+    {
+        runner::Job job{
+            .argv = {"grep", "-ahors", "rabbitmq-cluster-id-[A-Za-z0-9_-]\\{22\\}"}, .input = {}, .deadline = deadline};
+        for (auto const* const file : {"coordination", "rabbit_runtime_parameters.DCD", "rabbit_runtime_parameters.DCL",
+                                       "LATEST.LOG", "PREVIOUS.LOG"}) {
+            job.argv.push_back(node.places.data + "/" + file);
+        }
+        try {
+            std::istringstream found(runner.run(node.name, job, stop).output); // some of the files are always missing
+            std::set<std::string> const ids(std::istream_iterator<std::string>(found), {});
+            if (ids.size() == 1) {
+                node.cluster_id = *ids.begin();
+            }
+        } catch (base::Error const&) { // then it is not known
         }
     }
 
@@ -112,6 +132,13 @@ void compare_sides(Facts& facts, Hosts const& hosts)
         hosts.add_queues(facts, side);
         if (sides.size() > 1 && side.front()->places.platform != runner::Platform::kubernetes) {
             hosts.add_cluster_ids(facts, side);
+        }
+    }
+    for (auto& node : facts.nodes) { // was it removed, or have the others begun anew?
+        if (sides.size() == 1 && node.places.platform != runner::Platform::kubernetes && !node.cluster_id &&
+            is_older_outsider(node, sides.front())) {
+            hosts.add_stored_cluster_id(node);
+            hosts.add_cluster_ids(facts, sides.front());
         }
     }
 }

@@ -44,14 +44,19 @@ bool has_queues(Side const& side)
     return !side.front()->queues.known().empty();
 }
 
+bool is_older(Side const& side, Side const& other)
+{
+    auto const age = age_of_side(other);
+    return age && age_of_side(side) > *age + k_same_age;
+}
+
 /// Whether `other` began anew after `side`. On hosts, age alone does not show that: a cluster that has removed its
 /// oldest node is younger than that node, too, but has the same cluster ID.
 bool is_origin(Side const& side, Side const& other)
 {
-    auto const age = age_of_side(other);
     bool const is_new = other.front()->places.platform == runner::Platform::kubernetes ||
                         have_other_ids(*side.front(), *other.front()) || (other.front()->queues && !has_queues(other));
-    return is_new && age && age_of_side(side) > *age + k_same_age;
+    return is_new && is_older(side, other);
 }
 
 /// The one that has given up the others, else the oldest, else the only one with queues. Null: none of that is known.
@@ -186,15 +191,16 @@ std::optional<Decision> wait_for_members(Facts const& facts, Wanted const& wante
 
 } // namespace
 
+bool is_older_outsider(Node const& node, Side const& side)
+{
+    return !node.serves && !contains(side.front()->members, node.name) && is_older({&node}, side);
+}
+
 Node const* older_outsider(Facts const& facts, Side const& side, Tried const& tried)
 {
-    auto const age = age_of_side(side);
     for (auto const& node : facts.nodes) {
-        bool const is_outside = !node.serves && !contains(side.front()->members, node.name);
-        // On a host, "replace" keeps the data, and a cluster with queues may well have removed its oldest node.
-        bool const is_at_stake = node.places.platform == runner::Platform::kubernetes || !has_queues(side);
-        if (is_outside && is_at_stake && age && node.data_age > *age + k_same_age && side.front()->queues &&
-            !has_given_up(side) && !tried.renewed.contains(node.name)) {
+        if (is_older_outsider(node, side) && is_origin({&node}, side) && side.front()->queues && !has_given_up(side) &&
+            !tried.renewed.contains(node.name)) {
             return &node;
         }
     }

@@ -359,6 +359,29 @@ TEST_CASE("on hosts, a cluster that has removed its oldest node is not taken for
     CHECK_THAT(advice_of(facts), Contains("--lost rabbit@a rabbit@b") && Contains("all nodes, including rabbit@c"));
 }
 
+TEST_CASE("on hosts, the cluster ID of a waiting node shows whether it was removed", "[recover]")
+{
+    auto facts = two_came_back_empty();
+    facts.orchestrator = {};
+    for (auto& node : facts.nodes) {
+        node.places.platform = runner::Platform::host;
+        node.queues = facts.census->groups;
+        node.cluster_id = "old";
+    }
+    auto& waiting = facts.node(k_c);
+    waiting.serves = false;
+    waiting.members.clear();
+    waiting.queues.reset();
+    waiting.life.state = recover::Life::State::boots;
+    waiting.life.awaits = true;
+    auto const next = recover::next_step(facts, {}, {});
+    REQUIRE(std::holds_alternative<recover::Step>(next));
+    CHECK(std::get<recover::Step>(next).code == "replace");
+    facts.node(k_a).cluster_id = facts.node(k_b).cluster_id = "new";
+    CHECK_THAT(advice_of(facts), Contains("rmqha queue dump") && Contains("Do not reset rabbit@c") &&
+                                     Contains("--lost rabbit@a rabbit@b"));
+}
+
 TEST_CASE("given-up nodes get pods again only with new claims", "[recover]")
 {
     auto facts = cluster_in_pods();
