@@ -96,9 +96,22 @@ std::optional<Stuck> stuck_at_roster(Facts const& facts, Facts const& survivors,
 std::optional<Stuck> stuck_at_emptied(Facts const& survivors, Tried const& tried)
 {
     for (auto const& node : survivors.nodes) {
-        if (node.is_wiped() && node.members.empty() && !tried.renewed.contains(node.name)) {
+        if (tried.renewed.contains(node.name)) {
+            continue;
+        }
+        if (node.is_wiped() && node.members.empty()) {
             return Stuck{node.name, fmt::format("it has no data in {}, so it is not a survivor", node.places.data),
                          "If the data is elsewhere, start the node yourself. If it is gone, add the node to --lost."};
+        }
+        auto const peer = std::ranges::find_if(survivors.nodes, [&node](Node const& other) {
+            return other.name != node.name && contains(other.members, node.name);
+        });
+        if (node.process == ProcessState::stopped && node.members == std::vector{node.name} && node.gave_up.empty() &&
+            peer != survivors.nodes.end()) {
+            return Stuck{node.name, fmt::format("its data is that of a separate cluster, without {}", peer->name),
+                         fmt::format("If it was reset or lost its data, add it to --lost. If it has removed {0} from "
+                                     "the cluster, add {0} instead.",
+                                     peer->name)};
         }
     }
     for (auto const& side : sides_of(survivors)) {

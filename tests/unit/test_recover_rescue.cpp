@@ -188,6 +188,23 @@ TEST_CASE("a node that has lost its data is no survivor", "[recover]")
         emptied.has_data = true; // Khepri's files name no members
         CHECK(rescue_does<recover::Step>(facts).code == "start");
     }
+    SECTION("unless this run has replaced it")
+    {
+        kill(facts, k_a);
+        emptied.members.clear();
+        recover::Tried tried;
+        tried.add("replace", k_a, {});
+        CHECK(rescue_does<recover::Step>(facts, {.lost = {k_c}}, tried).node == k_b);
+    }
+    SECTION("it was stopped after it had begun a new cluster")
+    {
+        kill(facts, k_a);
+        emptied.has_data = true;
+        emptied.members = {k_a};
+        auto const stuck = rescue_does<recover::Stuck>(facts, {.lost = {k_c}});
+        CHECK(stuck.node == k_a);
+        CHECK_THAT(stuck.remedy, Contains("add it to --lost") && Contains("add rabbit@b instead"));
+    }
     SECTION("it runs in a new cluster")
     {
         emptied.members = emptied.running = {k_a};
