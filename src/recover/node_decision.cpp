@@ -87,10 +87,14 @@ std::optional<Stuck> waits_for_member(Facts const& facts, Node const& peer, Node
     };
     for (auto const& member : peer.members) {
         if (member != node.name && !contains(peer.running, member) && !was_reset(member)) {
+            auto const before = contains(peer.gave_up, member)
+                                    ? fmt::format("{} was given up: do not start it. Stop", member)
+                                    : fmt::format("Start {} first. Otherwise, messages not yet replicated to {} are "
+                                                  "lost.\nIf it is lost for good, stop",
+                                                  member, peer.name);
             return Stuck{node.name, fmt::format("{}, and {} is down", why, member),
-                         fmt::format("Start {0} first. Otherwise, messages not yet replicated to {1} are lost.\nIf it is lost for "
-                                     "good, stop {2}, and go on without both: rmqha failover recover --lost {0} {2}",
-                                     member, peer.name, node.name)};
+                         fmt::format("{0} {2}, and go on without both: rmqha failover recover --lost {1} {2}", before,
+                                     member, node.name)};
         }
     }
     return std::nullopt;

@@ -354,6 +354,11 @@ TEST_CASE("a node that was reset does not join again while another member is dow
     kill(facts, k_c);
     facts.node(k_a).running = {k_a};
     CHECK_THAT(decided<Stuck>(facts, k_node).remedy, Catch::StartsWith("Start rabbit@c first"));
+    auto forced = facts;
+    forced.node(k_a).gave_up = {k_c};
+    CHECK(decided<Stuck>(forced, k_node).remedy ==
+          "rabbit@c was given up: do not start it. Stop rabbit@b, and go on without both: rmqha failover recover "
+          "--lost rabbit@c rabbit@b");
     std::erase(facts.node(k_a).members, k_b); // forgotten before: the queues count on it no more
     CHECK(decided<Step>(facts, k_node).code == "join");
 }
