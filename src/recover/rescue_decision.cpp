@@ -93,7 +93,7 @@ std::optional<Stuck> stuck_at_roster(Facts const& facts, Facts const& survivors,
 }
 
 /// A node that has lost its data is no survivor: it takes clients into a new cluster, and helps no other node to boot.
-std::optional<Stuck> stuck_at_emptied(Facts const& survivors, Tried const& tried)
+std::optional<Stuck> stuck_at_emptied(Facts const& survivors, RescueOptions const& options, Tried const& tried)
 {
     for (auto const& node : survivors.nodes) {
         if (tried.renewed.contains(node.name)) {
@@ -119,7 +119,8 @@ std::optional<Stuck> stuck_at_emptied(Facts const& survivors, Tried const& tried
             return Stuck{
                 side.front()->name,
                 fmt::format("it runs in a new cluster, so it is not a survivor. {} has older data", older->name),
-                fmt::format("Do not reset {}. For the next steps: rmqha failover recover --cluster", older->name)};
+                fmt::format("Do not reset {}. For the next steps: rmqha failover recover --cluster --lost {}",
+                            older->name, fmt::join(options.lost, " "))};
         }
     }
     return std::nullopt;
@@ -258,7 +259,7 @@ Decision rescue_step(Facts const& facts, RescueOptions const& options, Tried con
     if (auto const stuck = stuck_at_roster(facts, survivors, options)) {
         return *stuck;
     }
-    if (auto const stuck = stuck_at_emptied(survivors, tried)) {
+    if (auto const stuck = stuck_at_emptied(survivors, options, tried)) {
         return *stuck;
     }
     if (survivors.serving().size() < survivors.nodes.size()) {

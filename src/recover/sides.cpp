@@ -3,6 +3,7 @@
 #include "base/shell.hpp"
 #include "base/units.hpp"
 #include "orchestrator/remedies.hpp"
+#include "recover/given_up.hpp"
 #include "recover/pod_decision.hpp"
 
 #include <fmt/format.h>
@@ -246,7 +247,7 @@ std::optional<Decision> step_for_sides(Facts const& facts, Wanted const& wanted,
         }
         return without_emptied(facts, names_in(sides.front()),
                                fmt::format("runs in a new cluster, whose data is younger than that of {}", older->name),
-                               before_giving_up(facts, wanted, sides, {older}));
+                               before_giving_up(facts, wanted, sides, {older}), wanted.lost);
     }
     auto const* const keeper = side_with_the_data(sides);
     if (keeper == nullptr) {
@@ -267,7 +268,7 @@ std::optional<Decision> step_for_sides(Facts const& facts, Wanted const& wanted,
     auto const& other = *found;
     if (auto const emptied = emptied_majority(facts, *keeper); !emptied.empty() && tried.renewed.empty()) {
         return without_emptied(facts, emptied, "has lost its data, and runs in a new cluster",
-                               before_giving_up(facts, wanted, sides, *keeper));
+                               before_giving_up(facts, wanted, sides, *keeper), wanted.lost);
     }
     if (auto const decision = wait_for_members(facts, wanted, speaker)) {
         return decision;
@@ -300,16 +301,17 @@ std::optional<Decision> step_for_sides(Facts const& facts, Wanted const& wanted,
 }
 
 Stuck without_emptied(Facts const& facts, std::vector<std::string> const& emptied, std::string const& reason,
-                      std::string const& before)
+                      std::string const& before, std::vector<std::string> const& lost)
 {
-    NodeNames survivors;
-    for (auto const& node : facts.nodes) {
-        if (!contains(emptied, node.name)) {
-            survivors.push_back(node.name);
-        }
+    auto gone = emptied;
+    std::ranges::copy_if(lost, std::back_inserter(gone), [&](auto const& name) { return !contains(emptied, name); });
+    if (without(facts, gone).nodes.empty()) { // the data is on a node that was called lost
+        gone = emptied;
     }
+    NodeNames survivors;
+    std::ranges::transform(without(facts, gone).nodes, std::back_inserter(survivors), &Node::name);
     Stuck stuck{emptied.front(),
-                fmt::format("{}{}. The cluster's data is on {} alone", reason,
+                fmt::format("{}{}. The cluster's data is only on {}", reason,
                             emptied.size() > 1 ? fmt::format("; the same goes for {}",
                                                              fmt::join(emptied.begin() + 1, emptied.end(), ", "))
                                                : "",
@@ -325,13 +327,14 @@ Stuck without_emptied(Facts const& facts, std::vector<std::string> const& emptie
                         fmt::join(survivors, " or "), orchestrator::shown(lines));
         return stuck;
     }
-    auto const rescue = fmt::format("rmqha failover recover --lost {}", fmt::join(emptied, " "));
+    auto const rescue = fmt::format("rmqha failover recover --lost {}", fmt::join(gone, " "));
     if (auto lines = facts.orchestrator.set ? keep_only(facts.orchestrator, survivors) : orchestrator::Lines{};
         !lines.empty()) {
         lines.push_back(rescue);
         stuck.remedy += "Remove the other pods, and go on without them:" + orchestrator::shown(lines);
     } else {
-        stuck.remedy += "Stop the other nodes, and go on without them: " + rescue;
+        stuck.remedy += fmt::format("Stop {}, and go on without {}: {}", fmt::join(gone, " and "),
+                                    gone.size() > 1 ? "them" : "it", rescue);
     }
     stuck.remedy += "\nThen bring them back empty: rmqha failover recover --cluster";
     return stuck;

@@ -212,7 +212,12 @@ TEST_CASE("a node that has lost its data is no survivor", "[recover]")
         emptied.queues.emplace();
         auto const stuck = rescue_does<recover::Stuck>(facts, {.lost = {k_c}});
         CHECK(stuck.node == k_a);
-        CHECK_THAT(stuck.remedy, Contains("Do not reset rabbit@b"));
+        CHECK_THAT(stuck.remedy, Contains("Do not reset rabbit@b") && Catch::EndsWith("--cluster --lost rabbit@c"));
+        auto const advice = [&](std::vector<std::string> const& lost) {
+            return std::get<recover::Stuck>(recover::next_step(facts, {.lost = lost}, {})).remedy;
+        };
+        CHECK_THAT(advice({k_c}), Contains("Do not reset rabbit@b. ") && Contains("--lost rabbit@a rabbit@c\n"));
+        CHECK_THAT(advice({k_b, k_c}), Contains("Stop rabbit@a, ") && Contains("--lost rabbit@a\n"));
     }
 }
 
