@@ -194,7 +194,7 @@ void add_backups(Step& step, Facts const& facts, RescueOptions const& options)
     for (auto const& survivor : survivors) {
         step.commands.push_back(backup_command(survivor, facts.stamp));
     }
-    step.loss += fmt::format("; the survivors' data directories are first copied to DIRECTORY.{}", facts.stamp);
+    step.loss += fmt::format("; the survivors' data directories are copied first, with the suffix .{}", facts.stamp);
 }
 
 /// Keeps the lost nodes from running with their old data: where their hosts can be reached, and for later recoveries.
