@@ -154,8 +154,8 @@ void Management::fail(management::Problem const& problem, std::string const& sub
     if (problem.cause == management::Problem::Cause::tunnel) {
         throw base::Error(base::ExitCode::unavailable, fmt::format("{}: {}", subject, problem.reason), problem.hint);
     }
-    base::Error const error(code_of(problem.kind),
-                            fmt::format("{}: {} answered: {}", subject, m_client.asked(), problem.reason),
+    auto const source = m_client.asked().empty() ? "" : m_client.asked() + " answered: ";
+    base::Error const error(code_of(problem.kind), fmt::format("{}: {}{}", subject, source, problem.reason),
                             problem.cause == management::Problem::Cause::token ? base::k_token_hint
                             : problem.hint.empty()                             ? hint_of(problem.kind, m_external)
                                                                                : problem.hint);

@@ -1,3 +1,4 @@
+#include "management/problem.hpp"
 #include "session/management.hpp"
 #include "support/catch.hpp"
 #include "support/error_of.hpp"
@@ -44,6 +45,14 @@ TEST_CASE("a DELETE whose answer is lost is not sent to another node", "[session
     broker.transport.answer("DELETE", "/api/queues/%2F/q", http::Fault{http::FaultKind::lost, "reset"});
     CHECK(std::holds_alternative<http::Fault>(broker.api.write({.method = "DELETE", .path = "/api/queues/%2F/q"})));
     CHECK(std::ranges::count(broker.transport.asked(), "DELETE", &http::Request::method) == 1);
+}
+
+TEST_CASE("a failure names no node if none was reached", "[session]")
+{
+    test::FakeManagement broker;
+    auto const problem = management::problem_in(http::Fault{http::FaultKind::lost, "cannot reach the management API"});
+    auto const error = test::error_of([&] { broker.api.fail(problem.value(), "overview"); });
+    CHECK(std::string(error.what()) == "overview: cannot reach the management API");
 }
 
 TEST_CASE("a refusal names the subject and the node, and has the exit code of its kind", "[session]")
