@@ -285,6 +285,40 @@ TEST_CASE("a cluster goes on without two of its three nodes, and grows again", "
     }
 }
 
+TEST_CASE("an emptied node is no survivor, before or after clients have used it", "[own]")
+{
+    if (is_older_than_3_13()) {
+        test::skip("continuing without a majority is tested from RabbitMQ 3.13 on");
+        return;
+    }
+    ReplicatedCluster const cluster(3);
+    cluster.fill("quorum.old", 2);
+    cluster.local("stop", {"2"}); // a node that is killed right after a declaration forgets its member of the queue
+    cluster.local("kill", {"1", "3"});
+    auto const stores = cluster.data(2) / "msg_stores"; // its time is the age of the node's data
+    std::filesystem::last_write_time(stores, std::filesystem::last_write_time(stores) - 24h);
+    cluster.own().wipe(node_called(1));
+    std::filesystem::create_directory(cluster.data(1));
+    auto const refusal = [&](Arguments const& words) {
+        auto const report = cluster.recover(words, 1);
+        CHECK(steps_in(report).empty());
+        return report.at("problem").dump();
+    };
+    CHECK_THAT(refusal({"--lost", "rabbit3", "--yes"}), Contains("it has no data"));
+
+    cluster.own().isolate(node_called(1));
+    cluster.own().start_alone(node_called(1));
+    cluster.fill("quorum.new", 1);
+    CHECK_THAT(refusal({"--lost", "rabbit3", "--yes"}), Contains("it runs in a new cluster"));
+    CHECK_THAT(refusal({"--cluster", "--lost", "rabbit3", "--yes"}),
+               Contains("rmqha queue dump") && Contains("quorum.new") &&
+                   Contains("--lost rabbit1@localhost rabbit3@localhost"));
+
+    cluster.local("stop", {"1"});
+    cluster.recover({"--lost", "rabbit1", "rabbit3", "--yes"});
+    CHECK(cluster.messages("quorum.old", 2) == 10);
+}
+
 TEST_CASE("a survivor's replica is kept though the queue's record does not list it", "[own]")
 {
     if (is_older_than_3_13()) {
