@@ -565,13 +565,13 @@ those changes, so the commands pause it first, by the label _rabbitmq.com/pauseR
 If the nodes run as separate clusters, the one with the older data is kept, however few its nodes are; after *--lost*, it is
 the one that went on. Outside Kubernetes, age counts only if the younger cluster has no queues or another cluster ID;
 otherwise it may just have removed its oldest node, and rmqha leaves the choice to you.
-For an older node that does not serve clients, rmqha reads the cluster ID from its data directory. If that fails and the
-running cluster has queues, rmqha may offer to replace the older node: first make sure that it does not have your data.
 If clients have left queues or messages in the other one, *--cluster* stops, and says how to save them.
 If the other one is the majority, keep clients away from all nodes until it is stopped: a survivor may pass their messages to
 a quorum queue of the same name there.
 With Khepri, a node that came back empty can be a member and still have other users and queues; its cluster ID differs then,
 and it counts as a separate cluster.
+Outside Kubernetes, rmqha reads the cluster ID of an older node that does not serve clients from its data directory. If that
+fails and the running cluster has queues, rmqha may offer to replace that node: first make sure that it does not have your data.
 A step that fails in the same way twice, at least 10 seconds apart, is not tried again.
 
 *--cluster*
@@ -599,7 +599,8 @@ A step that fails in the same way twice, at least 10 seconds apart, is not tried
 	context. Every other member must be both. The command refuses if a lost node is running, as far as its host, its
 	peers or its ports show: if you are wrong about an unreachable node, you end up with two clusters.
 	A node whose data directory is missing or empty is not a survivor, and rmqha does not start it: name it here, too.
-	If the data directory of a stopped node cannot be checked, the command refuses: that node may have the most recent data.
+	Outside Kubernetes, the command refuses if it cannot check the data directory of a stopped survivor, which may have the
+	most recent data.
 
 	rmqha starts the survivors, compares their replicas, says what becomes of each queue and stream, and asks:
 
