@@ -4,9 +4,9 @@
 #include "base/last_line.hpp"
 #include "base/random.hpp"
 #include "membership/host_file.hpp"
+#include "membership/query.hpp"
 #include "recover/erlang.hpp"
 #include "recover/replica_decision.hpp"
-#include "runner/tool.hpp"
 
 #include <algorithm>
 #include <future>
@@ -16,11 +16,8 @@
 namespace rmqha::membership {
 namespace {
 
-using namespace std::chrono_literals;
 using procedure::Step;
 using procedure::World;
-
-constexpr auto k_ask_time = 1min; // for what a cluster holds
 
 /// What FormFacts have of one node.
 struct Host {
@@ -73,28 +70,22 @@ public:
         if (plugins != old.plugins.end()) {
             host.plugins = plugins->second;
         } else if (m_node.serves) {
-            host.plugins = atoms_in(ask({"rabbitmqctl", "eval", k_enabled_plugins}));
+            host.plugins = atoms_in(query(m_world, name, {"rabbitmqctl", "eval", k_enabled_plugins}));
         }
         if (auto const known = old.versions.find(name); host.version.empty() && known != old.versions.end()) {
             host.version = known->second;
         } else if (host.version.empty()) {
-            host.version = base::last_line(ask({"rabbitmqctl", "version"}));
+            host.version = base::last_line(query(m_world, name, {"rabbitmqctl", "version"}));
         }
         if (holdings != old.holdings.end()) {
             host.holdings = holdings->second;
         } else if (m_node.serves && m_node.members.size() < 2) {
-            host.holdings = ask_for_holdings(m_world.runner, name, m_deadline, m_world.stop);
+            host.holdings = ask_for_holdings(m_world, name);
         }
         return host;
     }
 
 private:
-    std::string ask(std::vector<std::string> argv) const
-    {
-        return runner::run_well(m_world.runner, m_node.name,
-                                {.argv = std::move(argv), .input = {}, .deadline = m_deadline}, m_world.stop);
-    }
-
     recover::Node const& m_node;
     World const& m_world;
     base::TimePoint m_deadline;
@@ -232,9 +223,7 @@ public:
     static std::string held_by(recover::Facts const& facts, World const& world)
     {
         auto const serving = facts.serving();
-        return serving.empty() ? ""
-                               : to_text(ask_for_holdings(world.runner, serving.front()->name,
-                                                          world.clock.now() + k_ask_time, world.stop));
+        return serving.empty() ? "" : to_text(ask_for_holdings(world, serving.front()->name));
     }
 
 private:

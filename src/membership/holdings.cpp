@@ -1,10 +1,11 @@
 #include "membership/holdings.hpp"
 
-#include "base/broker_tool.hpp"
 #include "base/error.hpp"
 #include "base/json.hpp"
+#include "base/last_line.hpp"
 #include "base/units.hpp"
-#include "runner/tool.hpp"
+#include "membership/query.hpp"
+#include "recover/erlang.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -19,6 +20,17 @@ namespace {
 using nlohmann::json;
 
 constexpr std::size_t k_most_names = 5;
+
+constexpr auto* k_default_names =
+    "{application:get_env(rabbit, default_user), application:get_env(rabbit, default_vhost)}.";
+
+// list_queues takes one vhost, and a second to start. Only the node of its leader knows the count of a quorum queue.
+constexpr auto* k_count_messages = R"erl(
+Count = fun(Q) -> [{messages, N}] = rpc:call(amqqueue:qnode(Q), rabbit_amqqueue, info, [Q, [messages]], 20000), N end,
+try [] = lists:flatmap(fun(V) -> rabbit_amqqueue:list_down(V) end, rabbit_vhost:list_names()),
+    lists:sum(lists:map(Count, rabbit_amqqueue:list()))
+catch _:_ -> unknown end.
+)erl";
 
 /// "2 queues (orders, mail)".
 std::string listed(std::vector<std::string> const& names, char const* noun)
@@ -56,15 +68,6 @@ std::vector<std::string> names_in(json const& definitions, char const* kind, std
         }
     }
     return names;
-}
-
-std::set<std::string> vhosts_with_queues(json const& definitions)
-{
-    std::set<std::string> vhosts;
-    for (auto const& queue : list_in(definitions, "queues")) {
-        vhosts.insert(queue.value("vhost", "/"));
-    }
-    return vhosts;
 }
 
 /// Tools may write a line of their own before it.
@@ -123,29 +126,16 @@ Holdings holdings_of(std::string_view definitions, std::string_view defaults)
     return holdings_in(parsed_definitions(definitions), defaults);
 }
 
-Holdings ask_for_holdings(runner::Runner& runner, std::string const& node, base::TimePoint deadline,
-                          base::Stop const& stop)
+Holdings ask_for_holdings(procedure::World const& world, std::string const& node)
 {
-    auto const ask = [&](std::vector<std::string> argv) {
-        return runner::run_well(runner, node, {.argv = std::move(argv), .input = {}, .deadline = deadline}, stop);
-    };
-    auto const definitions = ask({"rabbitmqctl", "export_definitions", "-"});
-    auto holdings = holdings_of(
-        definitions, ask({"rabbitmqctl", "eval",
-                          "{application:get_env(rabbit, default_user), application:get_env(rabbit, default_vhost)}."}));
-    std::uint64_t messages = 0;
-    for (auto const& vhost : vhosts_with_queues(parsed_definitions(definitions))) {
-        auto const queues = base::parsed_json<json>(
-            ask(base::tool_argv({"rabbitmqctl", "list_queues", "--vhost", vhost, "messages", "--formatter", "json"})));
-        for (auto const& queue : queues) {
-            auto const told = queue.is_object() ? queue.value("messages", json()) : json();
-            if (!told.is_number_unsigned()) {
-                return holdings;
-            }
-            messages += told.get<std::uint64_t>();
-        }
+    auto const definitions = query(world, node, {"rabbitmqctl", "export_definitions", "-"});
+    auto holdings = holdings_of(definitions, query(world, node, recover::eval_command(k_default_names)));
+    holdings.messages = 0;
+    if (!holdings.queues.empty()) {
+        auto const answer = base::last_line(query(world, node, recover::eval_command(k_count_messages)));
+        auto const count = base::parse_integer(answer, 0, INT64_MAX);
+        holdings.messages = count ? base::Told<std::uint64_t>(*count) : std::nullopt;
     }
-    holdings.messages = messages;
     return holdings;
 }
 

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "base/told.hpp"
-#include "runner/runner.hpp"
+#include "procedure/procedure.hpp"
 
 #include <cstdint>
 #include <string>
@@ -30,7 +30,6 @@ std::string to_text(Holdings const& holdings);
 Holdings holdings_of(std::string_view definitions, std::string_view defaults);
 
 /// Asks the node, on which RabbitMQ must run. Throws Error when it does not answer, and Interrupted.
-Holdings ask_for_holdings(runner::Runner& runner, std::string const& node, base::TimePoint deadline,
-                          base::Stop const& stop);
+Holdings ask_for_holdings(procedure::World const& world, std::string const& node);
 
 } // namespace rmqha::membership

@@ -16,7 +16,7 @@ using procedure::Step;
 
 namespace {
 
-constexpr auto k_look_time = 1min; // for all that is asked of the hosts
+constexpr auto k_look_time = 1min; // for one look at a host
 constexpr int k_attempts = 3;      // a node that has just died still runs by its peers' word
 
 /// A node that has left a cluster may still run its old member of the stream coordinator, which keeps a new one from
@@ -65,15 +65,15 @@ std::optional<procedure::Stuck> Joining::take(Step const& step)
 
 JoinFacts Joining::look()
 {
-    auto const deadline = m_world.clock.now() + k_look_time;
     auto const nodes = m_lookout.look({m_joiner, m_peer});
     JoinFacts facts{.joiner = nodes.node(m_joiner), .peer = nodes.node(m_peer), .stamp = nodes.stamp};
     if (!facts.joiner.serves || recover::contains(facts.joiner.members, m_peer)) {
         return facts;
     }
     try {
-        facts.holdings = ask_for_holdings(m_world.runner, m_joiner, deadline, m_world.stop);
+        facts.holdings = ask_for_holdings(m_world, m_joiner);
     } catch (base::Error const& error) {
+        procedure::throw_if_late(m_world, error.what());
         facts.no_holdings = error.what();
     }
     return facts;

@@ -199,3 +199,31 @@ TEST_CASE("a node with a queue does not join unless that may go", "[own][once]")
     CHECK_THAT(refused.at("problem").at("reason").get<std::string>(), Contains("1 queue (orders)"));
     test::run_tool(nodes.name(), "2", {"rabbitmqctl", "list_queues", "--vhost", "/x"});
 }
+
+TEST_CASE("dissolve counts the messages of all vhosts and nodes, or none if a queue is down", "[own]")
+{
+    test::OwnCluster const own(test::server_under_test(), {"--nodes", "2"});
+    test::LiveCluster cluster(own.name());
+    auto const fill = [&](std::string const& vhost, std::string const& type) {
+        json const queue{{"durable", true}, {"arguments", {{"x-queue-type", type}}}};
+        json const message{
+            {"properties", json::object()}, {"routing_key", type}, {"payload", "x"}, {"payload_encoding", "string"}};
+        REQUIRE(cluster.manage(2, "PUT", fmt::format("/api/queues/{}/{}", vhost, type), queue.dump()).status == 201);
+        auto const publish = fmt::format("/api/exchanges/{}/amq.default/publish", vhost);
+        REQUIRE(cluster.manage(2, "POST", publish, message.dump()).status == 200);
+    };
+    REQUIRE(cluster.manage(2, "PUT", "/api/vhosts/other", "{}").status == 201);
+    fill("%2F", "classic");
+    fill("%2F", "quorum");
+    fill("other", "quorum");
+
+    test::TemporaryFolder const folder;
+    base::write_file(folder / "prod.toml", k_file);
+    auto const plan = [&] {
+        auto const file = (folder / "prod.toml").string();
+        return test::run_rmqha({"--context", own.name(), "cluster", "dissolve", file, "--dry-run"}).output;
+    };
+    CHECK(test::wait_until(3min, [&] { return plan().find("3 messages") != std::string::npos; }));
+    test::run_tool(own.name(), "2", {"rabbitmqctl", "eval", R"(rabbit_amqqueue_sup_sup:stop_for_vhost(<<"/">>).)"});
+    CHECK_THAT(plan(), Contains("their messages"));
+}
