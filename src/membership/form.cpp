@@ -25,12 +25,36 @@ bool is_alone(Node const& node)
     return node.members.size() < 2;
 }
 
+/// The node's data as text. Empty if it has none, or was not asked.
+std::string data_on(FormFacts const& facts, Node const& node)
+{
+    auto const holdings = facts.holdings.find(node.name);
+    return holdings == facts.holdings.end() ? "" : to_text(holdings->second);
+}
+
 /// A first member that is by itself, and has data: the others are to join a node in service.
 bool is_in_service(FormFacts const& facts, Blueprint const& cluster, Node const& node)
 {
-    auto const holdings = facts.holdings.find(node.name);
     return cluster.nodes.size() > 1 && node.serves && node.name == first_member(facts, cluster).name &&
-           (!node.gave_up.empty() || (holdings != facts.holdings.end() && !to_text(holdings->second).empty()));
+           (!node.gave_up.empty() || !data_on(facts, node).empty());
+}
+
+/// The join would refuse this node too, but only after a restart that loses its non-persistent messages.
+std::optional<Stuck> stuck_at_joiner_with_data(FormFacts const& facts, Blueprint const& cluster)
+{
+    auto const& first = first_member(facts, cluster);
+    for (auto const& name : cluster.nodes) {
+        auto const& node = facts.nodes.node(name);
+        auto const held = data_on(facts, node);
+        if (node.name != first.name && node.serves && is_alone(node) && !held.empty()) {
+            auto stuck = refusal_to_discard(node.name, held);
+            if (first.serves && is_alone(first) && !is_in_service(facts, cluster, first)) {
+                stuck.remedy += fmt::format("\nTo keep it, make {} the first node in the file.", node.name);
+            }
+            return stuck;
+        }
+    }
+    return std::nullopt;
 }
 
 /// The cookie that the node should have; `of` tells where from.
@@ -60,9 +84,9 @@ void add_file(std::vector<Command>& commands, Node const& node, std::string cons
 /// What the clients of a node lose that restarts.
 std::string loss_by_restart(FormFacts const& facts, Node const& node)
 {
-    auto const holdings = facts.holdings.find(node.name);
-    auto const held = holdings == facts.holdings.end() ? "" : to_text(holdings->second);
-    return held.empty() ? "" : fmt::format("its client connections (the node holds {})", held);
+    constexpr auto* k_lost = "its client connections, temporary queues and non-persistent messages";
+    auto const held = data_on(facts, node);
+    return held.empty() ? "" : fmt::format("{} (the node holds {})", k_lost, held);
 }
 
 std::optional<Step> settings_step(FormFacts const& facts, Blueprint const& cluster, Node const& node,
@@ -231,7 +255,7 @@ std::optional<Step> urgent_step(FormFacts const& facts, Blueprint const& cluster
 }
 
 Decision prepare_step(FormFacts const& facts, Blueprint const& cluster, std::string const& new_cookie,
-                      recover::Tried const& tried)
+                      recover::Tried const& tried, JoinWanted const& wanted)
 {
     if (auto const undo = urgent_step(facts, cluster)) {
         return *undo;
@@ -257,6 +281,9 @@ Decision prepare_step(FormFacts const& facts, Blueprint const& cluster, std::str
             return Stuck{node.name, "its Erlang cookie cannot be read: " + node.places.cookie,
                          "Install RabbitMQ there first. If it is installed, the login may need --runner-sudo."};
         }
+    }
+    if (auto const stuck = wanted.discard_data ? std::nullopt : stuck_at_joiner_with_data(facts, cluster)) {
+        return *stuck;
     }
     auto const cookie = cookie_for_all(facts, cluster, new_cookie, tried);
     std::vector<std::string> names{first_member(facts, cluster).name}; // the others get its cookie
@@ -309,7 +336,7 @@ std::vector<Decision> foreseen_steps(FormFacts facts, Blueprint const& cluster, 
     recover::Tried tried;
     std::vector<Decision> steps;
     for (;;) {
-        auto decision = prepare_step(facts, cluster, new_cookie, tried);
+        auto decision = prepare_step(facts, cluster, new_cookie, tried, wanted);
         auto const joiner = next_joiner(facts, cluster);
         if (std::holds_alternative<procedure::Done>(decision)) {
             auto const& first = first_member(facts, cluster);

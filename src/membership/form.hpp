@@ -34,9 +34,9 @@ std::optional<procedure::Step> urgent_step(FormFacts const& facts, Blueprint con
 /// What to do next before nodes can join: "configure" a node that is by itself, which restarts it; write the "settings"
 /// of a member or of a node in service, enable "plugins" and "enable" its service, which restarts none; start what does
 /// not run. They share one Erlang cookie then: that of a cluster that exists, or of all of them, else `new_cookie`.
-/// Pure.
+/// A joiner with data is refused before any node is configured, unless `wanted` lets that data go. Pure.
 procedure::Decision prepare_step(FormFacts const& facts, Blueprint const& cluster, std::string const& new_cookie,
-                                 recover::Tried const& tried);
+                                 recover::Tried const& tried, JoinWanted const& wanted = {});
 
 /// The next node that has to join; empty: none has. Pure.
 std::string next_joiner(FormFacts const& facts, Blueprint const& cluster);

@@ -190,7 +190,7 @@ private:
         if (!urgent_step(m_facts, m_cluster)) {
             ask_hosts(m_facts, m_busy, m_lookout, m_world);
         }
-        auto decision = prepare_step(m_facts, m_cluster, m_new_cookie, m_lookout.tried());
+        auto decision = prepare_step(m_facts, m_cluster, m_new_cookie, m_lookout.tried(), m_wanted);
         if (auto const* const step = std::get_if<Step>(&decision)) {
             m_busy = step->node;
         } else if (auto const* const wait = std::get_if<procedure::Wait>(&decision)) {

@@ -185,8 +185,7 @@ procedure::Decision join_step(JoinFacts const& facts, JoinWanted const& wanted, 
     }
     auto const held = holdings ? to_text(*holdings) : "data that is not known: " + no_holdings;
     if (!held.empty() && !wanted.discard_data) {
-        return Stuck{joiner.name, fmt::format("it would lose its data: {}", held),
-                     "Move what you need elsewhere first. To delete it: --discard-data"};
+        return refusal_to_discard(joiner.name, held);
     }
     Step step{.code = "join",
               .node = joiner.name,
@@ -239,6 +238,12 @@ std::optional<Step> half_join_step(Node const& joiner, Node const& peer, std::st
         step.commands.push_back({joiner.name, Words{"mv", "-T", data, fmt::format("{}.{}", data, stamp)}});
     }
     return step;
+}
+
+Stuck refusal_to_discard(std::string const& joiner, std::string const& held)
+{
+    return {joiner, fmt::format("it would lose its data: {}", held),
+            "Move what you need elsewhere first. To delete it: --discard-data"};
 }
 
 std::string ping_of(std::string const& peer)

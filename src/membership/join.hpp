@@ -36,6 +36,9 @@ procedure::Step undo_step(std::string const& joiner, std::string const& peer);
 std::optional<procedure::Step> half_join_step(recover::Node const& joiner, recover::Node const& peer,
                                               std::string const& stamp);
 
+/// The refusal of a joiner with data, without JoinWanted::discard_data. `held`: that data, as text. Pure.
+procedure::Stuck refusal_to_discard(std::string const& joiner, std::string const& held);
+
 /// The Erlang expression that says pong when a node reaches that one.
 std::string ping_of(std::string const& peer);
 

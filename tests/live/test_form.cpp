@@ -197,6 +197,7 @@ TEST_CASE("a node with a queue does not join unless that may go", "[own][once]")
     auto const refused = report_of(reach, {"cluster", "form", nodes.file().string()}, 1);
     CHECK(refused.at("problem").at("node") == "rabbit2@localhost");
     CHECK_THAT(refused.at("problem").at("reason").get<std::string>(), Contains("1 queue (orders)"));
+    CHECK(refused.at("steps").empty());
     test::run_tool(nodes.name(), "2", {"rabbitmqctl", "list_queues", "--vhost", "/x"});
 }
 

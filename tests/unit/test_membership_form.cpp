@@ -191,13 +191,24 @@ TEST_CASE("what nodes hold is not lost without a word", "[members]")
 {
     auto facts = fresh_hosts();
     facts.holdings[k_a].queues = facts.holdings[k_b].queues = {"orders"};
-    CHECK(planned(facts).front() == "settings rabbit@a"); // it goes on serving, as it is the first
+    CHECK(planned(facts, {.discard_data = true}).front() == "settings rabbit@a"); // the first goes on serving
     auto alone = k_blueprint;
     alone.nodes = {k_a};
     CHECK_THAT(std::get<Step>(membership::prepare_step(facts, alone, "NEW", {})).loss,
-               Contains("its client connections"));
+               Contains("its client connections, temporary queues and non-persistent messages"));
     CHECK_THAT(planned(facts).back(), Contains("stuck rabbit@b: it would lose its data: 1 queue (orders)"));
     CHECK(planned(facts, {.discard_data = true}).back() == "join rabbit@c");
+}
+
+TEST_CASE("a joiner with data is refused before any node is restarted", "[members]")
+{
+    auto facts = fresh_hosts();
+    facts.holdings[k_c].queues = {"orders"};
+    REQUIRE(planned(facts) == Lines{"stuck rabbit@c: it would lose its data: 1 queue (orders) with their messages"});
+    auto const remedy = [&] { return std::get<Stuck>(membership::prepare_step(facts, k_blueprint, "NEW", {})).remedy; };
+    CHECK_THAT(remedy(), Contains("make rabbit@c the first node"));
+    facts.holdings[k_a].queues = {"mail"};
+    CHECK_THAT(remedy(), !Contains("the first node"));
 }
 
 TEST_CASE("whatever stands in the way of a cluster is named", "[members]")
