@@ -75,6 +75,17 @@ std::vector<Node const*> peers_of(Facts const& facts, Node const& node)
     return peers;
 }
 
+/// A line of advice for a node that serves clients as a separate cluster. Empty if it is known to have no queues.
+std::string advice_to_save(Node const& node)
+{
+    if (!node.serves || (node.queues && node.queues->empty())) {
+        return {};
+    }
+    return fmt::format("{} may hold messages that exist nowhere else. Before you stop it, keep clients away from it, "
+                       "and save its queues with rmqha queue dump.\n",
+                       node.name);
+}
+
 /// Why `node` is not to begin anew: a member of the peer's cluster is down as well. Those two may be the majority of a
 /// quorum queue, and begun anew the node would vote for a leader that lacks what only they have confirmed. One that was
 /// reset as well has nothing left to wait for.
@@ -93,8 +104,8 @@ std::optional<Stuck> waits_for_member(Facts const& facts, Node const& peer, Node
                                                   "lost.\nIf it is lost for good, stop",
                                                   member, peer.name);
             return Stuck{node.name, fmt::format("{}, and {} is down", why, member),
-                         fmt::format("{0} {2}, and go on without both: rmqha failover recover --lost {1} {2}", before,
-                                     member, node.name)};
+                         fmt::format("{0}{1} {3}, and go on without both: rmqha failover recover --lost {2} {3}",
+                                     advice_to_save(node), before, member, node.name)};
         }
     }
     return std::nullopt;

@@ -353,6 +353,11 @@ TEST_CASE("a node that was reset does not join again while another member is dow
     facts.node(k_b).members = facts.node(k_b).running = {k_b};
     kill(facts, k_c);
     facts.node(k_a).running = {k_a};
+    auto const saves_first = Catch::StartsWith("rabbit@b may hold messages that exist nowhere else");
+    CHECK_THAT(decided<Stuck>(facts, k_node).remedy, saves_first); // its queues are not known
+    facts.node(k_a).queues = facts.node(k_b).queues = std::vector<recover::ReplicaGroup>(1);
+    CHECK_THAT(decided<Stuck>(facts, k_node).remedy, saves_first);
+    facts.node(k_b).queues->clear();
     CHECK_THAT(decided<Stuck>(facts, k_node).remedy, Catch::StartsWith("Start rabbit@c first"));
     auto forced = facts;
     forced.node(k_a).gave_up = {k_c};
