@@ -82,7 +82,8 @@ std::string advice_to_save(Node const& node)
         return {};
     }
     return fmt::format("{} may hold messages that exist nowhere else. Before you stop it, keep clients away from it, "
-                       "and save its queues with rmqha queue dump.\n",
+                       "and save each queue from its address: rmqha queue dump --node ADDRESS --vhost VHOST --output "
+                       "FILE QUEUE\n",
                        node.name);
 }
 

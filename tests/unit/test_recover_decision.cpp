@@ -357,6 +357,7 @@ TEST_CASE("a node that was reset does not join again while another member is dow
     CHECK_THAT(decided<Stuck>(facts, k_node).remedy, saves_first); // its queues are not known
     facts.node(k_a).queues = facts.node(k_b).queues = std::vector<recover::ReplicaGroup>(1);
     CHECK_THAT(decided<Stuck>(facts, k_node).remedy, saves_first);
+    CHECK_THAT(decided<Stuck>(facts, k_node).remedy, Catch::Contains("queue dump --node ADDRESS"));
     facts.node(k_b).queues->clear();
     CHECK_THAT(decided<Stuck>(facts, k_node).remedy, Catch::StartsWith("Start rabbit@c first"));
     auto forced = facts;
