@@ -198,6 +198,9 @@ TEST_CASE("what nodes hold is not lost without a word", "[members]")
                Contains("its client connections, temporary queues and non-persistent messages"));
     CHECK_THAT(planned(facts).back(), Contains("stuck rabbit@b: it would lose its data: 1 queue (orders)"));
     CHECK(planned(facts, {.discard_data = true}).back() == "join rabbit@c");
+    facts.holdings[k_b] = {};
+    CHECK(planned(facts).front() == "settings rabbit@a");
+    CHECK(planned(facts).back() == "join rabbit@c");
 }
 
 TEST_CASE("a joiner with data is refused before any node is restarted", "[members]")
