@@ -2,6 +2,7 @@
 #include "recover/backup.hpp"
 #include "recover/decision.hpp"
 #include "recover/pod_decision.hpp"
+#include "recover/sides_advice.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -73,18 +74,6 @@ std::vector<Node const*> peers_of(Facts const& facts, Node const& node)
     auto peers = facts.serving(node.name);
     std::ranges::stable_sort(peers, std::greater(), [](auto const* peer) { return peer->members.size(); });
     return peers;
-}
-
-/// A line of advice for a node that serves clients as a separate cluster. Empty if it is known to have no queues.
-std::string advice_to_save(Node const& node)
-{
-    if (!node.serves || (node.queues && node.queues->empty())) {
-        return {};
-    }
-    return fmt::format("{} may hold messages that exist nowhere else. Before you stop it, keep clients away from it, "
-                       "and save each queue from its address: rmqha queue dump --node ADDRESS --vhost VHOST --output "
-                       "FILE QUEUE\n",
-                       node.name);
 }
 
 /// Why `node` is not to begin anew: a member of the peer's cluster is down as well. Those two may be the majority of a

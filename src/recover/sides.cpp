@@ -1,10 +1,7 @@
 #include "recover/sides.hpp"
 
-#include "base/shell.hpp"
-#include "base/units.hpp"
-#include "orchestrator/remedies.hpp"
-#include "recover/given_up.hpp"
 #include "recover/pod_decision.hpp"
+#include "recover/sides_advice.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -15,7 +12,6 @@ namespace rmqha::recover {
 namespace {
 
 using NodeNames = std::vector<std::string>;
-using Queues = std::vector<ReplicaGroup>;
 
 /// Nodes that were set up together differ by less.
 constexpr std::chrono::seconds k_same_age{20};
@@ -71,94 +67,6 @@ Side const* side_with_the_data(std::vector<Side> const& sides)
         return std::ranges::all_of(sides, [&](Side const& other) { return &other == &side || is_origin(side, other); });
     });
     return found != nullptr ? found : only(has_queues);
-}
-
-/// Those of `side` that `other` lacks, and those that may hold messages of which `other` has no replica.
-Queues queues_at_stake(Side const& side, Side const& other)
-{
-    auto queues = side.front()->queues.known();
-    std::erase_if(queues, [&](ReplicaGroup const& queue) {
-        auto const is_empty = [](Replica const& member) { return member.messages == 0U; };
-        auto const is_same = [&](ReplicaGroup const& one) {
-            return one.vhost == queue.vhost && one.name == queue.name;
-        };
-        auto const has_replica = [&](Node const* node) { return queue.on(node->name) != nullptr; };
-        return std::ranges::any_of(other.front()->queues.known(), is_same) &&
-               (std::ranges::all_of(queue.members, is_empty) || std::ranges::any_of(other, has_replica));
-    });
-    return queues;
-}
-
-std::string options_for(Side const& side, Wanted const& wanted)
-{
-    auto const options = wanted.node_options.find(side.front()->name);
-    return options == wanted.node_options.end() ? "--node ADDRESS" : options->second;
-}
-
-std::string checking(Wanted const& wanted, Side const& side)
-{
-    return fmt::format(
-        "The queues of {} could not be listed, and may hold messages that exist nowhere else. Check "
-        "them first, and save what is there with rmqha queue dump:\n  rmqha queue list --all-vhosts {}\n",
-        fmt::join(names_in(side), ", "), options_for(side, wanted));
-}
-
-/// Closes the connections of each node that serves. Empty outside Kubernetes.
-orchestrator::Lines closing_all_connections(Facts const& facts)
-{
-    return facts.orchestrator.set ? close_connections(facts.orchestrator, names_in(facts.serving()))
-                                  : orchestrator::Lines{};
-}
-
-/// Points the Services at the pod of `to`, and closes the connections of `from`. Empty if `to` has no pod.
-orchestrator::Lines moving_clients(Facts const& facts, Side const& from, Node const& to)
-{
-    if (facts.orchestrator.member(to.name) == nullptr) {
-        return {};
-    }
-    auto lines = send_clients_to(facts.orchestrator, to.name);
-    std::ranges::copy(close_connections(facts.orchestrator, names_in(from)), std::back_inserter(lines));
-    return lines;
-}
-
-/// How to save what clients have left on that side. `lines`: those that keep them away from it.
-std::string saving(Facts const& facts, Wanted const& wanted, Side const& side, Side const& keeper,
-                   orchestrator::Lines lines)
-{
-    constexpr std::size_t k_most_saved = 20;
-    auto const queues = queues_at_stake(side, keeper);
-    if (queues.empty()) {
-        return {};
-    }
-    auto const node = options_for(side, wanted);
-    for (std::size_t i = 0; i < std::min(queues.size(), k_most_saved); ++i) {
-        lines.push_back(fmt::format("rmqha queue dump {} --vhost {} --output saved-{}-{}.dump -- {}", node,
-                                    base::shell_word(queues[i].vhost), facts.stamp, i + 1,
-                                    base::shell_word(queues[i].name)));
-    }
-    return fmt::format("Clients have used the new cluster of {}: {} there may hold messages that exist nowhere else. "
-                       "Keep clients out of that cluster, and save the messages:{}{}\nGo on only when all "
-                       "are saved; rmqha queue load puts them back later.\n",
-                       fmt::join(names_in(side), ", "), base::counted(queues.size(), "queue"),
-                       orchestrator::shown(lines), queues.size() > k_most_saved ? "\n  and so on" : "");
-}
-
-/// What to do before `keeper` goes on without the other sides. A survivor without a majority still looks for the leader
-/// of a quorum queue on the node that had it. If the new cluster has a queue of that name, that one confirms a
-/// channel's first messages, and then never answers it again.
-std::string before_giving_up(Facts const& facts, Wanted const& wanted, std::vector<Side> const& sides,
-                             Side const& keeper)
-{
-    auto text = fmt::format("Keep clients away from all nodes, including {}: what they publish there can end up in the "
-                            "new cluster. If any are still connected, stop them and run this command again.\n",
-                            fmt::join(names_in(keeper), ", "));
-    for (auto const& side : sides) {
-        if (side != keeper) {
-            text += side.front()->queues ? saving(facts, wanted, side, keeper, closing_all_connections(facts))
-                                         : checking(wanted, side);
-        }
-    }
-    return text;
 }
 
 /// Its metadata store or its queues count members that are in another cluster now, and have no majority without them.
@@ -275,8 +183,7 @@ std::optional<Decision> step_for_sides(Facts const& facts, Wanted const& wanted,
     }
     auto const& node = is_chosen ? facts.node(wanted.node) : *other.back();
     if (!is_chosen && !tried.emptied.contains(node.name)) {
-        if (auto const text = saving(facts, wanted, other, *keeper, moving_clients(facts, other, speaker));
-            !text.empty()) {
+        if (auto const text = before_joining(facts, wanted, other, *keeper); !text.empty()) {
             return Stuck{
                 node.name, fmt::format("runs in a separate cluster from {}", speaker.name),
                 fmt::format("{}When nothing there is needed any more: rmqha failover recover {}", text, node.name)};
@@ -298,46 +205,6 @@ std::optional<Decision> step_for_sides(Facts const& facts, Wanted const& wanted,
         return Wait{node.name, fmt::format("the queues of {} are not known", node.name)};
     }
     return step_to_join(facts, node, speaker, tried);
-}
-
-Stuck without_emptied(Facts const& facts, std::vector<std::string> const& emptied, std::string const& reason,
-                      std::string const& before, std::vector<std::string> const& lost)
-{
-    auto gone = emptied;
-    std::ranges::copy_if(lost, std::back_inserter(gone), [&](auto const& name) { return !contains(emptied, name); });
-    if (without(facts, gone).nodes.empty()) { // the data is on a node that was called lost
-        gone = emptied;
-    }
-    NodeNames survivors;
-    std::ranges::transform(without(facts, gone).nodes, std::back_inserter(survivors), &Node::name);
-    Stuck stuck{emptied.front(),
-                fmt::format("{}{}. The cluster's data is only on {}", reason,
-                            emptied.size() > 1 ? fmt::format("; the same goes for {}",
-                                                             fmt::join(emptied.begin() + 1, emptied.end(), ", "))
-                                               : "",
-                            fmt::join(survivors, ", ")),
-                before + fmt::format("Do not reset {}. ", fmt::join(survivors, " or "))};
-    if (auto lines = facts.orchestrator.set ? keep_clients_away(facts.orchestrator) : orchestrator::Lines{};
-        !lines.empty()) {
-        std::ranges::copy(closing_all_connections(facts), std::back_inserter(lines));
-        stuck.remedy =
-            fmt::format("Do not reset {}. First keep clients away from all pods. Whichever pod they connect to, their "
-                        "messages can end up on the empty ones:{}\nThen, for the next steps: rmqha "
-                        "failover recover --cluster",
-                        fmt::join(survivors, " or "), orchestrator::shown(lines));
-        return stuck;
-    }
-    auto const rescue = fmt::format("rmqha failover recover --lost {}", fmt::join(gone, " "));
-    if (auto lines = facts.orchestrator.set ? keep_only(facts.orchestrator, survivors) : orchestrator::Lines{};
-        !lines.empty()) {
-        lines.push_back(rescue);
-        stuck.remedy += "Remove the other pods, and go on without them:" + orchestrator::shown(lines);
-    } else {
-        stuck.remedy += fmt::format("Stop {}, and go on without {}: {}", fmt::join(gone, " and "),
-                                    gone.size() > 1 ? "them" : "it", rescue);
-    }
-    stuck.remedy += "\nThen bring them back empty: rmqha failover recover --cluster";
-    return stuck;
 }
 
 std::optional<Stuck> stuck_at_wiped_majority(Facts const& facts)

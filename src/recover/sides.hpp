@@ -25,11 +25,6 @@ Node const* older_outsider(Facts const& facts, Side const& side, Tried const& tr
 /// Nothing if the nodes are one cluster, or the steps for single nodes lose no data that only they have.
 std::optional<Decision> step_for_sides(Facts const& facts, Wanted const& wanted, Tried const& tried);
 
-/// How to go on without nodes that are the majority, and have lost their data. `before`: what to do first. `lost`: as
-/// in Wanted.
-Stuck without_emptied(Facts const& facts, std::vector<std::string> const& emptied, std::string const& reason,
-                      std::string const& before = {}, std::vector<std::string> const& lost = {});
-
 /// With Khepri, an empty node can only join a cluster that has a majority without it.
 std::optional<Stuck> stuck_at_wiped_majority(Facts const& facts);
 
