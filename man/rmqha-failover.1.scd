@@ -548,7 +548,8 @@ one of them works on a given node at a time.
 
 A node rejoins empty if it lost its data, or if *recover* reset it. Queues and streams that had their only
 replica there have lost their messages; *recover* names them (in JSON: _emptied_). With Khepri, empty nodes can join
-only a cluster that has a majority without them; if the majority has lost its data, use *--lost* first.
+only a cluster that has a majority without them; if the majority has lost its data, use *--lost* first. If that majority
+needs a member that is down, bring it back first, or name it in *--lost* together with the empty nodes.
 
 A container that is restarted again and again counts as a node that failed to boot. A sound pod can fail its first
 boots, for example while its name does not resolve yet, so *recover* waits for up to four restarts, depending on the

@@ -205,7 +205,7 @@ Decision step_for_nodes(Facts const& facts, Wanted const& wanted, Tried const& t
             return *stuck;
         }
     }
-    if (auto const stuck = tried.renewed.empty() ? stuck_at_wiped_majority(facts) : std::nullopt) {
+    if (auto const stuck = tried.renewed.empty() ? stuck_at_wiped_majority(facts, wanted) : std::nullopt) {
         return *stuck;
     }
     if (auto const stuck = stuck_at_obstacle(facts, wanted)) {
@@ -365,8 +365,7 @@ std::optional<Step> cookie_step(Facts const& facts, Node const& node)
               .loss = fmt::format("the current Erlang cookie of {}", node.name),
               .commands = {}};
     // One that its peers see running was started with theirs: only its own tools cannot reach it.
-    auto const peers = facts.serving(node.name);
-    bool const seen = std::ranges::any_of(peers, [&](auto const* peer) { return contains(peer->running, node.name); });
+    bool const seen = facts.is_seen_running(node.name);
     if (node.process != ProcessState::stopped && !seen) {
         step.commands.push_back({node.name, Act::stop});
     }

@@ -65,6 +65,8 @@ struct Node {
 
     /// It does not run, and is known to have no data.
     bool is_wiped() const;
+    /// It knows no cluster: it is wiped, or is booting with a new database.
+    bool is_blank() const;
     /// By its own account, so only when it serves.
     bool uses_khepri() const;
 };
@@ -82,6 +84,8 @@ struct Facts {
     Node& node(std::string const& name);
     /// The nodes that serve, but for the one named so.
     std::vector<Node const*> serving(std::string const& but = {}) const;
+    /// Whether a node that serves lists this one as running.
+    bool is_seen_running(std::string const& name) const;
     /// The first of these names that no node here has; empty: there is none.
     std::string missing(std::vector<std::string> const& names) const;
 };

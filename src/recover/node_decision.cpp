@@ -303,7 +303,7 @@ Decision step_for_process(Facts const& facts, Node const& node, Tried const& tri
     if (!tried.started.contains(node.name) || (news && node.life.state == Life::State::stopped)) {
         return Step{.code = "start",
                     .node = node.name,
-                    .reason = node.is_wiped() && node.members.empty() ? "not running, and has no data in " + node.places.data : "not running",
+                    .reason = node.is_blank() ? "not running, and has no data in " + node.places.data : "not running",
                     .loss = {},
                     .commands = {{node.name, Act::start}}};
     }

@@ -99,7 +99,12 @@ std::optional<Stuck> stuck_at_emptied(Facts const& survivors, RescueOptions cons
         if (tried.renewed.contains(node.name)) {
             continue;
         }
-        if (node.is_wiped() && node.members.empty()) {
+        if (node.is_blank() && !node.is_wiped()) {
+            return Stuck{
+                node.name, "it is starting with an empty database, so it is not a survivor",
+                "Stop it. If its data is elsewhere, start it with that. If it is gone, add the node to --lost."};
+        }
+        if (node.is_blank()) {
             return Stuck{node.name, fmt::format("it has no data in {}, so it is not a survivor", node.places.data),
                          "If the data is elsewhere, start the node yourself. If it is gone, add the node to --lost."};
         }

@@ -69,8 +69,29 @@ Side const* side_with_the_data(std::vector<Side> const& sides)
     return found != nullptr ? found : only(has_queues);
 }
 
-/// Its metadata store or its queues count members that are in another cluster now, and have no majority without them.
-NodeNames emptied_majority(Facts const& facts, Side const& keeper)
+/// Members that are down, and that this run does not start: their hosts cannot be reached, or it is for another node.
+/// None in Kubernetes, which starts pods by itself.
+NodeNames absent_members(Facts const& facts, Wanted const& wanted, NodeNames const& emptied)
+{
+    NodeNames absent;
+    for (auto const& node : facts.nodes) {
+        auto const counts_it = [&](Node const* peer) {
+            return contains(peer->members, node.name) && !contains(peer->gave_up, node.name);
+        };
+        bool const is_member = facts.serving().empty() || std::ranges::any_of(facts.serving(), counts_it);
+        bool const stays_down = !node.unreached.empty() || (node.process == runner::ProcessState::stopped &&
+                                                            contains(emptied, wanted.node) && !facts.serving().empty());
+        if (is_member && stays_down && !facts.is_seen_running(node.name) && !contains(emptied, node.name)) {
+            absent.push_back(node.name);
+        }
+    }
+    return facts.orchestrator.set ? NodeNames{} : absent;
+}
+
+/// The metadata store or the queues of `keeper` count members that are in another cluster now, and have no majority
+/// without them.
+std::optional<Stuck> stuck_at_emptied_members(Facts const& facts, Wanted const& wanted, std::vector<Side> const& sides,
+                                              Side const& keeper)
 {
     auto const& first = *keeper.front();
     NodeNames emptied;
@@ -81,7 +102,14 @@ NodeNames emptied_majority(Facts const& facts, Side const& keeper)
     bool const needs_majority =
         first.uses_khepri() ||
         std::ranges::any_of(first.queues.known(), [](ReplicaGroup const& queue) { return queue.members.size() > 1; });
-    return needs_majority && 2 * emptied.size() >= first.members.size() ? emptied : NodeNames{};
+    auto const absent = absent_members(facts, wanted, emptied);
+    if (!needs_majority || emptied.empty() || 2 * (emptied.size() + absent.size()) < first.members.size()) {
+        return std::nullopt;
+    }
+    auto const before = before_giving_up(facts, wanted, sides, keeper);
+    return 2 * emptied.size() < first.members.size()
+               ? without_absent(facts, emptied, absent, before)
+               : without_emptied(facts, emptied, "has lost its data, and runs in a new cluster", before, wanted.lost);
 }
 
 /// Whether a pod that is on its way has its data decides what is left of the cluster.
@@ -174,9 +202,8 @@ std::optional<Decision> step_for_sides(Facts const& facts, Wanted const& wanted,
         return std::nullopt;
     }
     auto const& other = *found;
-    if (auto const emptied = emptied_majority(facts, *keeper); !emptied.empty() && tried.renewed.empty()) {
-        return without_emptied(facts, emptied, "has lost its data, and runs in a new cluster",
-                               before_giving_up(facts, wanted, sides, *keeper), wanted.lost);
+    if (auto const stuck = stuck_at_emptied_members(facts, wanted, sides, *keeper); stuck && tried.renewed.empty()) {
+        return *stuck;
     }
     if (auto const decision = wait_for_members(facts, wanted, speaker)) {
         return decision;
@@ -207,14 +234,14 @@ std::optional<Decision> step_for_sides(Facts const& facts, Wanted const& wanted,
     return step_to_join(facts, node, speaker, tried);
 }
 
-std::optional<Stuck> stuck_at_wiped_majority(Facts const& facts)
+std::optional<Stuck> stuck_at_wiped_majority(Facts const& facts, Wanted const& wanted)
 {
     NodeNames wiped;
     for (auto const& node : facts.nodes) {
         auto const* const member = facts.orchestrator.member(node.name);
         bool const is_new_pod = member != nullptr && !node.serves &&
                                 (node.life.began_empty || (!member->claim.empty() && !member->claim_age));
-        if ((node.is_wiped() || is_new_pod) && node.members.empty()) {
+        if (node.is_blank() || (is_new_pod && node.members.empty())) {
             wiped.push_back(node.name);
         }
     }
@@ -226,10 +253,16 @@ std::optional<Stuck> stuck_at_wiped_majority(Facts const& facts)
     bool const may_be_mnesia = std::ranges::any_of(facts.nodes, [&wiped](Node const& node) {
         return !node.serves && (node.outlived_by || (!node.no_database.empty() && !contains(wiped, node.name)));
     });
-    if (2 * wiped.size() < facts.nodes.size() || may_be_mnesia || std::ranges::none_of(facts.nodes, has_khepri)) {
+    auto const absent = absent_members(facts, wanted, wiped);
+    if (wiped.empty() || 2 * (wiped.size() + absent.size()) < facts.nodes.size() || may_be_mnesia ||
+        std::ranges::none_of(facts.nodes, has_khepri)) {
         return std::nullopt;
     }
-    if (facts.orchestrator.set) {
+    if (2 * wiped.size() < facts.nodes.size()) {
+        return without_absent(facts, wiped, absent);
+    }
+    auto const is_booting = [&facts](std::string const& name) { return !facts.node(name).is_wiped(); };
+    if (facts.orchestrator.set || std::ranges::any_of(wiped, is_booting)) {
         return without_emptied(facts, wiped, "has lost its data, and the cluster has no majority that it could join");
     }
     return Stuck{

@@ -26,7 +26,7 @@ Node const* older_outsider(Facts const& facts, Side const& side, Tried const& tr
 std::optional<Decision> step_for_sides(Facts const& facts, Wanted const& wanted, Tried const& tried);
 
 /// With Khepri, an empty node can only join a cluster that has a majority without it.
-std::optional<Stuck> stuck_at_wiped_majority(Facts const& facts);
+std::optional<Stuck> stuck_at_wiped_majority(Facts const& facts, Wanted const& wanted);
 
 /// By Facts::census: for queues without a leader, most of whose members are lost.
 std::optional<Stuck> stuck_at_lost_replicas(Facts const& facts);

@@ -158,4 +158,25 @@ Stuck without_emptied(Facts const& facts, std::vector<std::string> const& emptie
     return stuck;
 }
 
+Stuck without_absent(Facts const& facts, std::vector<std::string> const& emptied,
+                     std::vector<std::string> const& absent, std::string const& before)
+{
+    std::string first;
+    for (auto const& name : absent) {
+        auto const& why = facts.node(name).unreached;
+        first += fmt::format("{}: {}\n", name, why.empty() ? "not running" : why);
+    }
+    auto running = emptied;
+    std::erase_if(running, [&facts](std::string const& name) { return facts.node(name).is_wiped(); });
+    auto const names = fmt::format("{}", fmt::join(absent, " and "));
+    return {emptied.front(),
+            fmt::format("has lost its data, and without {} the cluster has no majority that it could join", names),
+            fmt::format("{0}Bring back {1} first, and try again. Otherwise, messages that have no other replica are "
+                        "lost.\nIf that is not possible:\n{2}{3}Give up these nodes: rmqha failover recover --lost {4} "
+                        "{5}\nThen bring them back empty: rmqha failover recover --cluster",
+                        first, names, before,
+                        running.empty() ? "" : fmt::format("Stop {}.\n", fmt::join(running, " and ")),
+                        fmt::join(emptied, " "), fmt::join(absent, " "))};
+}
+
 } // namespace rmqha::recover

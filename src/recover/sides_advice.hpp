@@ -22,4 +22,9 @@ std::string before_giving_up(Facts const& facts, Wanted const& wanted, std::vect
 Stuck without_emptied(Facts const& facts, std::vector<std::string> const& emptied, std::string const& reason,
                       std::string const& before = {}, std::vector<std::string> const& lost = {});
 
+/// For nodes that have lost their data, and could join again if the `absent` members were back. `before`: what to do
+/// before giving them up.
+Stuck without_absent(Facts const& facts, std::vector<std::string> const& emptied,
+                     std::vector<std::string> const& absent, std::string const& before = {});
+
 } // namespace rmqha::recover

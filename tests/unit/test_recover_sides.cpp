@@ -1,6 +1,7 @@
 #include "orchestrator/obstacles.hpp"
 #include "recover/pod_decision.hpp"
 #include "recover/procedure.hpp"
+#include "recover/rescue.hpp"
 #include "recover/sides.hpp"
 #include "support/catch.hpp"
 #include "support/recover_samples.hpp"
@@ -59,6 +60,28 @@ recover::Facts two_came_back_empty()
     facts.node(k_c).running = {k_c};
     facts.node(k_c).queues = facts.census->groups;
     return facts;
+}
+
+/// With Khepri, on hosts: a is wiped, b serves, and the host of c is off.
+recover::Facts one_wiped_and_one_away()
+{
+    auto facts = test::well_cluster();
+    for (auto const* const name : {k_a, k_c}) {
+        test::kill(facts, name);
+        facts.node(name).members.clear();
+    }
+    std::ranges::for_each(facts.nodes, [](auto& one) { one.outlived_by.reset(); });
+    facts.node(k_b).feature_flags["khepri_db"] = true;
+    facts.node(k_c).unreached = "no route to host";
+    return facts;
+}
+
+void boot_empty(recover::Node& node)
+{
+    node.process = runner::ProcessState::running;
+    node.cookie = "new";
+    node.life.state = recover::Life::State::boots;
+    node.life.began_empty = true;
 }
 
 std::string advice_of(recover::Facts const& facts, recover::Wanted const& wanted = {})
@@ -407,4 +430,51 @@ TEST_CASE("a step that keeps failing ends the recovery with its reason", "[recov
     auto const next = recover::next_step(facts, {}, tried);
     REQUIRE(std::holds_alternative<recover::Stuck>(next));
     CHECK(std::get<recover::Stuck>(next).reason.ends_with("has failed twice: no majority"));
+}
+
+TEST_CASE("an empty node is not started while the cluster lacks another member for a majority", "[recover]")
+{
+    auto facts = one_wiped_and_one_away();
+    recover::Wanted const wanted{.node = GENERATE(std::string(), k_a)};
+    CHECK_THAT(advice_of(facts, wanted), Contains("no route to host\nBring back rabbit@c first") &&
+                                             Contains("--lost rabbit@a rabbit@c") && !Contains("Stop"));
+    boot_empty(facts.node(k_a));
+    CHECK_THAT(advice_of(facts, wanted), Contains("Bring back rabbit@c first") && Contains("Stop rabbit@a."));
+    facts.node(k_b).running.emplace_back(k_c); // only the login fails there
+    CHECK(std::get<recover::Step>(recover::next_step(facts, wanted, {})).code == "cookie");
+}
+
+TEST_CASE("a stopped member counts for the majority only if this run starts it", "[recover]")
+{
+    auto facts = one_wiped_and_one_away();
+    facts.node(k_c).unreached.clear();
+    facts.node(k_c).has_data = true;
+    CHECK_THAT(advice_of(facts, {.node = k_a}), Contains("rabbit@c: not running"));
+    CHECK(std::get<recover::Step>(recover::next_step(facts, {.node = k_c}, {})).code == "start");
+    CHECK(std::get<recover::Step>(recover::next_step(facts, {}, {})).code == "start");
+}
+
+TEST_CASE("a node that is booting empty is no survivor", "[recover]")
+{
+    auto facts = one_wiped_and_one_away();
+    boot_empty(facts.node(k_a));
+    CHECK_THAT(std::get<recover::Stuck>(recover::rescue_step(facts, {.lost = {k_c}}, {})).reason,
+               Contains("starting with an empty database"));
+}
+
+TEST_CASE("with a member away, the queues of an emptied node are saved before it is given up", "[recover]")
+{
+    auto facts = one_wiped_and_one_away();
+    auto& emptied = facts.node(k_a) = facts.node(k_b);
+    emptied.name = k_a;
+    emptied.members = emptied.running = {k_a};
+    emptied.cluster_id = "new";
+    emptied.data_age = 1min;
+    emptied.queues = facts.node(k_b).queues = facts.census->groups;
+    emptied.queues->front().name = "late";
+    facts.node(k_b).cluster_id = "old";
+    facts.node(k_b).data_age = 24h;
+    auto const advice = advice_of(facts, {.node = GENERATE(std::string(), k_a), .node_options = {{k_a, "--node a"}}});
+    REQUIRE_THAT(advice, Contains("Stop rabbit@a.") && Contains("--lost rabbit@a rabbit@c"));
+    CHECK(advice.find("rmqha queue dump --node a --vhost /") < advice.find("Stop rabbit@a."));
 }
