@@ -2,7 +2,7 @@
 #include "recover/given_up.hpp"
 #include "recover/replica_decision.hpp"
 #include "recover/rescue_steps.hpp"
-#include "recover/sides.hpp"
+#include "recover/sides_advice.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -28,8 +28,9 @@ std::optional<Stuck> stuck_at_living(Facts const& facts, Facts const& survivors,
             continue;
         }
         Stuck stuck{name, "it is running, so it is not lost",
-                    "To bring it back into the cluster: rmqha failover recover --cluster\nTo give it up all the same, "
-                    "stop it first"};
+                    fmt::format("To bring it back into the cluster: rmqha failover recover --cluster\n{}To give it up "
+                                "all the same, stop it first",
+                                known && !survivors.is_seen_running(name) ? advice_to_save(*node) : "")};
         if (managed && node->places.platform != runner::Platform::kubernetes) {
             stuck.remedy += ":";
             for (auto const& one : facts.nodes) {

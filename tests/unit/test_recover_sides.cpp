@@ -478,3 +478,14 @@ TEST_CASE("with a member away, the queues of an emptied node are saved before it
     REQUIRE_THAT(advice, Contains("Stop rabbit@a.") && Contains("--lost rabbit@a rabbit@c"));
     CHECK(advice.find("rmqha queue dump --node a --vhost /") < advice.find("Stop rabbit@a."));
 }
+
+TEST_CASE("--lost warns of the messages on a node that serves apart from the survivors", "[recover]")
+{
+    auto facts = test::well_cluster();
+    auto const remedy = [&] {
+        return std::get<recover::Stuck>(recover::rescue_step(facts, {.lost = {k_a, k_b}}, {})).remedy;
+    };
+    CHECK_THAT(remedy(), !Contains("queue dump"));
+    facts.node(k_c).running = {k_c};
+    CHECK_THAT(remedy(), Contains("rabbit@a may hold messages that exist nowhere else"));
+}
