@@ -58,7 +58,10 @@ procedure::Decision dissolve_step(recover::Facts const& facts, std::string const
         auto const* const other = peer == serving.end() ? nullptr : *peer;
         bool const runs = node.process == runner::ProcessState::running;
         if (!node.unreached.empty()) {
-            return Stuck{node.name, node.unreached, "Bring its host back, or let rmqha log in there, and try again."};
+            return Stuck{node.name, node.unreached,
+                         "Bring its host back, or let rmqha log in there, and try again.\nIf it is lost for good, "
+                         "remove it from the file, and from the cluster: rmqha cluster forget " +
+                             node.name};
         }
         if (!runs && other == nullptr && !node.has_data) {
             continue;

@@ -145,6 +145,14 @@ bool is_ambiguous(Facts const& facts, Step const& step, Tried const& tried)
            std::ranges::none_of(facts.serving(step.node), [](auto const* peer) { return peer->members.size() > 1; });
 }
 
+Stuck stuck_at_host(Node const& node)
+{
+    return {node.name, node.unreached,
+            "It may still be running: bring its host back, or let rmqha log in there, and try again.\nIf it is lost "
+            "for good, go on without it and its data: rmqha failover recover --lost " +
+                node.name};
+}
+
 /// As step_for_node(), but a node is not started with its data while those that serve are clusters of their own: they
 /// may have been forced to go on without it.
 Decision step_for_member(Facts const& facts, std::string const& name, Tried const& tried)
@@ -153,6 +161,9 @@ Decision step_for_member(Facts const& facts, std::string const& name, Tried cons
     auto const* const step = std::get_if<Step>(&decision);
     auto const& node = facts.node(name);
     auto const peers = facts.serving(name);
+    if (!node.unreached.empty() && !peers.empty() && !facts.is_seen_running(name) && !facts.orchestrator.set) {
+        return stuck_at_host(node);
+    }
     if (step == nullptr || step->code != "start" || !node.has_data || node.members.size() == 1 || peers.empty() ||
         tried.renewed.contains(name) ||
         std::ranges::any_of(peers, [](auto const* peer) { return peer->members.size() > 1; })) {
@@ -322,12 +333,7 @@ std::optional<Stuck> stuck_at_unreached(Facts const& facts, std::vector<std::str
 {
     for (auto const& node : facts.nodes) {
         if (!node.unreached.empty() && !contains(but, node.name)) {
-            return Stuck{
-                node.name, node.unreached,
-                fmt::format(
-                    "It may still be running: bring its host back, or let rmqha log in there, and try again.\nIf it is "
-                    "lost for good, go on without it and its data: rmqha failover recover --lost {}",
-                    node.name)};
+            return stuck_at_host(node);
         }
     }
     return std::nullopt;

@@ -50,7 +50,9 @@ public:
             m_node.process = m_runner.state(m_node.name, m_deadline, m_stop);
             m_node.container = m_runner.container(m_node.name, m_deadline, m_stop);
         } catch (base::Error const& error) {
-            m_node.unreached = error.what();
+            std::string_view const why = error.what();
+            auto const prefix = m_node.name + ": "; // whoever shows the reason names the node
+            m_node.unreached = why.substr(why.starts_with(prefix) ? prefix.size() : 0);
             return m_node;
         }
         auto const& places = m_node.places;

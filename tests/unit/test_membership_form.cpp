@@ -290,3 +290,15 @@ TEST_CASE("a cluster is dissolved from its last node to its first", "[members]")
     kill(facts, k_c);
     CHECK_THAT(std::get<Stuck>(membership::dissolve_step(facts, "")).reason, Contains("is not running"));
 }
+
+TEST_CASE("dissolve and recover say how to go on without a host that is gone", "[members]")
+{
+    auto facts = well_cluster();
+    auto const running = facts.node(k_a).running;
+    kill(facts, k_c);
+    facts.node(k_c).unreached = "no route to host";
+    CHECK_THAT(std::get<Stuck>(membership::dissolve_step(facts, "")).remedy, Contains("cluster forget rabbit@c"));
+    CHECK_THAT(std::get<Stuck>(recover::next_step(facts, {}, {})).remedy, Contains("--lost rabbit@c"));
+    facts.node(k_a).running = running;
+    CHECK_THAT(std::get<Stuck>(recover::next_step(facts, {}, {})).remedy, !Contains("--lost"));
+}

@@ -1,5 +1,6 @@
 #include "base/stop.hpp"
 #include "membership/forming.hpp"
+#include "recover/look.hpp"
 #include "support/catch.hpp"
 #include "support/error_of.hpp"
 #include "support/fake_runner.hpp"
@@ -94,4 +95,16 @@ TEST_CASE("a query that hangs is run once more, but not after the deadline", "[m
 
     CHECK(test::error_of([&] { host.holdings(150s); }).code() == base::ExitCode::timeout);
     CHECK(host.hanging_exports == 0);
+}
+
+TEST_CASE("why a host cannot be reached does not repeat the name of its node", "[members]")
+{
+    struct : test::FakeRunner {
+        runner::ProcessState state(std::string const& node, base::TimePoint /*deadline*/,
+                                   base::Stop const& /*stop*/) override
+        {
+            throw base::Error(base::ExitCode::unavailable, node + ": no route to host");
+        }
+    } host;
+    CHECK(recover::look_at(host, test::k_a, {}, base::Stop()).unreached == "no route to host");
 }
