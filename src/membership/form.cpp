@@ -40,13 +40,18 @@ bool is_in_service(FormFacts const& facts, Blueprint const& cluster, Node const&
 }
 
 /// The join would refuse this node too, but only after a restart that loses its non-persistent messages.
-std::optional<Stuck> stuck_at_joiner_with_data(FormFacts const& facts, Blueprint const& cluster)
+std::optional<Stuck> stuck_at_joiner(FormFacts const& facts, Blueprint const& cluster, JoinWanted const& wanted)
 {
     auto const& first = first_member(facts, cluster);
     for (auto const& name : cluster.nodes) {
         auto const& node = facts.nodes.node(name);
-        auto const held = data_on(facts, node);
-        if (node.name != first.name && node.serves && is_alone(node) && !held.empty()) {
+        if (node.name == first.name || !node.serves || !is_alone(node)) {
+            continue;
+        }
+        if (auto stuck = first.serves ? unlike_versions(node, first) : std::nullopt) {
+            return stuck;
+        }
+        if (auto const held = data_on(facts, node); !held.empty() && !wanted.discard_data) {
             auto stuck = refusal_to_discard(node.name, held);
             if (first.serves && is_alone(first) && !is_in_service(facts, cluster, first)) {
                 stuck.remedy += fmt::format("\nTo keep it, make {} the first node in the file.", node.name);
@@ -282,7 +287,7 @@ Decision prepare_step(FormFacts const& facts, Blueprint const& cluster, std::str
                          "Install RabbitMQ there first. If it is installed, the login may need --runner-sudo."};
         }
     }
-    if (auto const stuck = wanted.discard_data ? std::nullopt : stuck_at_joiner_with_data(facts, cluster)) {
+    if (auto const stuck = stuck_at_joiner(facts, cluster, wanted)) {
         return *stuck;
     }
     auto const cookie = cookie_for_all(facts, cluster, new_cookie, tried);

@@ -34,7 +34,7 @@ std::optional<procedure::Step> urgent_step(FormFacts const& facts, Blueprint con
 /// What to do next before nodes can join: "configure" a node that is by itself, which restarts it; write the "settings"
 /// of a member or of a node in service, enable "plugins" and "enable" its service, which restarts none; start what does
 /// not run. They share one Erlang cookie then: that of a cluster that exists, or of all of them, else `new_cookie`.
-/// A joiner with data is refused before any node is configured, unless `wanted` lets that data go. Pure.
+/// A joiner of another version, or with data that `wanted` does not let go, is refused before all that. Pure.
 procedure::Decision prepare_step(FormFacts const& facts, Blueprint const& cluster, std::string const& new_cookie,
                                  recover::Tried const& tried, JoinWanted const& wanted = {});
 

@@ -40,32 +40,6 @@ Words flags_beyond(Node const& one, Node const& other, bool must_be_on)
     return names;
 }
 
-std::optional<Stuck> unlike_versions(Node const& joiner, Node const& peer)
-{
-    if (joiner.version.empty() || peer.version.empty() || joiner.erlang.empty() || peer.erlang.empty()) {
-        auto const& silent = joiner.version.empty() || joiner.erlang.empty() ? joiner : peer;
-        return Stuck{silent.name,
-                     "its versions of RabbitMQ and Erlang are not known",
-                     "Check what it reports:",
-                     {{silent.name, Words{"rabbitmqctl", "cluster_status"}}}};
-    }
-    auto const series = release::series_text(peer.version);
-    if (release::series_text(joiner.version) != series) {
-        return Stuck{joiner.name,
-                     fmt::format("it runs RabbitMQ {}, and the cluster {}: a node of another series can damage the "
-                                 "cluster's metadata even when it fails to join",
-                                 joiner.version, peer.version),
-                     fmt::format("Install RabbitMQ {} on it, with an empty data directory, and try again.", series)};
-    }
-    auto const release = erlang_release(peer.erlang);
-    if (erlang_release(joiner.erlang) != release) {
-        return Stuck{joiner.name,
-                     fmt::format("it runs on Erlang {}, and the cluster on {}", joiner.erlang, peer.erlang),
-                     fmt::format("Install Erlang {} on it, and try again.", release)};
-    }
-    return std::nullopt;
-}
-
 std::optional<Stuck> unlike_flags(Node const& joiner, Node const& peer)
 {
     if (joiner.feature_flags.empty() || peer.feature_flags.empty()) {
@@ -238,6 +212,32 @@ std::optional<Step> half_join_step(Node const& joiner, Node const& peer, std::st
         step.commands.push_back({joiner.name, Words{"mv", "-T", data, fmt::format("{}.{}", data, stamp)}});
     }
     return step;
+}
+
+std::optional<Stuck> unlike_versions(Node const& joiner, Node const& peer)
+{
+    if (joiner.version.empty() || peer.version.empty() || joiner.erlang.empty() || peer.erlang.empty()) {
+        auto const& silent = joiner.version.empty() || joiner.erlang.empty() ? joiner : peer;
+        return Stuck{silent.name,
+                     "its versions of RabbitMQ and Erlang are not known",
+                     "Check what it reports:",
+                     {{silent.name, Words{"rabbitmqctl", "cluster_status"}}}};
+    }
+    auto const series = release::series_text(peer.version);
+    if (release::series_text(joiner.version) != series) {
+        return Stuck{joiner.name,
+                     fmt::format("it runs RabbitMQ {}, and the cluster {}: a node of another series can damage the "
+                                 "cluster's metadata even when it fails to join",
+                                 joiner.version, peer.version),
+                     fmt::format("Install RabbitMQ {} on it, with an empty data directory, and try again.", series)};
+    }
+    auto const release = erlang_release(peer.erlang);
+    if (erlang_release(joiner.erlang) != release) {
+        return Stuck{joiner.name,
+                     fmt::format("it runs on Erlang {}, and the cluster on {}", joiner.erlang, peer.erlang),
+                     fmt::format("Install Erlang {} on it, and try again.", release)};
+    }
+    return std::nullopt;
 }
 
 Stuck refusal_to_discard(std::string const& joiner, std::string const& held)

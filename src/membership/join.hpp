@@ -36,6 +36,9 @@ procedure::Step undo_step(std::string const& joiner, std::string const& peer);
 std::optional<procedure::Step> half_join_step(recover::Node const& joiner, recover::Node const& peer,
                                               std::string const& stamp);
 
+/// The refusal of a joiner whose series of RabbitMQ or release of Erlang is not known to be the peer's. Pure.
+std::optional<procedure::Stuck> unlike_versions(recover::Node const& joiner, recover::Node const& peer);
+
 /// The refusal of a joiner with data, without JoinWanted::discard_data. `held`: that data, as text. Pure.
 procedure::Stuck refusal_to_discard(std::string const& joiner, std::string const& held);
 

@@ -302,3 +302,10 @@ TEST_CASE("dissolve and recover say how to go on without a host that is gone", "
     facts.node(k_a).running = running;
     CHECK_THAT(std::get<Stuck>(recover::next_step(facts, {}, {})).remedy, !Contains("--lost"));
 }
+
+TEST_CASE("a joiner of another series is refused before any node is restarted", "[members]")
+{
+    auto facts = fresh_hosts();
+    facts.nodes.node(k_c).version = "3.13.7";
+    CHECK_THAT(planned(facts, {.discard_data = true}).front(), Contains("stuck rabbit@c: it runs RabbitMQ 3.13.7"));
+}
