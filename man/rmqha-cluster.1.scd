@@ -307,7 +307,7 @@ For each node, the command
 . gives quorum queues and streams of all vhosts the members that they lack, as *rmqha failover recover --cluster* does. A plan does
   not show this step.
 
-Each node is restarted after it is configured and before it joins; if the node has queues, the command asks first,
+Each node is restarted after it is configured and before it joins; if the node has queues or does not answer, the command asks first,
 because a restart loses temporary queues and non-persistent messages. The first node keeps its data, and the others lose theirs.
 Without *--discard-data*, a running node that would lose data is refused before any node is configured. Nodes that are already members are never
 restarted, nor is a first node with data that others are to join. After *rmqha failover recover --lost*, the survivor is the first

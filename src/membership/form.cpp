@@ -87,15 +87,18 @@ void add_file(std::vector<Command>& commands, Node const& node, std::string cons
 }
 
 /// What the clients of a node lose that restarts.
-std::string loss_by_restart(FormFacts const& facts, Node const& node)
+std::string loss_by_restart(FormFacts const& facts, Node const& node, recover::Tried const& tried)
 {
     constexpr auto* k_lost = "its client connections, temporary queues and non-persistent messages";
+    if (!facts.holdings.contains(node.name) && recover::wait_for_silent(node, tried)) {
+        return fmt::format("{} (the node does not answer, so what it holds is not known)", k_lost);
+    }
     auto const held = data_on(facts, node);
     return held.empty() ? "" : fmt::format("{} (the node holds {})", k_lost, held);
 }
 
 std::optional<Step> settings_step(FormFacts const& facts, Blueprint const& cluster, Node const& node,
-                                  Cookie const& cookie)
+                                  Cookie const& cookie, recover::Tried const& tried)
 {
     auto const wanted = settings_text(cluster, facts.versions.at(node.name));
     auto const found = facts.settings.find(node.name);
@@ -114,7 +117,7 @@ std::optional<Step> settings_step(FormFacts const& facts, Blueprint const& clust
               .reason = is_set         ? "its Erlang cookie differs"
                         : other_cookie ? "its settings and its Erlang cookie differ"
                                        : "its settings differ",
-              .loss = loss_by_restart(facts, node),
+              .loss = loss_by_restart(facts, node, tried),
               .commands = {}};
     if (node.process != ProcessState::stopped) {
         step.commands.push_back({node.name, Act::stop}); // its tools need the cookie that it was started with
@@ -192,7 +195,7 @@ std::optional<Step> start_of_dead_joiner(FormFacts const& facts, Blueprint const
     for (auto const& node : facts.nodes.nodes) {
         bool const dead = node.process == ProcessState::stopped && !tried.started.contains(node.name);
         bool const may_have_joined = node.outlived_by && node.members.size() <= 2;
-        if (dead && may_have_joined && !settings_step(facts, cluster, node, cookie)) {
+        if (dead && may_have_joined && !settings_step(facts, cluster, node, cookie, tried)) {
             return Step{.code = "start",
                         .node = node.name,
                         .reason = "not running, and another node may be waiting for it",
@@ -295,7 +298,7 @@ Decision prepare_step(FormFacts const& facts, Blueprint const& cluster, std::str
     std::ranges::copy_if(cluster.nodes, std::back_inserter(names), [&](auto const& name) { return name != names[0]; });
     for (auto const& name : names) {
         auto const& node = facts.nodes.node(name);
-        if (auto const step = settings_step(facts, cluster, node, cookie)) {
+        if (auto const step = settings_step(facts, cluster, node, cookie, tried)) {
             return *step;
         }
         if (!node.serves) {

@@ -309,3 +309,15 @@ TEST_CASE("a joiner of another series is refused before any node is restarted", 
     facts.nodes.node(k_c).version = "3.13.7";
     CHECK_THAT(planned(facts, {.discard_data = true}).front(), Contains("stuck rabbit@c: it runs RabbitMQ 3.13.7"));
 }
+
+TEST_CASE("a node that runs and does not answer is restarted only after a question", "[members]")
+{
+    auto facts = fresh_hosts();
+    auto& node = facts.nodes.node(k_a);
+    node.serves = false;
+    facts.holdings.erase(k_a);
+    auto const loss = [&] { return std::get<Step>(membership::prepare_step(facts, k_blueprint, "NEW", {})).loss; };
+    CHECK_THAT(loss(), Contains("what it holds is not known"));
+    node.life.state = recover::Life::State::boots;
+    CHECK(loss().empty());
+}
