@@ -74,8 +74,10 @@ Cookie cookie_for_all(FormFacts const& facts, Blueprint const& cluster, std::str
     auto const& first = first_member(facts, cluster);
     bool const same =
         std::ranges::all_of(facts.nodes.nodes, [&](Node const& node) { return node.cookie == first.cookie; });
-    bool const settled =
-        same || !is_alone(first) || is_in_service(facts, cluster, first) || tried.contains("configure", first.name);
+    constexpr std::size_t k_erlang_cookie_size = 20; // of the weak one that Erlang makes by itself
+    bool const is_configured = tried.contains("configure", first.name) ||
+                               (facts.settings.contains(first.name) && first.cookie.size() > k_erlang_cookie_size);
+    bool const settled = same || !is_alone(first) || is_in_service(facts, cluster, first) || is_configured;
     return settled ? Cookie{first.name, first.cookie} : Cookie{procedure::k_new_cookie, new_cookie};
 }
 

@@ -321,3 +321,12 @@ TEST_CASE("a node that runs and does not answer is restarted only after a questi
     node.life.state = recover::Life::State::boots;
     CHECK(loss().empty());
 }
+
+TEST_CASE("the first node keeps the cookie that an earlier run gave it", "[members]")
+{
+    auto facts = fresh_hosts();
+    facts.settings[k_a] = membership::settings_text(k_blueprint, "4.2.1");
+    CHECK(planned(facts).front() == "configure rabbit@a");
+    facts.nodes.node(k_a).cookie = std::string(32, 'x');
+    CHECK(planned(facts).front() == "plugins rabbit@a");
+}
