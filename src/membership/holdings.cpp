@@ -24,7 +24,8 @@ constexpr std::size_t k_most_names = 5;
 constexpr auto* k_default_names =
     "{application:get_env(rabbit, default_user), application:get_env(rabbit, default_vhost)}.";
 
-// list_queues takes one vhost, and a second to start. Only the node of its leader knows the count of a quorum queue.
+// list_queues handles one vhost per call, and each call takes a second. The count of a quorum queue is known only to
+// the node of its leader.
 constexpr auto* k_count_messages = R"erl(
 Count = fun(Q) -> [{messages, N}] = rpc:call(amqqueue:qnode(Q), rabbit_amqqueue, info, [Q, [messages]], 20000), N end,
 try [] = lists:flatmap(fun(V) -> rabbit_amqqueue:list_down(V) end, rabbit_vhost:list_names()),
@@ -104,6 +105,8 @@ std::string to_text(Holdings const& holdings)
                                     !holdings.messages       ? "their messages"
                                     : holdings.messages == 0 ? "no messages"
                                                              : base::counted(*holdings.messages, "message")));
+    } else if (holdings.messages > 0U) { // definitions leave out exclusive queues
+        parts.push_back(base::counted(*holdings.messages, "message") + " in exclusive queues");
     }
     if (!holdings.users.empty()) {
         parts.push_back(listed(holdings.users, "user"));
@@ -130,12 +133,9 @@ Holdings ask_for_holdings(procedure::World const& world, std::string const& node
 {
     auto const definitions = query(world, node, {"rabbitmqctl", "export_definitions", "-"});
     auto holdings = holdings_of(definitions, query(world, node, recover::eval_command(k_default_names)));
-    holdings.messages = 0;
-    if (!holdings.queues.empty()) {
-        auto const answer = base::last_line(query(world, node, recover::eval_command(k_count_messages)));
-        auto const count = base::parse_integer(answer, 0, INT64_MAX);
-        holdings.messages = count ? base::Told<std::uint64_t>(*count) : std::nullopt;
-    }
+    auto const answer = base::last_line(query(world, node, recover::eval_command(k_count_messages)));
+    auto const count = base::parse_integer(answer, 0, INT64_MAX);
+    holdings.messages = count ? base::Told<std::uint64_t>(*count) : std::nullopt;
     return holdings;
 }
 

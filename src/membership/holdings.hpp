@@ -13,7 +13,7 @@ namespace rmqha::membership {
 /// What a node has besides what every new one has. It loses all of it when it joins a cluster.
 struct Holdings {
     std::vector<std::string> queues;
-    base::Told<std::uint64_t> messages; ///< in these; nothing when a queue did not report its own
+    base::Told<std::uint64_t> messages; ///< in these and in exclusive ones; nothing when a queue did not report its own
     std::vector<std::string> users;
     std::vector<std::string> vhosts;
     std::size_t exchanges = 0;

@@ -201,7 +201,7 @@ TEST_CASE("a node with a queue does not join unless that may go", "[own][once]")
     test::run_tool(nodes.name(), "2", {"rabbitmqctl", "list_queues", "--vhost", "/x"});
 }
 
-TEST_CASE("dissolve counts the messages of all vhosts and nodes, or none if a queue is down", "[own]")
+TEST_CASE("dissolve counts the messages of all vhosts and nodes, unless a queue is down", "[own]")
 {
     test::OwnCluster const own(test::server_under_test(), {"--nodes", "2"});
     test::LiveCluster cluster(own.name());

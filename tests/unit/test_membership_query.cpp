@@ -54,7 +54,7 @@ private:
             return R"({"disk_nodes": ["rabbit@a"], "running_nodes": ["rabbit@a"]})";
         }
         if (argv.at(1) == "export_definitions") {
-            json definitions;
+            auto definitions = json::object();
             for (int number = 0; number < vhosts; ++number) {
                 definitions["queues"].push_back({{"name", "orders"}, {"vhost", std::to_string(number)}});
             }
@@ -107,4 +107,13 @@ TEST_CASE("why a host cannot be reached does not repeat the name of its node", "
         }
     } host;
     CHECK(recover::look_at(host, test::k_a, {}, base::Stop()).unreached == "no route to host");
+}
+
+TEST_CASE("messages in exclusive queues are data, too", "[members]")
+{
+    SlowHost host;
+    host.vhosts = 0;
+    CHECK(membership::to_text(host.holdings()) == "7 messages in exclusive queues");
+    host.messages = "0\n";
+    CHECK(membership::to_text(host.holdings()).empty());
 }
