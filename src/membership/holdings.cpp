@@ -63,9 +63,10 @@ std::vector<std::string> names_in(json const& definitions, char const* kind, std
 {
     std::vector<std::string> names;
     for (auto const& one : list_in(definitions, kind)) {
-        auto name = one.value("name", "");
+        auto const name = one.value("name", "");
         if (!known.contains(name)) {
-            names.push_back(std::move(name));
+            auto const vhost = one.value("vhost", "/");
+            names.push_back(vhost == "/" ? name : fmt::format("{} in vhost {}", name, vhost));
         }
     }
     return names;

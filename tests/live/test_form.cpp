@@ -196,7 +196,7 @@ TEST_CASE("a node with a queue does not join unless that may go", "[own][once]")
     Words const reach{"--context", nodes.name()};
     auto const refused = report_of(reach, {"cluster", "form", nodes.file().string()}, 1);
     CHECK(refused.at("problem").at("node") == "rabbit2@localhost");
-    CHECK_THAT(refused.at("problem").at("reason").get<std::string>(), Contains("1 queue (orders)"));
+    CHECK_THAT(refused.at("problem").at("reason").get<std::string>(), Contains("1 queue (orders in vhost /x)"));
     CHECK(refused.at("steps").empty());
     test::run_tool(nodes.name(), "2", {"rabbitmqctl", "list_queues", "--vhost", "/x"});
 }

@@ -203,7 +203,7 @@ TEST_CASE("holdings are what a new node does not have", "[members]")
             "parameters":[{"name":"s"}],"exchanges":[{"name":"events"}]})",
         k_defaults);
     CHECK(membership::to_text(used) ==
-          "2 queues (a, b) with their messages, 1 user (ann), 1 vhost (prod), 1 exchange, 2 "
+          "2 queues (a, b in vhost prod) with their messages, 1 user (ann), 1 vhost (prod), 1 exchange, 2 "
           "policies and parameters");
     CHECK_THROWS_AS(membership::holdings_of("no JSON", k_defaults), base::Error);
 }
