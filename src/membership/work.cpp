@@ -32,7 +32,7 @@ case whereis(Name) /= undefined andalso ra:members([{Name, N} || N <- nodes()]) 
 
 std::optional<procedure::Stuck> MemberWork::take(Step const& step)
 {
-    procedure::run_commands(step.commands, m_world, m_never);
+    procedure::run_commands(step.commands, m_world, step.code == "grow" ? m_world.stop : m_never);
     return std::nullopt;
 }
 

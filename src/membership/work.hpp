@@ -9,7 +9,8 @@
 
 namespace rmqha::membership {
 
-/// Steps of members are short, and half of one is worse than none: an interruption waits until they have ended.
+/// Steps of members are short, and half of one is worse than none: an interruption waits until they have ended. The
+/// exception is "grow", which can take minutes, and which the next run continues.
 class MemberWork : public procedure::Work {
 public:
     explicit MemberWork(procedure::World const& world) : m_world(world), m_lookout(world) {}

@@ -1,5 +1,6 @@
 #include "base/stop.hpp"
 #include "membership/forming.hpp"
+#include "membership/work.hpp"
 #include "recover/look.hpp"
 #include "support/catch.hpp"
 #include "support/error_of.hpp"
@@ -116,4 +117,26 @@ TEST_CASE("messages in exclusive queues are data, too", "[members]")
     CHECK(membership::to_text(host.holdings()) == "7 messages in exclusive queues");
     host.messages = "0\n";
     CHECK(membership::to_text(host.holdings()).empty());
+}
+
+TEST_CASE("an interruption ends the growing of queues, but not a join", "[members]")
+{
+    struct : test::FakeRunner {
+        base::Finished run(std::string const& /*node*/, runner::Job const& /*job*/, base::Stop const& stop) override
+        {
+            stop.throw_if_requested();
+            return {};
+        }
+    } host;
+    test::ManualClock clock;
+    base::Stop stop;
+    stop.request();
+    procedure::World const world{.runner = host, .clock = clock, .stop = stop, .deadline = clock.now() + 1h};
+    membership::Joining work(test::k_b, test::k_a, {}, world);
+    procedure::Step step;
+    step.commands = {{test::k_b, std::vector<std::string>{"true"}}};
+    step.code = "join";
+    CHECK_NOTHROW(work.take(step));
+    step.code = "grow";
+    CHECK_THROWS_AS(work.take(step), base::Interrupted);
 }
