@@ -79,8 +79,10 @@ std::string saving(Facts const& facts, Wanted const& wanted, Side const& side, S
                                     base::shell_word(queues[i].name)));
     }
     return fmt::format("Clients have used the new cluster of {}: {} there may hold messages that exist nowhere else. "
-                       "Keep clients out of that cluster, and save the messages:{}{}\nGo on only when all "
-                       "are saved; rmqha queue load puts them back later.\n",
+                       "Keep clients out of that cluster, and save the messages:{}{}\nThat cluster may lack your "
+                       "user. If the login is refused, create it there with rabbitmqctl add_user, set_user_tags and "
+                       "set_permissions.\nGo on only when all messages are saved. After the recovery, declare any "
+                       "missing queues, and put the messages back: rmqha queue load FILE\n",
                        fmt::join(names_in(side), ", "), base::counted(queues.size(), "queue"),
                        orchestrator::shown(lines), queues.size() > k_most_saved ? "\n  and so on" : "");
 }

@@ -477,6 +477,7 @@ TEST_CASE("with a member away, the queues of an emptied node are saved before it
     auto const advice = advice_of(facts, {.node = GENERATE(std::string(), k_a), .node_options = {{k_a, "--node a"}}});
     REQUIRE_THAT(advice, Contains("Stop rabbit@a.") && Contains("--lost rabbit@a rabbit@c"));
     CHECK(advice.find("rmqha queue dump --node a --vhost /") < advice.find("Stop rabbit@a."));
+    CHECK_THAT(advice, Contains("rabbitmqctl add_user") && Contains("rmqha queue load FILE"));
 }
 
 TEST_CASE("--lost warns of the messages on a node that serves apart from the survivors", "[recover]")
