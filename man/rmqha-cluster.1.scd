@@ -343,7 +343,8 @@ _FILE_
 Dissolves a cluster and deletes all its data: queues, messages, users and everything else. It lists them and asks
 first. The nodes leave one at a time, the first node last, so that a working cluster remains if you interrupt the
 command. Each node is then stopped, and its data, its Erlang cookie and the settings written by *form* are removed. If
-you start it again, it is a new node.
+you start it again, it is a new node. Copies that *rmqha failover recover* has left next to a data directory are kept, and may hold
+messages. Their names end in a timestamp; delete them yourself.
 
 _FILE_
 	The same file as for *form* (default: the cluster of the context).
