@@ -1,4 +1,6 @@
-"""`failover recover --lost` on RabbitMQ 3, where Mnesia and mirrors have dangers of their own."""
+"""`failover recover --lost` on hosts that lose power. On RabbitMQ 3, Mnesia and mirrors have dangers of their own."""
+import re
+
 from lab.wait import wait_until
 
 
@@ -41,3 +43,22 @@ def test_given_up_nodes_that_rejoin_by_themselves_are_emptied(site):
     assert survivor.run("rabbitmqctl eval '[begin {ok, #{cluster := C}, _} = ra:member_overview({rabbit_stream_coordinator, N}), "
                         "maps:size(C) end || N <- [node() | nodes()]].'").strip() == "[3,3,3]"
     site.expect_messages("rabbit1", {"events": 50})
+
+
+def test_the_advice_for_an_emptied_node_beside_a_dead_host_keeps_the_messages(site):
+    _, emptied, dead = site.three_nodes("4.2")
+    site.declare("rabbit1", "jobs", "quorum")
+    site.publish("rabbit1", "jobs", 50)
+    emptied.run("systemctl stop rabbitmq-server; rm -r /var/lib/rabbitmq/mnesia")
+    dead.power_off()
+
+    refused = site.rmqha("failover recover rabbit2 --yes --deadline 5m", exits=1)
+    assert "Bring back rabbit@rabbit3 first" in refused.flat
+    emptied.run("test ! -e /var/lib/rabbitmq/mnesia")  # it was not started
+
+    give_up, bring_back = re.search(r"nodes: rmqha (.*) Then bring them back empty: rmqha (.*--cluster)", refused.flat).groups()
+    site.rmqha(f"{give_up} --yes --deadline 20m")
+    dead.boot()
+    site.rmqha(f"{bring_back} --yes --deadline 20m")
+    wait_until("all nodes run", lambda: site.running_nodes("rabbit1") == 3)
+    site.expect_messages("rabbit2", {"jobs": 50})
