@@ -494,7 +494,8 @@ possible steps:
 	The node that you named is in maintenance: it is revived, and accepts clients again.
 
 *cookie*
-	The node's Erlang cookie differs: it is replaced by that of the other nodes.
+	The node's Erlang cookie differs: it is replaced by that of the other nodes. If the node runs as a separate cluster,
+	the others forget it first, and *replace* follows. Save its queues beforehand with *rmqha queue dump*.
 
 *replace*
 	The cluster has removed the node, or the node's database is corrupt. The cluster forgets the node, its data

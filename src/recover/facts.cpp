@@ -57,6 +57,11 @@ bool Facts::is_seen_running(std::string const& name) const
     return std::ranges::any_of(serving(name), [&](Node const* peer) { return contains(peer->running, name); });
 }
 
+bool Facts::serves_alone(std::string const& name) const
+{
+    return node(name).serves && node(name).members.size() == 1 && !is_seen_running(name);
+}
+
 std::string Facts::missing(std::vector<std::string> const& names) const
 {
     auto const found = std::ranges::find_if(

@@ -86,6 +86,8 @@ struct Facts {
     std::vector<Node const*> serving(std::string const& but = {}) const;
     /// Whether a node that serves lists this one as running.
     bool is_seen_running(std::string const& name) const;
+    /// Whether this node serves as a cluster of its own, and no other node sees it running.
+    bool serves_alone(std::string const& name) const;
     /// The first of these names that no node here has; empty: there is none.
     std::string missing(std::vector<std::string> const& names) const;
 };

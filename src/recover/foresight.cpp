@@ -17,6 +17,14 @@ void add(std::vector<std::string>& names, std::string const& name)
     }
 }
 
+void forget(Facts& facts, std::string const& name)
+{
+    for (auto& peer : facts.nodes) {
+        std::erase(peer.members, name);
+        std::erase(peer.running, name);
+    }
+}
+
 void serve_alone(Node& node)
 {
     node.queues.reset();
@@ -114,16 +122,17 @@ void expect(Facts& facts, Step const& step)
     auto& node = facts.node(step.node);
     if (step.code == "cookie") {
         node.cookie = cookie_model(facts)->cookie;
+        if (facts.serves_alone(node.name)) {
+            forget(facts, node.name);
+            node.has_data = true;
+        }
         if (step.commands.front().what == decltype(Command::what)(runner::Act::stop)) {
             node.process = ProcessState::stopped;
             node.serves = false;
             node.life = {};
         }
     } else if (step.code == "replace") {
-        for (auto& peer : facts.nodes) {
-            std::erase(peer.members, node.name);
-            std::erase(peer.running, node.name);
-        }
+        forget(facts, node.name);
         serve_alone(node);
     } else if (step.code == "revive") {
         for (auto& peer : facts.nodes) {

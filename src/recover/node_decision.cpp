@@ -166,6 +166,22 @@ Decision replace(Facts const& facts, Node const& node, Tried const& tried, std::
     return step;
 }
 
+/// The cookie step for a node that serves as a separate cluster. The others forget it first: with their cookie, their
+/// leaders would reach it and overwrite some of its data, which leaves a member with a mix of both clusters.
+Decision cookie_for_separate(Facts const& facts, Node const& node, Step step)
+{
+    auto const& peer = *peers_of(facts, node).front();
+    if (contains(peer.members, node.name)) {
+        if (auto const stuck = waits_for_member(facts, peer, node, "runs as a separate cluster")) {
+            return *stuck;
+        }
+        step.commands.insert(step.commands.begin() + 1, // after the stop
+                             {peer.name, Words{"rabbitmqctl", "forget_cluster_node", node.name}});
+    }
+    step.loss += ", and then " + loss_by_joining(node, peer);
+    return step;
+}
+
 /// It runs as a cluster of its own: it was reset, or replaced where nodes do not find each other by themselves.
 Decision join(Facts const& facts, Node const& node, Node const& peer, Tried const& tried)
 {
@@ -343,16 +359,9 @@ Decision step_to_join(Facts const& facts, Node const& node, Node const& peer, Tr
         .reason = counted_in && contains(node.members, peer.name)
                       ? "came back empty, and its metadata store differs from the cluster's"
                       : "runs as a separate cluster",
-        .loss = tried.emptied.contains(node.name)
-                    ? std::string() // it has begun a moment ago
-                    : fmt::format("the data of {} as a separate cluster: queues, messages, users, policies", node.name),
+        .loss = tried.emptied.contains(node.name) ? std::string() // it has begun a moment ago
+                                                  : loss_by_joining(node, peer),
         .commands = {{node.name, Words{"rabbitmqctl", "stop_app"}}}};
-    auto queues = node.queues.known();
-    std::erase_if(queues, [&peer](ReplicaGroup const& queue) { return queue.on(peer.name) != nullptr; });
-    if (!queues.empty() && !step.loss.empty()) {
-        step.loss += fmt::format("; it has {}{}", label_of(queues.front()),
-                                 queues.size() > 1 ? fmt::format(" and {} more", queues.size() - 1) : "");
-    }
     if (node.members.size() > 1 &&
         !contains(node.members, peer.name)) { // so that the others of its cluster keep their majority
         step.commands.push_back({node.name, Words{"rabbitmqctl", "reset"}});
@@ -393,7 +402,10 @@ Decision step_for_node(Facts const& facts, std::string const& name, Tried const&
                          "A pod gets its cookie from a Secret. Give it the same one as the others, and restart it:",
                          {{name, Act::stop}}};
         }
-        return tried.contains(step->code, name) ? Decision{no_help(node, step->reason)} : Decision{*step};
+        if (tried.contains(step->code, name)) {
+            return no_help(node, step->reason);
+        }
+        return facts.serves_alone(name) ? cookie_for_separate(facts, node, *step) : *step;
     }
     return node.serves ? among_peers(facts, node, tried) : step_for_process(facts, node, tried);
 }

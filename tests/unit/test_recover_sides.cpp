@@ -480,6 +480,37 @@ TEST_CASE("with a member away, the queues of an emptied node are saved before it
     CHECK_THAT(advice, Contains("rabbitmqctl add_user") && Contains("rmqha queue load FILE"));
 }
 
+TEST_CASE("a separate node is forgotten before it gets the cluster's cookie, and its queues are named", "[recover]")
+{
+    auto facts = test::well_cluster();
+    test::kill(facts, k_c);
+    for (auto& node : facts.nodes) {
+        node.cluster_id = "old";
+        node.data_age = 24h;
+        node.queues = facts.census->groups;
+    }
+    auto& emptied = facts.node(k_c) = facts.node(k_b);
+    emptied.name = k_c;
+    emptied.cookie = "new";
+    emptied.cluster_id = "new";
+    emptied.data_age = 1min;
+    emptied.members = emptied.running = {k_c};
+    emptied.queues = std::vector{test::group_on(recover::ReplicaGroup::Kind::quorum, {k_c})};
+    auto const decisions = recover::foreseen_steps(facts, {.node = k_c, .rebalance = false}, {});
+    using Words = std::vector<std::string>;
+    Words codes;
+    for (auto const& decision : decisions) {
+        if (auto const* const step = std::get_if<recover::Step>(&decision)) {
+            codes.push_back(step->code);
+        }
+    }
+    REQUIRE(codes == Words{"cookie", "replace", "join", "grow"});
+    CHECK(std::holds_alternative<recover::Done>(decisions.back()));
+    auto const& cookie = std::get<recover::Step>(decisions.front());
+    CHECK_THAT(cookie.loss, Contains("the data of rabbit@c as a separate cluster") && Contains("it has queue \"q\""));
+    CHECK(std::get<Words>(cookie.commands.at(1).what) == Words{"rabbitmqctl", "forget_cluster_node", k_c});
+}
+
 TEST_CASE("--lost warns of the messages on a node that serves apart from the survivors", "[recover]")
 {
     auto facts = test::well_cluster();

@@ -141,6 +141,26 @@ def test_hosts_that_never_ran_rabbitmq_become_a_secure_cluster(site):
     assert "1 difference" in site.rmqha("cluster status prod.toml", exits=1)
 
 
+def test_a_reinstalled_node_loses_its_new_messages_only_after_a_warning(site, version):
+    reinstalled, *_ = site.three_nodes(version)
+    site.declare("rabbit2", "jobs", "quorum")
+    site.publish("rabbit2", "jobs", 50)
+    reinstalled.run("systemctl stop rabbitmq-server; rm -r /var/lib/rabbitmq/mnesia /var/lib/rabbitmq/.erlang.cookie\n"
+                    "sed -i /^cluster_formation/d /etc/rabbitmq/rabbitmq.conf")
+    reinstalled.start_and_wait()
+    site.declare("rabbit1", "jobs", "quorum")
+    site.publish("rabbit1", "jobs", 9)
+
+    planned = site.rmqha.json("failover recover rabbit1 --dry-run")["steps"]
+    assert 'it has queue "jobs"' in planned[0]["loss"]
+    site.rmqha("failover recover rabbit1", exits=64)
+    assert reinstalled.lengths() == {"jobs": 9}
+
+    taken = site.rmqha.json("failover recover rabbit1 --yes --deadline 20m")["steps"]
+    assert [step["step"] for step in taken] == [step["step"] for step in planned]
+    site.expect_messages("rabbit1", {"jobs": 50})
+
+
 def test_restart_fails_while_a_link_stays_down(site):
     first, *_ = site.three_nodes("4.2", plugins=["rabbitmq_shovel", "rabbitmq_shovel_management"])
     for queue in ("from", "to"):
