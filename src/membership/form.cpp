@@ -124,6 +124,11 @@ std::optional<Step> settings_step(FormFacts const& facts, Blueprint const& clust
     if (node.process != ProcessState::stopped) {
         step.commands.push_back({node.name, Act::stop}); // its tools need the cookie that it was started with
     }
+    if (auto const& first = first_member(facts, cluster); // see recover::step_for_node()
+        first.name != node.name && first.serves && contains(first.members, node.name) &&
+        (node.is_blank() || facts.nodes.serves_alone(node.name))) {
+        step.commands.push_back({first.name, Words{"rabbitmqctl", "forget_cluster_node", node.name}});
+    }
     if (other_cookie) {
         recover::add_cookie(step.commands, node, cookie.of, cookie.text);
     }
@@ -278,6 +283,11 @@ Decision prepare_step(FormFacts const& facts, Blueprint const& cluster, std::str
         if (contains(first.gave_up, node.name) && !contains(first.members, node.name) && !is_alone(node)) {
             return Stuck{node.name, "it was given up, and still has its old data",
                          "To bring it back empty: rmqha failover recover --cluster"};
+        }
+        auto const may_count_it = [&](Node const& other) { return other.has_data && facts.settings.contains(other.name); };
+        if (node.is_wiped() && !first.serves && std::ranges::any_of(facts.nodes.nodes, may_count_it)) {
+            return Stuck{node.name, "it has no data, and the nodes that have are down",
+                         "Bring them back first: rmqha failover recover --cluster"};
         }
         // Erlang makes a cookie when there is none. That first boot must end before the node is stopped again.
         bool const started = tried.contains("start", node.name);

@@ -32,7 +32,8 @@ Names first_to_start(Facts const& facts, bool mnesia)
 {
     Names names;
     for (auto const& node : facts.nodes) {
-        if (!mnesia || (node.outlived_by && outliving(facts, node).empty() && !is_outside(facts, node))) {
+        if (mnesia ? node.outlived_by && outliving(facts, node).empty() && !is_outside(facts, node)
+                   : !node.is_wiped() || std::ranges::all_of(facts.nodes, &Node::is_wiped)) {
             names.push_back(node.name);
         }
     }
@@ -269,7 +270,7 @@ Decision step_for_dead_cluster(Facts const& facts, Wanted const& wanted, Tried c
         }
     }
     // With Mnesia each of those that stopped last is needed, with Khepri a majority of all.
-    if (stuck.size() >= (mnesia ? 1 : facts.nodes.size() - facts.nodes.size() / 2)) {
+    if (stuck.size() >= (mnesia ? 1 : first.size() - facts.nodes.size() / 2) && !stuck.empty()) {
         return mnesia ? without_the_last(facts, wanted, tried, stuck.front())
                       : Decision{without_majority(facts, stuck)};
     }

@@ -121,19 +121,22 @@ void expect(Facts& facts, Step const& step)
 {
     auto& node = facts.node(step.node);
     if (step.code == "cookie") {
+        bool const was_blank = node.is_blank();
         node.cookie = cookie_model(facts)->cookie;
-        if (facts.serves_alone(node.name)) {
-            forget(facts, node.name);
-            node.has_data = true;
-        }
         if (step.commands.front().what == decltype(Command::what)(runner::Act::stop)) {
             node.process = ProcessState::stopped;
+            node.has_data = !was_blank;
             node.serves = false;
             node.life = {};
         }
     } else if (step.code == "replace") {
         forget(facts, node.name);
         serve_alone(node);
+        for (auto const& command : step.commands) {
+            node.cookie = command.cookie_of.empty() ? node.cookie : command.input;
+        }
+    } else if (step.code == "forget") {
+        forget(facts, node.name);
     } else if (step.code == "revive") {
         for (auto& peer : facts.nodes) {
             if (peer.drained) {

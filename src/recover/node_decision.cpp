@@ -112,6 +112,20 @@ Stuck replace_pod_by_hand(Node const& node, std::string const& why)
                         lines.empty() ? "" : "\n  ", fmt::join(lines, "\n  "))};
 }
 
+/// Comes before the pod gets an empty volume.
+Step forget_pod(Node const& node, Node const& peer, std::string const& why)
+{
+    Step step{.code = "forget",
+              .node = node.name,
+              .reason = why,
+              .loss = fmt::format("the data of {}, which then needs an empty volume", node.name),
+              .commands = {{peer.name, Words{"rabbitmqctl", "forget_cluster_node", node.name}}}};
+    if (node.serves) {
+        step.commands.insert(step.commands.begin(), {node.name, Words{"rabbitmqctl", "stop_app"}});
+    }
+    return step;
+}
+
 /// Its data is of no use: a new member begins in its place. The folder is kept, so that what only it had can be saved.
 Decision replace(Facts const& facts, Node const& node, Tried const& tried, std::string const& why)
 {
@@ -143,42 +157,39 @@ Decision replace(Facts const& facts, Node const& node, Tried const& tried, std::
         return *stuck;
     }
     if (node.places.platform == runner::Platform::kubernetes) {
-        return replace_pod_by_hand(node, why);
+        return contains(peer.members, node.name) ? Decision{forget_pod(node, peer, why)}
+                                                 : replace_pod_by_hand(node, why);
     }
-    auto const aside = fmt::format("{}.{}", node.places.data, facts.stamp);
-    auto const lost = alone ? fmt::format("all data of {}: queues, messages, users, policies", node.name)
-                            : fmt::format("queues whose only replica is on {}, and their messages", node.name);
-    Step step{.code = "replace",
-              .node = node.name,
-              .reason = why,
-              .loss = fmt::format("{}; its data is kept in {}", lost, aside),
-              .commands = {{node.name, Act::stop}}};
+    auto const& data = node.places.data;
+    Step step{.code = "replace", .node = node.name, .reason = why, .loss = {}, .commands = {{node.name, Act::stop}}};
+    if (node.is_wiped()) {
+        step.loss = fmt::format("the old data of {}; if its volume is only unmounted, mount it instead", node.name);
+    } else {
+        auto const lost = facts.serves_alone(node.name) ? loss_by_joining(node, peer)
+                          : alone ? fmt::format("all data of {}: queues, messages, users, policies", node.name)
+                                  : fmt::format("queues whose only replica is on {}, and their messages", node.name);
+        step.loss = fmt::format("{}; its data is kept in {}.{}", lost, data, facts.stamp);
+    }
     if (contains(peer.members, node.name)) {
-        // Not before it is sure that the node can begin anew: its data is there, and may be moved.
-        auto const& data = node.places.data;
-        step.commands.push_back({.node = node.name, .what = Words{"test", "-d", data}, .offline = true});
-        step.commands.push_back(
-            {.node = node.name, .what = Words{"test", "-w", data.substr(0, data.rfind('/') + 1)}, .offline = true});
+        if (!node.is_wiped()) { // not before it is sure that the node can begin anew: its data may be moved
+            step.commands.push_back({.node = node.name, .what = Words{"test", "-d", data}, .offline = true});
+            step.commands.push_back(
+                {.node = node.name, .what = Words{"test", "-w", data.substr(0, data.rfind('/') + 1)}, .offline = true});
+        }
         step.commands.push_back({peer.name, Words{"rabbitmqctl", "forget_cluster_node", node.name}});
     }
-    step.commands.push_back(move_data_aside(node, facts.stamp));
-    step.commands.push_back({node.name, Act::start});
-    return step;
-}
-
-/// The cookie step for a node that serves as a separate cluster. The others forget it first: with their cookie, their
-/// leaders would reach it and overwrite some of its data, which leaves a member with a mix of both clusters.
-Decision cookie_for_separate(Facts const& facts, Node const& node, Step step)
-{
-    auto const& peer = *peers_of(facts, node).front();
-    if (contains(peer.members, node.name)) {
-        if (auto const stuck = waits_for_member(facts, peer, node, "runs as a separate cluster")) {
-            return *stuck;
-        }
-        step.commands.insert(step.commands.begin() + 1, // after the stop
-                             {peer.name, Words{"rabbitmqctl", "forget_cluster_node", node.name}});
+    if (!node.is_wiped()) {
+        step.commands.push_back(move_data_aside(node, facts.stamp));
     }
-    step.loss += ", and then " + loss_by_joining(node, peer);
+    // Only now: with their cookie, the others' leaders would reach it, and mix the data of both clusters.
+    if (!node.cookie.empty() && !peer.cookie.empty() && node.cookie != peer.cookie) {
+        auto const first = step.commands.size();
+        add_cookie(step.commands, node, peer.name, peer.cookie);
+        for (auto i = first; i < step.commands.size(); ++i) {
+            step.commands[i].offline = true;
+        }
+    }
+    step.commands.push_back({node.name, Act::start});
     return step;
 }
 
@@ -395,6 +406,13 @@ Decision step_for_node(Facts const& facts, std::string const& name, Tried const&
                     .loss = {},
                     .commands = {{name, Act::resume}}};
     }
+    // An empty node must not boot while the cluster counts it. Khepri's leader draws it in, and it then unregisters the
+    // whole cluster's projections. Before RabbitMQ 4.2.7, the other nodes take their vhosts for deleted, and erase them.
+    auto const peers = peers_of(facts, node);
+    if (node.is_blank() && (node.is_wiped() || cookie_step(facts, node)) && !peers.empty() &&
+        contains(peers.front()->members, name) && node.places.platform != runner::Platform::kubernetes) {
+        return replace(facts, node, tried, "has no data in " + node.places.data);
+    }
     if (auto const step = cookie_step(facts, node)) {
         if (node.places.platform == runner::Platform::kubernetes) {
             return Stuck{name,
@@ -405,7 +423,8 @@ Decision step_for_node(Facts const& facts, std::string const& name, Tried const&
         if (tried.contains(step->code, name)) {
             return no_help(node, step->reason);
         }
-        return facts.serves_alone(name) ? cookie_for_separate(facts, node, *step) : *step;
+        return facts.serves_alone(name) ? replace(facts, node, tried, "runs as a separate cluster, with another cookie")
+                                        : *step;
     }
     return node.serves ? among_peers(facts, node, tried) : step_for_process(facts, node, tried);
 }

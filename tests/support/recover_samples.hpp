@@ -56,6 +56,7 @@ inline void kill(recover::Facts& facts, std::string const& name)
     auto& node = facts.node(name);
     node.process = runner::ProcessState::stopped;
     node.serves = false;
+    node.has_data = true;
     node.running.clear();
     for (auto& other : facts.nodes) {
         std::erase(other.running, name);
@@ -63,6 +64,16 @@ inline void kill(recover::Facts& facts, std::string const& name)
             other.outlived_by = other.running;
         }
     }
+}
+
+/// Its process and its data directory are gone.
+inline void wipe(recover::Facts& facts, std::string const& name)
+{
+    kill(facts, name);
+    auto& node = facts.node(name);
+    node.has_data = false;
+    node.members.clear();
+    node.outlived_by.reset();
 }
 
 /// It failed to boot, for that reason.

@@ -330,3 +330,16 @@ TEST_CASE("the first node keeps the cookie that an earlier run gave it", "[membe
     facts.nodes.node(k_a).cookie = std::string(32, 'x');
     CHECK(planned(facts).front() == "plugins rabbit@a");
 }
+
+TEST_CASE("form starts no empty node that the cluster counts", "[members]")
+{
+    auto facts = formed();
+    wipe(facts.nodes, k_a);
+    CHECK(planned(facts).front() == "replace rabbit@a");
+    facts.settings.erase(k_a);
+    auto const step = std::get<Step>(membership::foreseen_steps(facts, k_blueprint, {}).front());
+    CHECK(std::get<Lines>(step.commands.front().what) == Lines{"rabbitmqctl", "forget_cluster_node", k_a});
+    kill(facts.nodes, k_b);
+    kill(facts.nodes, k_c);
+    CHECK_THAT(planned(facts).front(), Contains("stuck rabbit@a: it has no data"));
+}

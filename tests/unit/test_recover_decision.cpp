@@ -647,3 +647,21 @@ TEST_CASE("a member that is lost keeps no recovery from its end, and is then to 
     }
     decided<Done>(facts, wanted);
 }
+
+TEST_CASE("the cluster forgets a node without data before it starts, after a question", "[recover]")
+{
+    auto facts = well_cluster();
+    wipe(facts, k_a);
+    auto const step = decided<Step>(facts, k_cluster);
+    CHECK_THAT(step.loss, Catch::Contains("only unmounted"));
+    REQUIRE(step.commands.size() == 3);
+    CHECK(words(step.commands[1]) == Codes{"rabbitmqctl", "forget_cluster_node", k_a});
+
+    for (auto const* const peer : {k_b, k_c}) { // with Khepri
+        kill(facts, peer);
+        facts.node(peer).outlived_by.reset();
+    }
+    auto steps = foreseen(facts, k_cluster);
+    steps.resize(3);
+    CHECK(steps == Codes{"start rabbit@b", "start rabbit@c", "replace rabbit@a"});
+}

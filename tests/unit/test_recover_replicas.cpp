@@ -289,6 +289,8 @@ TEST_CASE("no command is run in a pod after it was stopped", "[recover]")
     auto& node = facts.node(k_b);
     node.crash_loop = true;
     node.container->discard_data = {"kubectl delete pvc data-b"};
+    CHECK(plan_for(facts, {.node = k_b}) == StepNames{"forget rabbit@b", "stuck rabbit@b"});
+    facts.node(k_a).members = facts.node(k_c).members = {k_a, k_c};
     CHECK_THAT(next_is<recover::Stuck>(facts, {.node = k_b}).remedy, Contains("kubectl delete pvc data-b"));
     node.cookie = "other";
     CHECK_THAT(next_is<recover::Stuck>(facts, {.node = k_b}).remedy, Contains("Secret"));

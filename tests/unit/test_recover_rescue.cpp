@@ -26,6 +26,7 @@ recover::Facts lone_survivor()
     for (auto const* const name : {k_b, k_c}) {
         kill(facts, name);
         facts.node(name).unreached = "no route to host";
+        facts.node(name).has_data = false;
     }
     facts.census->groups = {
         group_on(GroupKind::metadata, {k_a, k_b, k_c}), group_on(GroupKind::coordinator, {k_a, k_b, k_c}),
@@ -177,8 +178,7 @@ TEST_CASE("a node that has lost its data is no survivor", "[recover]")
     emptied.outlived_by.reset();
     SECTION("it is not started")
     {
-        kill(facts, k_a);
-        emptied.members.clear();
+        wipe(facts, k_a);
         for (auto const& options : {k_two_lost, recover::RescueOptions{.lost = {k_c}}}) {
             auto const stuck = rescue_does<recover::Stuck>(facts, options);
             CHECK(stuck.node == k_a);
@@ -190,8 +190,7 @@ TEST_CASE("a node that has lost its data is no survivor", "[recover]")
     }
     SECTION("unless this run has replaced it")
     {
-        kill(facts, k_a);
-        emptied.members.clear();
+        wipe(facts, k_a);
         recover::Tried tried;
         tried.add("replace", k_a, {});
         CHECK(rescue_does<recover::Step>(facts, {.lost = {k_c}}, tried).node == k_b);

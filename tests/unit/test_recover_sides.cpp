@@ -67,8 +67,7 @@ recover::Facts one_wiped_and_one_away()
 {
     auto facts = test::well_cluster();
     for (auto const* const name : {k_a, k_c}) {
-        test::kill(facts, name);
-        facts.node(name).members.clear();
+        test::wipe(facts, name);
     }
     std::ranges::for_each(facts.nodes, [](auto& one) { one.outlived_by.reset(); });
     facts.node(k_b).feature_flags["khepri_db"] = true;
@@ -441,7 +440,7 @@ TEST_CASE("an empty node is not started while the cluster lacks another member f
     boot_empty(facts.node(k_a));
     CHECK_THAT(advice_of(facts, wanted), Contains("Bring back rabbit@c first") && Contains("Stop rabbit@a."));
     facts.node(k_b).running.emplace_back(k_c); // only the login fails there
-    CHECK(std::get<recover::Step>(recover::next_step(facts, wanted, {})).code == "cookie");
+    CHECK(std::get<recover::Step>(recover::next_step(facts, wanted, {})).code == "replace");
 }
 
 TEST_CASE("a stopped member counts for the majority only if this run starts it", "[recover]")
@@ -504,11 +503,12 @@ TEST_CASE("a separate node is forgotten before it gets the cluster's cookie, and
             codes.push_back(step->code);
         }
     }
-    REQUIRE(codes == Words{"cookie", "replace", "join", "grow"});
+    REQUIRE(codes == Words{"replace", "join", "grow"});
     CHECK(std::holds_alternative<recover::Done>(decisions.back()));
-    auto const& cookie = std::get<recover::Step>(decisions.front());
-    CHECK_THAT(cookie.loss, Contains("the data of rabbit@c as a separate cluster") && Contains("it has queue \"q\""));
-    CHECK(std::get<Words>(cookie.commands.at(1).what) == Words{"rabbitmqctl", "forget_cluster_node", k_c});
+    auto const& step = std::get<recover::Step>(decisions.front());
+    CHECK_THAT(step.loss, Contains("the data of rabbit@c as a separate cluster") && Contains("it has queue \"q\""));
+    CHECK(std::get<Words>(step.commands.at(3).what) == Words{"rabbitmqctl", "forget_cluster_node", k_c});
+    CHECK(step.commands.at(7).cookie_of == k_a);
 }
 
 TEST_CASE("--lost warns of the messages on a node that serves apart from the survivors", "[recover]")
