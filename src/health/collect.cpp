@@ -60,13 +60,9 @@ void ask_figures(NodeAnswers& answers, CollectOptions const& options, Questions&
     });
 }
 
-void ask_node(NodeAnswers& answers, NodeChecks& checks, CollectOptions const& options, Questions& questions)
+void ask_node(NodeAnswers& answers, CollectOptions const& options, Questions& questions)
 {
     auto const& node = answers.node;
-    if (options.cluster && options.queues) {
-        questions.ask(node, path::k_quorum_critical, checks.critical.emplace(), management::read_queue_check);
-        questions.ask(node, path::k_without_leader, checks.without_leader.emplace(), management::read_queue_check);
-    }
     questions.ask(node, path::k_whoami, [&answers](http::Result const& result) {
         answers.management_took = took(result);
         if (auto const* response = std::get_if<http::Response>(&result)) {
@@ -312,7 +308,7 @@ Answers collect(CollectOptions options, http::Transport& transport, base::Stop c
     for (std::size_t i = 0; i < answers.nodes.size(); ++i) {
         auto& node = answers.nodes[i];
         logins.push_back(std::async(std::launch::async, options.log_in, std::cref(node.node), until));
-        ask_node(node, checks[i], options, questions);
+        ask_node(node, options, questions);
     }
     auto const logins_end = std::min(half_way_to(until), std::chrono::steady_clock::now() + std::chrono::seconds(1));
     for (std::size_t i = 0; options.counts_clients && i < logins.size(); ++i) {
@@ -329,7 +325,11 @@ Answers collect(CollectOptions options, http::Transport& transport, base::Stop c
             more.ask(node.node, figures_and_depths(options),
                      [&node](http::Result const& result) { node.depths = management::read_queue_depths(result); });
         }
-        answers.nodes[i].streams_need_it = is_coordinator_critical(checks[i]);
+        if (auto const& node = answers.nodes[i]; options.cluster && options.queues && may_run_checks(answers, node)) {
+            more.ask(node.node, path::k_quorum_critical, checks[i].critical.emplace(), management::read_queue_check);
+            more.ask(node.node, path::k_without_leader, checks[i].without_leader.emplace(),
+                     management::read_queue_check);
+        }
         if (!options.traffic && needs_all_metrics(answers.nodes[i])) {
             ask_all_metrics(answers.nodes[i], more);
         }
@@ -337,6 +337,9 @@ Answers collect(CollectOptions options, http::Transport& transport, base::Stop c
     discard_if_tunnel_failed(answers);
     if (!more.empty() && !answers.tunnel_failure) {
         answers.received += more.perform(transport, half_way_to(options.deadline), stop);
+    }
+    for (std::size_t i = 0; i < answers.nodes.size(); ++i) {
+        answers.nodes[i].streams_need_it = is_coordinator_critical(checks[i]);
     }
     if (!options.cluster) {
         answers.cluster.flags = Problem{Problem::Kind::silent, "not asked"};

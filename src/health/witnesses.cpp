@@ -206,6 +206,19 @@ Doubts doubts_about(std::vector<Queue>& queues, Checks const& checks, RaftMetric
 
 } // namespace
 
+bool may_run_checks(Answers const& answers, NodeAnswers const& node)
+{
+    auto const names = names_of(answers, members_told(answers));
+    auto const is_down = [&](std::string const& name) {
+        auto const place = static_cast<std::size_t>(std::ranges::find(names, name) - names.begin());
+        return place < names.size() && answers.nodes[place].login.asked.outcome == Asked::Outcome::refused &&
+               value_of(answers.nodes[place].whoami) == nullptr;
+    };
+    auto const* const members = value_of(node.nodes);
+    return members != nullptr &&
+           std::ranges::all_of(*members, [&](auto const& member) { return member.running || is_down(member.name); });
+}
+
 void hear_members(Answers& answers, std::vector<NodeChecks> const& node_checks, Asker& asker)
 {
     auto& told = answers.cluster.queues;

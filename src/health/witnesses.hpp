@@ -17,6 +17,11 @@ struct NodeChecks {
     std::optional<management::Answer<management::QueueCheck>> without_leader; ///< as far as it has a member of them
 };
 
+/// Whether it is safe to ask this node for its checks. They connect it to each of its members. If one has come back
+/// empty as a cluster of its own, the old leaders then overwrite its quorum queues. So each member must be connected
+/// already, or be seen to take no connections. Pure.
+bool may_run_checks(Answers const& answers, NodeAnswers const& node);
+
 /// Corrects the quorum queues of `answers`, whose nodes' `checks` are in the same order: `online` has members that take
 /// part and have a vote, and is not told where nobody but the list has it; one without an elected leader is down, and
 /// has none. Also completes the nodes' Raft metrics, where these were asked for. Asks nothing else while all is well,

@@ -92,7 +92,7 @@ std::size_t times_asked(test::FakeTransport const& transport, std::string const&
 
 } // namespace
 
-TEST_CASE("every node is asked for itself in one go, one for the cluster in a second, all about streams in a third")
+TEST_CASE("four rounds of requests: each node, its checks, the cluster, and the stream coordinator")
 {
     test::FakeTransport transport;
     answer_as_recorded(transport);
@@ -102,7 +102,7 @@ TEST_CASE("every node is asked for itself in one go, one for the cluster in a se
     }
     base::Stop const stop;
     auto const answers = collect(options(), transport, stop);
-    CHECK(transport.calls() == 3);
+    CHECK(transport.calls() == 4);
     CHECK(times_asked(transport, "/memory") == 3);
     REQUIRE(answers.nodes.size() == 3);
     for (NodeAnswers const& node : answers.nodes) {

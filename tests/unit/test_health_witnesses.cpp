@@ -158,3 +158,14 @@ TEST_CASE("before RabbitMQ 3.13 the list of queues has who takes part")
     CHECK(broker.queue().online->size() == 3);
     CHECK_FALSE(broker.asked("/status"));
 }
+
+TEST_CASE("no check connects a node to a member that may run as a cluster of its own")
+{
+    Witnessed broker;
+    auto const* const absent = GENERATE("r2@b", "r3@c"); // the first takes clients, the second is not configured
+    broker.transport.answer(path::k_nodes, 200,
+                            fmt::format(R"([{{"name":"r1@a","running":true}},{{"name":"{}","running":false}}])", absent));
+    broker.snapshot();
+    CHECK_FALSE(broker.asked(path::k_quorum_critical));
+    CHECK_FALSE(broker.asked(path::k_without_leader));
+}
