@@ -124,6 +124,12 @@ struct Event {
     std::string vhost{};
 };
 
+/// Whether a node has a new database with which it has not served yet, after an event of this kind.
+inline bool is_empty_after(Kind kind, bool was_empty)
+{
+    return kind == Kind::database_new || (was_empty && kind != Kind::ready);
+}
+
 /// What happened in words, of one or several: "lost rabbit@b: net_tick_timeout". `subject` may list several.
 std::string text_of(Kind kind, std::string const& subject, std::string const& detail);
 

@@ -26,7 +26,7 @@ std::optional<Event> Lives::see(Event const& event)
     auto const was = life.state;
     bool const goes_back = event.time < life.latest; // several logs may have been put together
     life.latest = event.time;
-    life.is_empty = event.kind == Kind::database_new || (life.is_empty && event.kind != Kind::ready);
+    life.is_empty = is_empty_after(event.kind, life.is_empty);
     if (event.kind == Kind::start) {
         life.starting = event.time;
     } else if (std::ranges::count(k_ends_of_start, event.kind) > 0) {

@@ -1,6 +1,7 @@
 #include "membership/form.hpp"
 
 #include "membership/host_file.hpp"
+#include "recover/replacement.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -124,10 +125,9 @@ std::optional<Step> settings_step(FormFacts const& facts, Blueprint const& clust
     if (node.process != ProcessState::stopped) {
         step.commands.push_back({node.name, Act::stop}); // its tools need the cookie that it was started with
     }
-    if (auto const& first = first_member(facts, cluster); // see recover::step_for_node()
-        first.name != node.name && first.serves && contains(first.members, node.name) &&
-        (node.is_blank() || facts.nodes.serves_alone(node.name))) {
-        step.commands.push_back({first.name, Words{"rabbitmqctl", "forget_cluster_node", node.name}});
+    if (auto const& first = first_member(facts, cluster);
+        first.name != node.name && first.serves && classify(facts.nodes, node).lacks_cluster_data()) {
+        recover::add_forget(step.commands, node, first);
     }
     if (other_cookie) {
         recover::add_cookie(step.commands, node, cookie.of, cookie.text);
@@ -284,8 +284,11 @@ Decision prepare_step(FormFacts const& facts, Blueprint const& cluster, std::str
             return Stuck{node.name, "it was given up, and still has its old data",
                          "To bring it back empty: rmqha failover recover --cluster"};
         }
-        auto const may_count_it = [&](Node const& other) { return other.has_data && facts.settings.contains(other.name); };
-        if (node.is_wiped() && !first.serves && std::ranges::any_of(facts.nodes.nodes, may_count_it)) {
+        auto const may_count_it = [&](Node const& other) {
+            return other.has_data && facts.settings.contains(other.name);
+        };
+        if (classify(facts.nodes, node).data == recover::Data::none && !first.serves &&
+            std::ranges::any_of(facts.nodes.nodes, may_count_it)) {
             return Stuck{node.name, "it has no data, and the nodes that have are down",
                          "Bring them back first: rmqha failover recover --cluster"};
         }

@@ -1,5 +1,6 @@
 #include "membership/join.hpp"
 
+#include "recover/replacement.hpp"
 #include "release/features.hpp"
 
 #include <fmt/format.h>
@@ -166,9 +167,7 @@ procedure::Decision join_step(JoinFacts const& facts, JoinWanted const& wanted, 
               .reason = fmt::format("to join the cluster of {}", peer.name),
               .loss = held,
               .commands = {{joiner.name, Words{"rabbitmqctl", "stop_app"}}}};
-    if (counted_in) { // it was reset, or its join was interrupted
-        step.commands.push_back({peer.name, Words{"rabbitmqctl", "forget_cluster_node", joiner.name}});
-    }
+    recover::add_forget(step.commands, joiner, peer); // it was reset, or its join was interrupted
     step.commands.push_back({joiner.name, Words{"rabbitmqctl", "join_cluster", peer.name}});
     step.commands.push_back({joiner.name, Words{"rabbitmqctl", "start_app"}});
     for (auto const& change : {Words{"set_global_parameter", "rmqha_join", "true"},

@@ -20,11 +20,13 @@ bool may_have_outlived(Facts const& facts, Node const& node, std::string const& 
     return found == facts.nodes.end() || !found->outlived_by || !contains(*found->outlived_by, node.name);
 }
 
-/// It was reset, or removed, and then begun anew: the cluster is where the others are.
+/// It has lost the cluster's data, which another node may have.
 bool is_outside(Facts const& facts, Node const& node)
 {
-    return node.members.size() == 1 &&
-           std::ranges::any_of(facts.nodes, [](auto const& other) { return other.members.size() > 1; });
+    auto const lacks_data = [&](Node const& one) { return classify(facts, one).lacks_cluster_data(); };
+    auto const is_empty = [&](Node const& one) { return classify(facts, one).is_empty(); };
+    return is_empty(node) ? !std::ranges::all_of(facts.nodes, is_empty)
+                          : lacks_data(node) && !std::ranges::all_of(facts.nodes, lacks_data);
 }
 
 /// With Mnesia those that stopped last, which none of the others goes on without. Khepri needs a majority, whichever.
@@ -32,8 +34,7 @@ Names first_to_start(Facts const& facts, bool mnesia)
 {
     Names names;
     for (auto const& node : facts.nodes) {
-        if (mnesia ? node.outlived_by && outliving(facts, node).empty() && !is_outside(facts, node)
-                   : !node.is_wiped() || std::ranges::all_of(facts.nodes, &Node::is_wiped)) {
+        if (!is_outside(facts, node) && (!mnesia || (node.outlived_by && outliving(facts, node).empty()))) {
             names.push_back(node.name);
         }
     }
@@ -229,14 +230,17 @@ Decision step_for_dead_cluster(Facts const& facts, Wanted const& wanted, Tried c
 {
     // What may be wrong with any of them, before it is told which are to start: a paused one still serves.
     for (auto const& node : facts.nodes) {
-        if (node.unreached.empty() && (node.process == ProcessState::paused || cookie_step(facts, node))) {
+        if (node.unreached.empty() && !is_outside(facts, node) &&
+            (node.process == ProcessState::paused || cookie_step(facts, node))) {
             return step_for_node(facts, node.name, tried);
         }
     }
     if (auto const wait = wait_for_silent(facts, {}, tried)) {
         return *wait;
     }
-    bool const mnesia = std::ranges::any_of(facts.nodes, [](auto const& node) { return node.outlived_by.has_value(); });
+    bool const mnesia = std::ranges::any_of(facts.nodes, [&](auto const& node) {
+        return node.outlived_by && !is_outside(facts, node); // a first boot begins with Mnesia
+    });
     auto const first = first_to_start(facts, mnesia);
     std::vector<Stuck> stuck;
     std::optional<Wait> wait;
@@ -270,7 +274,7 @@ Decision step_for_dead_cluster(Facts const& facts, Wanted const& wanted, Tried c
         }
     }
     // With Mnesia each of those that stopped last is needed, with Khepri a majority of all.
-    if (stuck.size() >= (mnesia ? 1 : first.size() - facts.nodes.size() / 2) && !stuck.empty()) {
+    if (!stuck.empty() && (mnesia || 2 * (first.size() - stuck.size()) <= facts.nodes.size())) {
         return mnesia ? without_the_last(facts, wanted, tried, stuck.front())
                       : Decision{without_majority(facts, stuck)};
     }

@@ -10,6 +10,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <array>
 
 namespace rmqha::recover {
 namespace {
@@ -142,7 +143,7 @@ std::optional<Stuck> stuck_at_seen(Facts const& facts, std::set<std::string> con
 bool is_ambiguous(Facts const& facts, Step const& step, Tried const& tried)
 {
     return (step.code == "replace" || step.code == "join") && !tried.contains("replace", step.node) &&
-           std::ranges::none_of(facts.serving(step.node), [](auto const* peer) { return peer->members.size() > 1; });
+           classify(facts, facts.node(step.node)).membership == Membership::disputed;
 }
 
 Stuck stuck_at_host(Node const& node)
@@ -164,9 +165,9 @@ Decision step_for_member(Facts const& facts, std::string const& name, Tried cons
     if (!node.unreached.empty() && !peers.empty() && !facts.is_seen_running(name) && !facts.orchestrator.set) {
         return stuck_at_host(node);
     }
-    if (step == nullptr || step->code != "start" || !node.has_data || node.members.size() == 1 || peers.empty() ||
-        tried.renewed.contains(name) ||
-        std::ranges::any_of(peers, [](auto const* peer) { return peer->members.size() > 1; })) {
+    auto const state = classify(facts, node);
+    if (step == nullptr || step->code != "start" || state.data != Data::clustered ||
+        state.membership != Membership::disputed || tried.renewed.contains(name)) {
         return decision;
     }
     return Stuck{name, fmt::format("has data, but {} runs as a cluster of its own", peers.front()->name),
@@ -216,7 +217,7 @@ Decision step_for_nodes(Facts const& facts, Wanted const& wanted, Tried const& t
             return *stuck;
         }
     }
-    if (auto const stuck = tried.renewed.empty() ? stuck_at_wiped_majority(facts, wanted) : std::nullopt) {
+    if (auto const stuck = tried.renewed.empty() ? stuck_at_emptied_majority(facts, wanted) : std::nullopt) {
         return *stuck;
     }
     if (auto const stuck = stuck_at_obstacle(facts, wanted)) {
@@ -341,19 +342,20 @@ std::optional<Stuck> stuck_at_unreached(Facts const& facts, std::vector<std::str
 
 Node const* cookie_model(Facts const& facts)
 {
-    bool const any = facts.serving().empty();
-    std::map<std::string, std::vector<Node const*>> groups;
+    using Votes = std::array<std::size_t, 4>; // from the weightiest: see `rank`
+    std::map<std::string, std::pair<Votes, Node const*>> groups;
     for (auto const& node : facts.nodes) {
-        if (!node.cookie.empty() && (any || node.serves)) {
-            groups[node.cookie].push_back(&node);
+        if (!node.cookie.empty()) {
+            auto const rank = (classify(facts, node).lacks_cluster_data() ? 2U : 0U) + (node.serves ? 0U : 1U);
+            ++groups.try_emplace(node.cookie, Votes{}, &node).first->second.first.at(rank);
         }
     }
     Node const* model = nullptr;
-    std::size_t most = 0;
-    for (auto const& [cookie, nodes] : groups) {
-        if (nodes.size() >= most) {
-            model = nodes.size() == most ? nullptr : nodes.front();
-            most = nodes.size();
+    Votes most{};
+    for (auto const& [cookie, group] : groups) {
+        if (group.first >= most) {
+            model = group.first == most ? nullptr : group.second;
+            most = group.first;
         }
     }
     return model;

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "procedure/decision.hpp"
-#include "recover/facts.hpp"
+#include "recover/classification.hpp"
 
 #include <map>
 #include <set>
@@ -60,10 +60,8 @@ bool needs_census(Facts const& facts, Wanted const& wanted, Tried const& tried);
 
 /// For a node, while others of its cluster serve, or when it has none.
 Decision step_for_node(Facts const& facts, std::string const& node, Tried const& tried);
-/// For a node whose data is of no use, for this reason: a new member begins in its place.
-Decision step_to_replace(Facts const& facts, Node const& node, Tried const& tried, std::string const& why);
-/// For a node that serves in another cluster than `peer`: it joins that one, and loses its own data.
-Decision step_to_join(Facts const& facts, Node const& node, Node const& peer, Tried const& tried);
+/// For a step that was tried.
+Stuck no_help(Node const& node, std::string const& reason);
 /// For nodes that see each other again after a partition, each side with its own metadata. Nothing: none reports one.
 std::optional<Decision> step_for_partition(Facts const& facts, Wanted const& wanted, Tried const& tried);
 /// For nodes that were given up, once the others need nothing more: they return empty, one by one.
@@ -90,7 +88,8 @@ std::optional<Decision> wait_for_silent(Facts const& facts, std::string const& b
 /// knows that this one does not. Nothing: there is none.
 std::optional<Stuck> stuck_at_unreached(Facts const& facts, std::vector<std::string> const& but);
 /// The node whose Erlang cookie the others should have: one of the largest group that agrees, of those that serve if
-/// any does. Null: no cookie is known, or two groups are as large.
+/// any does. Nodes without the cluster's data only break a tie. Null: no cookie is known, or two groups are as
+/// large.
 Node const* cookie_model(Facts const& facts);
 /// What gives a node that does not run this Erlang cookie; `of` as Command::cookie_of.
 void add_cookie(std::vector<Command>& commands, Node const& node, std::string const& of, std::string const& cookie);

@@ -16,17 +16,6 @@ bool Node::uses_khepri() const
     return flag != feature_flags.end() && flag->second;
 }
 
-bool Node::is_wiped() const
-{
-    return unreached.empty() && process == runner::ProcessState::stopped && !has_data && no_database.empty();
-}
-
-bool Node::is_blank() const
-{
-    bool const boots = process == runner::ProcessState::running && !serves && life.state == Life::State::boots;
-    return members.empty() && (is_wiped() || (boots && life.began_empty));
-}
-
 Node const& Facts::node(std::string const& name) const
 {
     auto const found = std::ranges::find(nodes, name, &Node::name);
@@ -55,11 +44,6 @@ std::vector<Node const*> Facts::serving(std::string const& but) const
 bool Facts::is_seen_running(std::string const& name) const
 {
     return std::ranges::any_of(serving(name), [&](Node const* peer) { return contains(peer->running, name); });
-}
-
-bool Facts::serves_alone(std::string const& name) const
-{
-    return node(name).serves && node(name).members.size() == 1 && !is_seen_running(name);
 }
 
 std::string Facts::missing(std::vector<std::string> const& names) const

@@ -63,10 +63,6 @@ struct Node {
     base::Told<std::vector<ReplicaGroup>> queues{};
     base::Told<std::string> cluster_id{}; ///< in its own copy of the metadata store; see look_around()
 
-    /// It does not run, and is known to have no data.
-    bool is_wiped() const;
-    /// It knows no cluster: it is wiped, or is booting with a new database.
-    bool is_blank() const;
     /// By its own account, so only when it serves.
     bool uses_khepri() const;
 };
@@ -86,8 +82,6 @@ struct Facts {
     std::vector<Node const*> serving(std::string const& but = {}) const;
     /// Whether a node that serves lists this one as running.
     bool is_seen_running(std::string const& name) const;
-    /// Whether this node serves as a cluster of its own, and no other node sees it running.
-    bool serves_alone(std::string const& name) const;
     /// The first of these names that no node here has; empty: there is none.
     std::string missing(std::vector<std::string> const& names) const;
 };

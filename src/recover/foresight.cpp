@@ -121,7 +121,7 @@ void expect(Facts& facts, Step const& step)
 {
     auto& node = facts.node(step.node);
     if (step.code == "cookie") {
-        bool const was_blank = node.is_blank();
+        bool const was_blank = classify(facts, node).is_empty();
         node.cookie = cookie_model(facts)->cookie;
         if (step.commands.front().what == decltype(Command::what)(runner::Act::stop)) {
             node.process = ProcessState::stopped;
@@ -180,7 +180,7 @@ std::vector<Decision> foreseen_steps(Facts facts, Wanted const& wanted, Tried tr
             serve_with_peers(facts, facts.node(wait->node));
         } else if (auto const* const step = std::get_if<Step>(&decision)) {
             tried.add(step->code, step->node, facts.node(step->node).life.booted);
-            if (step->code == "start" && facts.node(step->node).is_wiped()) {
+            if (step->code == "start" && classify(facts, facts.node(step->node)).is_empty()) {
                 tried.renewed.insert(step->node);
             }
             expect_in_groups(facts, *step, tried);

@@ -1,6 +1,7 @@
 #include "recover/decision.hpp"
 #include "recover/given_up.hpp"
 #include "recover/pod_decision.hpp"
+#include "recover/replacement.hpp"
 
 #include <fmt/format.h>
 
@@ -10,7 +11,6 @@ namespace rmqha::recover {
 namespace {
 
 using runner::ProcessState;
-using Words = std::vector<std::string>;
 
 /// Whether its data is younger than the record that gave it up.
 bool has_new_data(Facts const& facts, Node const& node)
@@ -24,7 +24,7 @@ bool has_new_data(Facts const& facts, Node const& node)
 bool runs_with_old_data(Facts const& facts, Node const& node, Tried const& tried)
 {
     return node.unreached.empty() && node.process != ProcessState::stopped && !tried.renewed.contains(node.name) &&
-           node.members != Words{node.name} && !has_new_data(facts, node);
+           !classify(facts, node).lacks_cluster_data() && !has_new_data(facts, node);
 }
 
 /// For a node that was given up: it returns empty. `cluster` has the nodes that were not.
@@ -40,7 +40,7 @@ Decision step_for_given_up(Facts cluster, Node const& node, Tried const& tried)
             return step_to_replace(cluster, node, tried,
                                    "it was removed with --lost, so its data must be reset before it rejoins");
         }
-        if (node.process == ProcessState::stopped && !node.is_wiped()) {
+        if (node.process == ProcessState::stopped && classify(cluster, node).data != Data::none) {
             return Stuck{node.name, "it was given up, and may still have its old data: " + node.no_database,
                          "Let rmqha read its files, or delete its data, and try again."};
         }

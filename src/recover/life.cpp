@@ -23,16 +23,15 @@ void add(Life& life, logs::Event const& event)
         (!life.trouble || rank(event.kind) < rank(life.trouble->kind))) {
         life.trouble = event;
     }
+    life.began_empty = logs::is_empty_after(event.kind, life.began_empty);
     switch (event.kind) {
     case Kind::boot:
         life = {.booted = event.time,
                 .state = Life::State::boots,
                 .trouble = {},
                 .refused = {},
-                .earlier_trouble = life.trouble};
-        break;
-    case Kind::database_new:
-        life.began_empty = true;
+                .earlier_trouble = life.trouble,
+                .began_empty = life.began_empty};
         break;
     case Kind::peers_awaited:
         life.awaits = true;
@@ -40,7 +39,6 @@ void add(Life& life, logs::Event const& event)
     case Kind::ready:
         life.state = Life::State::serves;
         life.awaits = false;
-        life.began_empty = false;
         life.trouble.reset();
         life.earlier_trouble.reset();
         break;

@@ -25,7 +25,7 @@ struct Life {
     std::optional<logs::Event> refused; ///< another node that came with another Erlang cookie
     Join join = Join::none;
     std::optional<logs::Event> earlier_trouble = {}; ///< what kept it from serving the time before
-    bool began_empty = false;                        ///< this boot found no database, and has not served yet
+    bool began_empty = false;                        ///< see logs::is_empty_after()
 };
 
 /// `log` may begin anywhere. Pure.

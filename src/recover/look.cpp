@@ -78,6 +78,8 @@ public:
         if (m_node.process == ProcessState::running && m_node.members.empty() && !m_node.gave_up.empty()) {
             ask_khepri_for_members();
         }
+        // Its old data may have been put back since it began empty.
+        m_node.life.began_empty = m_node.life.began_empty && !has_message_stores();
         m_node.crash_loop = !m_node.serves && m_node.container && m_node.container->backing_off;
         return m_node;
     }
@@ -167,6 +169,13 @@ private:
                 m_node.no_database = error.what();
             }
         }
+    }
+
+    bool has_message_stores()
+    {
+        auto const found = run_on_files(m_runner, m_node, {"test", "-d", m_node.places.data + "/msg_stores"},
+                                        m_deadline, m_stop);
+        return found && found->status == 0;
     }
 
     void look_for_data()
@@ -283,6 +292,18 @@ private:
 };
 
 } // namespace
+
+std::optional<base::Finished> run_on_files(runner::Runner& runner, Node const& node, std::vector<std::string> argv,
+                                           base::TimePoint deadline, base::Stop const& stop)
+{
+    runner::Job const job{.argv = std::move(argv), .input = {}, .deadline = deadline};
+    try {
+        return node.process == ProcessState::stopped ? runner.run_offline(node.name, job, stop)
+                                                     : runner.run(node.name, job, stop);
+    } catch (base::Error const&) {
+        return std::nullopt;
+    }
+}
 
 Node look_at(runner::Runner& runner, std::string const& node, base::TimePoint deadline, base::Stop const& stop)
 {

@@ -120,7 +120,7 @@ void compare_sides(Facts& facts, Hosts const& hosts)
     for (auto& node : facts.nodes) {
         if (auto const* const member = facts.orchestrator.member(node.name); member != nullptr && member->claim_age) {
             node.data_age = *member->claim_age;
-        } else if (node.unreached.empty() && !node.data_age && !node.is_wiped()) {
+        } else if (node.unreached.empty() && !node.data_age && classify(facts, node).data != Data::none) {
             hosts.add_data_age(node);
         }
         if (node.serves && !node.gave_up.empty()) {

@@ -29,7 +29,7 @@ Facts Lookout::look(std::vector<std::string> const& nodes)
         notice_crash_loop(node);
         m_booted[node.name] = node.life.booted;
         m_wiped.erase(node.name);
-        if (node.is_wiped()) {
+        if (classify(facts, node).is_empty()) {
             m_wiped.insert(node.name);
         }
     }

@@ -1,33 +1,23 @@
 #include "orchestrator/remedies.hpp"
-#include "recover/backup.hpp"
 #include "recover/decision.hpp"
 #include "recover/pod_decision.hpp"
-#include "recover/sides_advice.hpp"
+#include "recover/replacement.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <functional>
 
 namespace rmqha::recover {
 namespace {
 
 using logs::Kind;
 using runner::Act;
-using runner::ProcessState;
 using Words = std::vector<std::string>;
 
 bool is_on_host(Node const& node)
 {
     return node.places.platform == runner::Platform::host;
-}
-
-Stuck no_help(Node const& node, std::string const& reason)
-{
-    return {node.name, reason,
-            fmt::format("This was tried and did not help. Check the log: {}{}", node.places.log,
-                        is_on_host(node) ? fmt::format(" on the host of {}.", node.name) : "")};
 }
 
 /// What only a person can do about it.
@@ -66,131 +56,6 @@ std::string remedy_of(Facts const& facts, Node const& node)
 std::string trouble_text(logs::Event const& trouble)
 {
     return logs::text_of(trouble.kind, trouble.subject, trouble.detail);
-}
-
-/// The others that serve, those of the largest cluster first: one that was reset is a cluster of its own.
-std::vector<Node const*> peers_of(Facts const& facts, Node const& node)
-{
-    auto peers = facts.serving(node.name);
-    std::ranges::stable_sort(peers, std::greater(), [](auto const* peer) { return peer->members.size(); });
-    return peers;
-}
-
-/// Why `node` is not to begin anew: a member of the peer's cluster is down as well. Those two may be the majority of a
-/// quorum queue, and begun anew the node would vote for a leader that lacks what only they have confirmed. One that was
-/// reset as well has nothing left to wait for.
-std::optional<Stuck> waits_for_member(Facts const& facts, Node const& peer, Node const& node, std::string const& why)
-{
-    auto const serving = facts.serving();
-    auto const was_reset = [&](std::string const& name) {
-        return std::ranges::any_of(serving,
-                                   [&](Node const* one) { return one->name == name && one->members.size() == 1; });
-    };
-    for (auto const& member : peer.members) {
-        if (member != node.name && !contains(peer.running, member) && !was_reset(member)) {
-            auto const before = contains(peer.gave_up, member)
-                                    ? fmt::format("{} was given up: do not start it. Stop", member)
-                                    : fmt::format("Start {} first. Otherwise, messages not yet replicated to {} are "
-                                                  "lost.\nIf it is lost for good, stop",
-                                                  member, peer.name);
-            return Stuck{node.name, fmt::format("{}, and {} is down", why, member),
-                         fmt::format("{0}{1} {3}, and go on without both: rmqha failover recover --lost {2} {3}",
-                                     advice_to_save(node), before, member, node.name)};
-        }
-    }
-    return std::nullopt;
-}
-
-/// A pod is back at once when it is stopped, so nothing can be done to its data in between.
-Stuck replace_pod_by_hand(Node const& node, std::string const& why)
-{
-    auto const lines = node.container ? node.container->discard_data : Words{};
-    return {node.name, why,
-            fmt::format("Kubernetes cannot keep a pod stopped, so its data cannot be moved aside. Delete its "
-                        "PersistentVolumeClaim and its pod, then run this command again. Queues whose only replica is "
-                        "there are lost: take a snapshot of the volume first if you need them.{}{}",
-                        lines.empty() ? "" : "\n  ", fmt::join(lines, "\n  "))};
-}
-
-/// Comes before the pod gets an empty volume.
-Step forget_pod(Node const& node, Node const& peer, std::string const& why)
-{
-    Step step{.code = "forget",
-              .node = node.name,
-              .reason = why,
-              .loss = fmt::format("the data of {}, which then needs an empty volume", node.name),
-              .commands = {{peer.name, Words{"rabbitmqctl", "forget_cluster_node", node.name}}}};
-    if (node.serves) {
-        step.commands.insert(step.commands.begin(), {node.name, Words{"rabbitmqctl", "stop_app"}});
-    }
-    return step;
-}
-
-/// Its data is of no use: a new member begins in its place. The folder is kept, so that what only it had can be saved.
-Decision replace(Facts const& facts, Node const& node, Tried const& tried, std::string const& why)
-{
-    auto const peers = peers_of(facts, node);
-    if (tried.contains("replace", node.name)) {
-        return no_help(node, why);
-    }
-    if (auto const missing = facts.missing(node.members); peers.empty() && !missing.empty()) {
-        return Stuck{
-            node.name, why,
-            fmt::format(
-                "Name all nodes of its cluster (--node), and try again: {} is missing, and may have the data it needs.",
-                missing)};
-    }
-    if (peers.empty()) {
-        return Stuck{node.name, why,
-                     fmt::format("No other node has the data it needs. Restore {} from a backup, and try again.",
-                                 node.places.data)};
-    }
-    auto const& peer = *peers.front();
-    bool const alone = peer.members.size() == 1;
-    if (alone && peers.size() + 1 < facts.nodes.size()) { // those that do not serve may be what is left of the cluster
-        return Stuck{node.name, fmt::format("{}; {} runs as a separate cluster", why, peer.name),
-                     fmt::format("If {0} was reset, stop it, and recover the others first: rmqha failover recover "
-                                 "--cluster\nIf {1} should start empty and join {0}, move {2} away, and try again.",
-                                 peer.name, node.name, node.places.data)};
-    }
-    if (auto const stuck = waits_for_member(facts, peer, node, why)) {
-        return *stuck;
-    }
-    if (node.places.platform == runner::Platform::kubernetes) {
-        return contains(peer.members, node.name) ? Decision{forget_pod(node, peer, why)}
-                                                 : replace_pod_by_hand(node, why);
-    }
-    auto const& data = node.places.data;
-    Step step{.code = "replace", .node = node.name, .reason = why, .loss = {}, .commands = {{node.name, Act::stop}}};
-    if (node.is_wiped()) {
-        step.loss = fmt::format("the old data of {}; if its volume is only unmounted, mount it instead", node.name);
-    } else {
-        auto const lost = facts.serves_alone(node.name) ? loss_by_joining(node, peer)
-                          : alone ? fmt::format("all data of {}: queues, messages, users, policies", node.name)
-                                  : fmt::format("queues whose only replica is on {}, and their messages", node.name);
-        step.loss = fmt::format("{}; its data is kept in {}.{}", lost, data, facts.stamp);
-    }
-    if (contains(peer.members, node.name)) {
-        if (!node.is_wiped()) { // not before it is sure that the node can begin anew: its data may be moved
-            step.commands.push_back({.node = node.name, .what = Words{"test", "-d", data}, .offline = true});
-            step.commands.push_back(
-                {.node = node.name, .what = Words{"test", "-w", data.substr(0, data.rfind('/') + 1)}, .offline = true});
-        }
-        step.commands.push_back({peer.name, Words{"rabbitmqctl", "forget_cluster_node", node.name}});
-    }
-    if (!node.is_wiped()) {
-        step.commands.push_back(move_data_aside(node, facts.stamp));
-    }
-    // Only now: with their cookie, the others' leaders would reach it, and mix the data of both clusters.
-    if (!node.cookie.empty() && !peer.cookie.empty() && node.cookie != peer.cookie) {
-        auto const first = step.commands.size();
-        add_cookie(step.commands, node, peer.name, peer.cookie);
-        for (auto i = first; i < step.commands.size(); ++i) {
-            step.commands[i].offline = true;
-        }
-    }
-    step.commands.push_back({node.name, Act::start});
-    return step;
 }
 
 /// It runs as a cluster of its own: it was reset, or replaced where nodes do not find each other by themselves.
@@ -235,13 +100,35 @@ Decision among_peers(Facts const& facts, Node const& node, Tried const& tried)
     return Done{};
 }
 
-/// Whether its cluster, of several nodes, has removed it: then it waits in vain for the others, for ten minutes with
-/// Khepri, and never serves with what it has. One that began anew is no member yet either.
-bool is_removed(Facts const& facts, Node const& node, Tried const& tried)
+/// Why a node that does not serve must begin anew before its next boot; empty: it need not.
+std::string why_replace(Facts const& facts, Node const& node, Tried const& tried)
 {
-    auto const peers = peers_of(facts, node);
-    return !tried.contains("replace", node.name) && !peers.empty() && peers.front()->members.size() > 1 &&
-           !contains(peers.front()->members, node.name);
+    auto const state = classify(facts, node);
+    bool const is_down = state.process == Process::stopped || state.process == Process::app_stopped;
+    bool const other_cookie = cookie_step(facts, node).has_value();
+    if (node.serves || node.crash_loop || tried.outdated(node) || state.data == Data::unknown) {
+        return {};
+    }
+    switch (state.membership) {
+    case Membership::counted: // see add_forget()
+        if (node.places.platform == runner::Platform::kubernetes || (!is_down && !other_cookie)) {
+            return {};
+        }
+        if (state.is_empty()) {
+            return tried.emptied.contains(node.name) ? "" : "has no data in " + node.places.data;
+        }
+        return state.is_separate() && (other_cookie || peers_of(facts, node).front()->uses_khepri())
+                   ? "has the data of a separate cluster"
+                   : "";
+    case Membership::removed: { // it would wait in vain for the others, for ten minutes with Khepri
+        bool const is_new = state.data == Data::none || tried.contains("replace", node.name);
+        return !is_new && (state.process == Process::stopped || node.life.awaits) ? "removed from its cluster" : "";
+    }
+    case Membership::disputed:
+    case Membership::unknown:
+        break;
+    }
+    return {};
 }
 
 /// Its process has ended, though it was started.
@@ -252,10 +139,11 @@ Decision after_failure(Facts const& facts, Node const& node, Tried const& tried)
     }
     auto const kind = node.life.trouble->kind;
     // With Khepri one that was removed waits for a leader who does not know it.
-    auto const peers = peers_of(facts, node);
-    bool const removed = kind == Kind::peers_timeout && !peers.empty() && !contains(peers.front()->members, node.name);
+    auto const membership = classify(facts, node).membership;
+    bool const removed =
+        kind == Kind::peers_timeout && (membership == Membership::removed || membership == Membership::disputed);
     if (kind == Kind::database_corrupt || kind == Kind::cluster_disagrees || removed) {
-        return replace(facts, node, tried, trouble_text(*node.life.trouble));
+        return step_to_replace(facts, node, tried, trouble_text(*node.life.trouble));
     }
     return Stuck{node.name, trouble_text(*node.life.trouble), remedy_of(facts, node)};
 }
@@ -298,39 +186,28 @@ Decision in_crash_loop(Facts const& facts, Node node, Tried const& tried)
     return after_failure(facts, node, tried);
 }
 
-Decision step_for_process(Facts const& facts, Node const& node, Tried const& tried)
+/// Its process runs, and it does not serve.
+Decision step_for_starting(Facts const& facts, Node const& node, Tried const& tried)
 {
-    if (node.crash_loop) {
-        return in_crash_loop(facts, node, tried);
+    if (!tried.outdated(node) && node.life.refused && node.cookie.empty()) {
+        return Stuck{
+            node.name, "different Erlang cookie from the rest of its cluster",
+            fmt::format("Copy the others' cookie to {}, restart the node, and try again.", node.places.cookie)};
     }
+    if (!tried.started.contains(node.name) && node.life.trouble && node.life.trouble->kind == Kind::files_short) {
+        return Stuck{node.name, "its boot has not ended: " + trouble_text(*node.life.trouble), remedy_of(facts, node)};
+    }
+    return wait_for_silent(node, tried).value_or(Wait{node.name, node.name + " is starting"});
+}
+
+Decision step_for_stopped(Facts const& facts, Node const& node, Tried const& tried)
+{
     bool const news = !tried.outdated(node);
-    bool const waits = node.process == ProcessState::running && news && node.life.awaits;
-    if ((waits || (node.process == ProcessState::stopped && node.has_data)) && is_removed(facts, node, tried)) {
-        return replace(facts, node, tried, "removed from its cluster");
-    }
-    if (node.process == ProcessState::running) {
-        if (news && node.life.state == Life::State::stopped) {
-            return Step{.code = "restart",
-                        .node = node.name,
-                        .reason = "RabbitMQ is stopped, but its Erlang node is running",
-                        .loss = {},
-                        .commands = {{node.name, Act::stop}, {node.name, Act::start}}};
-        }
-        if (news && node.life.refused && node.cookie.empty()) {
-            return Stuck{
-                node.name, "different Erlang cookie from the rest of its cluster",
-                fmt::format("Copy the others' cookie to {}, restart the node, and try again.", node.places.cookie)};
-        }
-        if (!tried.started.contains(node.name) && node.life.trouble && node.life.trouble->kind == Kind::files_short) {
-            return Stuck{node.name, "its boot has not ended: " + trouble_text(*node.life.trouble),
-                         remedy_of(facts, node)};
-        }
-        return wait_for_silent(node, tried).value_or(Wait{node.name, node.name + " is starting"});
-    }
     if (!tried.started.contains(node.name) || (news && node.life.state == Life::State::stopped)) {
         return Step{.code = "start",
                     .node = node.name,
-                    .reason = node.is_blank() ? "not running, and has no data in " + node.places.data : "not running",
+                    .reason = classify(facts, node).is_empty() ? "not running, and has no data in " + node.places.data
+                                                               : "not running",
                     .loss = {},
                     .commands = {{node.name, Act::start}}};
     }
@@ -353,65 +230,32 @@ Decision step_for_process(Facts const& facts, Node const& node, Tried const& tri
 
 } // namespace
 
-Decision step_to_join(Facts const& facts, Node const& node, Node const& peer, Tried const& tried)
+Stuck no_help(Node const& node, std::string const& reason)
 {
-    if (tried.contains("join", node.name)) {
-        return no_help(node, "not in a cluster");
-    }
-    bool const counted_in = contains(peer.members, node.name);
-    if (counted_in) {
-        if (auto const stuck = waits_for_member(facts, peer, node, "runs as a separate cluster")) {
-            return *stuck;
-        }
-    }
-    Step step{
-        .code = "join",
-        .node = node.name,
-        .reason = counted_in && contains(node.members, peer.name)
-                      ? "came back empty, and its metadata store differs from the cluster's"
-                      : "runs as a separate cluster",
-        .loss = tried.emptied.contains(node.name) ? std::string() // it has begun a moment ago
-                                                  : loss_by_joining(node, peer),
-        .commands = {{node.name, Words{"rabbitmqctl", "stop_app"}}}};
-    if (node.members.size() > 1 &&
-        !contains(node.members, peer.name)) { // so that the others of its cluster keep their majority
-        step.commands.push_back({node.name, Words{"rabbitmqctl", "reset"}});
-    }
-    if (counted_in) {
-        step.commands.push_back({peer.name, Words{"rabbitmqctl", "forget_cluster_node", node.name}});
-    }
-    step.commands.push_back({node.name, Words{"rabbitmqctl", "join_cluster", peer.name}});
-    step.commands.push_back({node.name, Words{"rabbitmqctl", "start_app"}});
-    return step;
-}
-
-Decision step_to_replace(Facts const& facts, Node const& node, Tried const& tried, std::string const& why)
-{
-    return replace(facts, node, tried, why);
+    return {node.name, reason,
+            fmt::format("This was tried and did not help. Check the log: {}{}", node.places.log,
+                        is_on_host(node) ? fmt::format(" on the host of {}.", node.name) : "")};
 }
 
 Decision step_for_node(Facts const& facts, std::string const& name, Tried const& tried)
 {
     auto const& node = facts.node(name);
-    if (!node.unreached.empty()) {
+    auto const state = classify(facts, node);
+    if (state.host == Host::unreachable) {
         return Stuck{name, node.unreached, "Bring its host back, or let rmqha log in there, and try again."};
     }
     if (auto const wait = wait_for_pod(facts, node)) {
         return *wait;
     }
-    if (node.process == ProcessState::paused) {
+    if (state.process == Process::paused) {
         return Step{.code = "resume",
                     .node = name,
                     .reason = "its process is paused",
                     .loss = {},
                     .commands = {{name, Act::resume}}};
     }
-    // An empty node must not boot while the cluster counts it. Khepri's leader draws it in, and it then unregisters the
-    // whole cluster's projections. Before RabbitMQ 4.2.7, the other nodes take their vhosts for deleted, and erase them.
-    auto const peers = peers_of(facts, node);
-    if (node.is_blank() && (node.is_wiped() || cookie_step(facts, node)) && !peers.empty() &&
-        contains(peers.front()->members, name) && node.places.platform != runner::Platform::kubernetes) {
-        return replace(facts, node, tried, "has no data in " + node.places.data);
+    if (auto const why = why_replace(facts, node, tried); !why.empty()) {
+        return step_to_replace(facts, node, tried, why);
     }
     if (auto const step = cookie_step(facts, node)) {
         if (node.places.platform == runner::Platform::kubernetes) {
@@ -420,13 +264,29 @@ Decision step_for_node(Facts const& facts, std::string const& name, Tried const&
                          "A pod gets its cookie from a Secret. Give it the same one as the others, and restart it:",
                          {{name, Act::stop}}};
         }
-        if (tried.contains(step->code, name)) {
-            return no_help(node, step->reason);
+        if (!node.serves || !state.is_separate()) { // else it gets the cookie when it joins
+            return tried.contains(step->code, name) ? Decision{no_help(node, step->reason)} : *step;
         }
-        return facts.serves_alone(name) ? replace(facts, node, tried, "runs as a separate cluster, with another cookie")
-                                        : *step;
     }
-    return node.serves ? among_peers(facts, node, tried) : step_for_process(facts, node, tried);
+    switch (state.process) {
+    case Process::serving:
+        return among_peers(facts, node, tried);
+    case Process::crash_loop:
+        return in_crash_loop(facts, node, tried);
+    case Process::stopped:
+        return step_for_stopped(facts, node, tried);
+    case Process::app_stopped:
+        if (!tried.outdated(node)) {
+            return Step{.code = "restart",
+                        .node = name,
+                        .reason = "RabbitMQ is stopped, but its Erlang node is running",
+                        .loss = {},
+                        .commands = {{name, Act::stop}, {name, Act::start}}};
+        }
+        [[fallthrough]];
+    default:
+        return step_for_starting(facts, node, tried);
+    }
 }
 
 } // namespace rmqha::recover

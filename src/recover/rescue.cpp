@@ -1,6 +1,7 @@
 #include "recover/rescue.hpp"
 
 #include "recover/backup.hpp"
+#include "recover/look.hpp"
 #include "recover/lookout.hpp"
 #include "recover/rescue_steps.hpp"
 
@@ -19,19 +20,13 @@ void add_mirrors(Facts& facts, RescueOptions const& options, Lookout const& look
         if (node.serves || !node.outlived_by || contains(options.lost, node.name)) {
             continue;
         }
-        runner::Job job{.argv = {"grep", "-qs", "ha-mode"}, .input = {}, .deadline = lookout.look_until()};
+        std::vector<std::string> argv{"grep", "-qs", "ha-mode"};
         for (auto const* const file :
              {"rabbit_runtime_parameters.DCD", "rabbit_runtime_parameters.DCL", "LATEST.LOG", "PREVIOUS.LOG"}) {
-            job.argv.push_back(node.places.data + "/" + file);
+            argv.push_back(node.places.data + "/" + file);
         }
-        try {
-            auto const found = node.process == runner::ProcessState::stopped
-                                   ? world.runner.run_offline(node.name, job, world.stop)
-                                   : world.runner.run(node.name, job, world.stop);
-            node.may_have_mirrors = found.status != 1 && found.status != 2; // no match; and some files are missing
-        } catch (base::Error const&) {
-            node.may_have_mirrors = true;
-        }
+        auto const found = run_on_files(world.runner, node, argv, lookout.look_until(), world.stop);
+        node.may_have_mirrors = !found || (found->status != 1 && found->status != 2); // no match; files are missing
     }
 }
 

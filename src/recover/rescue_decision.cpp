@@ -100,20 +100,20 @@ std::optional<Stuck> stuck_at_emptied(Facts const& survivors, RescueOptions cons
         if (tried.renewed.contains(node.name)) {
             continue;
         }
-        if (node.is_blank() && !node.is_wiped()) {
+        auto const state = classify(survivors, node);
+        if (state.is_empty() && state.process != Process::stopped) {
             return Stuck{
                 node.name, "it is starting with an empty database, so it is not a survivor",
                 "Stop it. If its data is elsewhere, start it with that. If it is gone, add the node to --lost."};
         }
-        if (node.is_blank()) {
+        if (state.is_empty()) {
             return Stuck{node.name, fmt::format("it has no data in {}, so it is not a survivor", node.places.data),
                          "If the data is elsewhere, start the node yourself. If it is gone, add the node to --lost."};
         }
         auto const peer = std::ranges::find_if(survivors.nodes, [&node](Node const& other) {
-            return other.name != node.name && contains(other.members, node.name);
+            return other.name != node.name && (contains(other.members, node.name) || began_after(node, other));
         });
-        if (node.process == ProcessState::stopped && node.members == std::vector{node.name} && node.gave_up.empty() &&
-            peer != survivors.nodes.end()) {
+        if (!node.serves && state.is_separate() && peer != survivors.nodes.end()) {
             return Stuck{node.name, fmt::format("its data is that of a separate cluster, without {}", peer->name),
                          fmt::format("If it was reset or lost its data, add it to --lost. If it has removed {0} from "
                                      "the cluster, add {0} instead.",

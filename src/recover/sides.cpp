@@ -1,6 +1,7 @@
 #include "recover/sides.hpp"
 
 #include "recover/pod_decision.hpp"
+#include "recover/replacement.hpp"
 #include "recover/sides_advice.hpp"
 
 #include <fmt/format.h>
@@ -12,9 +13,6 @@ namespace rmqha::recover {
 namespace {
 
 using NodeNames = std::vector<std::string>;
-
-/// Nodes that were set up together differ by less.
-constexpr std::chrono::seconds k_same_age{20};
 
 bool have_other_ids(Node const& one, Node const& other)
 {
@@ -53,7 +51,8 @@ bool is_origin(Side const& side, Side const& other)
 {
     bool const is_new = other.front()->places.platform == runner::Platform::kubernetes ||
                         have_other_ids(*side.front(), *other.front()) || (other.front()->queues && !has_queues(other));
-    return is_new && is_older(side, other);
+    return began_after(*other.front(), *side.front()) ||
+           (is_new && is_older(side, other) && !began_after(*side.front(), *other.front()));
 }
 
 /// The one that has given up the others, else the oldest, else the only one with queues. Null: none of that is known.
@@ -88,28 +87,39 @@ NodeNames absent_members(Facts const& facts, Wanted const& wanted, NodeNames con
     return facts.orchestrator.set ? NodeNames{} : absent;
 }
 
-/// The metadata store or the queues of `keeper` count members that are in another cluster now, and have no majority
-/// without them.
-std::optional<Stuck> stuck_at_emptied_members(Facts const& facts, Wanted const& wanted, std::vector<Side> const& sides,
-                                              Side const& keeper)
+/// Whether the cluster cannot forget a node without a majority: it has Khepri, or is known to have replicated queues.
+bool needs_majority(Facts const& facts, NodeNames const& emptied)
 {
-    auto const& first = *keeper.front();
-    NodeNames emptied;
-    std::ranges::copy_if(first.members, std::back_inserter(emptied), [&](std::string const& name) {
-        return !contains(names_in(keeper), name) && facts.missing({name}).empty() &&
-               (facts.node(name).serves || facts.node(name).life.began_empty);
-    });
-    bool const needs_majority =
-        first.uses_khepri() ||
-        std::ranges::any_of(first.queues.known(), [](ReplicaGroup const& queue) { return queue.members.size() > 1; });
-    auto const absent = absent_members(facts, wanted, emptied);
-    if (!needs_majority || emptied.empty() || 2 * (emptied.size() + absent.size()) < first.members.size()) {
-        return std::nullopt;
+    bool may_have_khepri = false;
+    for (auto const& node : facts.nodes) {
+        if (contains(emptied, node.name) || !node.unreached.empty()) {
+            continue;
+        }
+        if (node.serves && node.members.size() > 1) {
+            auto const is_replicated = [](ReplicaGroup const& queue) { return queue.members.size() > 1; };
+            return node.uses_khepri() || std::ranges::any_of(node.queues.known(), is_replicated);
+        }
+        may_have_khepri = may_have_khepri || (!node.serves && !node.outlived_by && node.no_database.empty());
     }
-    auto const before = before_giving_up(facts, wanted, sides, keeper);
-    return 2 * emptied.size() < first.members.size()
-               ? without_absent(facts, emptied, absent, before)
-               : without_emptied(facts, emptied, "has lost its data, and runs in a new cluster", before, wanted.lost);
+    return may_have_khepri && std::ranges::none_of(facts.nodes, [&](Node const& node) { // Mnesia's record
+               return !contains(emptied, node.name) && (node.outlived_by || !node.no_database.empty());
+           });
+}
+
+/// The members that have lost the cluster's data. `keeper`: the side that has it, if there are several.
+NodeNames emptied_members(Facts const& facts, Side const& keeper)
+{
+    NodeNames names;
+    for (auto const& node : facts.nodes) {
+        auto const state = classify(facts, node);
+        bool const is_member =
+            keeper.empty() ? state.membership != Membership::removed : contains(keeper.front()->members, node.name);
+        if (is_member &&
+            (node.serves ? !keeper.empty() && !contains(names_in(keeper), node.name) : state.lacks_cluster_data())) {
+            names.push_back(node.name);
+        }
+    }
+    return names;
 }
 
 /// Whether a pod that is on its way has its data decides what is left of the cluster.
@@ -202,7 +212,7 @@ std::optional<Decision> step_for_sides(Facts const& facts, Wanted const& wanted,
         return std::nullopt;
     }
     auto const& other = *found;
-    if (auto const stuck = stuck_at_emptied_members(facts, wanted, sides, *keeper); stuck && tried.renewed.empty()) {
+    if (auto const stuck = stuck_at_emptied_majority(facts, wanted, *keeper); stuck && tried.renewed.empty()) {
         return *stuck;
     }
     if (auto const decision = wait_for_members(facts, wanted, speaker)) {
@@ -234,44 +244,37 @@ std::optional<Decision> step_for_sides(Facts const& facts, Wanted const& wanted,
     return step_to_join(facts, node, speaker, tried);
 }
 
-std::optional<Stuck> stuck_at_wiped_majority(Facts const& facts, Wanted const& wanted)
+std::optional<Stuck> stuck_at_emptied_majority(Facts const& facts, Wanted const& wanted, Side const& keeper)
 {
-    NodeNames wiped;
-    for (auto const& node : facts.nodes) {
-        auto const* const member = facts.orchestrator.member(node.name);
-        bool const is_new_pod = member != nullptr && !node.serves &&
-                                (node.life.began_empty || (!member->claim.empty() && !member->claim_age));
-        if (node.is_blank() || (is_new_pod && node.members.empty())) {
-            wiped.push_back(node.name);
-        }
-    }
-    auto const has_khepri = [&wiped](Node const& node) { // Mnesia records who outlived a node
-        return node.serves
-                   ? node.uses_khepri() && node.members.size() > 1
-                   : !contains(wiped, node.name) && (node.has_data || node.process == runner::ProcessState::running);
-    };
-    bool const may_be_mnesia = std::ranges::any_of(facts.nodes, [&wiped](Node const& node) {
-        return !node.serves && (node.outlived_by || (!node.no_database.empty() && !contains(wiped, node.name)));
-    });
-    auto const absent = absent_members(facts, wanted, wiped);
-    if (wiped.empty() || 2 * (wiped.size() + absent.size()) < facts.nodes.size() || may_be_mnesia ||
-        std::ranges::none_of(facts.nodes, has_khepri)) {
+    auto const emptied = emptied_members(facts, keeper);
+    if (emptied.empty() || !needs_majority(facts, emptied)) {
         return std::nullopt;
     }
-    if (2 * wiped.size() < facts.nodes.size()) {
-        return without_absent(facts, wiped, absent);
+    auto const& first = facts.node(emptied.front());
+    auto const speakers = keeper.empty() ? peers_of(facts, first) : keeper;
+    auto const size = speakers.empty() ? facts.nodes.size() : speakers.front()->members.size();
+    auto const absent = absent_members(facts, wanted, emptied);
+    if (2 * (emptied.size() + absent.size()) < size) {
+        return std::nullopt;
     }
-    auto const is_booting = [&facts](std::string const& name) { return !facts.node(name).is_wiped(); };
-    if (facts.orchestrator.set || std::ranges::any_of(wiped, is_booting)) {
-        return without_emptied(facts, wiped, "has lost its data, and the cluster has no majority that it could join");
+    auto const before = keeper.empty() ? "" : before_giving_up(facts, wanted, sides_of(facts), keeper);
+    if (2 * emptied.size() < size) {
+        return without_absent(facts, emptied, absent, before);
+    }
+    auto const has_files = [&](auto const& name) { return classify(facts, facts.node(name)).data != Data::none; };
+    if (facts.orchestrator.set || std::ranges::any_of(emptied, has_files)) {
+        return without_emptied(facts, emptied,
+                               first.serves ? "has lost its data, and runs in a new cluster"
+                                            : "has lost its data, and the cluster has no majority that it could join",
+                               before, wanted.lost);
     }
     return Stuck{
-        wiped.front(),
+        first.name,
         fmt::format("it has no data in {}, and the cluster has no majority that an empty node could join",
-                    facts.node(wiped.front()).places.data),
+                    first.places.data),
         fmt::format("If the data is elsewhere, start the nodes yourself. If it is gone, go on without it: rmqha "
                     "failover recover --lost {}\nThen bring the nodes back empty: rmqha failover recover --cluster",
-                    fmt::join(wiped, " "))};
+                    fmt::join(emptied, " "))};
 }
 
 std::optional<Stuck> stuck_at_lost_replicas(Facts const& facts)

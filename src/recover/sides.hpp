@@ -25,8 +25,9 @@ Node const* older_outsider(Facts const& facts, Side const& side, Tried const& tr
 /// Nothing if the nodes are one cluster, or the steps for single nodes lose no data that only they have.
 std::optional<Decision> step_for_sides(Facts const& facts, Wanted const& wanted, Tried const& tried);
 
-/// With Khepri, an empty node can only join a cluster that has a majority without it.
-std::optional<Stuck> stuck_at_wiped_majority(Facts const& facts, Wanted const& wanted);
+/// A node that has lost its data can only join a cluster that has a majority without it. `keeper`: the side that has
+/// the data, if there are several.
+std::optional<Stuck> stuck_at_emptied_majority(Facts const& facts, Wanted const& wanted, Side const& keeper = {});
 
 /// By Facts::census: for queues without a leader, most of whose members are lost.
 std::optional<Stuck> stuck_at_lost_replicas(Facts const& facts);

@@ -181,7 +181,9 @@ Stuck without_absent(Facts const& facts, std::vector<std::string> const& emptied
         first += fmt::format("{}: {}\n", name, why.empty() ? "not running" : why);
     }
     auto running = emptied;
-    std::erase_if(running, [&facts](std::string const& name) { return facts.node(name).is_wiped(); });
+    std::erase_if(running, [&facts](std::string const& name) {
+        return classify(facts, facts.node(name)).process == Process::stopped;
+    });
     auto const names = fmt::format("{}", fmt::join(absent, " and "));
     return {emptied.front(),
             fmt::format("has lost its data, and without {} the cluster has no majority that it could join", names),

@@ -249,8 +249,7 @@ TEST_CASE("a node that its cluster has removed is replaced at once, without a st
     node.life.awaits = true;
     CHECK(decided<Step>(facts, k_node).code == "replace");
 
-    node.process = ProcessState::stopped;
-    node.has_data = false; // a new one
+    wipe(facts, k_b); // a new one
     CHECK(decided<Step>(facts, k_node).code == "start");
 }
 

@@ -331,18 +331,18 @@ TEST_CASE("a stopped node is wiped if its data directory is seen to be missing o
     SECTION("missing")
     {
         scene.runner.answer(k_b, "test -d " + data, base::Finished{.status = 1, .output = {}, .errors = {}});
-        CHECK(look().is_wiped());
+        CHECK(recover::classify({}, look()).data == recover::Data::none);
     }
     SECTION("empty")
     {
         scene.runner.answer(k_b, "find " + data + "/. -maxdepth 0 -empty",
                             base::Finished{.status = 0, .output = data + "/.\n", .errors = {}});
-        CHECK(look().is_wiped());
+        CHECK(recover::classify({}, look()).data == recover::Data::none);
     }
     SECTION("not checked")
     {
         scene.runner.answer(k_b, "test -d " + data, base::Error(base::ExitCode::timeout, "no answer in time"));
-        CHECK_FALSE(look().is_wiped());
+        CHECK(recover::classify({}, look()).data == recover::Data::unknown);
         CHECK(look().no_database == "no answer in time");
     }
 }
