@@ -4,6 +4,7 @@
 #include "base/stop.hpp"
 #include "health/asker.hpp"
 #include "health/dead_letters.hpp"
+#include "health/dead_queues.hpp"
 #include "health/hidden_vhosts.hpp"
 #include "health/members.hpp"
 #include "health/questions.hpp"
@@ -366,6 +367,7 @@ Answers collect(CollectOptions options, http::Transport& transport, base::Stop c
     if (options.clients && options.lists_clients) {
         ask_for_clients(answers.cluster, *options.clients, asker);
     }
+    find_dead_queues(answers, asker);
     return answers;
 }
 

@@ -182,7 +182,9 @@ private:
         static constexpr std::array<std::string_view, 5> k_dead{"down", "crashed", "stopped", "terminated", "minority"};
         if (std::find(k_dead.begin(), k_dead.end(), m_queue.state) != k_dead.end()) {
             add("QUEUE-DOWN", Severity::critical, fmt::format("the broker reports it as {}", m_queue.state),
-                bring_back("check the log of " + (m_queue.leader.empty() ? "its node" : m_queue.leader)));
+                bring_back("check the log of " + (m_queue.leader.empty() ? "its node" : m_queue.leader) +
+                           (m_queue.mirrors ? "; a restart of that node may help: rmqha failover recover --cluster"
+                                            : "")));
             return true;
         }
         return false;

@@ -163,9 +163,22 @@ TEST_CASE("no check connects a node to a member that may run as a cluster of its
 {
     Witnessed broker;
     auto const* const absent = GENERATE("r2@b", "r3@c"); // the first takes clients, the second is not configured
-    broker.transport.answer(path::k_nodes, 200,
-                            fmt::format(R"([{{"name":"r1@a","running":true}},{{"name":"{}","running":false}}])", absent));
+    broker.transport.answer(
+        path::k_nodes, 200,
+        fmt::format(R"([{{"name":"r1@a","running":true}},{{"name":"{}","running":false}}])", absent));
     broker.snapshot();
     CHECK_FALSE(broker.asked(path::k_quorum_critical));
     CHECK_FALSE(broker.asked(path::k_without_leader));
+}
+
+TEST_CASE("a mirrored queue without a length is down if it does not answer")
+{
+    Witnessed broker("3.13.7");
+    broker.transport.answer(path::k_queues, 200, R"([{"vhost":"/","name":"q","type":"classic","node":"r1@a",
+        "state":"running","policy":"ha","slave_nodes":[],"synchronised_slave_nodes":[]}])");
+    auto const* const direct = "/api/queues/%2F/q?disable_stats=true&enable_queue_totals=true";
+    broker.transport.answer(direct, 200, R"({"messages":0})");
+    CHECK(broker.queue().state == "running");
+    broker.transport.answer(direct, 500, "");
+    CHECK(broker.queue().state == "down");
 }
