@@ -60,11 +60,8 @@ ExitCode answer(Context& context, RecoveryReport report, std::vector<std::string
     if (report.stuck) {
         return ExitCode::no;
     }
-    // The result of a step for replicas was checked afterwards, and the step was repeated if need be.
-    bool const whole = std::ranges::all_of(report.entries, [](auto const& entry) {
-        return entry.problem.empty() || entry.step.code == "grow" || entry.step.code == "restore" ||
-               entry.step.code == "sync";
-    });
+    bool const whole = std::ranges::all_of(
+        report.entries, [](auto const& entry) { return entry.problem.empty() || entry.step.is_checked; });
     return whole ? ExitCode::ok : ExitCode::partial;
 }
 

@@ -20,6 +20,20 @@ struct Command {
 };
 inline constexpr char const* k_new_cookie = "new"; ///< no node can be called so
 
+/// A queue of which a step loses messages.
+struct LostQueue {
+    enum class Loss {
+        queue,    ///< it is deleted
+        copy,     ///< what only `node` knows or holds under this name, apart from the cluster
+        messages, ///< some of them
+    };
+    std::string vhost;
+    std::string name;
+    std::string node; ///< that has the messages
+    Loss loss = Loss::queue;
+    std::string text{}; ///< its label, and what is known of it
+};
+
 /// One thing to do, by commands that follow each other.
 struct Step {
     std::string code; ///< stable: "start", "replace", ...
@@ -27,7 +41,10 @@ struct Step {
     std::string reason;
     std::string loss; ///< what is gone for good afterwards; empty: nothing, so nobody has to be asked
     std::vector<Command> commands;
-    bool finishing = false; ///< should it fail, the work is done all the same
+    bool finishing = false;                  ///< should it fail, the work is done all the same
+    bool is_checked = false;                 ///< its result is checked afterwards, and it is repeated if need be
+    std::vector<LostQueue> lost_queues = {}; ///< all that `loss` sums up
+    std::string condition = {};              ///< of a dry run: what it depends on, which is not known yet
 };
 
 struct Done {};

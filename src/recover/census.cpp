@@ -2,6 +2,7 @@
 
 #include "base/encoding.hpp"
 #include "base/error.hpp"
+#include "base/first_few.hpp"
 #include "base/json.hpp"
 #include "recover/erlang.hpp"
 #include "runner/tool.hpp"
@@ -13,6 +14,7 @@
 #include <algorithm>
 #include <array>
 #include <map>
+#include <set>
 
 namespace rmqha::recover {
 namespace {
@@ -26,10 +28,12 @@ using GroupKind = ReplicaGroup::Kind;
 /// Holders: the record of a quorum queue can lack a node that has its data. The leader of a queue of the same name, on
 /// nodes that came back empty, writes its own members into it once both share a metadata store.
 constexpr auto* k_census = R"erl(
-Nodes = [binary_to_atom(N, utf8) || N <- binary:split(_1, <<",">>, [global])],
-Contents = _2 == <<"contents">>, Deep = Contents orelse _2 == <<"positions">>,
-Call = fun(N, M, F, A) -> true = lists:member(N, Nodes), rpc:call(N, M, F, A, 5000) end,
 Or = fun(Default, F) -> try F() catch _:_ -> Default end end,
+Cluster = fun(New, Old) -> try rabbit_nodes:New() catch error:undef -> rabbit_mnesia:cluster_nodes(Old) end end,
+Nodes = case _1 of <<"running">> -> Cluster(list_running, running);
+                   _ -> [binary_to_atom(N, utf8) || N <- binary:split(_1, <<",">>, [global])] end,
+Deep = _2 == <<"positions">>, Detailed = _2 /= <<"states">>,
+Call = fun(N, M, F, A) -> true = lists:member(N, Nodes), rpc:call(N, M, F, A, 5000) end,
 Raft = maps:from_list([{N, Or(unknown, fun() ->
     Alive = maps:from_list([{Name, true} || Name <- Call(N, erlang, registered, [])]),
     maps:from_list([{element(1, Row), Row} || Row <- Call(N, ets, tab2list, [ra_state]),
@@ -37,8 +41,7 @@ Raft = maps:from_list([{N, Or(unknown, fun() ->
 Hosts = fun(Name) ->
     [N || {_, N} <- lists:sort([{element(2, maps:get(Name, Rows)) /= leader, N}
                                 || {N, Rows} <- maps:to_list(Raft), is_map(Rows), maps:is_key(Name, Rows)])] end,
-Position = fun(Name, N) -> Or(#{}, fun() ->
-    true = Deep,
+Position = fun(_, _) when not Deep -> #{}; (Name, N) -> Or(#{}, fun() ->
     {ok, All = #{log := #{last_written_index_term := {Index, Term}}, machine := Machine}, _} =
         ra:member_overview({Name, N}),
     #{term => Term, index => Index, pending => max(0, Index - maps:get(last_applied, All, Index)),
@@ -55,7 +58,7 @@ Group = fun(Kind, Name) ->
      || Host <- lists:sublist(Hosts(Name), 1)] end,
 Coordinators = Hosts(rabbit_stream_coordinator),
 Tail = fun(Stream, N) -> Or(#{}, fun() ->
-    true = Deep,
+    true = Deep orelse (Detailed andalso N == maps:get(leader_node, Stream)),
     case Call(N, rabbit_stream_coordinator, log_overview, [Stream]) of
         {empty, _} -> #{term => 0, index => 0, messages => 0};
         {{First, Last}, Epochs} ->
@@ -81,23 +84,22 @@ Holders = fun(Name, Listed) ->
                         undefined -> false; {badrpc, {'EXIT', {undef, _}}} -> false; _ -> true end] end,
 Size = fun(Q, Key) -> case lists:keyfind(Key, 1, amqqueue:get_arguments(Q)) of
     {_, _, Count} when is_integer(Count), Count > 0 -> Count; _ -> null end end,
+Lasts = fun(Q) -> amqqueue:is_durable(Q) andalso amqqueue:get_exclusive_owner(Q) == none end,
 Queue = fun(Q) ->
     {resource, VHost, _, Name} = amqqueue:get_name(Q),
-    Homed = _2 == <<"positions">> orelse (_2 /= <<"states">> andalso amqqueue:is_durable(Q) andalso amqqueue:get_exclusive_owner(Q) == none),
     Shape = case {amqqueue:get_type(Q), amqqueue:get_pid(Q), amqqueue:get_type_state(Q)} of
         {rabbit_quorum_queue, {Ra, _}, #{nodes := Homes}} ->
             [#{kind => quorum, size => Size(Q, <<"x-quorum-initial-group-size">>),
                members => [Member(Ra, N) || N <- Holders(Ra, if is_map(Homes) -> maps:keys(Homes); true -> Homes end)]}];
         {rabbit_stream_queue, _, Stream} ->
             [#{kind => stream, size => Size(Q, <<"x-initial-cluster-size">>), members => Replicas(Stream)}];
-        {_, Pid, _} when Homed, is_pid(Pid) -> [#{kind => classic, members => [#{node => node(Pid), state => unknown,
-            messages => Or(null, fun() -> true = Contents,
-                [{messages, Count}] = Call(node(Pid), rabbit_amqqueue, info, [Q, [messages]]), Count end)}]}];
+        {_, Pid, _} when is_pid(Pid) -> [#{kind => classic, members => [#{node => node(Pid), state => unknown}]}
+                                         || Deep orelse (Detailed andalso Lasts(Q))];
         _ -> [] end,
     [Fields#{vhost => VHost, name => Name} || Fields <- Shape] end,
 Serves = rabbit:is_running(),
 Queues = case Serves of
-    true -> Or([], fun() -> true = Deep, rabbit_amqqueue:list_durable() end) ++ rabbit_amqqueue:list();
+    true -> [Q || Detailed, Q <- rabbit_amqqueue:list_durable()] ++ rabbit_amqqueue:list();
     false -> [] end,
 ByName = lists:sort(maps:to_list(maps:from_list([{amqqueue:get_name(Q), Q} || Q <- Queues]))),
 Length = fun(Q) -> Or(#{}, fun() ->
@@ -112,9 +114,56 @@ Missing = [iolist_to_binary(io_lib:format("~s:~s", [M, F])) || {M, F, A} <- [
     {rabbit_amqqueue, update, 2}, {rabbit_amqqueue, internal_delete, 2}, {rabbit_quorum_queue, shrink_all, 1},
     {rabbit_stream_coordinator, stream_overview, 1}, {rabbit_stream_coordinator, delete_stream, 2}],
     _ <- [code:ensure_loaded(M)], not erlang:function_exported(M, F, A)],
+)erl";
+
+/// Asks all queues at once: the broker's statistics are seconds old, and call a dead queue running. With Mnesia, the
+/// bindings of a queue whose node is down are only in the tables of durable routes.
+constexpr auto* k_queue_details = R"erl(
+Pack = fun(Term) -> base64:encode(term_to_binary(Term, [{minor_version, 2}])) end,
+Ask = fun(Q, #{kind := classic, members := [#{node := N}]}) ->
+          [{N, rpc:async_call(N, gen_server2, call, [amqqueue:get_pid(Q), {info, [messages, messages_persistent, consumers]}, 5000])}
+           || lists:member(N, Nodes), amqqueue:get_type(Q) == rabbit_classic_queue];
+         (Q, #{kind := quorum, members := Members}) ->
+          [{Id, rpc:async_call(N, rabbit_fifo_client, stat, [Id, 5000])}
+           || #{state := leader, node := N} <- Members, Id <- [setelement(2, amqqueue:get_pid(Q), N)]];
+         (_, _) -> [] end,
+Asked = [{Q, G, [A || Detailed, A <- Ask(Q, G)]} || {_, Q} <- ByName, G <- Queue(Q)],
+Until = erlang:monotonic_time(millisecond) + 6000,
+Answer = fun(G, []) -> G; (G, [{Whom, Request} | _]) ->
+    case rpc:nb_yield(Request, max(0, Until - erlang:monotonic_time(millisecond))) of
+        {value, {ok, [{_, All}, {_, Persistent}, {_, Consumers}]}} ->
+            G#{members := [#{node => Whom, state => leader}], counts => [All, All - Persistent, Consumers]};
+        {value, {ok, Ready, 0}} -> G#{counts => [Ready, 0, 0]};
+        {value, {ok, _, Consumers}} -> case catch ra:member_overview(Whom) of
+            {ok, #{machine := #{num_messages := All}}, _} -> G#{counts => [All, 0, Consumers]};
+            _ -> G#{counts => [null, 0, Consumers]} end;
+        {value, {badrpc, {'EXIT', {noproc, _}}}} when is_atom(Whom) -> G#{members := [#{node => Whom, state => stopped}]};
+        _ -> G end end,
+Copies = fun(#{<<"ha-params">> := Count}) when is_integer(Count) -> min(Count, length(Nodes));
+            (#{<<"ha-params">> := Names}) -> max(1, length([N || N <- Nodes, lists:member(atom_to_binary(N, utf8), Names)]));
+            (_) -> length(Nodes) end,
+HasMirrors = erlang:function_exported(amqqueue, get_slave_pids, 1) andalso not Khepri,
+Describe = fun(Q, G) ->
+    Arguments = amqqueue:get_arguments(Q), AutoDelete = amqqueue:is_auto_delete(Q),
+    Policy = case rabbit_policy:effective_definition(Q) of L when is_list(L) -> maps:from_list(L); _ -> #{} end,
+    G#{definition => Pack({AutoDelete, Arguments}), auto_delete => AutoDelete,
+       keys => [K || {<<"x-", K/binary>>, _, _} <- Arguments, is_binary(unicode:characters_to_binary(K))] ++ maps:keys(Policy),
+       mirrors => case {G, Policy} of
+           {#{kind := classic}, #{<<"ha-mode">> := _}} when HasMirrors -> [length(amqqueue:get_slave_pids(Q)), Copies(Policy) - 1];
+           _ -> [0, 0] end} end,
+Listed = [case Detailed andalso Lasts(Q) of true -> Describe(Q, Answer(G, A)); false -> G end || {Q, G, A} <- Asked],
+Bindings = Or(null, fun() ->
+    true = Detailed andalso Serves,
+    Exchanges = maps:from_list([{element(2, X), Pack(lists:sublist(tuple_to_list(X), 3, 5))} || X <- rabbit_exchange:list()]),
+    Routes = [B || not Khepri, Table <- [rabbit_durable_route, rabbit_semi_durable_route], {route, B, _} <- ets:tab2list(Table)],
+    [[VHost, Name, element(4, X), maps:get(X, Exchanges), Pack({Key, Arguments})]
+     || {binding, X, Key, {_, VHost, queue, Name}, Arguments} <- lists:usort(rabbit_binding:list_explicit() ++ Routes),
+        maps:is_key(X, Exchanges), element(4, X) /= <<>>] end),
+Down = maps:from_list([{N, VHost} || Detailed, Serves, N <- Nodes, [VHost | _] <- [Call(N, rabbit_vhost_sup_sup, check, [])]]),
 io:format("~ncensus:~s~n", [base64:encode(iolist_to_binary(rabbit_json:encode(#{
     groups => [G || Khepri, G <- Group(metadata, rabbitmq_metadata)] ++ Group(coordinator, rabbit_stream_coordinator)
-              ++ [G || {_, Q} <- ByName, G <- Queue(Q)],
+              ++ Listed,
+    bindings => Bindings, down_vhosts => Down, members => [N || _1 == <<"running">>, N <- Cluster(list_members, all)],
     has_queues => Serves, unsynced => Unsynced, missing => Missing,
     can_force => erlang:function_exported(ra_server_proc, force_shrink_members_to_current_member, 1)})))]).
 )erl";
@@ -140,6 +189,46 @@ Replica replica_in(nlohmann::json const& member)
     return replica;
 }
 
+QueueDetails details_in(nlohmann::json const& entry, ReplicaGroup const& queue)
+{
+    auto const keys = entry.at("keys").get<std::set<std::string>>();
+    bool const is_stream = queue.kind == GroupKind::stream;
+    QueueDetails details{.definition = entry.at("definition").get<std::string>(),
+                         .is_temporary = entry.at("auto_delete").get<bool>() || keys.contains("expires"),
+                         .has_retention = is_stream ? keys.contains("max-age") || keys.contains("max-length-bytes")
+                                                    : keys.contains("message-ttl"),
+                         .mirrors = entry.at("mirrors").at(0).get<std::size_t>(),
+                         .wanted_mirrors = entry.at("mirrors").at(1).get<std::size_t>()};
+    if (auto const counts = entry.find("counts"); counts != entry.end()) {
+        if (!counts->at(0).is_null()) {
+            details.messages = counts->at(0).get<std::uint64_t>();
+        }
+        details.transient = counts->at(1).get<std::uint64_t>();
+        details.has_consumers = counts->at(2) != 0;
+    }
+    for (auto const& member : queue.members) {
+        if (is_stream && member.state == Replica::State::leader) {
+            details.messages = member.messages;
+        }
+    }
+    return details;
+}
+
+void add_bindings(Census& census, nlohmann::json const& rows)
+{
+    std::map<QueueKey, std::set<Binding>> bindings;
+    for (auto const& row : rows) {
+        auto const [vhost, queue, exchange, definition, rest] = row.get<std::array<std::string, 5>>();
+        bindings[{vhost, queue}].insert(
+            {.exchange = exchange, .exchange_definition = definition, .key_and_arguments = rest});
+    }
+    for (auto& group : census.groups) {
+        auto const& own = bindings[group.key()];
+        group.details.bindings.assign(own.begin(), own.end());
+    }
+    census.has_bindings = rows.is_array();
+}
+
 ReplicaGroup group_in(nlohmann::json const& entry)
 {
     static std::map<std::string, GroupKind> const kinds{{"metadata", GroupKind::metadata},
@@ -155,6 +244,9 @@ ReplicaGroup group_in(nlohmann::json const& entry)
     }
     for (auto const& member : entry.at("members")) {
         group.members.push_back(replica_in(member));
+    }
+    if (entry.contains("definition")) {
+        group.details = details_in(entry, group);
     }
     return group;
 }
@@ -173,6 +265,29 @@ ReplicaGroup const* Census::find(ReplicaGroup::Kind kind) const
     return found == groups.end() ? nullptr : &*found;
 }
 
+bool ReplicaGroup::has_leader() const
+{
+    return std::ranges::find(members, Replica::State::leader, &Replica::state) != members.end();
+}
+
+std::map<QueueKey, ReplicaGroup const*> Census::queues() const
+{
+    std::map<QueueKey, ReplicaGroup const*> found;
+    for (auto const& group : groups) {
+        if (group.is_queue()) {
+            found[group.key()] = &group;
+        }
+    }
+    return found;
+}
+
+std::string labels_of(std::vector<ReplicaGroup const*> const& groups)
+{
+    std::vector<std::string> labels;
+    std::ranges::transform(groups, std::back_inserter(labels), [](auto const* group) { return label_of(*group); });
+    return base::first_few(labels, 3);
+}
+
 std::string label_of(ReplicaGroup const& group)
 {
     if (!group.is_queue()) {
@@ -184,9 +299,10 @@ std::string label_of(ReplicaGroup const& group)
 
 std::vector<std::string> census_command(std::vector<std::string> const& nodes, CensusDepth depth)
 {
-    constexpr std::array k_depths{"states", "homes", "positions", "contents"};
-    return eval_command(k_census,
-                        {fmt::format("{}", fmt::join(nodes, ",")), k_depths.at(static_cast<std::size_t>(depth))});
+    constexpr std::array k_depths{"states", "inventory", "positions"};
+    return eval_command(std::string(k_census) + k_queue_details,
+                        {nodes.empty() ? "running" : fmt::format("{}", fmt::join(nodes, ",")),
+                         k_depths.at(static_cast<std::size_t>(depth))});
 }
 
 Census parse_census(std::string_view output)
@@ -204,6 +320,9 @@ Census parse_census(std::string_view output)
         for (auto const& entry : answer.at("groups")) {
             census.groups.push_back(group_in(entry));
         }
+        add_bindings(census, answer.value("bindings", nlohmann::json()));
+        census.members = answer.value("members", census.members);
+        census.down_vhosts = answer.value("down_vhosts", census.down_vhosts);
         for (auto const& entry : answer.value("unsynced", nlohmann::json::array())) {
             auto& queue =
                 census.unsynced.emplace_back(UnsyncedQueue{.vhost = entry.at("vhost").get<std::string>(),

@@ -4,6 +4,7 @@
 #include "runner/runner.hpp"
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -31,6 +32,30 @@ struct Replica {
     bool is_lost = false;      ///< its node has no data of it, and so cannot start it
 };
 
+/// A binding of a queue. Its parts are Erlang terms in Base64, which keeps the types of their arguments.
+struct Binding {
+    std::string exchange; ///< plain text
+    std::string exchange_definition;
+    std::string key_and_arguments;
+
+    auto operator<=>(Binding const&) const = default;
+};
+
+/// What CensusDepth::inventory adds for a queue or stream.
+struct QueueDetails {
+    std::string definition{};        ///< as in Binding; empty: it is exclusive or not durable, or was not asked
+    std::vector<Binding> bindings{}; ///< sorted
+    base::Told<std::uint64_t> messages{};
+    std::uint64_t transient = 0; ///< messages that are not persistent
+    bool has_consumers = false;
+    bool is_temporary = false;  ///< it is auto-delete, or expires
+    bool has_retention = false; ///< its messages have a TTL, or it is a stream with a limit
+    std::size_t mirrors = 0;
+    std::size_t wanted_mirrors = 0; ///< by its policy, on the nodes that run
+};
+
+using QueueKey = std::pair<std::string, std::string>; ///< vhost and name
+
 /// Something that needs a majority of its members, or a classic queue with its one.
 struct ReplicaGroup {
     enum class Kind { metadata, coordinator, quorum, stream, classic };
@@ -38,9 +63,14 @@ struct ReplicaGroup {
     std::string vhost{}; ///< of a queue or stream
     std::string name{};
     std::optional<std::size_t> declared_size{}; ///< by its arguments
-    std::vector<Replica> members{};
+    std::vector<Replica> members{}; ///< that of a classic queue is the leader if it answers, and stopped if it is dead
+    QueueDetails details{};
 
     bool is_queue() const { return kind != Kind::metadata && kind != Kind::coordinator; }
+    QueueKey key() const { return {vhost, name}; }
+    bool has_leader() const;
+    /// A classic queue whose node runs without its process.
+    bool is_dead() const { return kind == Kind::classic && members.front().state == Replica::State::stopped; }
     /// Null: it has no member there.
     Replica const* on(std::string const& node) const;
 };
@@ -69,22 +99,39 @@ struct Census {
     bool can_force = true;                        ///< this RabbitMQ can make a minority of a group its only members
     std::vector<std::string> missing_functions{}; ///< of those that a rescue calls, as "module:function"
     std::vector<UnsyncedQueue> unsynced{};
+    std::vector<std::string> members{};               ///< of the cluster, if no nodes were named
+    std::map<std::string, std::string> down_vhosts{}; ///< the first that does not run, by node
+    bool has_bindings = true;                         ///< false: they could not be listed
 
     /// The first of that kind; null: there is none.
     ReplicaGroup const* find(ReplicaGroup::Kind kind) const;
+    std::map<QueueKey, ReplicaGroup const*> queues() const;
+
+    template <typename Test>
+    std::vector<ReplicaGroup const*> where(Test test) const
+    {
+        std::vector<ReplicaGroup const*> found;
+        for (auto const& group : groups) {
+            if (test(group)) {
+                found.push_back(&group);
+            }
+        }
+        return found;
+    }
 };
 
 /// `stream "s" in vhost "/"`, "the metadata store". Pure.
 std::string label_of(ReplicaGroup const& group);
+/// `the stream coordinator, queue "a" in vhost "/" and 3 more`. Pure.
+std::string labels_of(std::vector<ReplicaGroup const*> const& groups);
 
 enum class CensusDepth {
     states,
-    homes,     ///< also durable classic queues
-    positions, ///< all classic queues, and the position and messages of each member: a call for each
-    contents,  ///< durable queues only, with the messages of classic ones too
+    inventory, ///< also durable classic queues, and QueueDetails: a call for each queue
+    positions, ///< also all other classic queues, and the position and messages of each member: a call for each
 };
 
-/// The command that asks `nodes`, all from the node that it is run for. Pure.
+/// The command that asks `nodes`, all from the node that it is run for. Without any, it asks those that run. Pure.
 std::vector<std::string> census_command(std::vector<std::string> const& nodes, CensusDepth depth);
 
 /// Reads what that command printed. Throws Error(unavailable) for anything else. Pure.

@@ -3,6 +3,7 @@
 #include "recover/given_up.hpp"
 #include "recover/mirror_decision.hpp"
 #include "recover/pod_decision.hpp"
+#include "recover/queue_decision.hpp"
 #include "recover/replica_decision.hpp"
 #include "recover/sides.hpp"
 
@@ -96,11 +97,17 @@ bool are_all_up(Facts const& facts)
 Decision finish(Facts const& facts, Wanted const& wanted, Tried const& tried)
 {
     if (are_all_up(facts)) {
+        if (auto const decision = step_for_vhosts(facts, wanted, tried)) {
+            return *decision;
+        }
         if (auto const decision = step_for_replicas(facts, wanted, tried)) {
             return *decision;
         }
         if (auto const decision = step_for_mirrors(facts, tried)) {
             return *decision;
+        }
+        if (auto const decision = step_for_classic_queues(facts, wanted, tried)) {
+            return stuck_at_mirrors(facts) ? *stuck_at_mirrors(facts) : *decision; // a restart could empty those
         }
         if (auto const step = readmit_step(facts, wanted, tried)) {
             return *step;
@@ -279,6 +286,9 @@ Decision step_for_all(Facts const& facts, Wanted const& wanted, Tried const& tri
 void Tried::add(std::string const& code, std::string const& node, std::optional<logs::Time> booted)
 {
     steps.emplace(code, node);
+    if (code == "reload") { // the node's mirrors come back empty
+        std::erase_if(counts, [](auto const& one) { return one.first.first == "sync" || one.first.first == "mirror"; });
+    }
     ++counts[{code, node}];
     if (code == "replace") {
         emptied.insert(node);
@@ -286,7 +296,8 @@ void Tried::add(std::string const& code, std::string const& node, std::optional<
     if (code == "replace" || code == "join") {
         renewed.insert(node);
     }
-    if (code == "start" || code == "restart" || code == "replace" || code == "join" || code == "force-boot") {
+    if (code == "start" || code == "restart" || code == "reload" || code == "replace" || code == "join" ||
+        code == "force-boot") {
         started[node] = booted;
     } else {
         started.erase(node);

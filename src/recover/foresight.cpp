@@ -109,6 +109,11 @@ void expect_in_groups(Facts& facts, Step const& step, Tried const& tried)
         std::erase_if(facts.census->groups, [](ReplicaGroup const& group) { return group.members.empty(); });
     } else if (step.code == "grow") {
         join_groups(facts, node, [&](auto const& group) { return lacks_member(group, node, facts, tried); });
+    } else if (step.code == "mirror" || step.code == "reload") {
+        for (auto& group : facts.census->groups) {
+            group.details.mirrors = group.details.wanted_mirrors;
+        }
+        facts.census->down_vhosts.erase(node);
     } else if (step.code == "sync") {
         std::erase_if(facts.census->unsynced, [](UnsyncedQueue const& queue) { return queue.is_short(); });
     } else if (step.code == "restore") {
@@ -149,7 +154,7 @@ void expect(Facts& facts, Step const& step)
                 start(facts, other);
             }
         }
-    } else if (!step.finishing) { // resume, join, force-boot
+    } else if (!step.finishing) { // resume, reload, join, force-boot
         serve_with_peers(facts, node);
     }
 }

@@ -89,7 +89,7 @@ struct Hosts {
         }
         auto const names = names_in(side);
         try {
-            auto census = take_census(runner, names, CensusDepth::contents, deadline, stop);
+            auto census = take_census(runner, names, CensusDepth::inventory, deadline, stop);
             std::erase_if(census.groups, [](ReplicaGroup const& group) { return !group.is_queue(); });
             for (auto const& name : census.has_queues ? names : std::vector<std::string>{}) {
                 facts.node(name).queues = census.groups;

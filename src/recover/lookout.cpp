@@ -67,7 +67,8 @@ Decision Lookout::decide(Facts& facts, std::function<Decision()> const& decision
     facts.settled = true;
     auto last_word = decision_of_facts();
     auto const objection = std::holds_alternative<Done>(last_word) && health ? health(facts) : std::nullopt;
-    if (!objection && !std::holds_alternative<Stuck>(last_word)) {
+    facts.settled = false;
+    if (!objection && decision_of_facts().index() == last_word.index()) { // time makes no difference
         m_stuck_since.reset();
         return last_word;
     }

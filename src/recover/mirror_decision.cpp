@@ -1,8 +1,9 @@
 #include "recover/mirror_decision.hpp"
 
+#include "base/first_few.hpp"
 #include "base/shell.hpp"
-#include "base/units.hpp"
 #include "recover/erlang.hpp"
+#include "recover/replica_decision.hpp"
 
 #include <fmt/format.h>
 
@@ -26,21 +27,35 @@ case [{{amqqueue:get_name(Q), Result}}
     [First | _] -> error(First) end.
 )erl";
 
+/// A queue that starts before the vhosts of the other nodes gets no mirrors there, and does not try again. A queue that
+/// has its mirrors ignores the request. The call to each queue returns when it has handled it.
+constexpr auto* k_add_mirrors = R"erl(
+[begin rabbit_amqqueue:update_mirroring(Pid), catch gen_server2:call(Pid, {info, [name]}, 5000) end
+ || Q <- rabbit_amqqueue:list(), Pid <- [amqqueue:get_pid(Q)], amqqueue:get_type(Q) == rabbit_classic_queue,
+    rabbit_mirror_queue_misc:is_mirrored(Q)], ok.
+)erl";
+
 template <typename Test>
 UnsyncedQueues unsynced_where(Facts const& facts, Test test)
 {
     UnsyncedQueues queues;
     if (facts.census) {
-        std::ranges::copy_if(facts.census->unsynced, std::back_inserter(queues), test);
+        auto const groups = facts.census->queues();
+        std::ranges::copy_if(facts.census->unsynced, std::back_inserter(queues), [&](UnsyncedQueue const& queue) {
+            auto const group = groups.find({queue.vhost, queue.name});
+            return test(queue) && (group == groups.end() || !group->second->is_dead());
+        });
     }
     return queues;
 }
 
 std::string text_of(UnsyncedQueues const& queues)
 {
-    auto const first =
-        label_of({.kind = ReplicaGroup::Kind::classic, .vhost = queues[0].vhost, .name = queues[0].name});
-    return queues.size() == 1 ? first : fmt::format("{}, such as {}", base::counted(queues.size(), "queue"), first);
+    std::vector<std::string> labels;
+    std::ranges::transform(queues, std::back_inserter(labels), [](UnsyncedQueue const& queue) {
+        return label_of({.vhost = queue.vhost, .name = queue.name});
+    });
+    return base::first_few(labels, 3);
 }
 
 } // namespace
@@ -49,6 +64,22 @@ std::optional<Decision> step_for_mirrors(Facts const& facts, Tried const& tried)
 {
     constexpr int k_attempts = 3; // a mirror may join after the step
     auto const& node = facts.serving().front()->name;
+    auto const lacking = facts.census->where([](ReplicaGroup const& queue) {
+        return queue.has_leader() && queue.details.mirrors < queue.details.wanted_mirrors;
+    });
+    if (!lacking.empty() && facts.census->down_vhosts.empty()) {
+        auto const reason = "mirrors are missing for " + labels_of(lacking);
+        if (tried.times("mirror", node) >= k_attempts) {
+            return wait_or_stuck(facts, {node, reason, "Check the nodes' logs, and run the same command again."});
+        }
+        return Step{.code = "mirror",
+                    .node = node,
+                    .reason = reason,
+                    .loss = {},
+                    .commands = {{node, eval_command(k_add_mirrors)}},
+                    .finishing = true,
+                    .is_checked = true};
+    }
     auto const short_ones = unsynced_where(facts, [](UnsyncedQueue const& queue) { return queue.is_short(); });
     if (!short_ones.empty() && tried.times("sync", node) < k_attempts) {
         return Step{
@@ -58,7 +89,8 @@ std::optional<Decision> step_for_mirrors(Facts const& facts, Tried const& tried)
             .loss = {},
             .commands = {{node, eval_command(fmt::format(fmt::runtime(k_sync_mirrors), UnsyncedQueue::k_most_messages,
                                                          UnsyncedQueue::k_most_bytes))}},
-            .finishing = true};
+            .finishing = true,
+            .is_checked = true};
     }
     auto const busy = unsynced_where(facts, [](UnsyncedQueue const& queue) { return !queue.messages; });
     return busy.empty()

@@ -6,7 +6,7 @@
 // pure, and go by Facts::census.
 namespace rmqha::recover {
 
-/// Synchronises the short queues, and waits for those that are synchronising.
+/// Adds the mirrors that policies ask for, synchronises the short queues, and waits for those that are synchronising.
 std::optional<Decision> step_for_mirrors(Facts const& facts, Tried const& tried);
 
 /// For a queue whose messages are still on one node only.

@@ -43,8 +43,7 @@ public:
         update();
         auto const& tried = m_lookout.tried();
         if (needs_census(m_facts, m_wanted, tried)) {
-            m_lookout.add_census(m_facts, census_nodes(m_facts),
-                                 tried.renewed.empty() ? CensusDepth::states : CensusDepth::homes);
+            m_lookout.add_census(m_facts, census_nodes(m_facts), CensusDepth::inventory);
         }
         auto decision = m_lookout.decide(
             m_facts, [&] { return next_step(m_facts, m_wanted, tried); }, m_health);
@@ -144,7 +143,7 @@ Facts look_ahead(std::vector<std::string> const& nodes, procedure::World const& 
     Lookout lookout(world);
     auto facts = lookout.look(nodes);
     lookout.look_around(facts);
-    lookout.add_census(facts, census_nodes(facts), CensusDepth::states);
+    lookout.add_census(facts, census_nodes(facts), CensusDepth::inventory);
     return facts;
 }
 

@@ -49,38 +49,15 @@ Await = fun Await(Left) ->
 Await(30).
 )erl";
 
-/// "the stream coordinator, queue "a" in vhost "/" and 3 more".
-std::string labels_of(Groups const& groups)
-{
-    constexpr std::size_t k_most = 3;
-    std::vector<std::string> labels;
-    for (std::size_t i = 0; i < std::min(groups.size(), k_most); ++i) {
-        labels.push_back(label_of(*groups[i]));
-    }
-    return fmt::format("{}{}", fmt::join(labels, ", "),
-                       groups.size() > k_most ? fmt::format(" and {} more", groups.size() - k_most) : "");
-}
-
 template <typename Test>
 Groups groups_where(Census const& census, Test test)
 {
-    Groups groups;
-    for (auto const& group : census.groups) {
-        if (group.kind != GroupKind::classic && test(group)) {
-            groups.push_back(&group);
-        }
-    }
-    return groups;
+    return census.where([&](ReplicaGroup const& group) { return group.kind != GroupKind::classic && test(group); });
 }
 
 bool has_kind(Groups const& groups, GroupKind kind)
 {
     return std::ranges::find(groups, kind, &ReplicaGroup::kind) != groups.end();
-}
-
-bool has_leader(ReplicaGroup const& group)
-{
-    return std::ranges::find(group.members, ReplicaState::leader, &Replica::state) != group.members.end();
 }
 
 /// The nodes whose members must take part: a node in maintenance mode has stopped its own.
@@ -102,7 +79,8 @@ Step grow_step(Groups const& lacking, std::string const& node)
               .reason = "has no replica of " + labels_of(lacking),
               .loss = {},
               .commands = {},
-              .finishing = true};
+              .finishing = true,
+              .is_checked = true};
     std::map<std::string, std::vector<std::vector<std::string>>> batches; // by vhost
     for (auto const* const group : lacking) {
         if (group->kind == GroupKind::quorum) {
@@ -161,7 +139,7 @@ std::optional<Decision> wait_for_groups(Facts const& facts, std::vector<std::str
                                          "Check its log, and the replicas: rmqha queue status NAME"});
         }
     }
-    auto const leaderless = groups_where(census, [](ReplicaGroup const& group) { return !has_leader(group); });
+    auto const leaderless = groups_where(census, [](ReplicaGroup const& group) { return !group.has_leader(); });
     if (!leaderless.empty()) {
         return wait_or_stuck(facts, {facts.serving().front()->name, "there is no leader for " + labels_of(leaderless),
                                      leaderless_remedy(leaderless)});
@@ -193,7 +171,7 @@ std::vector<Step> steps_for_groups(Facts const& facts, std::vector<std::string> 
     }
     for (auto const& node : growing) {
         auto const lacking = groups_where(*facts.census, [&](ReplicaGroup const& group) {
-            return lacks_member(group, node, facts, tried) && has_leader(group) &&
+            return lacks_member(group, node, facts, tried) && group.has_leader() &&
                    std::ranges::count(group.members, ReplicaState::syncing, &Replica::state) == 0;
         });
         if (!lacking.empty()) {
@@ -251,7 +229,8 @@ std::optional<Step> restore_step(Census const& census, std::string const& node)
               .reason = "runs no member of " + labels_of(stopped),
               .loss = {},
               .commands = {},
-              .finishing = true};
+              .finishing = true,
+              .is_checked = true};
     if (has_kind(stopped, GroupKind::quorum)) {
         step.commands.push_back({node, eval_command(k_restore_quorum_members)});
     }

@@ -20,13 +20,12 @@ Queues queues_at_stake(Side const& side, Side const& other)
 {
     auto queues = side.front()->queues.known();
     std::erase_if(queues, [&](ReplicaGroup const& queue) {
-        auto const is_empty = [](Replica const& member) { return member.messages == 0U; };
         auto const is_same = [&](ReplicaGroup const& one) {
             return one.vhost == queue.vhost && one.name == queue.name;
         };
         auto const has_replica = [&](Node const* node) { return queue.on(node->name) != nullptr; };
         return std::ranges::any_of(other.front()->queues.known(), is_same) &&
-               (std::ranges::all_of(queue.members, is_empty) || std::ranges::any_of(other, has_replica));
+               (queue.details.messages == 0U || std::ranges::any_of(other, has_replica));
     });
     return queues;
 }

@@ -27,3 +27,30 @@ TEST_CASE("a recovery synchronises short queues, waits for busy ones, and names 
     queue.has_synced_mirror = true;
     CHECK(std::holds_alternative<recover::Done>(next()));
 }
+
+TEST_CASE("a cluster has not recovered while a queue lacks mirrors, or a queue or vhost is down", "[recover]")
+{
+    auto facts = test::well_cluster();
+    auto& queue =
+        facts.census->groups.emplace_back(test::group_on(recover::ReplicaGroup::Kind::classic, {test::k_b}, "m"));
+    std::string const fault = GENERATE("mirrors are missing", "no process is running", "is down there");
+    if (fault == "mirrors are missing") {
+        queue.details.wanted_mirrors = 2;
+    } else if (fault == "no process is running") {
+        queue.members.front().state = recover::Replica::State::stopped;
+        facts.census->unsynced.push_back({.vhost = "/", .name = "m"}); // it is not waited for as a busy one
+        CHECK(std::holds_alternative<recover::Wait>(recover::next_step(facts, {}, {})));
+    } else {
+        facts.census->down_vhosts[test::k_b] = "/";
+    }
+    facts.settled = true;
+    auto const step = std::get<recover::Step>(recover::next_step(facts, {}, {}));
+    CHECK_THAT(step.reason, Catch::Contains(fault));
+    CHECK(step.loss.empty());
+    CHECK(std::holds_alternative<recover::Done>(recover::foreseen_steps(facts, {}).back()));
+    recover::Tried tried;
+    for (int i = 0; i < 3; ++i) {
+        tried.add(step.code, step.node, {});
+    }
+    CHECK(std::get<recover::Stuck>(recover::next_step(facts, {}, tried)).reason == step.reason);
+}

@@ -38,7 +38,7 @@ public:
     base::Finished run(std::string const& node, runner::Job const& job, base::Stop const& stop) override
     {
         lacks_member = lacks_member && job.argv.at(1) != "grow";
-        if (job.argv.back() != "states" && job.argv.back() != "homes") {
+        if (job.argv.back() != "states" && job.argv.back() != "inventory") {
             return FakeRunner::run(node, job, stop);
         }
         auto const census =
@@ -103,7 +103,7 @@ public:
     {
         auto lines = runner.done();
         std::erase_if(lines, [](std::string const& line) {
-            return line.ends_with(k_status) || line.ends_with(" contents") || line.ends_with(": date +%s") ||
+            return line.ends_with(k_status) || line.ends_with(": date +%s") ||
                    line.find(": test -d ") != std::string::npos || line.find(": stat -c ") != std::string::npos ||
                    line.ends_with(" -maxdepth 0 -empty") ||
                    line.find("value_global, [internal_cluster_id]") != std::string::npos;
