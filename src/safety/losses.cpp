@@ -219,7 +219,7 @@ private:
 
     void transient_messages()
     {
-        if (m_use.messages == 0U || m_use.transient == 0U) {
+        if (m_use.messages == 0U || m_use.transient == 0U || m_queue.state == "down") { // they died with it
             return;
         }
         bool const is_known = m_use.transient.has_value();
