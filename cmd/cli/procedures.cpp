@@ -37,7 +37,7 @@ void run_procedure(Context& context, ProcedureOptions const& options,
                            .clock = context.clock,
                            .stop = context.stop,
                            .deadline = context.deadline(options.timeout),
-                           .agrees = options.agrees,
+                           .agrees = {},
                            .begins =
                                [&](auto const& step) {
                                    console.note(fmt::format("{} {}: {}", step.code, step.node, step.reason));
@@ -48,6 +48,14 @@ void run_procedure(Context& context, ProcedureOptions const& options,
                            .journal = &options.journal,
                            .subject = options.subject,
                            .dry_run = options.dry_run};
+    if (options.agrees) {
+        world.agrees = [&](procedure::Step const& step) {
+            for (auto const& queue : step.lost_queues) {
+                console.warn(fmt::format("will be lost from {}", queue.text));
+            }
+            return options.agrees(step);
+        };
+    }
     if (options.costs != nullptr) {
         world.costs_others = [&](auto const& step) { return options.costs->of(step); };
         if (!options.dry_run) {

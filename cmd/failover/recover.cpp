@@ -3,6 +3,7 @@
 #include "cmd/cli/runner.hpp"
 #include "cmd/failover/commands.hpp"
 #include "cmd/failover/recover_page.hpp"
+#include "cmd/page/comparison.hpp"
 #include "cmd/page/steps.hpp"
 
 #include "base/error.hpp"
@@ -62,7 +63,7 @@ ExitCode answer(Context& context, RecoveryReport report, std::vector<std::string
     }
     bool const whole = std::ranges::all_of(
         report.entries, [](auto const& entry) { return entry.problem.empty() || entry.step.is_checked; });
-    return whole ? ExitCode::ok : ExitCode::partial;
+    return whole && is_healthy(report.comparison) ? ExitCode::ok : ExitCode::partial;
 }
 
 void add_decisions(RecoveryReport& report, std::vector<procedure::Decision> const& decisions,
@@ -85,6 +86,7 @@ RecoveryReport report_of(recover::Outcome const& outcome, std::string const& wha
     RecoveryReport report{
         .what = what, .dry_run = false, .entries = {}, .stuck = outcome.stuck, .facts = outcome.facts};
     report.emptied = outcome.emptied;
+    report.comparison = outcome.comparison;
     for (auto const& [step, problem] : outcome.taken) {
         report.entries.push_back({step, command_lines(step.commands, runner), problem});
     }
@@ -116,7 +118,8 @@ ExitCode bring_back(Context& context, RecoverRequest& request, procedure::World 
     auto const facts = recover::look_ahead(request.nodes, world);
     auto const tried = recover::unfinished(*world.journal, context.clock.wall());
     RecoveryReport report{.what = request.what, .dry_run = true, .entries = {}, .stuck = {}, .facts = facts};
-    add_decisions(report, recover::foreseen_steps(facts, request.wanted, tried), world.runner);
+    recover::InventoryFile const file(world);
+    add_decisions(report, recover::foreseen_steps(facts, request.wanted, tried, file.inventory()), world.runner);
     if (report.entries.empty() && report.waits.empty() && !report.stuck) {
         report.stuck = health(facts);
     }

@@ -1,5 +1,6 @@
 #include "cmd/failover/recover_page.hpp"
 
+#include "cmd/page/comparison.hpp"
 #include "cmd/page/steps.hpp"
 
 #include "base/units.hpp"
@@ -98,6 +99,7 @@ std::string recovery_page(RecoveryReport const& report)
         text += fmt::format("{}. {} {}: {}\n", ++number, step.code, step.node, step.reason);
         if (!step.loss.empty()) {
             text += fmt::format("   lost: {}\n", step.loss);
+            text += report.dry_run ? lost_queue_lines(step) : ""; // else they were shown before the question
         }
         for (auto const& line : commands) {
             text += fmt::format("     {}\n", report.dry_run ? line : runner::abridged(line));
@@ -110,7 +112,7 @@ std::string recovery_page(RecoveryReport const& report)
         text += fmt::format("would wait: {}\n", reason);
     }
     text += text.empty() ? "" : "\n";
-    text += emptied_note(report.emptied);
+    text += report.comparison ? comparison_page(report.comparison) : emptied_note(report.emptied);
     if (report.stuck) {
         return text + stuck_text(*report.stuck, report.remedy);
     }
@@ -125,23 +127,21 @@ std::string recovery_page(RecoveryReport const& report)
                                      ? "needs nothing else, if Kubernetes runs its pods"
                                  : !report.waits.empty() ? "needs nothing else, if these waits end"
                                                          : "would be healthy after this";
-    auto const* const end = report.entries.empty() && report.waits.empty() ? nothing
-                            : report.dry_run                               ? foreseen
-                                                                           : "has recovered";
-    return text + fmt::format("{} {}\n", report.what, end);
+    auto const* const end = report.entries.empty() && report.waits.empty() && !report.comparison ? nothing
+                            : report.dry_run                ? foreseen
+                            : is_healthy(report.comparison) ? "has recovered"
+                                                            : "is running again";
+    return text + fmt::format("{} {}{}\n", report.what, end, reservation_of(report.comparison));
 }
 
 ordered_json recovery_json(RecoveryReport const& report)
 {
-    auto json = output::document({{"recovered", !report.dry_run && !report.stuck},
+    auto json = output::document({{"recovered", !report.dry_run && !report.stuck && is_healthy(report.comparison)},
                                   {"dry_run", report.dry_run},
                                   {"steps", ordered_json::array()},
                                   {"nodes", ordered_json::array()}});
     for (auto const& [step, commands, problem] : report.entries) {
-        ordered_json entry{{"step", step.code}, {"node", step.node}, {"reason", step.reason}, {"commands", commands}};
-        if (!step.loss.empty()) {
-            entry["loss"] = step.loss;
-        }
+        auto entry = procedure_step_json(step, commands);
         if (!problem.empty()) {
             entry["problem"] = problem;
         }
@@ -156,6 +156,7 @@ ordered_json recovery_json(RecoveryReport const& report)
     for (auto const& queue : report.emptied) {
         json["emptied"].push_back({{"vhost", queue.vhost}, {"name", queue.name}, {"node", queue.members.front().node}});
     }
+    add_comparison(json, report.comparison);
     if (!report.given_up.empty()) {
         json["given_up"] = report.given_up;
     }

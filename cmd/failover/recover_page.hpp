@@ -28,6 +28,7 @@ struct RecoveryReport {
     bool complete = true;                ///< of a dry run: false if more steps follow that are not known yet
     std::vector<recover::ReplicaGroup> emptied{}; ///< see recover::Outcome
     bool has_doubts = false; ///< `monitor check` has findings that no recovery mends, or could not be run
+    std::optional<recover::Comparison> comparison{};
 };
 
 /// A line for each queue that --lost costs something, and their number for those that lose nothing.

@@ -45,4 +45,30 @@ nlohmann::ordered_json stuck_json(procedure::Stuck const& stuck)
     return {{"node", stuck.node}, {"reason", stuck.reason}, {"remedy", stuck.remedy}};
 }
 
+std::string lost_queue_lines(procedure::Step const& step)
+{
+    std::string text;
+    for (auto const& queue : step.lost_queues) {
+        text += fmt::format("   - {}\n", queue.text);
+    }
+    return text;
+}
+
+nlohmann::ordered_json procedure_step_json(procedure::Step const& step, std::vector<std::string> const& commands)
+{
+    nlohmann::ordered_json json{
+        {"step", step.code}, {"node", step.node}, {"reason", step.reason}, {"commands", commands}};
+    if (!step.loss.empty()) {
+        json["loss"] = step.loss;
+    }
+    for (auto const& queue : step.lost_queues) {
+        json["lost_queues"].push_back(
+            {{"vhost", queue.vhost}, {"name", queue.name}, {"node", queue.node}, {"text", queue.text}});
+    }
+    if (!step.condition.empty()) {
+        json["condition"] = step.condition;
+    }
+    return json;
+}
+
 } // namespace rmqha::cmd

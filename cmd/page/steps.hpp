@@ -16,4 +16,9 @@ std::vector<std::string> command_lines(std::vector<procedure::Command> const& co
 std::string stuck_text(procedure::Stuck const& stuck, std::vector<std::string> const& commands = {});
 nlohmann::ordered_json stuck_json(procedure::Stuck const& stuck);
 
+/// A line for each queue that the step costs messages.
+std::string lost_queue_lines(procedure::Step const& step);
+
+nlohmann::ordered_json procedure_step_json(procedure::Step const& step, std::vector<std::string> const& commands);
+
 } // namespace rmqha::cmd

@@ -19,6 +19,8 @@ public:
     /// $XDG_STATE_HOME/rmqha/failover/events.ndjson
     static std::filesystem::path default_file();
 
+    std::filesystem::path const& file() const noexcept { return m_file; }
+
     /// Adds one line, which has no line feed of its own; it is whole, or not there. Throws Error(unavailable).
     void append(std::string_view line) const;
 

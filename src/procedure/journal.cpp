@@ -1,5 +1,6 @@
 #include "procedure/journal.hpp"
 
+#include "base/encoding.hpp"
 #include "base/error.hpp"
 #include "base/json.hpp"
 #include "base/units.hpp"
@@ -82,6 +83,11 @@ void Journal::read(std::function<void(Line const&, Wall time)> const& take) cons
                  *time);
         }
     });
+}
+
+std::filesystem::path Journal::attachment(std::string const& suffix) const
+{
+    return m_history.file().parent_path() / (base::percent_encoded(m_cluster) + "." + m_event + "." + suffix);
 }
 
 bool Journal::is_unfinished(std::string const& node) const

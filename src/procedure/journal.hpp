@@ -37,6 +37,8 @@ public:
     void read(std::function<void(Line const&, Wall time)> const& take) const;
     /// Whether a step was begun, and no work has come to a good end since. With a `node`, other nodes do not count.
     bool is_unfinished(std::string const& node = {}) const;
+    /// A file beside the history, for more that belongs to this cluster and event.
+    std::filesystem::path attachment(std::string const& suffix) const;
 
 private:
     base::History m_history;

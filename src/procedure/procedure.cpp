@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <map>
 
 namespace rmqha::procedure {
@@ -65,7 +66,8 @@ private:
 
     bool is_agreed(Step const& step) const
     {
-        return m_agreed && m_agreed->code == step.code && m_agreed->node == step.node && m_agreed->loss == step.loss;
+        return m_agreed && m_agreed->code == step.code && m_agreed->node == step.node && m_agreed->loss == step.loss &&
+               std::ranges::equal(m_agreed->lost_queues, step.lost_queues, {}, &LostQueue::name, &LostQueue::name);
     }
 
     /// Throws what the answer ended with, when there was none. A person may take long to answer, and a node come back

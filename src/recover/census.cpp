@@ -163,7 +163,7 @@ Down = maps:from_list([{N, VHost} || Detailed, Serves, N <- Nodes, [VHost | _] <
 io:format("~ncensus:~s~n", [base64:encode(iolist_to_binary(rabbit_json:encode(#{
     groups => [G || Khepri, G <- Group(metadata, rabbitmq_metadata)] ++ Group(coordinator, rabbit_stream_coordinator)
               ++ Listed,
-    bindings => Bindings, down_vhosts => Down, members => [N || _1 == <<"running">>, N <- Cluster(list_members, all)],
+    bindings => Bindings, down_vhosts => Down, members => [N || Detailed, Serves, N <- Or(Nodes, fun() -> Cluster(list_members, all) end)],
     has_queues => Serves, unsynced => Unsynced, missing => Missing,
     can_force => erlang:function_exported(ra_server_proc, force_shrink_members_to_current_member, 1)})))]).
 )erl";

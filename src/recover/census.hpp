@@ -8,6 +8,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -38,7 +39,10 @@ struct Binding {
     std::string exchange_definition;
     std::string key_and_arguments;
 
-    auto operator<=>(Binding const&) const = default;
+    bool operator<(Binding const& other) const
+    {
+        return std::tie(exchange, key_and_arguments) < std::tie(other.exchange, other.key_and_arguments);
+    }
 };
 
 /// What CensusDepth::inventory adds for a queue or stream.
@@ -99,7 +103,7 @@ struct Census {
     bool can_force = true;                        ///< this RabbitMQ can make a minority of a group its only members
     std::vector<std::string> missing_functions{}; ///< of those that a rescue calls, as "module:function"
     std::vector<UnsyncedQueue> unsynced{};
-    std::vector<std::string> members{};               ///< of the cluster, if no nodes were named
+    std::vector<std::string> members{};               ///< of the cluster; not with CensusDepth::states
     std::map<std::string, std::string> down_vhosts{}; ///< the first that does not run, by node
     bool has_bindings = true;                         ///< false: they could not be listed
 
@@ -140,5 +144,10 @@ Census parse_census(std::string_view output);
 /// Runs it for the first of `nodes`. Throws Error, and Interrupted.
 Census take_census(runner::Runner& runner, std::vector<std::string> const& nodes, CensusDepth depth,
                    base::TimePoint deadline, base::Stop const& stop);
+
+/// The command that prints the names of the classic and quorum queues in a node's data directory. Pure.
+std::vector<std::string> stored_queues_command(std::string const& directory);
+/// Reads what that printed. Temporary queues and deleted ones may be among them. Pure.
+std::vector<ReplicaGroup> parse_stored_queues(std::string_view output, std::string const& node);
 
 } // namespace rmqha::recover

@@ -1,6 +1,8 @@
 #include "recover/decision.hpp"
 
+#include "recover/declarations.hpp"
 #include "recover/given_up.hpp"
+#include "recover/losses.hpp"
 #include "recover/mirror_decision.hpp"
 #include "recover/pod_decision.hpp"
 #include "recover/queue_decision.hpp"
@@ -69,6 +71,10 @@ Decision whole(Facts const& facts, Wanted const& wanted)
                          "from the cluster:",
                          {{node->name, Words{"rabbitmqctl", "forget_cluster_node", missing}}}};
         }
+        if (!down.empty()) {
+            return Stuck{down.front(), "this member of the cluster is still down",
+                         "Recover it, too: rmqha failover recover --cluster"};
+        }
     }
     for (auto const* const node : facts.serving()) {
         if (auto const hindered = hindrance(*node, wanted)) {
@@ -97,6 +103,9 @@ bool are_all_up(Facts const& facts)
 Decision finish(Facts const& facts, Wanted const& wanted, Tried const& tried)
 {
     if (are_all_up(facts)) {
+        if (auto const step = declare_step(facts, tried)) {
+            return *step;
+        }
         if (auto const decision = step_for_vhosts(facts, wanted, tried)) {
             return *decision;
         }
@@ -422,15 +431,18 @@ Decision revive_step(std::string const& node, Tried const& tried)
 
 bool needs_census(Facts const& facts, Wanted const& wanted, Tried const& tried)
 {
-    return std::holds_alternative<Done>(step_for_all(facts, wanted, tried)) &&
-           are_all_up(without(facts, given_up_nodes(facts)));
+    auto const decision = step_for_all(facts, wanted, tried);
+    return std::holds_alternative<Done>(decision) || std::holds_alternative<Step>(decision);
 }
 
 Decision next_step(Facts const& facts, Wanted const& wanted, Tried const& tried)
 {
     auto decision = step_for_all(facts, wanted, tried);
-    return std::holds_alternative<Done>(decision) ? finish(without(facts, given_up_nodes(facts)), wanted, tried)
-                                                  : decision;
+    if (std::holds_alternative<Done>(decision)) {
+        decision = finish(without(facts, given_up_nodes(facts)), wanted, tried);
+    }
+    auto* const step = std::get_if<Step>(&decision);
+    return step != nullptr ? with_losses(std::move(*step), facts) : decision;
 }
 
 } // namespace rmqha::recover

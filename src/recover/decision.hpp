@@ -53,7 +53,7 @@ struct Tried {
 /// What to do next. Pure.
 Decision next_step(Facts const& facts, Wanted const& wanted, Tried const& tried);
 
-/// Whether next_step() goes by Facts::census: the nodes themselves need nothing more. Pure.
+/// Whether next_step() goes by Facts::census: a step is due, or the nodes need nothing more. Pure.
 bool needs_census(Facts const& facts, Wanted const& wanted, Tried const& tried);
 
 // Its parts, all pure.

@@ -62,6 +62,7 @@ struct Node {
     /// The durable queues of its cluster; asked of one node of each while the nodes are not all one cluster.
     base::Told<std::vector<ReplicaGroup>> queues{};
     base::Told<std::string> cluster_id{}; ///< in its own copy of the metadata store; see look_around()
+    std::vector<ReplicaGroup> stored_queues{}; ///< in its data directory; read if no peer can list its queues
 
     /// By its own account, so only when it serves.
     bool uses_khepri() const;
@@ -75,6 +76,7 @@ struct Facts {
     bool settled = false;           ///< the cluster has had the time to mend what it mends by itself
     orchestrator::Facts orchestrator = {};
     std::string no_cluster_id = {}; ///< a member of a cluster with Khepri that did not tell Node::cluster_id
+    std::vector<ReplicaGroup> undeclared = {}; ///< queues that a step has deleted, and that are not back in full
 
     Node const& node(std::string const& name) const; ///< throws std::out_of_range
     Node& node(std::string const& name);

@@ -101,12 +101,21 @@ void start(Facts& facts, Node& node)
 void expect_in_groups(Facts& facts, Step const& step, Tried const& tried)
 {
     auto const& node = step.node;
-    if (step.code == "replace" || step.code == "join") {
+    if (auto const removal = removal_in(step)) {
         for (auto& group : facts.census->groups) {
             std::erase_if(group.members,
                           [&](Replica const& member) { return group.is_queue() && member.node == node; });
+            if (group.members.empty()) { // it is declared again
+                group.members.push_back({.node = removal->peer, .state = Replica::State::leader});
+            }
         }
-        std::erase_if(facts.census->groups, [](ReplicaGroup const& group) { return group.members.empty(); });
+    } else if (step.code == "declare") {
+        for (auto queue : facts.undeclared) {
+            std::erase_if(facts.census->groups, [&](auto const& group) { return group.key() == queue.key(); });
+            queue.declared_size = queue.members.size();
+            facts.census->groups.push_back(std::move(queue));
+        }
+        settle_groups(facts);
     } else if (step.code == "grow") {
         join_groups(facts, node, [&](auto const& group) { return lacks_member(group, node, facts, tried); });
     } else if (step.code == "mirror" || step.code == "reload") {
@@ -161,7 +170,7 @@ void expect(Facts& facts, Step const& step)
 
 } // namespace
 
-std::vector<Decision> foreseen_steps(Facts facts, Wanted const& wanted, Tried tried)
+std::vector<Decision> foreseen_steps(Facts facts, Wanted const& wanted, Tried tried, Inventory inventory)
 {
     constexpr std::size_t k_most = 100; // more than any cluster takes: each node takes each step once
     std::vector<Decision> steps;
@@ -175,6 +184,7 @@ std::vector<Decision> foreseen_steps(Facts facts, Wanted const& wanted, Tried tr
             node.crash_loop || (restarted && !node.serves && (node.life.trouble || node.life.earlier_trouble));
     }
     while (steps.size() < k_most) {
+        add_expectations(facts, inventory);
         auto const decision = next_step(facts, wanted, tried);
         steps.push_back(decision);
         if (auto const* const wait = std::get_if<Wait>(&decision)) {
@@ -184,6 +194,7 @@ std::vector<Decision> foreseen_steps(Facts facts, Wanted const& wanted, Tried tr
             }
             serve_with_peers(facts, facts.node(wait->node));
         } else if (auto const* const step = std::get_if<Step>(&decision)) {
+            add_step(inventory, facts, *step);
             tried.add(step->code, step->node, facts.node(step->node).life.booted);
             if (step->code == "start" && classify(facts, facts.node(step->node)).is_empty()) {
                 tried.renewed.insert(step->node);

@@ -5,6 +5,7 @@
 #include "base/units.hpp"
 #include "recover/erlang.hpp"
 #include "recover/given_up.hpp"
+#include "recover/look.hpp"
 #include "recover/sides.hpp"
 #include "runner/tool.hpp"
 
@@ -154,6 +155,21 @@ void add_ages_of_given_up(Facts& facts, runner::Runner& runner, base::TimePoint 
                 hosts.add_record_age(survivor);
                 hosts.add_data_age(node);
             }
+        }
+    }
+}
+
+void add_unlisted_queues(Facts& facts, runner::Runner& runner, base::TimePoint deadline, base::Stop const& stop)
+{
+    bool const is_partitioned = std::ranges::any_of(facts.nodes, &Node::partitioned);
+    for (auto& node : facts.nodes) {
+        auto const state = classify(facts, node);
+        if (node.serves && is_partitioned) {
+            Hosts{runner, deadline, stop}.add_queues(facts, {&node});
+        } else if (!node.serves && (state.is_separate() ||
+                                    (state.data == Data::clustered && state.membership != Membership::counted))) {
+            auto const found = run_on_files(runner, node, stored_queues_command(node.places.data), deadline, stop);
+            node.stored_queues = parse_stored_queues(found ? found->output : "", node.name);
         }
     }
 }

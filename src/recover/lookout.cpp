@@ -41,6 +41,11 @@ void Lookout::look_around(Facts& facts) const
     recover::look_around(facts, m_world.runner, look_until(), m_world.stop);
 }
 
+void Lookout::add_unlisted_queues(Facts& facts) const
+{
+    recover::add_unlisted_queues(facts, m_world.runner, look_until(), m_world.stop);
+}
+
 void Lookout::failed(Step const& step, std::string const& problem)
 {
     auto const now = m_world.clock.now();

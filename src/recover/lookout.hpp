@@ -22,6 +22,8 @@ public:
 
     /// Asks `nodes` for the census, through the first of them. A failure is noted in the facts.
     void add_census(Facts& facts, std::vector<std::string> const& nodes, CensusDepth depth) const;
+    /// See recover::add_unlisted_queues().
+    void add_unlisted_queues(Facts& facts) const;
     /// The decision, with Facts::settled set once the cluster has been stuck for a minute. It is not Done while
     /// `health` objects.
     Decision decide(Facts& facts, std::function<Decision()> const& decision_of_facts, HealthCheck const& health);

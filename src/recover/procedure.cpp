@@ -11,21 +11,6 @@ namespace {
 
 constexpr int k_attempts = 3; // a node that has just stopped is still a running one to its peers for a moment
 
-/// Those that serve in the largest cluster.
-std::vector<std::string> census_nodes(Facts const& facts)
-{
-    auto const cluster = without(facts, given_up_nodes(facts));
-    auto const serving = cluster.serving();
-    if (serving.empty()) {
-        return {};
-    }
-    auto const& first = **std::ranges::max_element(serving, {}, [](Node const* node) { return node->members.size(); });
-    std::vector<std::string> names{first.name};
-    std::ranges::copy_if(first.running, std::back_inserter(names),
-                         [&](auto const& name) { return name != first.name; });
-    return names;
-}
-
 class Recovery final : public procedure::Work {
 public:
     Recovery(std::vector<std::string> const& nodes, Wanted const& wanted, procedure::World const& world,
@@ -34,7 +19,8 @@ public:
           m_wanted(wanted),
           m_world(world),
           m_health(health),
-          m_lookout(world, unfinished(*world.journal, world.clock.wall()))
+          m_lookout(world, unfinished(*world.journal, world.clock.wall())),
+          m_file(world)
     {
     }
 
@@ -44,6 +30,8 @@ public:
         auto const& tried = m_lookout.tried();
         if (needs_census(m_facts, m_wanted, tried)) {
             m_lookout.add_census(m_facts, census_nodes(m_facts), CensusDepth::inventory);
+            m_lookout.add_unlisted_queues(m_facts);
+            add_expectations(m_facts, m_file.inventory());
         }
         auto decision = m_lookout.decide(
             m_facts, [&] { return next_step(m_facts, m_wanted, tried); }, m_health);
@@ -57,6 +45,7 @@ public:
 
     std::optional<Stuck> take(Step const& step) override
     {
+        m_file.record(m_facts, step);
         m_facts.stamp.clear();
         try {
             procedure::run_commands(step.commands, m_world, m_world.stop);
@@ -73,16 +62,16 @@ public:
         m_current = step.finishing; // those change only the census
     }
 
-    Facts& facts() { return m_facts; }
-
-    std::vector<ReplicaGroup> emptied() const
+    Outcome outcome(procedure::Outcome steps)
     {
-        auto queues = m_facts.census ? m_facts.census->groups : std::vector<ReplicaGroup>{};
-        std::erase_if(queues, [&](ReplicaGroup const& group) {
-            return !group.is_queue() || group.members.size() != 1 ||
-                   !m_lookout.tried().renewed.contains(group.members.front().node);
-        });
-        return queues;
+        std::vector<ReplicaGroup> emptied;
+        for (auto const& [key, entry] : m_file.inventory().queues) {
+            if (entry.loss == Loss::queue && m_lookout.tried().renewed.contains(entry.queue.members.front().node)) {
+                emptied.push_back(entry.queue);
+            }
+        }
+        auto comparison = steps.done() ? m_file.close(m_facts) : std::nullopt;
+        return {{std::move(steps)}, std::move(m_facts), std::move(emptied), std::move(comparison)};
     }
 
 private:
@@ -119,6 +108,7 @@ private:
     procedure::World const& m_world;
     HealthCheck const& m_health;
     Lookout m_lookout;
+    InventoryFile m_file;
     Facts m_facts;
     bool m_current = false; ///< nothing has changed since the last look
     std::string m_awaited;  ///< the node that is waited for; empty: none
@@ -133,9 +123,26 @@ Outcome recover(std::vector<std::string> const& nodes, Wanted const& wanted, pro
     world.subject = wanted.node;
     world.attempts = k_attempts;
     Recovery recovery(nodes, wanted, world, health);
-    auto outcome = procedure::run(recovery, world);
-    auto emptied = recovery.emptied();
-    return {{std::move(outcome)}, std::move(recovery.facts()), std::move(emptied)};
+    return recovery.outcome(procedure::run(recovery, world));
+}
+
+std::vector<std::string> census_nodes(Facts const& facts)
+{
+    auto const given_up = given_up_nodes(facts);
+    auto serving = facts.serving();
+    std::erase_if(serving, [&](Node const* node) {
+        return contains(given_up, node->name) || classify(facts, *node).data == Data::foreign;
+    });
+    if (serving.empty()) {
+        return {};
+    }
+    auto const& first = **std::ranges::max_element(serving, {}, [](Node const* node) {
+        return std::tuple(node->members.size(), node->running.size(), node->queues.known().size());
+    });
+    std::vector<std::string> names{first.name};
+    std::ranges::copy_if(first.running, std::back_inserter(names),
+                         [&](auto const& name) { return name != first.name; });
+    return names;
 }
 
 Facts look_ahead(std::vector<std::string> const& nodes, procedure::World const& world)
@@ -144,6 +151,7 @@ Facts look_ahead(std::vector<std::string> const& nodes, procedure::World const& 
     auto facts = lookout.look(nodes);
     lookout.look_around(facts);
     lookout.add_census(facts, census_nodes(facts), CensusDepth::inventory);
+    lookout.add_unlisted_queues(facts);
     return facts;
 }
 

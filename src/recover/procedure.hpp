@@ -1,6 +1,7 @@
 #pragma once
 
 #include "procedure/procedure.hpp"
+#include "recover/inventory_file.hpp"
 #include "recover/lookout.hpp"
 
 namespace rmqha::recover {
@@ -8,6 +9,7 @@ namespace rmqha::recover {
 struct Outcome : procedure::Outcome {
     Facts facts; ///< at the end
     std::vector<ReplicaGroup> emptied{}; ///< queues whose only replica is on a node that came back without its data
+    std::optional<Comparison> comparison{}; ///< if steps were taken, and came to a good end
 };
 
 /// Until all is well or a person is needed. Goes on with what an interrupted recovery had done, by the world's journal,
@@ -23,9 +25,12 @@ Tried unfinished(procedure::Journal const& journal, procedure::Journal::Wall now
 /// The steps that would be taken, and the waits for what nodes do already, as far as can be foreseen: a node that
 /// failed to boot fails again in the same way, and all else does what it is for. The last of them may be a Stuck or
 /// Done. `tried`: what an interrupted recovery had done, which this one would go on with. Pure.
-std::vector<Decision> foreseen_steps(Facts facts, Wanted const& wanted, Tried tried = {});
+std::vector<Decision> foreseen_steps(Facts facts, Wanted const& wanted, Tried tried = {}, Inventory inventory = {});
 
-/// The facts for those, with the census if any node serves.
+/// The nodes that the census asks: those that serve in the cluster that is kept. Pure.
+std::vector<std::string> census_nodes(Facts const& facts);
+
+/// The facts for foreseen_steps(), with the census if any node serves.
 Facts look_ahead(std::vector<std::string> const& nodes, procedure::World const& world);
 
 } // namespace rmqha::recover

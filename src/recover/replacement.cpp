@@ -98,7 +98,12 @@ bool has_other_cookie(Node const& node, Node const& peer)
     return !node.cookie.empty() && !peer.cookie.empty() && node.cookie != peer.cookie;
 }
 
-std::string loss_by_replacing(Facts const& facts, Node const& node, Node const& peer)
+std::string loss_by_joining(Node const& node)
+{
+    return fmt::format("the data of {} as a separate cluster: queues, messages, users, policies", node.name);
+}
+
+std::string loss_by_replacing(Facts const& facts, Node const& node)
 {
     auto const state = classify(facts, node);
     if (state.is_empty()) {
@@ -106,11 +111,11 @@ std::string loss_by_replacing(Facts const& facts, Node const& node, Node const& 
                    ? ""
                    : fmt::format("the old data of {} (if its volume is only unmounted, mount it instead)", node.name);
     }
-    auto const lost = state.is_separate() ? loss_by_joining(node, peer)
+    auto const lost = state.is_separate() ? loss_by_joining(node)
                       : state.membership == Membership::disputed
                           ? fmt::format("all data of {}: queues, messages, users, policies", node.name)
                           : fmt::format("what only {} has", node.name);
-    return fmt::format("{}; its data is kept in {}.{}", lost, node.places.data, facts.stamp);
+    return fmt::format("{} (its data is kept in {}.{})", lost, node.places.data, facts.stamp);
 }
 
 Step replace_step(Facts const& facts, Node const& node, Node const& peer, std::string const& why)
@@ -136,7 +141,7 @@ Step replace_step(Facts const& facts, Node const& node, Node const& peer, std::s
     return {.code = "replace",
             .node = node.name,
             .reason = why,
-            .loss = loss_by_replacing(facts, node, peer),
+            .loss = loss_by_replacing(facts, node),
             .commands = std::move(commands)};
 }
 
@@ -184,7 +189,7 @@ Decision step_to_join(Facts const& facts, Node const& node, Node const& peer, Tr
     Step step{.code = "join",
               .node = node.name,
               .reason = why,
-              .loss = tried.emptied.contains(node.name) ? "" : loss_by_joining(node, peer),
+              .loss = tried.emptied.contains(node.name) ? "" : loss_by_joining(node),
               .commands = {{node.name, Words{"rabbitmqctl", "stop_app"}}}};
     if (node.members.size() > 1 && !contains(node.members, peer.name)) { // its own peers keep their majority
         step.commands.push_back({node.name, Words{"rabbitmqctl", "reset"}});

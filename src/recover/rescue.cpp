@@ -33,6 +33,7 @@ void add_mirrors(Facts& facts, RescueOptions const& options, Lookout const& look
 /// Asks the survivors that run. The queues are listed by the one with the most recent metadata.
 void add_survivors_census(Facts& facts, RescueOptions const& options, Lookout const& lookout)
 {
+    lookout.add_unlisted_queues(facts);
     std::vector<std::string> names;
     for (auto const& node : survivors_in(facts, options).nodes) {
         if (node.process == runner::ProcessState::running) {
@@ -54,7 +55,7 @@ class Rescue final : public procedure::Work {
 public:
     Rescue(std::vector<std::string> const& nodes, RescueOptions const& options, procedure::World const& world,
            HealthCheck const& health)
-        : m_nodes(nodes), m_options(options), m_world(world), m_health(health), m_lookout(world)
+        : m_nodes(nodes), m_options(options), m_world(world), m_health(health), m_lookout(world), m_file(world)
     {
     }
 
@@ -70,6 +71,7 @@ public:
         m_lookout.look_around(m_facts);
         add_mirrors(m_facts, m_options, m_lookout, m_world);
         add_survivors_census(m_facts, m_options, m_lookout);
+        add_expectations(m_facts, m_file.inventory());
         auto decision = m_lookout.decide(
             m_facts, [&] { return rescue_step(m_facts, m_options, m_lookout.tried()); }, m_health);
         if (auto const* const step = std::get_if<Step>(&decision); step != nullptr && step->code == "give-up") {
@@ -81,6 +83,7 @@ public:
 
     std::optional<Stuck> take(Step const& step) override
     {
+        m_file.record(m_facts, step);
         for (auto const& command : step.commands) {
             if (!is_backup(command)) {
                 procedure::run_commands({command}, m_world, m_world.stop);
@@ -98,7 +101,11 @@ public:
         m_went_well = true;
     }
 
-    Facts& facts() { return m_facts; }
+    Outcome outcome(procedure::Outcome steps)
+    {
+        auto comparison = steps.done() ? m_file.close(m_facts) : std::nullopt;
+        return {{std::move(steps)}, std::move(m_facts), {}, std::move(comparison)};
+    }
     RescuePlan const& plan() const { return m_plan; }
 
 private:
@@ -107,6 +114,7 @@ private:
     procedure::World const& m_world;
     HealthCheck const& m_health;
     Lookout m_lookout;
+    InventoryFile m_file;
     Facts m_facts;
     RescuePlan m_plan;
     std::vector<Step> m_agreed; ///< the steps of m_plan that are left; after a failure they are worked out anew
@@ -127,8 +135,7 @@ RescueOutcome rescue(std::vector<std::string> const& nodes, RescueOptions const&
         }
         return agrees(step);
     };
-    auto outcome = procedure::run(work, world);
-    return {{{std::move(outcome)}, std::move(work.facts())}, work.plan()};
+    return {work.outcome(procedure::run(work, world)), work.plan()};
 }
 
 RescueForecast forecast_rescue(std::vector<std::string> const& nodes, RescueOptions const& options,
@@ -151,6 +158,14 @@ RescueForecast forecast_rescue(std::vector<std::string> const& nodes, RescueOpti
     forecast.plan = plan_rescue(*facts.census, options.lost);
     auto const steps = rescue_steps(facts, options, {});
     forecast.decisions.assign(steps.begin(), steps.end());
+    Inventory inventory;
+    add_step(inventory, facts, steps.front());
+    auto afterwards = survivors_in(facts, options);
+    afterwards.census->groups.clear();
+    add_expectations(afterwards, inventory);
+    if (auto const declare = declare_step(afterwards, {})) {
+        forecast.decisions.emplace_back(*declare);
+    }
     forecast.complete = true;
     return forecast;
 }

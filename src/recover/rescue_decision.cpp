@@ -1,4 +1,5 @@
 #include "orchestrator/remedies.hpp"
+#include "recover/declarations.hpp"
 #include "recover/given_up.hpp"
 #include "recover/replica_decision.hpp"
 #include "recover/rescue_steps.hpp"
@@ -138,8 +139,8 @@ Decision step_for_survivors(Facts const& survivors, Tried const& tried)
     Decision found = Done{};
     for (auto const& node : survivors.nodes) {
         auto decision = step_for_node(survivors, node.name, tried);
-        if (std::holds_alternative<Step>(decision)) {
-            return decision;
+        if (auto const* const step = std::get_if<Step>(&decision)) {
+            return with_losses(*step, survivors);
         }
         if (std::holds_alternative<Done>(found) || std::holds_alternative<Stuck>(decision)) {
             found = std::move(decision);
@@ -246,6 +247,9 @@ Decision check_rescue(Facts const& survivors, RescueOptions const& options, Trie
                                           left.size() > 1 ? fmt::format(" and {} more", left.size() - 1) : "",
                                           left.size() > 1 ? "have" : "has"),
                               "Check the node's log, restart it, and run the same command again."});
+    }
+    if (auto const step = declare_step(survivors, tried)) {
+        return *step;
     }
     return step_for_members(survivors, tried).value_or(Done{});
 }

@@ -48,7 +48,9 @@ std::string outcome_text(GroupPlan const& plan)
     case GroupPlan::Outcome::kept:
         return "loses nothing: a majority is left";
     case GroupPlan::Outcome::deleted:
-        return "is deleted with its messages and bindings: no replica is left";
+        return plan.group.details.definition.empty()
+                   ? "is deleted with its messages and bindings: no replica is left"
+                   : "is deleted with its messages, and declared again: no replica is left";
     case GroupPlan::Outcome::unavailable:
         return "stays unavailable: a surviving replica cannot be read";
     case GroupPlan::Outcome::forced:

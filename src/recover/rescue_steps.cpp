@@ -4,6 +4,7 @@
 #include "recover/backup.hpp"
 #include "recover/erlang.hpp"
 #include "recover/given_up.hpp"
+#include "recover/losses.hpp"
 #include "release/releases.hpp"
 
 #include <fmt/format.h>
@@ -22,23 +23,6 @@ using Plans = std::vector<GroupPlan const*>;
 using PlanOutcome = GroupPlan::Outcome;
 
 constexpr std::size_t k_queues_in_command = 50; ///< their names fit into one argument
-
-/// One queue that fails must not hold up the others. The check after the last step names it, and the log says why.
-constexpr std::string_view k_skip_queue = R"erl(
-Skip = fun(VHost, Queue, Why) ->
-    logger:error("rmqha: cannot recover queue '~ts' in vhost '~ts': ~tp", [Queue, VHost, Why]) end,
-)erl";
-
-/// With Mnesia, a stream that has had no writer since the node booted is only in the table of durable queues.
-/// HasDb: RabbitMQ 3.12 or later, whose functions for queues differ from those before.
-constexpr std::string_view k_look_up_queue = R"erl(
-HasDb = erlang:function_exported(rabbit_amqqueue, lookup_durable_queue, 1),
-Lookup = fun(VHost, Queue) -> Resource = rabbit_misc:r(VHost, queue, Queue),
-    case rabbit_amqqueue:lookup(Resource) of
-        {error, not_found} when HasDb -> rabbit_amqqueue:lookup_durable_queue(Resource);
-        {error, not_found} -> hd([{ok, D} || D <- mnesia:dirty_read(rabbit_durable_queue, Resource)] ++ [{error, not_found}]);
-        Found -> Found end end,
-)erl";
 
 /// Makes the first node's member the only one, and then adds the other survivors' again: they catch up with it.
 constexpr std::string_view k_force_group = R"erl(
@@ -99,10 +83,7 @@ lists:foreach(fun([VHost, Stream, _]) -> try
 constexpr std::string_view k_delete_lost_queues = R"erl(
 lists:foreach(fun([VHost, Queue, _]) -> try
     case Lookup(VHost, Queue) of
-        {ok, Q} -> case amqqueue:get_type(Q) of
-            rabbit_stream_queue -> rabbit_stream_coordinator:delete_stream(Q, <<"rmqha">>);
-            _ when HasDb -> rabbit_amqqueue:internal_delete(Q, <<"rmqha">>);
-            _ -> rabbit_amqqueue:internal_delete(amqqueue:get_name(Q), <<"rmqha">>) end;
+        {ok, Q} -> Delete(Q);
         {error, not_found} -> ok end
     catch _:Why -> Skip(VHost, Queue, Why) end end, rabbit_json:decode(_1)).
 )erl";
@@ -212,6 +193,7 @@ void add_fencing(Step& step, Facts const& facts, RescueOptions const& options)
             step.commands.push_back(move_data_aside(node, facts.stamp));
         }
     }
+    add_discarded_queues(step, facts);
 }
 
 Step force_boot_step(Facts const& facts, RescueOptions const& options, std::string const& node)
@@ -262,6 +244,12 @@ Step give_up_step(Facts const& facts, RescueOptions const& options, RescuePlan c
               .reason = fmt::format("goes on without {}", fmt::join(options.lost, ", ")),
               .loss = loss_summary(plan, options),
               .commands = {}};
+    for (auto const& one : plan) {
+        if (one.group.is_queue() && (one.outcome == PlanOutcome::deleted || one.outcome == PlanOutcome::forced)) {
+            step.lost_queues.push_back(lost_queue(one.group, one.group.members.front().node,
+                                                  one.outcome == PlanOutcome::deleted ? Loss::queue : Loss::messages));
+        }
+    }
     auto const version = release::parse_version(facts.node(step.node).version);
     if (version && release::find_release(version->series) == nullptr) { // the steps call its internal functions
         step.loss += "; possibly more, as this has not been tested with RabbitMQ " + to_string(version->series);
@@ -340,7 +328,7 @@ std::vector<Step> rescue_steps(Facts const& facts, RescueOptions const& options,
                     fmt::format("{}{}", k_look_up_queue, k_shrink_lost_streams), streams, {comma_list(options.lost)});
     }
     add_batches(add("delete-queues", "queues have no replica left"),
-                fmt::format("{}{}", k_look_up_queue, k_delete_lost_queues),
+                fmt::format("{}{}{}", k_look_up_queue, k_delete_queue, k_delete_lost_queues),
                 plans_where(plan, [](GroupPlan const& one) { return one.outcome == PlanOutcome::deleted; }));
     bool const dropped = !plans_of(plan, GroupKind::metadata, PlanOutcome::forced).empty();
     auto& forget = add("forget", "the cluster still counts the lost nodes");

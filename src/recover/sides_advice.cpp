@@ -99,18 +99,6 @@ std::string advice_to_save(Node const& node)
                        node.name);
 }
 
-std::string loss_by_joining(Node const& node, Node const& peer)
-{
-    auto loss = fmt::format("the data of {} as a separate cluster: queues, messages, users, policies", node.name);
-    auto queues = node.queues.known();
-    std::erase_if(queues, [&peer](ReplicaGroup const& queue) { return queue.on(peer.name) != nullptr; });
-    if (!queues.empty()) {
-        loss += fmt::format("; it has {}{}", label_of(queues.front()),
-                            queues.size() > 1 ? fmt::format(" and {} more", queues.size() - 1) : "");
-    }
-    return loss;
-}
-
 std::string before_joining(Facts const& facts, Wanted const& wanted, Side const& side, Side const& keeper)
 {
     return saving(facts, wanted, side, keeper, moving_clients(facts, side, *keeper.front()));

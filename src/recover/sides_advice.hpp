@@ -8,9 +8,6 @@ namespace rmqha::recover {
 /// A line of advice for a node that serves clients as a separate cluster. Empty if it is known to have no queues.
 std::string advice_to_save(Node const& node);
 
-/// What a node that serves clients as a separate cluster loses in the cluster of `peer`, as text for Step::loss.
-std::string loss_by_joining(Node const& node, Node const& peer);
-
 /// What to do before the nodes of `side` join `keeper`. Empty if none of their queues is known to need saving.
 std::string before_joining(Facts const& facts, Wanted const& wanted, Side const& side, Side const& keeper);
 

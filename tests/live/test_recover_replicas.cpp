@@ -177,6 +177,8 @@ TEST_CASE("a node that lost its disk is recovered so that another can fail", "[o
     cluster.own().wipe(node_called(3));
     auto const emptied = cluster.recover({"rabbit3", "--yes"}).at("emptied");
     CHECK(emptied == json::array({{{"vhost", "/"}, {"name", "classic.lost"}, {"node", node_called(3)}}}));
+    CHECK(cluster.messages("classic.lost", 3) == 0);
+    CHECK(cluster.messages("classic.kept", 3) == 10);
     CHECK(steps_in(cluster.recover({"--cluster"})).empty());
     cluster.local("kill", {"1"});
     CHECK(cluster.messages("quorum.a", 3) == 10);
@@ -245,7 +247,7 @@ TEST_CASE("a cluster goes on without two of its three nodes, and grows again", "
         }
         for (auto const& [queue, argument] : single) {
             CHECK(losses.at(queue).at("outcome") == "deleted");
-            CHECK_FALSE(cluster.exists(queue, 1));
+            CHECK(cluster.messages(queue, 1) == 0);
         }
         auto const copies = std::ranges::count_if(
             std::filesystem::directory_iterator(cluster.data(1).parent_path()),

@@ -214,6 +214,8 @@ TEST_CASE("a node is not replaced while another is down that may have what only 
     std::erase(facts.node(k_c).members, k_b); // forgotten, though quorum queues may still count it in
     decided<Stuck>(facts, k_node, tried);
     facts.node(k_c).members = {k_b, k_c}; // the other was lost for good, and removed
+    CHECK_THAT(decided<Stuck>(facts, k_node, tried).reason, Catch::Contains("has no majority"));
+    facts.census->groups.clear();
     CHECK(decided<Step>(facts, k_node, tried).code == "replace");
 }
 
@@ -375,6 +377,8 @@ TEST_CASE("two nodes that were reset do not wait for each other", "[recover]")
         facts.node(reset).members = facts.node(reset).running = {reset};
     }
     facts.node(k_a).running = {k_a};
+    CHECK_THAT(decided<Stuck>(facts, k_node).remedy, Catch::Contains("--lost rabbit@b rabbit@c"));
+    facts.census->groups.clear();
     CHECK(decided<Step>(facts, k_node).code == "join");
     CHECK(decided<Step>(facts, k_cluster).code == "join");
 }

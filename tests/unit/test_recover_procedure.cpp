@@ -105,7 +105,7 @@ public:
         std::erase_if(lines, [](std::string const& line) {
             return line.ends_with(k_status) || line.ends_with(": date +%s") ||
                    line.find(": test -d ") != std::string::npos || line.find(": stat -c ") != std::string::npos ||
-                   line.ends_with(" -maxdepth 0 -empty") ||
+                   line.find(": find ") != std::string::npos ||
                    line.find("value_global, [internal_cluster_id]") != std::string::npos;
         });
         return lines;
@@ -148,6 +148,7 @@ TEST_CASE("a node is started, waited for, and its cluster balanced", "[recover]"
 TEST_CASE("what is lost is lost only when agreed to", "[recover]")
 {
     Scene scene;
+    scene.runner.lacks_member = true; // of two members, none can be removed
     scene.agrees = false;
     scene.begins = [&](auto const& /*step*/) { // it fails at once
         scene.log(k_b, k_boot_step + log_line(11, "error", "{not_a_dets_file,\"/data/schema.DAT\"}") +
@@ -164,6 +165,7 @@ TEST_CASE("what is lost is lost only when agreed to", "[recover]")
 TEST_CASE("a node that comes back while the question is asked is left alone", "[recover]")
 {
     Scene scene;
+    scene.runner.lacks_member = true; // of two members, none can be removed
     scene.begins = [&](auto const& /*step*/) {
         scene.log(k_b, k_boot_step + log_line(11, "error", "{not_a_dets_file,\"/data/schema.DAT\"}") +
                            log_line(12, "error", "BOOT FAILED"));
@@ -225,6 +227,7 @@ TEST_CASE("an interrupted recovery goes on where it was", "[recover]")
 TEST_CASE("what a node got since an interrupted recovery replaced it is lost only when agreed to", "[recover]")
 {
     Scene scene;
+    scene.runner.lacks_member = true; // of two members, none can be removed
     scene.serves_alone(k_b);
     scene.journal.write({.node = k_b, .to = "replace", .state = "done"}, scene.clock.wall());
     scene.agrees = false;
@@ -260,6 +263,7 @@ TEST_CASE("running nodes are known though RabbitMQ 4.1 runs their names together
 TEST_CASE("a container that is restarted while it is waited for has failed", "[recover]")
 {
     Scene scene;
+    scene.runner.lacks_member = true; // of two members, none can be removed
     scene.agrees = false;
     scene.runner.process(k_b, ProcessState::running);
     scene.runner.in_container(k_b, runner::Platform::docker, {.restarts = 7});
@@ -393,6 +397,7 @@ TEST_CASE("a cookie is the same with the end of a line behind it", "[recover]")
 TEST_CASE("a step that fails is tried again, and given up after three times", "[recover]")
 {
     Scene scene;
+    scene.runner.lacks_member = true; // of two members, none can be removed
     scene.serves_alone(k_b);
     scene.runner.answer(k_b, "rabbitmqctl stop_app", base::Finished{.status = 69, .output = {}, .errors = "not now\n"});
     int attempts = 0;

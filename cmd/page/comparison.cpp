@@ -1,0 +1,69 @@
+#include "cmd/page/comparison.hpp"
+
+#include "base/units.hpp"
+
+#include <fmt/format.h>
+#include <nlohmann/json.hpp>
+
+#include <array>
+
+namespace rmqha::cmd {
+
+std::string comparison_page(std::optional<recover::Comparison> const& comparison)
+{
+    constexpr std::size_t k_most = 20; // of each kind
+    if (!comparison || (comparison->queues == 0 && comparison->gaps.empty())) {
+        return {};
+    }
+    std::string text;
+    if (comparison->queues > 0) {
+        text = fmt::format("Compared {} before and after:{}\n", base::counted(comparison->queues, "queue"),
+                           comparison->changes.empty() ? " no loss found." : "");
+    }
+    std::map<recover::Comparison::Kind, std::size_t> shown;
+    for (auto const& change : comparison->changes) {
+        if (auto const count = ++shown[change.kind]; count <= k_most) {
+            text += fmt::format("  {}\n", change.text);
+        } else if (count == k_most + 1) {
+            text +=
+                fmt::format("  and {} more like these\n", base::format_count(comparison->count(change.kind) - k_most));
+        }
+    }
+    text += comparison->gaps.empty() ? "" : "Not compared:\n";
+    for (auto const& gap : comparison->gaps) {
+        text += fmt::format("  {}\n", gap);
+    }
+    return text + "\n";
+}
+
+std::string reservation_of(std::optional<recover::Comparison> const& comparison)
+{
+    if (!comparison || comparison->changes.empty()) {
+        return {};
+    }
+    constexpr std::array k_changes{"disappeared",    "stopped answering", "fewer replicas",
+                                   "fewer messages", "fewer bindings",    "lost all messages"};
+    auto const worst = comparison->changes.front().kind;
+    auto const count = comparison->count(worst);
+    return fmt::format(", but {} {} {}", base::counted(count, "queue"), count == 1 ? "has" : "have",
+                       k_changes.at(static_cast<std::size_t>(worst)));
+}
+
+void add_comparison(nlohmann::ordered_json& answer, std::optional<recover::Comparison> const& comparison)
+{
+    constexpr std::array k_kinds{"missing", "down", "weaker", "shorter", "unbound", "lost"};
+    if (!comparison) {
+        return;
+    }
+    auto changes = nlohmann::ordered_json::array();
+    for (auto const& change : comparison->changes) {
+        changes.push_back({{"vhost", change.queue.first},
+                           {"name", change.queue.second},
+                           {"change", k_kinds.at(static_cast<std::size_t>(change.kind))},
+                           {"text", change.text}});
+    }
+    answer["comparison"] = {
+        {"queues", comparison->queues}, {"changes", std::move(changes)}, {"not_compared", comparison->gaps}};
+}
+
+} // namespace rmqha::cmd

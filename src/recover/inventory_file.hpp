@@ -1,0 +1,29 @@
+#pragma once
+
+#include "procedure/procedure.hpp"
+#include "recover/comparison.hpp"
+
+namespace rmqha::recover {
+
+/// An inventory that outlasts a kill, and a run that ends with a remedy: a file beside the world's journal, from the
+/// first step until the comparison. Not thread-safe.
+class InventoryFile {
+public:
+    /// Continues the file if it was written within the last day. `world` must outlive it.
+    explicit InventoryFile(procedure::World const& world);
+
+    Inventory const& inventory() const noexcept { return m_inventory; }
+    /// See add_step(). Throws Error(unavailable) if the file cannot be written.
+    void record(Facts const& facts, Step const& step);
+    /// Compares, and deletes the file. Nothing if no step was taken.
+    std::optional<Comparison> close(Facts const& facts, LostQueues lost = LostQueues::declared_again);
+    void discard();
+
+private:
+    procedure::World const& m_world;
+    std::filesystem::path m_path;
+    Inventory m_inventory;
+    bool m_is_damaged = false;
+};
+
+} // namespace rmqha::recover
