@@ -639,6 +639,10 @@ A step that fails in the same way twice, at least 10 seconds apart, is not tried
 	With *--cluster*, the option only means that these members are not waited for, also by *--force-boot*. Nothing is
 	removed: the recovery does everything else, reports the missing members, and exits with 1.
 
+*--replace*
+	@help. Use it for a node whose data is beyond repair. The step *replace* asks first, and is refused in the same cases
+	as without this option.
+
 *--no-backup*
 	@help. Without it, *--lost* refuses if a copy would not fit on the disk.
 

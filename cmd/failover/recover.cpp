@@ -36,6 +36,7 @@ struct RecoverOptions {
     std::vector<std::string> lost;
     bool no_rebalance = false;
     bool no_backup = false;
+    bool replace = false;
 };
 
 std::string question_of(procedure::Step const& step)
@@ -166,6 +167,9 @@ ExitCode recover_nodes(Context& context, RecoverOptions const& options)
         throw Error(ExitCode::usage, "recover: name a node, or give --cluster",
                     "Use: rmqha failover recover rabbit2, or: rmqha failover recover --cluster");
     }
+    if (options.replace && options.node.empty()) {
+        throw Error(ExitCode::usage, "--replace: only for one node", "Use: rmqha failover recover rabbit2 --replace");
+    }
     if (options.no_backup && !gives_up) {
         throw Error(ExitCode::usage, "--no-backup: only for --lost without --cluster", "Leave it out.");
     }
@@ -175,7 +179,8 @@ ExitCode recover_nodes(Context& context, RecoverOptions const& options)
         .wanted = {.node = options.node.empty() ? "" : known_node(context, known.names, options.node),
                    .force_boot = options.force_boot,
                    .rebalance = !options.no_rebalance,
-                   .seen = known.serving},
+                   .seen = known.serving,
+                   .replace = options.replace},
         .what = "cluster " + cluster_label(context.settings()),
         .backup = !options.no_backup};
     auto const& context_name = context.settings().context; // without it, --node would not use its login
@@ -226,6 +231,7 @@ void add_failover_recover(Command failover)
     sub.add_text("--lost", options->lost, "NODE...",
                  "go on without these nodes, which are lost for good, even if they were the majority")
         .excludes(node);
+    sub.add_flag("--replace", options->replace, "bring NODE back empty, as a new member; its data directory is kept");
     sub.add_flag("--no-backup", options->no_backup, "with --lost: do not copy the survivors' data directories first");
     sub.add_flag("--no-rebalance", options->no_rebalance, "do not rebalance queue leaders");
     sub.set_examples(

@@ -45,6 +45,9 @@ constexpr std::array k_reasons{
     Reason{{"limit (", "maximum allowed", "queue limit in "},
            "a limit of a vhost, user or node is reached",
            "see who takes the connections or queues: rmqha monitor usage; then close them, or raise the limit"},
+    Reason{{"' is down"},
+           "a vhost is down on a node",
+           "find out why, and start it again: rmqha failover recover --cluster"},
     Reason{{"access to vhost", "refused for user", "HTTP access denied"},
            "users lack a permission or a tag",
            "grant what they need, or correct their user name and vhost; to see what they have: rmqha setup list "

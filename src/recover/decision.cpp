@@ -2,10 +2,12 @@
 
 #include "recover/declarations.hpp"
 #include "recover/given_up.hpp"
+#include "recover/host_faults.hpp"
 #include "recover/losses.hpp"
 #include "recover/mirror_decision.hpp"
 #include "recover/pod_decision.hpp"
 #include "recover/queue_decision.hpp"
+#include "recover/replacement.hpp"
 #include "recover/replica_decision.hpp"
 #include "recover/sides.hpp"
 
@@ -252,6 +254,12 @@ Decision step_for_nodes(Facts const& facts, Wanted const& wanted, Tried const& t
         return Stuck{node, "no other node of its cluster is running",
                      "Recover the whole cluster: rmqha failover recover --cluster"};
     }
+    if (wanted.replace && !tried.contains("replace", node) && !tried.contains("join", node)) {
+        auto const state = classify(facts, facts.node(node));
+        if (state.host == Host::reachable && state.process != Process::paused) {
+            return step_to_replace(facts, facts.node(node), tried, "--replace was given");
+        }
+    }
     auto decision = node.empty() ? step_for_each(facts, wanted, tried) : step_for_member(facts, node, tried);
     if (!std::holds_alternative<Done>(decision)) {
         return decision;
@@ -265,6 +273,11 @@ Decision step_for_nodes(Facts const& facts, Wanted const& wanted, Tried const& t
 /// Those that were given up are left alone until the others serve, and one by one: they must not find each other.
 Decision step_for_all(Facts const& facts, Wanted const& wanted, Tried const& tried)
 {
+    for (auto const& node : facts.nodes) { // else it would pass for a node that has lost its data
+        if (node.renaming && !contains(wanted.lost, node.name) && !(wanted.replace && wanted.node == node.name)) {
+            return *stuck_at_host_fault(node);
+        }
+    }
     auto const names = given_up_nodes(facts);
     auto const cluster = without(facts, names);
     if (cluster.nodes.empty()) {
@@ -306,7 +319,7 @@ void Tried::add(std::string const& code, std::string const& node, std::optional<
         renewed.insert(node);
     }
     if (code == "start" || code == "restart" || code == "reload" || code == "replace" || code == "join" ||
-        code == "force-boot") {
+        code == "force-boot" || code == "reset-khepri") {
         started[node] = booted;
     } else {
         started.erase(node);

@@ -28,6 +28,7 @@ struct Wanted {
     /// neither dead nor lost.
     std::set<std::string> seen = {};
     std::map<std::string, std::string> node_options = {}; ///< for remedies: what makes a command ask each node alone
+    bool replace = false; ///< `node` begins anew, whatever its state
 };
 
 /// What has been done about it so far.

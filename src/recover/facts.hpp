@@ -23,6 +23,12 @@ struct Alarm {
     bool operator==(Alarm const&) const = default;
 };
 
+/// A node is named after its host, and its data directory after the node: on a renamed host it starts empty.
+struct Renaming {
+    std::string from; ///< "rabbit@a"
+    std::string to;
+};
+
 /// A node as it was found.
 struct Node {
     std::string name;      ///< "rabbit@a"
@@ -63,6 +69,10 @@ struct Node {
     base::Told<std::vector<ReplicaGroup>> queues{};
     base::Told<std::string> cluster_id{}; ///< in its own copy of the metadata store; see look_around()
     std::vector<ReplicaGroup> stored_queues{}; ///< in its data directory; read if no peer can list its queues
+    /// Its files and directories in which something belongs to root, and not to `owner`; checked after "eacces".
+    std::vector<std::string> files_of_root{};
+    std::string owner{};
+    std::optional<Renaming> renaming{};
 
     /// By its own account, so only when it serves.
     bool uses_khepri() const;

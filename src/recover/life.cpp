@@ -31,12 +31,17 @@ void add(Life& life, logs::Event const& event)
                 .trouble = {},
                 .refused = {},
                 .earlier_trouble = life.trouble,
-                .began_empty = life.began_empty};
+                .began_empty = life.began_empty,
+                .served_version = life.served_version};
         break;
     case Kind::peers_awaited:
         life.awaits = true;
         break;
+    case Kind::start:
+        life.version = event.detail;
+        break;
     case Kind::ready:
+        life.served_version = life.version;
         life.state = Life::State::serves;
         life.awaits = false;
         life.trouble.reset();
@@ -82,6 +87,14 @@ Life life_of(std::string_view log)
     scanner.take(log);
     scanner.end();
     life.join = join_in(log);
+    if (auto const boot = log.rfind("configured log handlers are now ACTIVE"); boot != std::string_view::npos) {
+        log.remove_prefix(boot);
+    }
+    life.was_denied = log.find("eacces") != std::string_view::npos;
+    life.has_schema_conflict = log.find("merge_schema_failed") != std::string_view::npos;
+    constexpr std::string_view k_wait = "Waiting for Khepri projections"; // once in every boot of RabbitMQ 3.13
+    life.awaits_projections = life.state == Life::State::boots && life.version.empty() &&
+                              log.find(k_wait) != log.rfind(k_wait);
     return life;
 }
 

@@ -26,6 +26,11 @@ struct Life {
     Join join = Join::none;
     std::optional<logs::Event> earlier_trouble = {}; ///< what kept it from serving the time before
     bool began_empty = false;                        ///< see logs::is_empty_after()
+    std::string version{};                           ///< of RabbitMQ, at its last start
+    std::string served_version{};                    ///< when it last served
+    bool was_denied = false;                         ///< access to a file, since it booted
+    bool has_schema_conflict = false;                ///< Mnesia could not merge its schema with a peer's
+    bool awaits_projections = false;                 ///< of Khepri, for longer than any boot takes
 };
 
 /// `log` may begin anywhere. Pure.

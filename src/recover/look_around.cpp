@@ -5,6 +5,7 @@
 #include "base/units.hpp"
 #include "recover/erlang.hpp"
 #include "recover/given_up.hpp"
+#include "recover/host_faults.hpp"
 #include "recover/look.hpp"
 #include "recover/sides.hpp"
 #include "runner/tool.hpp"
@@ -186,6 +187,7 @@ void look_around(Facts& facts, runner::Runner& runner, base::TimePoint deadline,
         }
     }
     Hosts const hosts{runner, deadline, stop};
+    add_host_faults(facts, runner, deadline, stop);
     find_diverged(facts, hosts);
     if (is_divided(facts)) {
         compare_sides(facts, hosts);

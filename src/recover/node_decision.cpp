@@ -1,7 +1,10 @@
 #include "orchestrator/remedies.hpp"
 #include "recover/decision.hpp"
+#include "recover/erlang.hpp"
+#include "recover/host_faults.hpp"
 #include "recover/pod_decision.hpp"
 #include "recover/replacement.hpp"
+#include "release/features.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -49,8 +52,20 @@ std::string remedy_of(Facts const& facts, Node const& node)
         return is_on_host(node) ? "Raise its limit of open files (LimitNOFILE in its systemd unit), and try again."
                                 : "Raise its container's limit of open files, and try again.";
     default:
-        return fmt::format("Check its log: {}", node.places.log);
+        break;
     }
+    auto const& life = node.life;
+    if (!life.version.empty() && !life.served_version.empty() &&
+        release::series_text(life.version) != release::series_text(life.served_version)) {
+        return fmt::format("It has never served with RabbitMQ {}. Correct that error, or install RabbitMQ {} again, "
+                           "and try again.\nIts log: {}",
+                           life.version, life.served_version, node.places.log);
+    }
+    auto const remedy = fmt::format("Check its log: {}", node.places.log);
+    return facts.serving(node.name).empty()
+               ? remedy
+               : fmt::format("{}\nIf its data is beyond repair, bring it back empty: rmqha failover recover {} --replace",
+                             remedy, node.name);
 }
 
 std::string trouble_text(logs::Event const& trouble)
@@ -134,6 +149,9 @@ std::string why_replace(Facts const& facts, Node const& node, Tried const& tried
 /// Its process has ended, though it was started.
 Decision after_failure(Facts const& facts, Node const& node, Tried const& tried)
 {
+    if (node.life.has_schema_conflict) {
+        return step_to_replace(facts, node, tried, "its Mnesia schema is not the cluster's (merge_schema_failed)");
+    }
     if (!node.life.trouble) {
         return Stuck{node.name, "exited during startup", remedy_of(facts, node)};
     }
@@ -186,9 +204,28 @@ Decision in_crash_loop(Facts const& facts, Node node, Tried const& tried)
     return after_failure(facts, node, tried);
 }
 
+/// RabbitMQ 3.13 starts a Khepri store even while it uses Mnesia, and cannot use one that a later release has opened.
+Decision reset_unused_khepri(Node const& node, Tried const& tried)
+{
+    constexpr auto* k_delete_store = "false = rabbit_feature_flags:is_enabled(khepri_db, non_blocking), "
+                                     "ok = ra:force_delete_server(coordination, {rabbitmq_metadata, node()}).";
+    std::string const reason = "its boot waits for a Khepri store that it does not use, as after a downgrade";
+    if (tried.contains("reset-khepri", node.name)) {
+        return no_help(node, reason);
+    }
+    return Step{.code = "reset-khepri",
+                .node = node.name,
+                .reason = reason,
+                .loss = {},
+                .commands = {{node.name, eval_command(k_delete_store)}, {node.name, Act::stop}, {node.name, Act::start}}};
+}
+
 /// Its process runs, and it does not serve.
 Decision step_for_starting(Facts const& facts, Node const& node, Tried const& tried)
 {
+    if (!tried.outdated(node) && node.life.awaits_projections && node.outlived_by) {
+        return reset_unused_khepri(node, tried);
+    }
     if (!tried.outdated(node) && node.life.refused && node.cookie.empty()) {
         return Stuck{
             node.name, "different Erlang cookie from the rest of its cluster",
@@ -253,6 +290,9 @@ Decision step_for_node(Facts const& facts, std::string const& name, Tried const&
                     .reason = "its process is paused",
                     .loss = {},
                     .commands = {{name, Act::resume}}};
+    }
+    if (auto const stuck = stuck_at_host_fault(node)) {
+        return *stuck;
     }
     if (auto const why = why_replace(facts, node, tried); !why.empty()) {
         return step_to_replace(facts, node, tried, why);

@@ -73,7 +73,8 @@ Stuck replace_pod_by_hand(Node const& node, std::string const& why)
     auto const lines = node.container ? node.container->discard_data : Words{};
     return {node.name, why,
             fmt::format("Kubernetes cannot keep a pod stopped, so its data cannot be moved aside. Delete its "
-                        "PersistentVolumeClaim and its pod, then run this command again. Queues whose only replica is "
+                        "PersistentVolumeClaim and its pod, then run rmqha failover recover --cluster. Queues whose "
+                        "only replica is "
                         "there are lost: take a snapshot of the volume first if you need them.{}{}",
                         lines.empty() ? "" : "\n  ", fmt::join(lines, "\n  "))};
 }

@@ -668,3 +668,37 @@ TEST_CASE("the cluster forgets a node without data before it starts, after a que
     steps.resize(3);
     CHECK(steps == Codes{"start rabbit@b", "start rabbit@c", "replace rabbit@a"});
 }
+
+TEST_CASE("a fault of the host gets a remedy that keeps the node's data", "[recover]")
+{
+    auto facts = well_cluster();
+    auto& node = facts.node(k_b);
+    node.owner = "rabbitmq";
+    node.files_of_root = {"/data/rabbit@b"};
+    CHECK(words(decided<Stuck>(facts, k_cluster).commands.back()) == Codes{"chown", "-RH", "rabbitmq:", "/data/rabbit@b"});
+    node.members = node.running = {k_b};
+    node.renaming = {.from = "rabbit@old", .to = k_b};
+    CHECK_THAT(words(decided<Stuck>(facts, k_cluster).commands.at(1)).back(), Catch::Contains("NODENAME=rabbit@old"));
+}
+
+TEST_CASE("a boot that fails for another reason has a way out", "[recover]")
+{
+    auto facts = well_cluster();
+    auto const tried = started(facts, k_b);
+    fail_boot(facts, k_b, Kind::boot_failed);
+    CHECK_THAT(decided<Stuck>(facts, k_node, tried).remedy, Catch::EndsWith("recover rabbit@b --replace"));
+    CHECK(foreseen(facts, {.node = k_b, .rebalance = false, .replace = true}) ==
+          Codes{"replace rabbit@b", "join rabbit@b", "grow rabbit@b"});
+    auto& life = facts.node(k_b).life;
+    life.version = "4.2.5";
+    life.served_version = "3.13.7";
+    CHECK_THAT(decided<Stuck>(facts, k_node, tried).remedy, Catch::Contains("install RabbitMQ 3.13.7 again"));
+    life.has_schema_conflict = true;
+    CHECK(decided<Step>(facts, k_node, tried).code == "replace");
+
+    facts.node(k_b).process = ProcessState::running;
+    life.awaits_projections = true;
+    CHECK(decided<Step>(facts, k_node, tried).code == "reset-khepri");
+    facts.node(k_b).outlived_by.reset(); // the store is in use
+    decided<Wait>(facts, k_node, tried);
+}
