@@ -12,6 +12,7 @@
 #include <fmt/ranges.h>
 #include <nlohmann/json.hpp>
 
+#include <algorithm>
 #include <array>
 
 namespace rmqha::cmd {
@@ -97,6 +98,9 @@ std::string recovery_page(RecoveryReport const& report)
     std::size_t number = 0;
     for (auto const& [step, commands, problem] : report.entries) {
         text += fmt::format("{}. {} {}: {}\n", ++number, step.code, step.node, step.reason);
+        if (!step.condition.empty()) {
+            text += fmt::format("   assuming that {}\n", step.condition);
+        }
         if (!step.loss.empty()) {
             text += fmt::format("   lost: {}\n", step.loss);
             text += report.dry_run ? lost_queue_lines(step) : ""; // else they were shown before the question
@@ -123,9 +127,14 @@ std::string recovery_page(RecoveryReport const& report)
     text += report.given_up.empty() && report.waits.empty() ? recover::left_to_undo(report.facts) : "";
     auto const* const nothing = report.has_doubts ? "needs no recovery: nothing to do, but see rmqha monitor check"
                                                   : "is healthy: nothing to do";
+    bool const needs_boot = std::ranges::any_of(report.entries, [](auto const& entry) {
+        return std::ranges::count(entry.step.commands, decltype(procedure::Command::what)(runner::Act::start),
+                                  &procedure::Command::what) > 0;
+    });
     auto const* const foreseen = !report.facts.orchestrator.gap.empty()
                                      ? "needs nothing else, if Kubernetes runs its pods"
                                  : !report.waits.empty() ? "needs nothing else, if these waits end"
+                                 : needs_boot            ? "would be healthy after this, if each boot succeeds"
                                                          : "would be healthy after this";
     auto const* const end = report.entries.empty() && report.waits.empty() && !report.comparison ? nothing
                             : report.dry_run                ? foreseen

@@ -2,6 +2,9 @@
 #include "recover/procedure.hpp"
 #include "recover/replica_decision.hpp"
 
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
 #include <algorithm>
 #include <functional>
 
@@ -28,6 +31,7 @@ void forget(Facts& facts, std::string const& name)
 void serve_alone(Node& node)
 {
     node.queues.reset();
+    node.files_of_root.clear();
     node.cluster_id.reset();
     node.process = ProcessState::running;
     node.life = {.booted = node.life.booted, .state = Life::State::serves, .trouble = {}, .refused = {}};
@@ -65,8 +69,13 @@ void serve_with_peers(Facts& facts, Node& node)
         pod->second.state = runner::SetMember::State::ready;
         pod->second.blocked_by.clear();
     }
+    bool const has_empty_mirrors = !node.serves || node.members.size() == 1;
+    bool const are_synced = facts.census->unsynced.empty();
     serve_alone(node);
     for (auto& group : facts.census->groups) {
+        if (has_empty_mirrors && are_synced && group.details.mirrors > 0 && group.details.messages > 0U) {
+            facts.census->unsynced.push_back({group.vhost, group.name, group.details.messages, 0, true});
+        }
         for (auto& member : group.members) {
             member.state = member.node == node.name ? Replica::State::leader : member.state;
         }
@@ -88,11 +97,42 @@ void serve_with_peers(Facts& facts, Node& node)
     }
 }
 
+/// Its last boot has failed because of its data. Any other cause may have been removed since.
+bool fails_again(Node const& node)
+{
+    auto const& trouble = node.life.trouble;
+    return trouble && (trouble->kind == logs::Kind::database_corrupt || trouble->kind == logs::Kind::cluster_disagrees ||
+                       node.life.has_schema_conflict);
+}
+
+/// What only a boot will show. `first`: the facts that were seen.
+std::string condition_of(Step const& step, Facts const& first, Tried const& tried)
+{
+    auto const& node = first.node(step.node);
+    std::vector<std::string> conditions;
+    if (auto const& trouble = node.life.trouble; step.code == "start" && trouble && !fails_again(node)) {
+        conditions.push_back("its boot does not fail as the last one did: " +
+                             logs::text_of(trouble->kind, trouble->subject, trouble->detail));
+    } else if (step.code == "replace" && tried.started.contains(step.node) && fails_again(node)) {
+        conditions.emplace_back("its boot fails again");
+    } else if (step.code == "join" && tried.started.contains(step.node)) {
+        conditions.emplace_back("it does not find its peers by itself");
+    } else if (step.code == "sync" && !tried.started.empty()) {
+        conditions.emplace_back("they do not synchronise by themselves");
+    }
+    if (removal_in(step) && !first.census) {
+        conditions.emplace_back("you agree to lose its queues, which can be named only when the other nodes run");
+    }
+    return fmt::format("{}", fmt::join(conditions, "; "));
+}
+
 void start(Facts& facts, Node& node)
 {
-    if (node.life.trouble) {
+    if (fails_again(node)) {
         node.life.booted = node.life.booted.value_or(logs::Time{}) + std::chrono::microseconds(1); // as before
         node.process = ProcessState::stopped;
+    } else if (auto const state = classify(facts, node); state.lacks_cluster_data() && state.membership != Membership::unknown) {
+        serve_alone(node);
     } else {
         serve_with_peers(facts, node);
     }
@@ -174,6 +214,7 @@ std::vector<Decision> foreseen_steps(Facts facts, Wanted const& wanted, Tried tr
 {
     constexpr std::size_t k_most = 100; // more than any cluster takes: each node takes each step once
     std::vector<Decision> steps;
+    auto const first = facts;
     facts.settled = true;
     if (!facts.census) { // if no node serves, the queues are not known yet, and that is no problem
         facts.census.emplace().has_queues = facts.no_census.empty();
@@ -194,6 +235,7 @@ std::vector<Decision> foreseen_steps(Facts facts, Wanted const& wanted, Tried tr
             }
             serve_with_peers(facts, facts.node(wait->node));
         } else if (auto const* const step = std::get_if<Step>(&decision)) {
+            std::get<Step>(steps.back()).condition = condition_of(*step, first, tried);
             add_step(inventory, facts, *step);
             tried.add(step->code, step->node, facts.node(step->node).life.booted);
             if (step->code == "start" && classify(facts, facts.node(step->node)).is_empty()) {

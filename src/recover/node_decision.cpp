@@ -137,7 +137,9 @@ std::string why_replace(Facts const& facts, Node const& node, Tried const& tried
                    : "";
     case Membership::removed: { // it would wait in vain for the others, for ten minutes with Khepri
         bool const is_new = state.data == Data::none || tried.contains("replace", node.name);
-        return !is_new && (state.process == Process::stopped || node.life.awaits) ? "removed from its cluster" : "";
+        bool const may_join = state.process == Process::starting && !node.life.awaits &&
+                              (state.is_empty() || node.data_age <= k_same_age);
+        return !is_new && !may_join ? "removed from its cluster" : "";
     }
     case Membership::disputed:
     case Membership::unknown:

@@ -22,8 +22,8 @@ Outcome recover(std::vector<std::string> const& nodes, Wanted const& wanted, pro
 /// more than an hour before `now`. Nodes count as not started: who knows what was mended by hand since.
 Tried unfinished(procedure::Journal const& journal, procedure::Journal::Wall now);
 
-/// The steps that would be taken, and the waits for what nodes do already, as far as can be foreseen: a node that
-/// failed to boot fails again in the same way, and all else does what it is for. The last of them may be a Stuck or
+/// The steps that would be taken, and the waits for what nodes do already, as far as can be foreseen: a node whose data
+/// is damaged fails to boot again, and all else does what it is for. The last of them may be a Stuck or
 /// Done. `tried`: what an interrupted recovery had done, which this one would go on with. Pure.
 std::vector<Decision> foreseen_steps(Facts facts, Wanted const& wanted, Tried tried = {}, Inventory inventory = {});
 

@@ -55,7 +55,7 @@ TEST_CASE("a dry run has each step with why, what is lost, and the commands to t
 3. rebalance rabbit@a: spread the leaders of quorum queues over all nodes again
      on rabbit@a: rabbitmq-queues rebalance quorum
 
-rabbit@b would be healthy after this
+rabbit@b would be healthy after this, if each boot succeeds
 )");
 }
 

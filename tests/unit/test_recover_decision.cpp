@@ -702,3 +702,18 @@ TEST_CASE("a boot that fails for another reason has a way out", "[recover]")
     facts.node(k_b).outlived_by.reset(); // the store is in use
     decided<Wait>(facts, k_node, tried);
 }
+
+TEST_CASE("a dry run plans what is known, and shows what a boot decides as a condition", "[recover]")
+{
+    auto facts = well_cluster();
+    fail_boot(facts, k_b, Kind::disk_full);
+    auto const plan = recover::foreseen_steps(facts, k_node);
+    CHECK_THAT(std::get<Step>(plan.front()).condition, Catch::Contains("does not fail as the last one did"));
+    CHECK(std::holds_alternative<Done>(plan.back()));
+
+    facts.node(k_a).members = facts.node(k_c).members = {k_a, k_c};
+    facts.node(k_b).process = ProcessState::running;
+    facts.node(k_b).life = {};
+    facts.node(k_b).data_age = std::chrono::minutes(2); // so it is no new node that is about to join
+    CHECK(decided<Step>(facts, k_node).code == "replace");
+}
