@@ -7,6 +7,7 @@
 #include "health/unreached.hpp"
 #include "maintenance/step_costs.hpp"
 #include "recover/look.hpp"
+#include "recover/queue_check.hpp"
 
 #include <fmt/format.h>
 
@@ -104,16 +105,25 @@ ExitCode forget_node(Context& context, ForgetOptions const& options)
     };
     maintenance::StepCosts costs(context, maintenance::UncheckedQueues::are_a_loss);
     procedure::Outcome outcome;
-    run_procedure(
-        context,
-        {.runner = *runner,
-         .journal = journal,
-         .timeout = k_forget_time,
-         .agrees = agrees,
-         .subject = leaver,
-         .dry_run = plans,
-         .costs = &costs},
-        [&](procedure::World const& world) { outcome = membership::forget(look, {.force = options.force}, world); });
+    std::optional<recover::Comparison> comparison;
+    auto const leave = [&](procedure::World& world) {
+        auto others = nodes;
+        std::erase(others, leaver);
+        recover::QueueCheck check(
+            world,
+            {.nodes = others, .resumes = journal.is_unfinished(leaver), .lost = recover::LostQueues::stay_deleted});
+        outcome = membership::forget(look, {.force = options.force}, world);
+        comparison = outcome.done() ? check.finish() : std::nullopt;
+    };
+    run_procedure(context,
+                  {.runner = *runner,
+                   .journal = journal,
+                   .timeout = k_forget_time,
+                   .agrees = agrees,
+                   .subject = leaver,
+                   .dry_run = plans,
+                   .costs = &costs},
+                  leave);
     if (!options.emit.empty() && outcome.done()) {
         auto script = script_of(outcome, *runner, fmt::format("{} leaves its cluster", leaver));
         script.end = "Then run rmqha cluster forget again: it checks that no queue still lists the node as a member.";
@@ -123,13 +133,14 @@ ExitCode forget_node(Context& context, ForgetOptions const& options)
     add_context_option(context, outcome.stuck);
     auto report = members_report(outcome, *runner);
     report.node = leaver;
+    report.comparison = comparison;
     report.member = !outcome.done();
     report.dry_run = context.dry_run();
     report.end = report.entries.empty() ? "is not a member of the cluster"
                  : report.dry_run       ? "would then no longer be a member of the cluster"
                                         : "is no longer a member of the cluster";
     answer(context, report);
-    return outcome.done() ? ExitCode::ok : ExitCode::no;
+    return !outcome.done() ? ExitCode::no : is_healthy(comparison) ? ExitCode::ok : ExitCode::partial;
 }
 
 } // namespace

@@ -9,6 +9,7 @@
 #include "base/units.hpp"
 #include "health/snapshots.hpp"
 #include "membership/forming.hpp"
+#include "recover/queue_check.hpp"
 #include "runner/make.hpp"
 
 #include <fmt/format.h>
@@ -47,8 +48,8 @@ public:
     /// Shows the steps of `plan` in a dry run or with --emit, else the outcome of `apply`.
     struct Actions {
         std::function<bool(procedure::Step const&)> agrees;
-        std::function<std::vector<procedure::Decision>(procedure::World const&)> plan;
-        std::function<procedure::Outcome(procedure::World const&)> apply;
+        std::function<std::vector<procedure::Decision>(procedure::World&)> plan;
+        std::function<procedure::Outcome(procedure::World&)> apply;
     };
 
     /// `end`: what is so after the steps.
@@ -63,7 +64,7 @@ public:
                        .timeout = k_form_time,
                        .agrees = actions.agrees,
                        .dry_run = plans},
-                      [&](procedure::World const& world) {
+                      [&](procedure::World& world) {
                           if (plans) {
                               plan = actions.plan(world);
                           } else {
@@ -165,9 +166,23 @@ ExitCode form_cluster(Context& outer, FormOptions const& options)
                                      ? fmt::format("restart {} to configure it, and lose {}", step.node, step.loss)
                                      : fmt::format("{} {}, and lose {}", step.code, step.node, step.loss));
     };
-    auto const plan = [&](procedure::World const& world) { return membership::plan_form(cluster, wanted, world); };
-    auto const apply = [&](procedure::World const& world) {
+    auto const plan = [&](procedure::World& world) {
+        recover::QueueCheck check(world, {});
+        auto decisions = membership::plan_form(cluster, wanted, world);
+        for (auto& decision : decisions) {
+            if (auto* const step = std::get_if<procedure::Step>(&decision)) {
+                world.completes(*step);
+            }
+        }
+        return decisions;
+    };
+    auto const apply = [&](procedure::World& world) {
+        recover::QueueCheck check(world, {}); // a member that has lost its data is removed first
         auto outcome = membership::form(cluster, wanted, world);
+        auto const comparison = outcome.done() ? check.finish() : std::nullopt;
+        for (auto const& change : comparison.value_or(recover::Comparison{}).changes) {
+            context.console.warn(change.text);
+        }
         if (std::ranges::any_of(outcome.taken, [](auto const& taken) { return taken.step.code == "settings"; })) {
             context.console.note("settings of members take effect at their next start: rmqha cluster rolling-restart");
         }

@@ -6,6 +6,7 @@
 
 #include "health/snapshots.hpp"
 #include "queues/repairer.hpp"
+#include "recover/queue_check.hpp"
 
 #include <fmt/format.h>
 
@@ -90,7 +91,9 @@ ExitCode join_cluster(Context& context, JoinOptions const& options)
         return context.confirmed(fmt::format("delete {} on {}", step.loss, joiner));
     };
     procedure::Outcome outcome;
+    std::optional<recover::Comparison> comparison;
     auto const join = [&](procedure::World& world) {
+        recover::QueueCheck check(world, {.nodes = {peer}, .resumes = unfinished});
         world.begins = [&, report = world.begins](auto const& step) {
             count_replicas();
             report(step);
@@ -105,6 +108,7 @@ ExitCode join_cluster(Context& context, JoinOptions const& options)
         if (replicas && replicas->wanted > 0 && outcome.done() && !plans) {
             replicas->failed = add_replicas(context, *runner, {.node = joiner, .to = peer}, journal);
         }
+        comparison = outcome.done() ? check.finish() : std::nullopt;
     };
     run_procedure(context,
                   {.runner = *runner,
@@ -126,13 +130,15 @@ ExitCode join_cluster(Context& context, JoinOptions const& options)
     report.member = outcome.done();
     report.dry_run = context.dry_run();
     report.replicas = replicas;
+    report.comparison = comparison;
     report.end = report.entries.empty() ? fmt::format("is a member of the cluster of {} already", peer)
                  : !report.dry_run      ? fmt::format("is a member of the cluster of {}", peer)
                  : report.entries.front().step.code == "join"
                      ? fmt::format("would then be a member of the cluster of {}", peer)
                      : fmt::format("would then be checked, and join the cluster of {}", peer);
     answer(context, report);
-    return !outcome.done() ? ExitCode::no : replicas && replicas->failed > 0 ? ExitCode::partial : ExitCode::ok;
+    bool const is_partial = (replicas && replicas->failed > 0) || !is_healthy(comparison);
+    return !outcome.done() ? ExitCode::no : is_partial ? ExitCode::partial : ExitCode::ok;
 }
 
 } // namespace

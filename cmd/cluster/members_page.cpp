@@ -53,6 +53,7 @@ std::string members_page(MembersReport const& report)
         text += fmt::format("{}. {} {}: {}\n", ++number, step.code, step.node, step.reason);
         if (!step.loss.empty()) {
             text += fmt::format("   deletes: {}\n", step.loss);
+            text += report.dry_run ? lost_queue_lines(step) : "";
         }
         for (auto const& line : commands) {
             text += fmt::format("     {}\n", report.dry_run ? line : runner::abridged(line));
@@ -62,7 +63,8 @@ std::string members_page(MembersReport const& report)
     if (report.stuck) {
         return text + stuck_text(*report.stuck, report.remedy);
     }
-    text += fmt::format("{} {}\n", report.node, report.end);
+    text += comparison_page(report.comparison);
+    text += fmt::format("{} {}{}\n", report.node, report.end, reservation_of(report.comparison));
     return text + (report.replicas && report.replicas->wanted > 0 ? text_of(*report.replicas, report.dry_run) : "");
 }
 
@@ -73,12 +75,9 @@ ordered_json members_json(MembersReport const& report)
                                   {"dry_run", report.dry_run},
                                   {"steps", ordered_json::array()}});
     for (auto const& [step, commands] : report.entries) {
-        ordered_json entry{{"step", step.code}, {"node", step.node}, {"reason", step.reason}, {"commands", commands}};
-        if (!step.loss.empty()) {
-            entry["loss"] = step.loss;
-        }
-        json["steps"].push_back(std::move(entry));
+        json["steps"].push_back(procedure_step_json(step, commands));
     }
+    add_comparison(json, report.comparison);
     json["changed"] = !report.dry_run && (!report.entries.empty() ||
                                           (report.replicas && report.replicas->wanted > report.replicas->failed));
     if (report.dry_run) {

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "cmd/cluster/script.hpp"
+#include "cmd/page/comparison.hpp"
 
 #include "membership/procedure.hpp"
 
@@ -32,6 +33,7 @@ struct MembersReport {
     std::optional<procedure::Stuck> stuck{};
     std::vector<std::string> remedy{}; ///< the command lines that its remedy ends with
     bool is_complete = true;           ///< false: a dry run cannot foresee all steps
+    std::optional<recover::Comparison> comparison{};
 };
 
 /// The outcome, with its commands as this runner would have them typed.

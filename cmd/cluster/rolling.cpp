@@ -18,6 +18,7 @@
 #include "maintenance/broker_access.hpp"
 #include "maintenance/rolling_procedure.hpp"
 #include "output/text.hpp"
+#include "recover/queue_check.hpp"
 #include "runner/tool.hpp"
 #include "safety/rebalance.hpp"
 #include "session/connection.hpp"
@@ -277,7 +278,8 @@ ExitCode answer_rolling(Context& context, RollingReport const& report)
                                                  : rolling_json(report, context.format() == output::Format::json));
     auto const blocked = std::ranges::any_of(
         report.plan, [](auto const& planned) { return !planned.obstacle.empty() || planned.is_down; });
-    return report.stuck || blocked ? ExitCode::no : report.rebalance_problem.empty() ? ExitCode::ok : ExitCode::partial;
+    bool const is_complete = report.rebalance_problem.empty() && is_healthy(report.comparison);
+    return report.stuck || blocked ? ExitCode::no : is_complete ? ExitCode::ok : ExitCode::partial;
 }
 
 ExitCode roll(Context& context, RollingOptions const& options)
@@ -350,7 +352,9 @@ ExitCode roll(Context& context, RollingOptions const& options)
     std::string rebalance_problem;
     auto links = before.links;
     auto const check_links = [&] { return maintenance::lost_link(links, maintenance::ask_for_links(context)); };
+    std::optional<recover::Comparison> comparison;
     auto const restart = [&](procedure::World& world) {
+        recover::QueueCheck check(world, {.nodes = names, .resumes = unfinished.has_value()});
         if (!unfinished) {
             auto const status = maintenance::ask_for_links(context);
             links = status.counts;
@@ -373,6 +377,7 @@ ExitCode roll(Context& context, RollingOptions const& options)
         if (!outcome.stuck && !options.no_rebalance) {
             rebalance_problem = rebalance_leaders(context, access);
         }
+        comparison = outcome.stuck ? std::nullopt : check.finish();
     };
     run_procedure(context, {.runner = access.runner(), .journal = journal, .timeout = k_rolling_time}, restart);
     RollingReport report{.dry_run = false,
@@ -381,6 +386,7 @@ ExitCode roll(Context& context, RollingOptions const& options)
                          .nodes = wanted.nodes.size(),
                          .stuck = outcome.stuck};
     report.rebalance_problem = rebalance_problem;
+    report.comparison = comparison;
     report.losses = bystanders.gate().losses();
     if (report.stuck) {
         add_context_option(context, report.stuck);

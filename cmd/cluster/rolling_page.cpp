@@ -49,8 +49,10 @@ std::string rolling_page(RollingReport const& report, output::Layout layout)
                    "No further node was stopped; {} restarted by this call. Run the same command again to continue.\n",
                    report.restarted.size());
     }
-    text += report.nodes == 1 ? "the node is restarted and up to date\n"
-                              : fmt::format("all {} nodes are restarted and up to date\n", report.nodes);
+    text += comparison_page(report.comparison);
+    text += report.nodes == 1 ? "the node is restarted and up to date"
+                              : fmt::format("all {} nodes are restarted and up to date", report.nodes);
+    text += reservation_of(report.comparison) + "\n";
     text += report.next_step.empty() ? "" : "→ next: " + report.next_step + "\n";
     return report.rebalance_problem.empty()
                ? text
@@ -81,6 +83,7 @@ std::string rolling_json(RollingReport const& report, bool indented)
     if (!report.dry_run) {
         json["losses"] = bystander_losses_json(report.losses);
     }
+    add_comparison(json, report.comparison);
     if (!report.rebalance_problem.empty()) {
         json["rebalance_problem"] = report.rebalance_problem;
     }

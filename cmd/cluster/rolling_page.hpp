@@ -1,5 +1,7 @@
 #pragma once
 
+#include "cmd/page/comparison.hpp"
+
 #include "output/layout.hpp"
 #include "recover/decision.hpp"
 #include "safety/harms.hpp"
@@ -30,6 +32,7 @@ struct RollingReport {
     std::string next_step{};            ///< once all is done
     std::optional<procedure::Stuck> stuck;
     safety::Harms losses{}; ///< by this call
+    std::optional<recover::Comparison> comparison{};
 };
 
 /// "2 queues without a replica will be unavailable while it is stopped"

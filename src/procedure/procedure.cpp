@@ -57,6 +57,9 @@ private:
     Decision with_costs(Decision decision) const
     {
         auto* const step = std::get_if<Step>(&decision);
+        if (step != nullptr && m_world.completes) {
+            m_world.completes(*step);
+        }
         if (auto const cost = step != nullptr && m_world.costs_others ? m_world.costs_others(*step) : "";
             !cost.empty()) {
             step->loss += (step->loss.empty() ? "" : "; ") + cost;
@@ -93,6 +96,9 @@ private:
     void take(Step const& step)
     {
         throw_if_late(m_world, fmt::format("{}: {}", step.node, step.reason));
+        if (m_world.prepares) {
+            m_world.prepares(step);
+        }
         m_world.begins(step);
         write({.node = step.node, .to = step.code, .reason = step.reason, .state = "begun"});
         std::string problem;

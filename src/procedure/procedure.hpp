@@ -31,6 +31,8 @@ struct World {
     std::function<std::string(Step const&)> costs_others = {};
     /// Called when all is done: undoes what the steps have done to other clients' queues. Throws Error. May be null.
     std::function<void()> restore = {};
+    std::function<void(Step&)> completes = {};      ///< adds to a step before it is shown; may be null
+    std::function<void(Step const&)> prepares = {}; ///< just before a step is taken; throws Error; may be null
 };
 
 /// A step that fails in the same way again after this time is not tried a third time.

@@ -34,7 +34,7 @@ lists:foreach(fun([VHost, Queue | Rest]) ->
 
 } // namespace
 
-std::vector<Command> declare_commands(std::vector<ReplicaGroup const*> const& queues, std::string const& node,
+std::vector<Command> declare_commands(std::vector<ReplicaGroup> const& queues, std::string const& node,
                                       std::string const& gone)
 {
     constexpr std::size_t k_batch_size = 40'000; // bytes; quoted twice, it still fits into one argument
@@ -45,10 +45,10 @@ std::vector<Command> declare_commands(std::vector<ReplicaGroup const*> const& qu
         bool const is_new = batches.empty() || batches.back().size() > k_batch_size;
         (is_new ? batches.emplace_back("[") : batches.back() += ",") += nlohmann::json(row).dump(-1, ' ', true);
     };
-    for (auto const* const queue : queues) {
-        add({queue->vhost, queue->name, queue->details.definition});
-        for (auto const& binding : queue->details.bindings) {
-            add({queue->vhost, queue->name, binding.exchange, binding.exchange_definition, binding.key_and_arguments});
+    for (auto const& queue : queues) {
+        add({queue.vhost, queue.name, queue.details.definition});
+        for (auto const& binding : queue.details.bindings) {
+            add({queue.vhost, queue.name, binding.exchange, binding.exchange_definition, binding.key_and_arguments});
         }
     }
     std::vector<Command> commands;
@@ -73,7 +73,7 @@ std::optional<Step> declare_step(Facts const& facts, Tried const& tried)
                 .node = node,
                 .reason = "an earlier step has deleted " + labels_of(queues),
                 .loss = {},
-                .commands = declare_commands(queues, node),
+                .commands = declare_commands(facts.undeclared, node),
                 .finishing = true,
                 .is_checked = true};
 }

@@ -140,13 +140,16 @@ Groups queues_only_on(Census const& census, std::string const& node)
 
 void add_removed_queues(Step& step, Removal const& removal, Census const& census)
 {
-    auto queues = queues_only_on(census, removal.node);
+    auto const queues = queues_only_on(census, removal.node);
+    std::vector<ReplicaGroup> durable;
     for (auto const* const queue : queues) {
         step.lost_queues.push_back(lost_queue(*queue, removal.node, Loss::queue));
+        if (!queue->details.definition.empty()) {
+            durable.push_back(*queue);
+        }
     }
     add_to_loss(step, census.has_bindings ? "the messages of" : "the messages and bindings of", queues);
-    std::erase_if(queues, [](auto const* queue) { return queue->details.definition.empty(); });
-    auto const commands = declare_commands(queues, removal.peer, removal.node);
+    auto const commands = declare_commands(durable, removal.peer, removal.node);
     step.commands.insert(step.commands.begin() + removal.place, commands.begin(), commands.end());
 }
 

@@ -208,11 +208,12 @@ TEST_CASE("streams get replicas from queue repair and cluster join, and lose the
     cluster.own().isolate(node_called(3));
     Arguments const leave{"--context", cluster.own().name(), "cluster", "forget", "rabbit3", "--dry-run"};
     REQUIRE(test::wait_until(2min, [&] { return test::run_rmqha(leave).status == 0; }));
-    cluster.rmqha({"cluster", "forget", "rabbit3", "--yes"});
+    auto const compares = Contains("Compared 1 queue before and after: no loss found.");
+    CHECK_THAT(cluster.rmqha({"cluster", "forget", "rabbit3", "--yes"}), compares);
     CHECK(replicas() == 2);
     cluster.local("stop", {"3"});
     cluster.own().start_alone(node_called(3));
-    cluster.rmqha({"cluster", "join", "rabbit3", "--to", "rabbit1", "--yes"});
+    CHECK_THAT(cluster.rmqha({"cluster", "join", "rabbit3", "--to", "rabbit1", "--yes"}), compares);
     CHECK(replicas() == 3);
     CHECK(cluster.messages("stream.a", 3) == 10);
 }

@@ -158,7 +158,7 @@ TEST_CASE("many bindings are declared by several commands", "[recover]")
 {
     auto queue = stocked_cluster().census->groups.back();
     queue.details.bindings.assign(1000, {"x", "X", std::string(100, 'K')});
-    CHECK(recover::declare_commands({&queue}, k_a).size() == 4);
+    CHECK(recover::declare_commands({queue}, k_a).size() == 4);
 }
 
 TEST_CASE("the queues of a stopped node are read from its files", "[recover]")

@@ -161,6 +161,36 @@ def test_a_reinstalled_node_loses_its_new_messages_only_after_a_warning(site, ve
     site.expect_messages("rabbit1", {"jobs": 50})
 
 
+def test_a_restart_compares_the_queues_with_those_before_a_kill(site, version):
+    first, *_ = site.three_nodes(version)
+    for queue in ("kept", "purged", "deleted"):
+        site.declare("rabbit1", queue, "quorum")
+        site.publish("rabbit1", queue, 5)
+    site.wait_until_spare("rabbit3")
+    restart = "cluster rolling-restart --only rabbit3 --yes"
+    process = site.rmqha.start(restart)
+    assert process.prints("rmqha: rabbit@rabbit3: ")
+    site.operator.run("pkill -KILL -x rmqha")
+    process.wait()
+    first.run("rabbitmqctl purge_queue purged; rabbitmqctl delete_queue deleted")
+
+    changes = site.rmqha.json(restart, exits=3)["comparison"]["changes"]
+    assert {one["name"]: one["change"] for one in changes} == {"deleted": "missing", "purged": "shorter"}
+
+
+def test_an_emptied_member_joins_after_its_queues_are_named(site, version):
+    *_, emptied = site.three_nodes(version)
+    site.declare("rabbit3", "invoices", "classic")
+    site.api("rabbit3", "POST", "bindings/%2F/e/amq.match/q/invoices", {"arguments": {"year": 2027}})
+    bindings = site.api("rabbit1", "GET", "queues/%2F/invoices/bindings")
+    emptied.run("systemctl stop rabbitmq-server; rm -r /var/lib/rabbitmq/mnesia")
+
+    assert 'queue "invoices"' in site.rmqha("cluster join rabbit3 --to rabbit1 --dry-run")
+    site.rmqha("cluster join rabbit3 --to rabbit1", exits=64)
+    assert "declared again" in site.rmqha("cluster join rabbit3 --to rabbit1 --yes")
+    assert site.api("rabbit3", "GET", "queues/%2F/invoices/bindings") == bindings
+
+
 def test_restart_fails_while_a_link_stays_down(site):
     first, *_ = site.three_nodes("4.2", plugins=["rabbitmq_shovel", "rabbitmq_shovel_management"])
     for queue in ("from", "to"):
