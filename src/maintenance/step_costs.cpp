@@ -22,7 +22,8 @@ std::string StepCosts::of(procedure::Step const& step)
     if (nodes.empty()) {
         return {};
     }
-    auto const harms = safety::deletions_by(m_session, {.nodes = nodes}, {.timeout = k_timeout});
+    auto harms = safety::deletions_by(m_session, {.nodes = nodes}, {.timeout = k_timeout});
+    std::erase_if(harms, [&](auto const& harm) { return step.dead_queues.contains({harm.vhost, harm.queue}); });
     m_gate.announce(harms);
     auto const losses = safety::losses_among(harms);
     if (std::ranges::any_of(losses, safety::is_unchecked)) {

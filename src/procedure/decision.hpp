@@ -2,6 +2,7 @@
 
 #include "runner/runner.hpp"
 
+#include <set>
 #include <string>
 #include <variant>
 #include <vector>
@@ -45,6 +46,9 @@ struct Step {
     bool is_checked = false;                 ///< its result is checked afterwards, and it is repeated if need be
     std::vector<LostQueue> lost_queues = {}; ///< all that `loss` sums up
     std::string condition = {};              ///< of a dry run: what it depends on, which is not known yet
+    bool starts_empty = false;               ///< it starts its node without data
+    /// Vhost and name of queues that have no process, and so lose nothing when their node stops.
+    std::set<std::pair<std::string, std::string>> dead_queues = {};
 };
 
 struct Done {};

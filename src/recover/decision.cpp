@@ -326,6 +326,24 @@ void Tried::add(std::string const& code, std::string const& node, std::optional<
     }
 }
 
+void Tried::add(Step const& step, std::optional<logs::Time> booted)
+{
+    add(step.code, step.node, booted);
+    if (step.starts_empty) {
+        emptied.insert(step.node);
+        renewed.insert(step.node);
+    }
+}
+
+void Tried::resume(procedure::Journal::Line const& line)
+{
+    if (line.state == "done") {
+        steps.emplace(line.to, line.node);
+    } else if (line.state == "begun" && (line.to == "replace" || line.to == "join")) {
+        renewed.insert(line.node); // how far it got nobody knows
+    }
+}
+
 int Tried::times(std::string const& code, std::string const& node) const
 {
     auto const found = counts.find({code, node});

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "procedure/decision.hpp"
+#include "procedure/journal.hpp"
 #include "recover/classification.hpp"
 
 #include <map>
@@ -45,6 +46,9 @@ struct Tried {
     std::map<std::pair<std::string, std::string>, std::string> failing{}; ///< steps that fail again, and why
 
     void add(std::string const& code, std::string const& node, std::optional<logs::Time> booted);
+    void add(Step const& step, std::optional<logs::Time> booted);
+    /// Adds what an interrupted recovery has written down.
+    void resume(procedure::Journal::Line const& line);
     bool contains(std::string const& code, std::string const& node) const { return steps.contains({code, node}); }
     int times(std::string const& code, std::string const& node) const;
     /// The node was started, and its log tells only of the time before yet.

@@ -144,7 +144,9 @@ void expect_in_groups(Facts& facts, Step const& step, Tried const& tried)
     if (auto const removal = removal_in(step)) {
         for (auto& group : facts.census->groups) {
             std::erase_if(group.members,
-                          [&](Replica const& member) { return group.is_queue() && member.node == node; });
+                          [&](Replica const& member) {
+                              return group.kind != ReplicaGroup::Kind::metadata && member.node == node;
+                          });
             if (group.members.empty()) { // it is declared again
                 group.members.push_back({.node = removal->peer, .state = Replica::State::leader});
             }
@@ -237,10 +239,7 @@ std::vector<Decision> foreseen_steps(Facts facts, Wanted const& wanted, Tried tr
         } else if (auto const* const step = std::get_if<Step>(&decision)) {
             std::get<Step>(steps.back()).condition = condition_of(*step, first, tried);
             add_step(inventory, facts, *step);
-            tried.add(step->code, step->node, facts.node(step->node).life.booted);
-            if (step->code == "start" && classify(facts, facts.node(step->node)).is_empty()) {
-                tried.renewed.insert(step->node);
-            }
+            tried.add(*step, facts.node(step->node).life.booted);
             expect_in_groups(facts, *step, tried);
             expect(facts, *step);
         } else {

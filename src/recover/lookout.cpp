@@ -28,10 +28,6 @@ Facts Lookout::look(std::vector<std::string> const& nodes)
         make_sure(node);
         notice_crash_loop(node);
         m_booted[node.name] = node.life.booted;
-        m_wiped.erase(node.name);
-        if (classify(facts, node).is_empty()) {
-            m_wiped.insert(node.name);
-        }
     }
     return facts;
 }
@@ -95,10 +91,7 @@ void Lookout::notice_crash_loop(Node& node)
 
 void Lookout::ended(Step const& step)
 {
-    m_tried.add(step.code, step.node, m_booted[step.node]);
-    if (step.code == "start" && m_wiped.contains(step.node)) {
-        m_tried.renewed.insert(step.node);
-    }
+    m_tried.add(step, m_booted[step.node]);
     m_gone.erase(step.node);
     m_restarts.erase(step.node);
 }

@@ -44,7 +44,6 @@ private:
     Tried m_tried;
     std::map<std::string, std::optional<logs::Time>> m_booted; ///< when each had, at the last look
     std::set<std::string> m_gone;                      ///< nodes whose process has surely ended since they were started
-    std::set<std::string> m_wiped;                     ///< nodes that had no data at the last look
     std::map<std::string, unsigned> m_restarts;        ///< of containers, at the first look since their last step
     std::map<std::string, base::TimePoint> m_failures; ///< when each problem was first seen
     std::optional<base::TimePoint> m_stuck_since;

@@ -74,6 +74,9 @@ void add_transient_messages(Step& step, Census const& census)
     for (auto const* const queue : queues) {
         step.lost_queues.push_back(lost_queue(*queue, queue->members.front().node, Loss::messages));
     }
+    for (auto const* const queue : census.where(std::mem_fn(&ReplicaGroup::is_dead))) {
+        step.dead_queues.insert(queue->key());
+    }
     add_to_loss(step, "the non-persistent messages of", queues);
 }
 
@@ -112,6 +115,11 @@ procedure::LostQueue lost_queue(ReplicaGroup const& queue, std::string const& no
             .node = node,
             .loss = loss,
             .text = fmt::format("{}: {}", label_of(queue), what)};
+}
+
+std::string loss_of_missing_data(std::string const& node)
+{
+    return fmt::format("the old data of {} (if its volume is only unmounted, mount it instead)", node);
 }
 
 std::optional<Removal> removal_in(Step const& step)
@@ -180,6 +188,9 @@ void add_discarded_queues(Step& step, Facts const& facts)
 
 Decision with_losses(Step step, Facts const& facts)
 {
+    if (step.starts_empty && facts.serving().empty()) { // no cluster is known to have removed it
+        step.loss = loss_of_missing_data(step.node);
+    }
     add_discarded_queues(step, facts);
     auto const removal = removal_in(step);
     if (!removal) {

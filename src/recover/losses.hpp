@@ -9,6 +9,9 @@ using Loss = procedure::LostQueue::Loss;
 
 procedure::LostQueue lost_queue(ReplicaGroup const& queue, std::string const& node, Loss loss);
 
+/// Step::loss for a node that begins anew because its data directory is missing.
+std::string loss_of_missing_data(std::string const& node);
+
 /// A `forget_cluster_node` among the commands of a step.
 struct Removal {
     std::string node;

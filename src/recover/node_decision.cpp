@@ -243,12 +243,13 @@ Decision step_for_stopped(Facts const& facts, Node const& node, Tried const& tri
 {
     bool const news = !tried.outdated(node);
     if (!tried.started.contains(node.name) || (news && node.life.state == Life::State::stopped)) {
+        bool const is_empty = classify(facts, node).is_empty();
         return Step{.code = "start",
                     .node = node.name,
-                    .reason = classify(facts, node).is_empty() ? "not running, and has no data in " + node.places.data
-                                                               : "not running",
+                    .reason = is_empty ? "not running, and has no data in " + node.places.data : "not running",
                     .loss = {},
-                    .commands = {{node.name, Act::start}}};
+                    .commands = {{node.name, Act::start}},
+                    .starts_empty = is_empty};
     }
     if (news) {
         return after_failure(facts, node, tried);

@@ -162,10 +162,8 @@ Tried unfinished(procedure::Journal const& journal, procedure::Journal::Wall now
     journal.read([&](procedure::Journal::Line const& line, auto time) {
         if (line.state == "closed" || now - time > k_fresh) {
             tried = {};
-        } else if (line.state == "done") {
-            tried.steps.emplace(line.to, line.node);
-        } else if (line.state == "begun" && (line.to == "replace" || line.to == "join")) {
-            tried.renewed.insert(line.node); // how far it got nobody knows
+        } else {
+            tried.resume(line);
         }
     });
     return tried;

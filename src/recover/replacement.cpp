@@ -1,6 +1,7 @@
 #include "recover/replacement.hpp"
 
 #include "recover/backup.hpp"
+#include "recover/losses.hpp"
 #include "recover/sides_advice.hpp"
 
 #include <fmt/format.h>
@@ -108,9 +109,7 @@ std::string loss_by_replacing(Facts const& facts, Node const& node)
 {
     auto const state = classify(facts, node);
     if (state.is_empty()) {
-        return state.membership == Membership::removed
-                   ? ""
-                   : fmt::format("the old data of {} (if its volume is only unmounted, mount it instead)", node.name);
+        return state.membership == Membership::removed ? "" : loss_of_missing_data(node.name);
     }
     auto const lost = state.is_separate() ? loss_by_joining(node)
                       : state.membership == Membership::disputed

@@ -717,3 +717,11 @@ TEST_CASE("a dry run plans what is known, and shows what a boot decides as a con
     facts.node(k_b).data_age = std::chrono::minutes(2); // so it is no new node that is about to join
     CHECK(decided<Step>(facts, k_node).code == "replace");
 }
+
+TEST_CASE("a single node without data is not started unasked", "[recover]")
+{
+    auto facts = well_cluster();
+    facts.nodes.resize(1);
+    wipe(facts, k_a);
+    CHECK_THAT(decided<Step>(facts, k_cluster).loss, Catch::Contains("only unmounted"));
+}

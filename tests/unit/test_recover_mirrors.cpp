@@ -47,6 +47,7 @@ TEST_CASE("a cluster has not recovered while a queue lacks mirrors, or a queue o
     auto const step = std::get<recover::Step>(recover::next_step(facts, {}, {}));
     CHECK_THAT(step.reason, Catch::Contains(fault));
     CHECK(step.loss.empty());
+    CHECK(step.dead_queues.contains({"/", "m"}) == queue.is_dead());
     CHECK(std::holds_alternative<recover::Done>(recover::foreseen_steps(facts, {}).back()));
     recover::Tried tried;
     for (int i = 0; i < 3; ++i) {
