@@ -68,19 +68,16 @@ struct Hosts {
     /// Of a node that does not serve. Mnesia's and Khepri's files have the ID as text.
     void add_stored_cluster_id(Node& node) const
     {
-        runner::Job job{
-            .argv = {"grep", "-ahors", "rabbitmq-cluster-id-[A-Za-z0-9_-]\\{22\\}"}, .input = {}, .deadline = deadline};
+        std::vector<std::string> argv{"grep", "-ahors", "rabbitmq-cluster-id-[A-Za-z0-9_-]\\{22\\}"};
         for (auto const* const file : {"coordination", "rabbit_runtime_parameters.DCD", "rabbit_runtime_parameters.DCL",
                                        "LATEST.LOG", "PREVIOUS.LOG"}) {
-            job.argv.push_back(node.places.data + "/" + file);
+            argv.push_back(node.places.data + "/" + file);
         }
-        try {
-            std::istringstream found(runner.run(node.name, job, stop).output); // some of the files are always missing
-            std::set<std::string> const ids(std::istream_iterator<std::string>(found), {});
-            if (ids.size() == 1) {
-                node.cluster_id = *ids.begin();
-            }
-        } catch (base::Error const&) { // then it is not known
+        // Its exit status says nothing: some of the files are always missing.
+        std::istringstream found(run_on_files(runner, node, argv, deadline, stop).value_or(base::Finished{}).output);
+        std::set<std::string> const ids(std::istream_iterator<std::string>(found), {});
+        if (ids.size() == 1) {
+            node.cluster_id = *ids.begin();
         }
     }
 
@@ -129,20 +126,30 @@ void compare_sides(Facts& facts, Hosts const& hosts)
             hosts.add_record_age(node);
         }
     }
-    auto const sides = sides_of(facts);
-    for (auto const& side : sides) {
+    for (auto const& side : is_divided(facts) ? sides_of(facts) : std::vector<Side>{}) {
         hosts.add_queues(facts, side);
-        if (sides.size() > 1 && side.front()->places.platform != runner::Platform::kubernetes) {
-            hosts.add_cluster_ids(facts, side);
-        }
     }
-    for (auto& node : facts.nodes) { // was it removed, or have the others begun anew?
-        if (sides.size() == 1 && node.places.platform != runner::Platform::kubernetes && !node.cluster_id &&
-            is_older_outsider(node, sides.front())) {
+}
+
+/// Returns whether they differ. Pods are told apart by the age of their claims.
+bool read_cluster_ids(Facts& facts, Hosts const& hosts)
+{
+    if (facts.nodes.size() < 2 || facts.nodes.front().places.platform == runner::Platform::kubernetes) {
+        return false;
+    }
+    for (auto const& side : sides_of(facts)) {
+        hosts.add_cluster_ids(facts, side);
+    }
+    std::set<std::string> ids;
+    for (auto& node : facts.nodes) {
+        if (!node.serves && node.unreached.empty() && !classify(facts, node).is_empty()) {
             hosts.add_stored_cluster_id(node);
-            hosts.add_cluster_ids(facts, sides.front());
+        }
+        if (node.cluster_id) {
+            ids.insert(*node.cluster_id);
         }
     }
+    return ids.size() > 1;
 }
 
 } // namespace
@@ -189,7 +196,7 @@ void look_around(Facts& facts, runner::Runner& runner, base::TimePoint deadline,
     Hosts const hosts{runner, deadline, stop};
     add_host_faults(facts, runner, deadline, stop);
     find_diverged(facts, hosts);
-    if (is_divided(facts)) {
+    if ((needs_cluster_ids(facts) && read_cluster_ids(facts, hosts)) || is_divided(facts)) {
         compare_sides(facts, hosts);
     }
 }

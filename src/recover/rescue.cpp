@@ -34,12 +34,7 @@ void add_mirrors(Facts& facts, RescueOptions const& options, Lookout const& look
 void add_survivors_census(Facts& facts, RescueOptions const& options, Lookout const& lookout)
 {
     lookout.add_unlisted_queues(facts);
-    std::vector<std::string> names;
-    for (auto const& node : survivors_in(facts, options).nodes) {
-        if (node.process == runner::ProcessState::running) {
-            names.push_back(node.name);
-        }
-    }
+    auto names = running_survivors(facts, options);
     lookout.add_census(facts, names, CensusDepth::positions);
     for (auto const& plan : facts.census ? plan_rescue(*facts.census, options.lost) : RescuePlan{}) {
         if (plan.group.kind == ReplicaGroup::Kind::metadata && plan.outcome == GroupPlan::Outcome::forced &&

@@ -273,6 +273,17 @@ Facts survivors_in(Facts const& facts, RescueOptions const& options)
     return without(without(facts, given_up_nodes(facts)), options.lost);
 }
 
+std::vector<std::string> running_survivors(Facts const& facts, RescueOptions const& options)
+{
+    std::vector<std::string> names;
+    for (auto const& node : survivors_in(facts, options).nodes) {
+        if (node.process == runner::ProcessState::running) {
+            names.insert(node.serves ? names.begin() : names.end(), node.name); // only such a one lists the queues
+        }
+    }
+    return names;
+}
+
 Step force_mnesia_boot(Facts const& facts, RescueOptions const& options, Node const& latest)
 {
     auto step = force_boot_step(facts, options, latest.name);

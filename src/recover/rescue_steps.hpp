@@ -24,5 +24,7 @@ std::vector<Step> rescue_steps(Facts const& facts, RescueOptions const& options,
 
 /// The facts of the nodes that the cluster goes on with.
 Facts survivors_in(Facts const& facts, RescueOptions const& options);
+/// Those of them that the census asks.
+std::vector<std::string> running_survivors(Facts const& facts, RescueOptions const& options);
 
 } // namespace rmqha::recover

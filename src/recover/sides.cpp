@@ -138,16 +138,11 @@ std::optional<Decision> wait_for_members(Facts const& facts, Wanted const& wante
 
 } // namespace
 
-bool is_older_outsider(Node const& node, Side const& side)
-{
-    return !node.serves && !contains(side.front()->members, node.name) && is_older({&node}, side);
-}
-
 Node const* older_outsider(Facts const& facts, Side const& side, Tried const& tried)
 {
     for (auto const& node : facts.nodes) {
-        if (is_older_outsider(node, side) && is_origin({&node}, side) && side.front()->queues && !has_given_up(side) &&
-            !tried.renewed.contains(node.name)) {
+        if (!node.serves && !contains(side.front()->members, node.name) && is_origin({&node}, side) &&
+            side.front()->queues && !has_given_up(side) && !tried.renewed.contains(node.name)) {
             return &node;
         }
     }
@@ -181,6 +176,14 @@ bool is_divided(Facts const& facts)
             return other.unreached.empty() && (!contains(node->members, other.name) || have_diverged(*node, other));
         });
     });
+}
+
+bool needs_cluster_ids(Facts const& facts)
+{
+    return is_divided(facts) || std::ranges::any_of(facts.nodes, [&](Node const& node) {
+               auto const state = classify(facts, node);
+               return !node.serves && state.data != Data::unknown && !state.is_empty() && node.members.size() < 2;
+           });
 }
 
 std::optional<Decision> step_for_sides(Facts const& facts, Wanted const& wanted, Tried const& tried)

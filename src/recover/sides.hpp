@@ -16,10 +16,12 @@ std::vector<std::string> names_in(Side const& side);
 /// Whether a node is no member for another one that serves. Then the ages of their data and their queues count.
 bool is_divided(Facts const& facts);
 
-/// It does not serve, is no member for `side`, and has older data than that cluster.
-bool is_older_outsider(Node const& node, Side const& side);
+/// Whether only their cluster IDs show which nodes have the cluster's data: they are divided, or one does not serve
+/// whose files name no members, as with Khepri.
+bool needs_cluster_ids(Facts const& facts);
 
-/// Such a node, if `side` began anew after it; else null. It waits in vain for its peers like one that was removed.
+/// A node that does not serve and is no member for `side`, if that began anew after it; else null. It waits in vain for
+/// its peers like one that was removed.
 Node const* older_outsider(Facts const& facts, Side const& side, Tried const& tried);
 
 /// Nothing if the nodes are one cluster, or the steps for single nodes lose no data that only they have.
