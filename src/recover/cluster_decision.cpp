@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <ranges>
 
 namespace rmqha::recover {
 namespace {
@@ -135,19 +136,47 @@ Step force(Node const& node, std::string const& reason)
     return step;
 }
 
+/// How to go on without the nodes that cannot boot with the cluster's data. Empty if that would leave all or none.
+std::string rescue_advice(Facts const& facts, Tried const& tried, std::vector<Stuck> const& failed)
+{
+    Names lost;
+    for (auto const& node : facts.nodes) {
+        bool const only_waits = node.life.trouble && node.life.trouble->kind == logs::Kind::peers_timeout;
+        bool const has_failed =
+            !only_waits && tried.started.contains(node.name) && std::ranges::count(failed, node.name, &Stuck::node) > 0;
+        if (!node.unreached.empty() || is_outside(facts, node) || is_damaged(node, tried) || has_failed) {
+            lost.push_back(node.name);
+        }
+    }
+    return lost.empty() || lost.size() == facts.nodes.size()
+               ? ""
+               : fmt::format("\nIf the data of {} is lost for good, the others can continue without it: rmqha failover "
+                             "recover --lost {}",
+                             fmt::join(lost, " and "), fmt::join(lost, " "));
+}
+
 /// Those that have to be there do not come back.
 Decision without_the_last(Facts const& facts, Wanted const& wanted, Tried const& tried, Stuck const& stuck)
 {
     for (auto const& node : facts.nodes) {
         if (tried.contains("force-boot", node.name)) {
-            return step_for_node(facts, node.name, tried);
+            auto decision = step_for_node(facts, node.name, tried);
+            if (auto* const failed = std::get_if<Stuck>(&decision)) {
+                failed->remedy += rescue_advice(facts, tried, {*failed});
+            }
+            return decision;
         }
     }
     if (auto const unknown = stuck_at_unknown(facts, wanted.lost)) {
         return *unknown;
     }
     auto const* const best = next_best(facts, tried);
+    // Before --force-boot, after which a node erases its mirrors of the missing node's queues.
+    auto const remedy = stuck.remedy + rescue_advice(facts, tried, {stuck});
     if (best == nullptr) {
+        return Stuck{stuck.node, stuck.reason, stuck.commands.empty() ? remedy : stuck.remedy, stuck.commands};
+    }
+    if (!stuck.commands.empty() && !wanted.force_boot) { // they bring that node back
         return stuck;
     }
     if (wanted.force_boot) {
@@ -160,21 +189,18 @@ Decision without_the_last(Facts const& facts, Wanted const& wanted, Tried const&
     return Stuck{stuck.node, stuck.reason,
                  fmt::format("{}\nThe other nodes wait for the one that stopped last. If it is lost, {} can start "
                              "without the changes made after it stopped: --force-boot",
-                             stuck.remedy, best->name)};
+                             remedy, best->name)};
 }
 
 /// Forgetting the lost ones takes the majority that went with them.
-Stuck without_majority(Facts const& facts, std::vector<Stuck> const& failed)
+Stuck without_majority(Facts const& facts, Tried const& tried, std::vector<Stuck> const& failed)
 {
     auto stuck = failed.front();
-    Names lost;
-    std::ranges::transform(failed, std::back_inserter(lost), &Stuck::node);
-    // Of nodes that nobody can look at, nobody knows that they do not serve.
-    if (std::ranges::any_of(facts.nodes, [&](auto const& node) { return !contains(lost, node.name); })) {
-        stuck.remedy += fmt::format("\nWith Khepri the nodes wait for a majority; --force-boot is for Mnesia only. If "
-                                    "these nodes are lost for good, the others can continue without them and their "
-                                    "data: rmqha failover recover --lost {}",
-                                    fmt::join(lost, " "));
+    for (auto const& other : failed | std::views::drop(1)) {
+        stuck.remedy += stuck.commands.empty() ? fmt::format("\nAlso down: {}: {}", other.node, other.reason) : "";
+    }
+    if (auto const advice = rescue_advice(facts, tried, failed); !advice.empty() && stuck.commands.empty()) {
+        stuck.remedy += "\nWith Khepri the nodes wait for a majority; --force-boot is for Mnesia only." + advice;
     }
     return stuck;
 }
@@ -257,7 +283,7 @@ Decision step_for_dead_cluster(Facts const& facts, Wanted const& wanted, Tried c
     }
     if (mnesia && first.empty()) {
         for (auto const& node : facts.nodes) {
-            if (node.process == ProcessState::running) { // its files tell little until it serves
+            if (node.process == ProcessState::running && !node.life.awaits && !is_outside(facts, node)) { // its files tell little until it serves
                 auto const decision = step_for_node(facts, node.name, tried);
                 if (!std::holds_alternative<Stuck>(decision)) {
                     return decision;
@@ -265,7 +291,7 @@ Decision step_for_dead_cluster(Facts const& facts, Wanted const& wanted, Tried c
             }
             if (!node.unreached.empty()) {
                 stuck.push_back({node.name, node.unreached, "Bring its host back, and try again."});
-            } else if (!node.outlived_by) {
+            } else if (!node.outlived_by || is_outside(facts, node)) {
                 stuck.push_back({node.name, "its database is missing", "Restore it from a backup, and try again."});
             }
         }
@@ -276,7 +302,7 @@ Decision step_for_dead_cluster(Facts const& facts, Wanted const& wanted, Tried c
     // With Mnesia each of those that stopped last is needed, with Khepri a majority of all.
     if (!stuck.empty() && (mnesia || 2 * (first.size() - stuck.size()) <= facts.nodes.size())) {
         return mnesia ? without_the_last(facts, wanted, tried, stuck.front())
-                      : Decision{without_majority(facts, stuck)};
+                      : Decision{without_majority(facts, tried, stuck)};
     }
     return wait ? Decision{*wait} : Decision{Wait{first.front(), "the nodes are starting"}};
 }

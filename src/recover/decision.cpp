@@ -1,5 +1,6 @@
 #include "recover/decision.hpp"
 
+#include "procedure/procedure.hpp"
 #include "recover/declarations.hpp"
 #include "recover/given_up.hpp"
 #include "recover/host_faults.hpp"
@@ -164,6 +165,14 @@ bool is_ambiguous(Facts const& facts, Step const& step, Tried const& tried)
            classify(facts, facts.node(step.node)).membership == Membership::disputed;
 }
 
+/// Either one's cookie will do for such nodes.
+bool are_stopped_peers(Node const& one, Node const& other)
+{
+    return !one.serves && !other.serves &&
+           (contains(one.members, other.name) || contains(other.members, one.name) ||
+            (one.cluster_id && one.cluster_id == other.cluster_id));
+}
+
 Stuck stuck_at_host(Node const& node)
 {
     return {node.name, node.unreached,
@@ -284,6 +293,13 @@ Decision step_for_all(Facts const& facts, Wanted const& wanted, Tried const& tri
         return Stuck{names.front(), "the nodes have given each other up: they are separate clusters now",
                      "Name only the nodes of one of them (--node)."};
     }
+    // Whatever serves may be a new cluster, and the real one be on the host that cannot be reached.
+    auto const has_data = [&](Node const& node) { return classify(facts, node).data == Data::clustered; };
+    if (!facts.serving().empty() && !facts.orchestrator.set && std::ranges::none_of(facts.nodes, has_data)) {
+        if (auto const stuck = stuck_at_unreached(facts, wanted.lost)) {
+            return *stuck;
+        }
+    }
     // A node that was given up and runs with its old data is no side: step_for_returning() replaces it.
     auto const old = [&](std::string const& name) {
         return facts.missing({name}).empty() && std::ranges::any_of(facts.node(name).members, [&](auto const& member) {
@@ -332,6 +348,13 @@ void Tried::add(Step const& step, std::optional<logs::Time> booted)
     if (step.starts_empty) {
         emptied.insert(step.node);
         renewed.insert(step.node);
+    }
+}
+
+void Tried::add_failure(Step const& step)
+{
+    for (auto const& node : procedure::nodes_stopped_by(step)) {
+        started.erase(node);
     }
 }
 
@@ -404,9 +427,12 @@ Node const* cookie_model(Facts const& facts)
     Node const* model = nullptr;
     Votes most{};
     for (auto const& [cookie, group] : groups) {
-        if (group.first >= most) {
-            model = group.first == most ? nullptr : group.second;
-            most = group.first;
+        auto const& [votes, node] = group;
+        if (votes > most) {
+            model = node;
+            most = votes;
+        } else if (votes == most && model != nullptr && !are_stopped_peers(*node, *model)) {
+            model = nullptr;
         }
     }
     return model;

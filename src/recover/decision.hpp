@@ -47,6 +47,8 @@ struct Tried {
 
     void add(std::string const& code, std::string const& node, std::optional<logs::Time> booted);
     void add(Step const& step, std::optional<logs::Time> booted);
+    /// A step that fails may have stopped a node that was started before.
+    void add_failure(Step const& step);
     /// Adds what an interrupted recovery has written down.
     void resume(procedure::Journal::Line const& line);
     bool contains(std::string const& code, std::string const& node) const { return steps.contains({code, node}); }
@@ -65,6 +67,8 @@ bool needs_census(Facts const& facts, Wanted const& wanted, Tried const& tried);
 
 /// For a node, while others of its cluster serve, or when it has none.
 Decision step_for_node(Facts const& facts, std::string const& node, Tried const& tried);
+/// Whether its boot has failed on its data in this run. An earlier failure may have been mended since.
+bool is_damaged(Node const& node, Tried const& tried);
 /// For a step that was tried.
 Stuck no_help(Node const& node, std::string const& reason);
 /// For nodes that see each other again after a partition, each side with its own metadata. Nothing: none reports one.
@@ -94,7 +98,7 @@ std::optional<Decision> wait_for_silent(Facts const& facts, std::string const& b
 std::optional<Stuck> stuck_at_unreached(Facts const& facts, std::vector<std::string> const& but);
 /// The node whose Erlang cookie the others should have: one of the largest group that agrees, of those that serve if
 /// any does. Nodes without the cluster's data only break a tie. Null: no cookie is known, or two groups are as
-/// large.
+/// large and may be separate clusters.
 Node const* cookie_model(Facts const& facts);
 /// What gives a node that does not run this Erlang cookie; `of` as Command::cookie_of.
 void add_cookie(std::vector<Command>& commands, Node const& node, std::string const& of, std::string const& cookie);

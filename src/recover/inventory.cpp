@@ -8,6 +8,17 @@
 namespace rmqha::recover {
 namespace {
 
+/// False while only standalone nodes serve, and one that does not may have the cluster's data.
+bool is_cluster_serving(Facts const& facts)
+{
+    auto const may_have_data = [&](bool serves) {
+        return std::ranges::any_of(facts.nodes, [&](Node const& node) {
+            return node.serves == serves && !classify(facts, node).lacks_cluster_data();
+        });
+    };
+    return may_have_data(true) || !may_have_data(false);
+}
+
 void add_listed(Inventory& inventory, Census const& census)
 {
     auto const source = inventory.has_begun ? Inventory::Source::later : Inventory::Source::before;
@@ -53,7 +64,7 @@ void add_lost(Inventory& inventory, Facts const& facts, Step const& step)
 
 void add_step(Inventory& inventory, Facts const& facts, Step const& step)
 {
-    if (facts.census && facts.census->has_queues) {
+    if (facts.census && facts.census->has_queues && is_cluster_serving(facts)) {
         add_listed(inventory, *facts.census);
     }
     for (auto const& node : facts.nodes) {

@@ -42,11 +42,17 @@ void Lookout::add_unlisted_queues(Facts& facts) const
     recover::add_unlisted_queues(facts, m_world.runner, look_until(), m_world.stop);
 }
 
-void Lookout::failed(Step const& step, std::string const& problem)
+void Lookout::run(Step const& step, std::vector<Command> const& commands)
 {
-    auto const now = m_world.clock.now();
-    if (now - m_failures.try_emplace(problem, now).first->second >= procedure::k_passing_failure) {
-        m_tried.failing[{step.code, step.node}] = problem;
+    try {
+        procedure::run_commands(commands, m_world, m_world.stop);
+    } catch (base::Error const& error) {
+        auto const now = m_world.clock.now();
+        m_tried.add_failure(step);
+        if (now - m_failures.try_emplace(error.what(), now).first->second >= procedure::k_passing_failure) {
+            m_tried.failing[{step.code, step.node}] = error.what();
+        }
+        throw;
     }
 }
 

@@ -29,8 +29,9 @@ public:
     Decision decide(Facts& facts, std::function<Decision()> const& decision_of_facts, HealthCheck const& health);
 
     void ended(Step const& step); ///< it was taken
-    /// Notes in Tried::failing a step that has failed in the same way before, and not just a moment ago.
-    void failed(Step const& step, std::string const& problem);
+    /// Runs commands of the step, and throws as procedure::run_commands(). Notes in Tried::failing a step that has
+    /// failed in the same way before, and not just a moment ago.
+    void run(Step const& step, std::vector<Command> const& commands);
     Tried const& tried() const noexcept { return m_tried; }
 
     /// For a look that begins now: none goes on for long after the deadline.

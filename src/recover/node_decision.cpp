@@ -76,7 +76,8 @@ std::string trouble_text(logs::Event const& trouble)
 /// It runs as a cluster of its own: it was reset, or replaced where nodes do not find each other by themselves.
 Decision join(Facts const& facts, Node const& node, Node const& peer, Tried const& tried)
 {
-    if (node.members.size() > 1 && peer.members.size() == 1) {
+    if (auto const other = classify(facts, peer).data;
+        (other == Data::standalone && !classify(facts, node).is_separate()) || began_after(peer, node)) {
         return Stuck{peer.name, "runs as a separate cluster", "Recover that node: rmqha failover recover " + peer.name};
     }
     if (node.members.size() > 1) {
@@ -269,6 +270,12 @@ Decision step_for_stopped(Facts const& facts, Node const& node, Tried const& tri
 }
 
 } // namespace
+
+bool is_damaged(Node const& node, Tried const& tried)
+{
+    return node.process == runner::ProcessState::stopped && tried.started.contains(node.name) && !tried.outdated(node) &&
+           node.life.trouble && node.life.trouble->kind == Kind::database_corrupt;
+}
 
 Stuck no_help(Node const& node, std::string const& reason)
 {

@@ -47,12 +47,7 @@ public:
     {
         m_file.record(m_facts, step);
         m_facts.stamp.clear();
-        try {
-            procedure::run_commands(step.commands, m_world, m_world.stop);
-        } catch (base::Error const& error) {
-            m_lookout.failed(step, error.what());
-            throw;
-        }
+        m_lookout.run(step, step.commands);
         return std::nullopt;
     }
 

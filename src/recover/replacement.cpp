@@ -36,6 +36,22 @@ std::optional<Stuck> waits_for_member(Facts const& facts, Node const& peer, Node
     return std::nullopt;
 }
 
+/// With Khepri, a cluster without a majority takes no new member.
+std::optional<Stuck> waits_for_majority(Node const& peer, Node const& node, std::string const& why)
+{
+    if (contains(peer.members, node.name) || !peer.uses_khepri() || 2 * peer.running.size() > peer.members.size()) {
+        return std::nullopt;
+    }
+    auto down = peer.members;
+    std::erase_if(down, [&](auto const& member) { return contains(peer.running, member); });
+    return Stuck{
+        node.name,
+        fmt::format("{}, and without {} the cluster has no majority that it could join", why, fmt::join(down, " and ")),
+        fmt::format("Recover the members first: rmqha failover recover --cluster\nIf they are lost for good: "
+                    "rmqha failover recover --lost {} {}",
+                    fmt::join(down, " "), node.name)};
+}
+
 /// Why no running cluster can take the node as a new member.
 std::optional<Stuck> stuck_at_peers(Facts const& facts, Node const& node, std::string const& why)
 {
@@ -178,7 +194,8 @@ Decision step_to_join(Facts const& facts, Node const& node, Node const& peer, Tr
     std::string const why = is_counted && contains(node.members, peer.name)
                                 ? "came back empty, and its metadata store differs from the cluster's"
                                 : "runs as a separate cluster";
-    if (auto const stuck = is_counted ? waits_for_member(facts, peer, node, why) : std::nullopt) {
+    if (auto const stuck =
+            is_counted ? waits_for_member(facts, peer, node, why) : waits_for_majority(peer, node, why)) {
         return *stuck;
     }
     if (has_other_cookie(node, peer) && node.places.platform != runner::Platform::kubernetes) {

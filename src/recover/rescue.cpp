@@ -30,20 +30,10 @@ void add_mirrors(Facts& facts, RescueOptions const& options, Lookout const& look
     }
 }
 
-/// Asks the survivors that run. The queues are listed by the one with the most recent metadata.
 void add_survivors_census(Facts& facts, RescueOptions const& options, Lookout const& lookout)
 {
     lookout.add_unlisted_queues(facts);
-    auto names = running_survivors(facts, options);
-    lookout.add_census(facts, names, CensusDepth::positions);
-    for (auto const& plan : facts.census ? plan_rescue(*facts.census, options.lost) : RescuePlan{}) {
-        if (plan.group.kind == ReplicaGroup::Kind::metadata && plan.outcome == GroupPlan::Outcome::forced &&
-            plan.survivors.front().node != names.front()) {
-            std::stable_partition(names.begin(), names.end(),
-                                  [&](auto const& name) { return name == plan.survivors.front().node; });
-            lookout.add_census(facts, names, CensusDepth::positions);
-        }
-    }
+    ask_survivors(facts, options, [&](auto const& names) { lookout.add_census(facts, names, CensusDepth::positions); });
 }
 
 class Rescue final : public procedure::Work {
@@ -81,7 +71,7 @@ public:
         m_file.record(m_facts, step);
         for (auto const& command : step.commands) {
             if (!is_backup(command)) {
-                procedure::run_commands({command}, m_world, m_world.stop);
+                m_lookout.run(step, {command});
             } else if (auto stuck = take_backup(command, m_world)) {
                 return stuck;
             }

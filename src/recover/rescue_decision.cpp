@@ -95,7 +95,8 @@ std::optional<Stuck> stuck_at_roster(Facts const& facts, Facts const& survivors,
 }
 
 /// A node that has lost its data is no survivor: it takes clients into a new cluster, and helps no other node to boot.
-std::optional<Stuck> stuck_at_emptied(Facts const& survivors, RescueOptions const& options, Tried const& tried)
+std::optional<Stuck> stuck_at_emptied(Facts const& facts, Facts const& survivors, RescueOptions const& options,
+                                      Tried const& tried)
 {
     for (auto const& node : survivors.nodes) {
         if (tried.renewed.contains(node.name)) {
@@ -130,6 +131,18 @@ std::optional<Stuck> stuck_at_emptied(Facts const& survivors, RescueOptions cons
                             older->name, fmt::join(options.lost, " "))};
         }
     }
+    for (auto const& node : survivors.nodes) {
+        auto const state = classify(facts, node);
+        std::string const why = is_damaged(node, tried)       ? "its data is damaged"
+                                : state.data == Data::foreign ? "its data is that of a new cluster"
+                                : classify(survivors, node).membership == Membership::removed && !node.serves
+                                    ? "the cluster has removed it"
+                                    : "";
+        if (!why.empty() && !tried.renewed.contains(node.name)) {
+            return Stuck{node.name, why + ", so it is not a survivor",
+                         advice_to_save(node) + "Stop it, and restore its data or add it to --lost."};
+        }
+    }
     return std::nullopt;
 }
 
@@ -161,9 +174,14 @@ std::optional<Step> mnesia_boot_step(Facts const& facts, Facts const& survivors,
     bool const all_wait = std::ranges::all_of(
         survivors.nodes, [](Node const& node) { return node.process == ProcessState::running && node.life.awaits; });
     bool const runs = latest->process == ProcessState::running;
-    // Mirrors are promoted while it waits for its peers.
-    bool const can_force = latest->may_have_mirrors ? runs && latest->life.awaits
-                                                    : runs || latest->places.platform != runner::Platform::kubernetes;
+    // Mirrors are promoted while it waits for its peers. That it gets so far also shows that its data can be read,
+    // before that of a lost node is moved aside.
+    bool const moves_data = std::ranges::any_of(facts.nodes, [&](Node const& node) {
+        return contains(options.lost, node.name) && classify(facts, node).data == Data::clustered;
+    });
+    bool const can_force = latest->may_have_mirrors || moves_data
+                               ? runs && latest->life.awaits
+                               : runs || latest->places.platform != runner::Platform::kubernetes;
     return (outlived || all_wait) && can_force ? std::optional(force_mnesia_boot(facts, options, *latest))
                                                : std::nullopt;
 }
@@ -269,7 +287,7 @@ Decision rescue_step(Facts const& facts, RescueOptions const& options, Tried con
     if (auto const stuck = stuck_at_roster(facts, survivors, options)) {
         return *stuck;
     }
-    if (auto const stuck = stuck_at_emptied(survivors, options, tried)) {
+    if (auto const stuck = stuck_at_emptied(facts, survivors, options, tried)) {
         return *stuck;
     }
     if (survivors.serving().size() < survivors.nodes.size()) {

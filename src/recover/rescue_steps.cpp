@@ -273,7 +273,8 @@ Facts survivors_in(Facts const& facts, RescueOptions const& options)
     return without(without(facts, given_up_nodes(facts)), options.lost);
 }
 
-std::vector<std::string> running_survivors(Facts const& facts, RescueOptions const& options)
+void ask_survivors(Facts const& facts, RescueOptions const& options,
+                   std::function<void(std::vector<std::string> const&)> const& ask)
 {
     std::vector<std::string> names;
     for (auto const& node : survivors_in(facts, options).nodes) {
@@ -281,7 +282,15 @@ std::vector<std::string> running_survivors(Facts const& facts, RescueOptions con
             names.insert(node.serves ? names.begin() : names.end(), node.name); // only such a one lists the queues
         }
     }
-    return names;
+    ask(names);
+    for (auto const& plan : facts.census ? plan_rescue(*facts.census, options.lost) : RescuePlan{}) {
+        if (plan.group.kind == GroupKind::metadata && !plan.group.has_leader() && !plan.survivors.empty() &&
+            plan.survivors.front().node != names.front()) {
+            std::stable_partition(names.begin(), names.end(),
+                                  [&](auto const& name) { return name == plan.survivors.front().node; });
+            ask(names);
+        }
+    }
 }
 
 Step force_mnesia_boot(Facts const& facts, RescueOptions const& options, Node const& latest)

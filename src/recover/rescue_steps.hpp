@@ -24,7 +24,9 @@ std::vector<Step> rescue_steps(Facts const& facts, RescueOptions const& options,
 
 /// The facts of the nodes that the cluster goes on with.
 Facts survivors_in(Facts const& facts, RescueOptions const& options);
-/// Those of them that the census asks.
-std::vector<std::string> running_survivors(Facts const& facts, RescueOptions const& options);
+
+/// Has `ask` take the census of the survivors that run, through the one with the most recent metadata.
+void ask_survivors(Facts const& facts, RescueOptions const& options,
+                   std::function<void(std::vector<std::string> const&)> const& ask);
 
 } // namespace rmqha::recover

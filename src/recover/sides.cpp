@@ -142,7 +142,8 @@ Node const* older_outsider(Facts const& facts, Side const& side, Tried const& tr
 {
     for (auto const& node : facts.nodes) {
         if (!node.serves && !contains(side.front()->members, node.name) && is_origin({&node}, side) &&
-            side.front()->queues && !has_given_up(side) && !tried.renewed.contains(node.name)) {
+            classify(facts, node).data != Data::foreign && side.front()->queues && !has_given_up(side) &&
+            !tried.renewed.contains(node.name)) {
             return &node;
         }
     }
@@ -189,14 +190,14 @@ bool needs_cluster_ids(Facts const& facts)
 std::optional<Decision> step_for_sides(Facts const& facts, Wanted const& wanted, Tried const& tried)
 {
     auto const sides = sides_of(facts);
-    if (sides.size() == 1) {
+    if (std::ranges::all_of(sides, [&](Side const& side) { return older_outsider(facts, side, tried) != nullptr; })) {
         auto const* const older = older_outsider(facts, sides.front(), tried);
-        if (older == nullptr) {
-            return std::nullopt;
-        }
-        return without_emptied(facts, names_in(sides.front()),
+        return without_emptied(facts, names_in(facts.serving()),
                                fmt::format("runs in a new cluster, whose data is younger than that of {}", older->name),
                                before_giving_up(facts, wanted, sides, {older}), wanted.lost);
+    }
+    if (sides.size() == 1) {
+        return std::nullopt;
     }
     auto const* const keeper = side_with_the_data(sides);
     if (keeper == nullptr) {
