@@ -7,7 +7,7 @@
 #include "recover/losses.hpp"
 #include "recover/mirror_decision.hpp"
 #include "recover/pod_decision.hpp"
-#include "recover/queue_decision.hpp"
+#include "recover/reload_decision.hpp"
 #include "recover/replacement.hpp"
 #include "recover/replica_decision.hpp"
 #include "recover/sides.hpp"
@@ -118,7 +118,7 @@ Decision finish(Facts const& facts, Wanted const& wanted, Tried const& tried)
         if (auto const decision = step_for_mirrors(facts, tried)) {
             return *decision;
         }
-        if (auto const decision = step_for_classic_queues(facts, wanted, tried)) {
+        if (auto const decision = step_for_leftovers(facts, wanted, tried)) {
             return stuck_at_mirrors(facts) ? *stuck_at_mirrors(facts) : *decision; // a restart could empty those
         }
         if (auto const step = readmit_step(facts, wanted, tried)) {

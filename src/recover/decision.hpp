@@ -73,6 +73,8 @@ bool is_damaged(Node const& node, Tried const& tried);
 Stuck no_help(Node const& node, std::string const& reason);
 /// For nodes that see each other again after a partition, each side with its own metadata. Nothing: none reports one.
 std::optional<Decision> step_for_partition(Facts const& facts, Wanted const& wanted, Tried const& tried);
+/// A node that still reports a partition from nodes that were restarted to end it, and report none. Null: there is none.
+Node const* stale_partition_reporter(Facts const& facts, Tried const& tried);
 /// For nodes that were given up, once the others need nothing more: they return empty, one by one.
 Decision step_for_returning(Facts const& facts, Wanted const& wanted, Tried const& tried);
 /// Takes nodes that have joined again, and have their replicas, off the record of those that were given up.

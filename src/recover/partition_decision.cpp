@@ -22,8 +22,28 @@ std::set<std::string> opponents_of(Facts const& facts, Node const& node)
 
 } // namespace
 
+Node const* stale_partition_reporter(Facts const& facts, Tried const& tried)
+{
+    Node const* reporter = nullptr;
+    for (auto const* const node : facts.serving()) {
+        for (auto const* const other : facts.serving(node->name)) {
+            if (!contains(node->partitioned_from, other->name)) {
+                continue;
+            }
+            if (!other->partitioned_from.empty()) {
+                return nullptr;
+            }
+            reporter = tried.contains("restart", other->name) ? node : reporter;
+        }
+    }
+    return reporter;
+}
+
 std::optional<Decision> step_for_partition(Facts const& facts, Wanted const& wanted, Tried const& tried)
 {
+    if (stale_partition_reporter(facts, tried) != nullptr) {
+        return std::nullopt;
+    }
     auto const serving = facts.serving();
     auto const rank = [&](Node const* node) { // the larger side has fewer opponents; the named node gives way
         auto const opponents = opponents_of(facts, *node).size();

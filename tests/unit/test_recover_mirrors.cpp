@@ -55,3 +55,17 @@ TEST_CASE("a cluster has not recovered while a queue lacks mirrors, or a queue o
     }
     CHECK(std::get<recover::Stuck>(recover::next_step(facts, {}, tried)).reason == step.reason);
 }
+
+TEST_CASE("a node that was restarted to end a partition does not become its winner", "[recover]")
+{
+    auto facts = test::well_cluster();
+    facts.settled = true;
+    facts.node(test::k_b).partitioned_from = {test::k_a};
+    facts.census->unsynced.push_back({"shop", "carts", 50U});
+    recover::Tried tried;
+    tried.add("restart", test::k_a, {});
+    CHECK(std::get<recover::Step>(recover::next_step(facts, {}, tried)).code == "sync");
+    facts.census->unsynced.clear();
+    CHECK(procedure::nodes_stopped_by(std::get<recover::Step>(recover::next_step(facts, {}, tried))) ==
+          std::set<std::string>{test::k_b});
+}

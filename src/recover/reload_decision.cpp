@@ -1,4 +1,4 @@
-#include "recover/queue_decision.hpp"
+#include "recover/reload_decision.hpp"
 
 #include "base/shell.hpp"
 #include "recover/replica_decision.hpp"
@@ -39,8 +39,13 @@ std::optional<Decision> step_for_vhosts(Facts const& facts, Wanted const& wanted
                         "A restart did not help. The node's log has the reason, after \"Unable to recover vhost\"."});
 }
 
-std::optional<Decision> step_for_classic_queues(Facts const& facts, Wanted const& wanted, Tried const& tried)
+std::optional<Decision> step_for_leftovers(Facts const& facts, Wanted const& wanted, Tried const& tried)
 {
+    if (auto const* const reporter = stale_partition_reporter(facts, tried)) {
+        return reload_step(
+            facts, wanted, tried,
+            {reporter->name, "still reports the partition", "A restart did not help. Check the network."});
+    }
     auto queues = facts.census->where(
         [](ReplicaGroup const& queue) { return queue.kind == ReplicaGroup::Kind::classic && !queue.has_leader(); });
     if (queues.empty()) {
