@@ -28,11 +28,11 @@ class Datacenter:
                                    f"'http://{host}:15672/api/{path}'", stdin=json.dumps(body))
         return json.loads(answer) if answer else None
 
-    def start_cluster(self, name, hosts, version, *, upgrades=(), plugins=(), start=Server.start_broker):
+    def start_cluster(self, name, hosts, version, *, upgrades=(), plugins=(), conf=(), start=Server.start_broker):
         """A running cluster with the administrator ops, whose password is in the operator's file ops.password. Returns
-        its servers."""
+        its servers. `conf`: lines of rabbitmq.conf, in place of the one for pause_minority."""
         settings = [f"cluster_name = {name}", "default_user = ops", f"default_pass = {PASSWORD}",
-                    "cluster_partition_handling = pause_minority",
+                    *(conf or ["cluster_partition_handling = pause_minority"]),
                     "cluster_formation.peer_discovery_backend = classic_config",
                     *(f"cluster_formation.classic_config.nodes.{i} = rabbit@{host}" for i, host in enumerate(hosts, 1))]
         servers = [self.network.add_server(host, version, upgrades) for host in hosts]

@@ -196,6 +196,9 @@ class Server(Host):
     def start_broker(self):
         self.run("systemctl start --no-block rabbitmq-server")
 
+    def runs_broker(self):
+        return self.run("systemctl show --property=MainPID rabbitmq-server").strip() != "MainPID=0"
+
     def kill_broker(self):
         self.run("systemctl kill --signal=KILL rabbitmq-server")
 
@@ -220,6 +223,7 @@ class Network:
 
     def __init__(self):
         self.hosts = {}
+        self.names = {}  # all that resolve, with their hosts
         self.switch = Namespaces()
         self.directory = None
 
@@ -254,7 +258,11 @@ class Network:
             f"address 02:00:00:00:00:{host.number:02x} netns {host.init.pid}", env={"PATH": PATH})
         self.switch.run(f"ip link set {port} master br0 up")
         host.run(f"ip address add {host.address}/24 dev eth0; ip link set eth0 up")
-        names = "127.0.0.1 localhost\n" + "".join(f"{each.address} {each.name}\n" for each in self.hosts.values())
+        self.add_name(host.name, host)
+
+    def add_name(self, name, host):
+        self.names[name] = host
+        names = "127.0.0.1 localhost\n" + "".join(f"{each.address} {known}\n" for known, each in self.names.items())
         for each in self.hosts.values():
             if each.init:
                 each.write("/etc/hosts", names)
