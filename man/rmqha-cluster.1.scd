@@ -63,6 +63,10 @@ Add *--resume* if the command must only continue and never start a new run, as i
 looks for the interrupted run in this user's *rmqha failover history*, which also shows what was done. If a node does
 not come back, use *rmqha failover recover*.
 
+*join*, *forget*, *rolling-restart* and *rolling-upgrade* end by comparing the queues with those before the first step:
+see *QUEUES BEFORE AND AFTER* in *rmqha-failover*(1). If *join* or *form* finds a member that has lost its data, the
+cluster forgets it first. The command names the queues that only this node had, asks, and declares them again.
+
 The guide _/usr/share/doc/rmqha/cluster-lifecycle.md_ takes a cluster from new hosts through maintenance to its
 removal, step by step. _upgrading.md_, in the same directory, takes one from RabbitMQ 3.12 to 4.3.
 
@@ -778,7 +782,8 @@ _~/.local/state/rmqha/clusters/NAME/_
 *3*
 	*down --all*: some clusters could not be removed; the messages say why. *status* _FILE_, *upgrade-check*: not
 	everything is known. *join*: some queues did not get a member. *drain*: something is left on the node, or not
-	everything is known. *rolling-restart*, *rolling-upgrade*: the leaders were not rebalanced.
+	everything is known. *rolling-restart*, *rolling-upgrade*: the leaders were not rebalanced. These two, *join* and
+	*forget*: a queue is missing, is down, or has fewer replicas than before.
 
 *64*
 	Wrong usage, no such local cluster, or no such node in a local cluster.

@@ -474,7 +474,9 @@ processes, files, logs and RabbitMQ's own tools; see *NODE HOSTS* in *rmqha*(1).
 step, waits for its effect, and checks again.
 
 A cluster has recovered when its nodes see each other, and it can spare a node as it could before: quorum queues,
-streams, the stream coordinator and the metadata store have their members, and these take part. *recover* waits for
+streams, the stream coordinator and the metadata store have their members, and these take part; each durable classic
+queue answers, and has the mirrors that its policy asks for. The queues are compared with those before the first step:
+see *QUEUES BEFORE AND AFTER*. *recover* waits for
 members that are catching up. It then checks the cluster as *rmqha monitor check* does, if it can log in. A member that
 stays missing, or a critical finding about nodes, partitions, alarms, listeners, vhosts or a queue that is down, is
 reported after a minute, and the exit code is 1. So is a certificate that clients reject, and a login of the context
@@ -494,21 +496,27 @@ possible steps:
 	The node that you named is in maintenance: it is revived, and accepts clients again.
 
 *cookie*
-	The node's Erlang cookie differs: it is replaced by that of the other nodes. If the node runs as a separate cluster,
-	the others forget it first, and *replace* follows. Save its queues beforehand with *rmqha queue dump*.
+	The node's Erlang cookie differs: it is replaced by that of the other nodes.
 
 *replace*
-	The cluster has removed the node, or the node's database is corrupt. The cluster forgets the node, its data
-	directory is renamed and kept, and it joins as a new member. Queues whose only replica was on that node are lost
-	to the cluster.
+	The node has no data, its database is corrupt, the cluster has removed it, or it has the data of a separate cluster
+	and cannot simply *join*. The cluster forgets the node. Then its data directory is renamed and kept, it gets the
+	cluster's cookie, and it starts as a new member. Queues whose only replica was there lose their messages. If the data
+	is missing because a volume is not mounted, answer no, and mount it.
+
+	Without peer discovery, the empty node serves alone until *join*. Keep clients away from it meanwhile.
 
 	This step is refused while another member is down, because messages that only these two nodes have confirmed would
 	be lost. It is also refused if some nodes are down and each running node forms a cluster of its own, because the
-	running nodes may have been reset.
+	running nodes may have been reset. If a queue has no majority without the node, use *--lost*.
 
 *join*
 	The node runs as a cluster of its own, for example after a reset: it joins again and loses its own data. This step
-	is refused while another member is down.
+	is refused while another member is down. Save its queues beforehand with *rmqha queue dump*.
+
+*reset-khepri*
+	RabbitMQ 3.13 with Mnesia does not boot after a later release has opened its data: it waits for a Khepri store that
+	it does not use. That store is deleted, and the node restarts with all its queues.
 
 *force-boot*
 	Only with *--force-boot* or *--lost*.
@@ -522,10 +530,20 @@ possible steps:
 	number that was not declared. Those with a single member and no declared size grow only if the node has lost its
 	data, or with *--cluster*.
 
+*declare*
+	Queues that an earlier step has deleted are declared again, with their bindings.
+
+*mirror*
+	On RabbitMQ 3, queues get the mirrors that their policies ask for.
+
 *sync*
 	On RabbitMQ 3, mirrors that are not synchronised get the messages of their queue, in all vhosts, if that has at most
 	10,000 messages and 100 MiB. A queue accepts no messages meanwhile, so a longer one is left to you: if it has no
 	synchronised mirror, *recover* names it and exits with 1.
+
+*reload*
+	A vhost or a classic queue has been down for a minute on a running node. That node restarts, and loads it from disk.
+	So does a node that still reports a partition after the other side has restarted.
 
 *readmit*
 	Removes a node from the list of given-up nodes once it has rejoined empty (see *--lost*).
@@ -535,10 +553,10 @@ possible steps:
 	because an unsynchronised mirror would lose messages as leader. Once all mirrors are synchronised,
 	*rmqha queue rebalance* moves these too.
 
-Steps that lose data say what is lost and ask first; *--yes* accepts all of them. *--dry-run* shows the steps as far
-as they are known, with the commands to run them by hand, and what it would wait for. Problems that need an operator,
-such as a full disk, a port used by another process or an unreachable host, are reported with a remedy, and the exit
-code is 1.
+Steps that lose data name the queues and ask first; *--yes* accepts all of them. *--dry-run* shows the steps as far
+as they are known, with the commands to run them by hand, and what it would wait for. A step that depends on a boot
+says what it assumes. Problems that need an operator are reported with a remedy, and the exit code is 1: a full disk, a
+port used by another process, an unreachable host, files that belong to root, or a host that was renamed.
 
 A running node whose tools do not answer may only be busy, so *recover* waits for it. *recover* first asks the brokers
 which nodes serve clients. Those nodes never count as lost, whatever their hosts report.
@@ -547,15 +565,17 @@ All steps are recorded in the history. If a recovery was interrupted, or its *--
 run the same command again within an hour to continue. If the same user runs several recoveries on the same host, only
 one of them works on a given node at a time.
 
-A node rejoins empty if it lost its data, or if *recover* reset it. Queues and streams that had their only
-replica there have lost their messages; *recover* names them (in JSON: _emptied_). With Khepri, empty nodes can join
+Never start an empty node by hand while the cluster counts it as a member. On RabbitMQ 4.2.0 to 4.2.6, its first boot can
+make the other nodes erase their classic queues; so can that of 4.0 or 4.1, if new nodes enable Khepri at their first
+boot. With Khepri, empty nodes can join
 only a cluster that has a majority without them; if the majority has lost its data, use *--lost* first. If that majority
 needs a member that is down, bring it back first, or name it in *--lost* together with the empty nodes.
 
 A container that is restarted again and again counts as a node that failed to boot. A sound pod can fail its first
 boots, for example while its name does not resolve yet, so *recover* waits for up to four restarts, depending on the
 error. With Docker, steps work on the files of a stopped container through a temporary one. Kubernetes cannot keep a
-pod stopped: instead of *replace*, *recover* says which volume claim to delete, and instead of *cookie*, to correct
+pod stopped: instead of *replace*, *recover* has the cluster *forget* the node and says which volume claim to delete.
+Instead of *cookie*, it says to correct
 the Secret.
 
 *recover* reads the pods' StatefulSet, claims and Services, and changes none of them. Where Kubernetes is the obstacle, it
@@ -564,7 +584,8 @@ for the others, for a pod that cannot start, for preStop hooks that wait for eac
 survivor and back. *monitor status*, *detect* and *diagnose* name the same obstacles. The Cluster Operator would undo most of
 those changes, so the commands pause it first, by the label _rabbitmq.com/pauseReconciliation_.
 
-If the nodes run as separate clusters, the one with the older data is kept, however few its nodes are; after *--lost*, it is
+If the nodes run as separate clusters, the one that still counts the other's nodes is kept, or else the one with the older
+data, however few its nodes are; after *--lost*, it is
 the one that went on. Outside Kubernetes, age counts only if the younger cluster has no queues or another cluster ID;
 otherwise it may just have removed its oldest node, and rmqha leaves the choice to you.
 If clients have left queues or messages in the other one, *--cluster* stops, and says how to save them.
@@ -572,7 +593,7 @@ If the other one is the majority, keep clients away from all nodes until it is s
 a quorum queue of the same name there.
 With Khepri, a node that came back empty can be a member and still have other users and queues; its cluster ID differs then,
 and it counts as a separate cluster.
-Outside Kubernetes, rmqha reads the cluster ID of an older node that does not serve clients from its data directory. If that
+Outside Kubernetes, rmqha reads the cluster ID of a node that does not serve clients from its data directory. If that
 fails and the running cluster has queues, rmqha may offer to replace that node: first make sure that it does not have your data.
 A step that fails in the same way twice, at least 10 seconds apart, is not tried again.
 
@@ -601,6 +622,7 @@ A step that fails in the same way twice, at least 10 seconds apart, is not tried
 	context. Every other member must be both. The command refuses if a lost node is running, as far as its host, its
 	peers or its ports show: if you are wrong about an unreachable node, you end up with two clusters.
 	A node whose data directory is missing or empty is not a survivor, and rmqha does not start it: name it here, too.
+	The same goes for a node whose data is damaged, or that the cluster had removed.
 	Outside Kubernetes, the command refuses if it cannot check the data directory of a stopped survivor, which may have the
 	most recent data.
 
@@ -614,7 +636,8 @@ A step that fails in the same way twice, at least 10 seconds apart, is not tried
 	  this for a quorum queue, and the command stops there.
 	  If a quorum queue's only surviving replica is stopped, rmqha starts it and goes on from it.
 	  A survivor's replica also counts if RabbitMQ no longer lists it as a member, and lists none on another survivor.
-	- With no replica left, it is deleted with its bindings. So is a mirrored queue whose leader is still on a lost node.
+	- With no replica left, it is deleted, and declared again empty. So is a mirrored queue
+	  whose leader is still on a lost node.
 	- If a surviving replica cannot be read, it stays unavailable, and the exit code is 1.
 
 	A survivor that was stopped may not boot without the lost nodes, and cannot list its queues until it does. Then there
@@ -843,6 +866,47 @@ RabbitMQ does not log which connections an alarm blocks, or how often queues or 
 *rmqha monitor status* for these. A killed process logs nothing either: its death becomes visible when it starts
 again, or in the journal.
 
+# QUEUES BEFORE AND AFTER
+
+Before its first step, *recover* takes an inventory: each durable queue and stream that is not exclusive, with its
+type, replicas, bindings and length. So do *rolling-restart*, *rolling-upgrade*, *forget* and *join* of
+*rmqha-cluster*(1). It needs *rabbitmqctl eval*, and no login to RabbitMQ. If no node runs, only the names of classic and
+quorum queues can be read from the disks; the rest is added when the first node serves. The inventory is kept until
+the command succeeds, for up to a day after the last step, so the same user's next run on this host continues it.
+
+A queue that a step deletes is named in the question and in the dry run. Except by *forget*, it is declared again
+through a running node, empty, with its arguments and bindings. A classic queue usually stays on that node. The queues
+of a separate cluster are declared again only if it was running, and their vhost exists. *recover* removes no node
+while the queues cannot be listed.
+
+At the end, the queues are compared with the inventory (in JSON: _comparison_):
+
+[[ *Change*
+:[ *Meaning*
+:[ *Exit code*
+|  missing
+:  It is gone, and was neither auto-delete nor expiring
+:  3
+|  down
+:  It does not answer after a minute
+:  3; *recover*: 1
+|  weaker
+:  It has fewer working replicas after a minute
+:  3; *recover*: 1
+|  shorter
+:  It had no consumers, and has fewer messages
+:  0
+|  unbound
+:  It lacks bindings
+:  0
+|  lost
+:  A step has deleted it, as announced
+:  0
+
+Clients can cause these changes, too: they delete queues, unbind them, and fetch messages without a consumer. What
+could not be compared is listed, such as the length of a queue that had consumers, or whose node was down. So rmqha
+cannot tell what a crash or an old snapshot has cost a classic queue.
+
 # SEVERAL CONTROLLERS
 
 This section describes how the controllers of *run* elect the active one, and how long a takeover takes.
@@ -894,7 +958,7 @@ leader.
 *3*
 	*detect*, *can-stop*: no problem is known, but some data is missing. *detect*: also if a node is unreachable but
 	its peers see it running. *diagnose*: no problem was found, but a log could not be read. *drill*: some messages
-	were neither received nor seen to be lost.
+	were neither received nor seen to be lost. *recover*: a queue is missing, or the leaders were not rebalanced.
 
 *64*
 	Wrong usage, or confirmation is needed but there is no terminal and no *--yes*.
@@ -927,6 +991,9 @@ Other exit codes, and the options common to all commands, are described in *rmqh
 
 _~/.local/state/rmqha/failover/events.ndjson_
 	The history. The file and its predecessor, _events.ndjson.1_, take at most 16 MiB.
+
+_~/.local/state/rmqha/failover/\*.inventory.json_
+	The queues before an unfinished command; one file for each cluster and command.
 
 _~/.local/state/rmqha/failover/seen-\*.json_
 	The states that *detect* has seen, and since when; one file for each set of nodes.
