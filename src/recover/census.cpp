@@ -4,15 +4,12 @@
 #include "base/error.hpp"
 #include "base/first_few.hpp"
 #include "base/json.hpp"
-#include "recover/erlang.hpp"
 #include "runner/tool.hpp"
 
 #include <fmt/format.h>
-#include <fmt/ranges.h>
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
-#include <array>
 #include <map>
 #include <set>
 
@@ -20,153 +17,6 @@ namespace rmqha::recover {
 namespace {
 
 using GroupKind = ReplicaGroup::Kind;
-
-/// Uses only local state, so that it answers without a majority too. Ra leaves a row in ra_state when a member dies.
-/// A stream's replica is out of sync by the rule of `rabbitmq-streams add_replica`: 10 s behind the writer. The answer
-/// is in Base64, because the tool recodes text and prints log lines in between.
-///
-/// Holders: the record of a quorum queue can lack a node that has its data. The leader of a queue of the same name, on
-/// nodes that came back empty, writes its own members into it once both share a metadata store.
-constexpr auto* k_census = R"erl(
-Or = fun(Default, F) -> try F() catch _:_ -> Default end end,
-Cluster = fun(New, Old) -> try rabbit_nodes:New() catch error:undef -> rabbit_mnesia:cluster_nodes(Old) end end,
-Nodes = case _1 of <<"running">> -> Cluster(list_running, running);
-                   _ -> [binary_to_atom(N, utf8) || N <- binary:split(_1, <<",">>, [global])] end,
-Deep = _2 == <<"positions">>, Detailed = _2 /= <<"states">>,
-Call = fun(N, M, F, A) -> true = lists:member(N, Nodes), rpc:call(N, M, F, A, 5000) end,
-Raft = maps:from_list([{N, Or(unknown, fun() ->
-    Alive = maps:from_list([{Name, true} || Name <- Call(N, erlang, registered, [])]),
-    maps:from_list([{element(1, Row), Row} || Row <- Call(N, ets, tab2list, [ra_state]),
-                                              maps:is_key(element(1, Row), Alive)]) end)} || N <- Nodes]),
-Hosts = fun(Name) ->
-    [N || {_, N} <- lists:sort([{element(2, maps:get(Name, Rows)) /= leader, N}
-                                || {N, Rows} <- maps:to_list(Raft), is_map(Rows), maps:is_key(Name, Rows)])] end,
-Position = fun(_, _) when not Deep -> #{}; (Name, N) -> Or(#{}, fun() ->
-    {ok, All = #{log := #{last_written_index_term := {Index, Term}}, machine := Machine}, _} =
-        ra:member_overview({Name, N}),
-    #{term => Term, index => Index, pending => max(0, Index - maps:get(last_applied, All, Index)),
-      messages => Or(null, fun() -> maps:get(num_messages, Machine) end)} end) end,
-Member = fun(Name, N) -> case maps:get(N, Raft, unknown) of
-    unknown -> #{node => N, state => unknown};
-    #{Name := {_, follower, promotable}} -> (Position(Name, N))#{node => N, state => syncing};
-    #{Name := Row} -> (Position(Name, N))#{node => N, state => element(2, Row)};
-    _ -> #{node => N, state => stopped,
-           lost => Or(false, fun() -> Call(N, ra_directory, uid_of, [quorum_queues, Name]) == undefined end)} end end,
-Group = fun(Kind, Name) ->
-    [#{kind => Kind, members => Or([], fun() ->
-         {ok, Ids, _} = ra:members({local, {Name, Host}}, 5000), [Member(Name, N) || {_, N} <- Ids] end)}
-     || Host <- lists:sublist(Hosts(Name), 1)] end,
-Coordinators = Hosts(rabbit_stream_coordinator),
-Tail = fun(Stream, N) -> Or(#{}, fun() ->
-    true = Deep orelse (Detailed andalso N == maps:get(leader_node, Stream)),
-    case Call(N, rabbit_stream_coordinator, log_overview, [Stream]) of
-        {empty, _} -> #{term => 0, index => 0, messages => 0};
-        {{First, Last}, Epochs} ->
-            #{term => element(1, lists:last(Epochs)), index => Last, messages => Last - First + 1} end end) end,
-Replicas = fun(Stream = #{name := Id, nodes := Homes}) ->
-    Roles = Or(#{}, fun() ->
-        {ok, Known} = Call(hd(Coordinators), rabbit_stream_coordinator, members, [Id]),
-        maps:filter(fun(N, {Pid, _}) -> Or(false, fun() -> Call(N, erlang, is_process_alive, [Pid]) end) == true end,
-                    Known) end),
-    Times = Or(#{}, fun() ->
-        [Writer] = [Pid || {Pid, writer} <- maps:values(Roles)],
-        maps:map(fun(_, {_, Time}) -> Time end, osiris_writer:query_replication_state(Writer)) end),
-    Newest = lists:max([0 | maps:values(Times)]),
-    [(Tail(Stream, N))#{node => N, state => case {maps:get(N, Raft, unknown), Roles, Times} of
-         {unknown, _, _} -> unknown;
-         {_, #{N := {_, writer}}, _} -> leader;
-         {_, #{N := _}, #{N := Time}} when Newest - Time > 10000 -> syncing;
-         {_, #{N := _}, _} -> follower;
-         _ -> stopped end} || N <- Homes] end,
-Holders = fun(Name, Listed) ->
-    Listed ++ [N || _2 == <<"positions">>, Listed -- Nodes == Listed, N <- Nodes,
-                    case Call(N, ra_directory, uid_of, [quorum_queues, Name]) of
-                        undefined -> false; {badrpc, {'EXIT', {undef, _}}} -> false; _ -> true end] end,
-Size = fun(Q, Key) -> case lists:keyfind(Key, 1, amqqueue:get_arguments(Q)) of
-    {_, _, Count} when is_integer(Count), Count > 0 -> Count; _ -> null end end,
-Lasts = fun(Q) -> amqqueue:is_durable(Q) andalso amqqueue:get_exclusive_owner(Q) == none end,
-Queue = fun(Q) ->
-    {resource, VHost, _, Name} = amqqueue:get_name(Q),
-    Shape = case {amqqueue:get_type(Q), amqqueue:get_pid(Q), amqqueue:get_type_state(Q)} of
-        {rabbit_quorum_queue, {Ra, _}, #{nodes := Homes}} ->
-            [#{kind => quorum, size => Size(Q, <<"x-quorum-initial-group-size">>),
-               members => [Member(Ra, N) || N <- Holders(Ra, if is_map(Homes) -> maps:keys(Homes); true -> Homes end)]}];
-        {rabbit_stream_queue, _, Stream} ->
-            [#{kind => stream, size => Size(Q, <<"x-initial-cluster-size">>), members => Replicas(Stream)}];
-        {_, Pid, _} when is_pid(Pid) -> [#{kind => classic, members => [#{node => node(Pid), state => unknown}]}
-                                         || Deep orelse (Detailed andalso Lasts(Q))];
-        _ -> [] end,
-    [Fields#{vhost => VHost, name => Name} || Fields <- Shape] end,
-Serves = rabbit:is_running(),
-Queues = case Serves of
-    true -> [Q || Detailed, Q <- rabbit_amqqueue:list_durable()] ++ rabbit_amqqueue:list();
-    false -> [] end,
-ByName = lists:sort(maps:to_list(maps:from_list([{amqqueue:get_name(Q), Q} || Q <- Queues]))),
-Length = fun(Q) -> Or(#{}, fun() ->
-    maps:from_list(rpc:call(node(), rabbit_amqqueue, info, [Q, [messages, message_bytes]], 500)) end) end,
-Unsynced = [(Length(Q))#{vhost => VHost, name => Name, synced => Synced /= []}
-            || not Deep, erlang:function_exported(amqqueue, get_slave_pids, 1), {{_, VHost, _, Name}, Q} <- ByName,
-               Mirrors = [_ | _] <- [amqqueue:get_slave_pids(Q)], Synced <- [amqqueue:get_sync_slave_pids(Q)],
-               Mirrors -- Synced /= []],
-Khepri = Or(false, fun() -> rabbit_feature_flags:is_enabled(khepri_db, non_blocking) == true end),
-Missing = [iolist_to_binary(io_lib:format("~s:~s", [M, F])) || {M, F, A} <- [
-    {ra, add_member, 2}, {ra, remove_member, 2}, {ra, pipeline_command, 4}, {amqqueue, set_type_state, 2},
-    {rabbit_amqqueue, update, 2}, {rabbit_amqqueue, internal_delete, 2}, {rabbit_quorum_queue, shrink_all, 1},
-    {rabbit_stream_coordinator, stream_overview, 1}, {rabbit_stream_coordinator, delete_stream, 2}],
-    _ <- [code:ensure_loaded(M)], not erlang:function_exported(M, F, A)],
-)erl";
-
-/// Asks all queues at once: the broker's statistics are seconds old, and call a dead queue running. With Mnesia, the
-/// bindings of a queue whose node is down are only in the tables of durable routes.
-constexpr auto* k_queue_details = R"erl(
-Pack = fun(Term) -> base64:encode(term_to_binary(Term, [{minor_version, 2}])) end,
-Ask = fun(Q, #{kind := classic, members := [#{node := N}]}) ->
-          [{N, rpc:async_call(N, gen_server2, call, [amqqueue:get_pid(Q), {info, [messages, messages_persistent, consumers]}, 5000])}
-           || lists:member(N, Nodes), amqqueue:get_type(Q) == rabbit_classic_queue];
-         (Q, #{kind := quorum, members := Members}) ->
-          [{Id, rpc:async_call(N, rabbit_fifo_client, stat, [Id, 5000])}
-           || #{state := leader, node := N} <- Members, Id <- [setelement(2, amqqueue:get_pid(Q), N)]];
-         (_, _) -> [] end,
-Asked = [{Q, G, [A || Detailed, A <- Ask(Q, G)]} || {_, Q} <- ByName, G <- Queue(Q)],
-Until = erlang:monotonic_time(millisecond) + 6000,
-Answer = fun(G, []) -> G; (G, [{Whom, Request} | _]) ->
-    case rpc:nb_yield(Request, max(0, Until - erlang:monotonic_time(millisecond))) of
-        {value, {ok, [{_, All}, {_, Persistent}, {_, Consumers}]}} ->
-            G#{members := [#{node => Whom, state => leader}], counts => [All, All - Persistent, Consumers]};
-        {value, {ok, Ready, 0}} -> G#{counts => [Ready, 0, 0]};
-        {value, {ok, _, Consumers}} -> case catch ra:member_overview(Whom) of
-            {ok, #{machine := #{num_messages := All}}, _} -> G#{counts => [All, 0, Consumers]};
-            _ -> G#{counts => [null, 0, Consumers]} end;
-        {value, {badrpc, {'EXIT', {noproc, _}}}} when is_atom(Whom) -> G#{members := [#{node => Whom, state => stopped}]};
-        _ -> G end end,
-Copies = fun(#{<<"ha-params">> := Count}) when is_integer(Count) -> min(Count, length(Nodes));
-            (#{<<"ha-params">> := Names}) -> max(1, length([N || N <- Nodes, lists:member(atom_to_binary(N, utf8), Names)]));
-            (_) -> length(Nodes) end,
-HasMirrors = erlang:function_exported(amqqueue, get_slave_pids, 1) andalso not Khepri,
-Describe = fun(Q, G) ->
-    Arguments = amqqueue:get_arguments(Q), AutoDelete = amqqueue:is_auto_delete(Q),
-    Policy = case rabbit_policy:effective_definition(Q) of L when is_list(L) -> maps:from_list(L); _ -> #{} end,
-    G#{definition => Pack({AutoDelete, Arguments}), auto_delete => AutoDelete,
-       keys => [K || {<<"x-", K/binary>>, _, _} <- Arguments, is_binary(unicode:characters_to_binary(K))] ++ maps:keys(Policy),
-       mirrors => case {G, Policy} of
-           {#{kind := classic}, #{<<"ha-mode">> := _}} when HasMirrors -> [length(amqqueue:get_slave_pids(Q)), Copies(Policy) - 1];
-           _ -> [0, 0] end} end,
-Listed = [case Detailed andalso Lasts(Q) of true -> Describe(Q, Answer(G, A)); false -> G end || {Q, G, A} <- Asked],
-Bindings = Or(null, fun() ->
-    true = Detailed andalso Serves,
-    Exchanges = maps:from_list([{element(2, X), Pack(lists:sublist(tuple_to_list(X), 3, 5))} || X <- rabbit_exchange:list()]),
-    Routes = [B || not Khepri, Table <- [rabbit_durable_route, rabbit_semi_durable_route], {route, B, _} <- ets:tab2list(Table)],
-    [[VHost, Name, element(4, X), maps:get(X, Exchanges), Pack({Key, Arguments})]
-     || {binding, X, Key, {_, VHost, queue, Name}, Arguments} <- lists:usort(rabbit_binding:list_explicit() ++ Routes),
-        maps:is_key(X, Exchanges), element(4, X) /= <<>>] end),
-Down = maps:from_list([{N, VHost} || Detailed, Serves, N <- Nodes, [VHost | _] <- [Call(N, rabbit_vhost_sup_sup, check, [])]]),
-io:format("~ncensus:~s~n", [base64:encode(iolist_to_binary(rabbit_json:encode(#{
-    groups => [G || Khepri, G <- Group(metadata, rabbitmq_metadata)] ++ Group(coordinator, rabbit_stream_coordinator)
-              ++ Listed,
-    bindings => Bindings, down_vhosts => Down, members => [N || Detailed, Serves, N <- Or(Nodes, fun() -> Cluster(list_members, all) end)],
-    has_queues => Serves, unsynced => Unsynced, missing => Missing,
-    can_force => erlang:function_exported(ra_server_proc, force_shrink_members_to_current_member, 1)})))]).
-)erl";
 
 Replica replica_in(nlohmann::json const& member)
 {
@@ -189,22 +39,23 @@ Replica replica_in(nlohmann::json const& member)
     return replica;
 }
 
-QueueDetails details_in(nlohmann::json const& entry, ReplicaGroup const& queue)
+/// `row`: vhost, name, shape, mirrors, the node of a classic queue, its state; and, if the queue has answered, its
+/// messages, the persistent ones, and its consumers.
+QueueDetails details_in(nlohmann::json const& row, nlohmann::json const& shape, ReplicaGroup const& queue)
 {
-    auto const keys = entry.at("keys").get<std::set<std::string>>();
+    auto const keys = shape.at("keys").get<std::set<std::string>>();
     bool const is_stream = queue.kind == GroupKind::stream;
-    QueueDetails details{.definition = entry.at("definition").get<std::string>(),
-                         .is_temporary = entry.at("auto_delete").get<bool>() || keys.contains("expires"),
+    QueueDetails details{.definition = shape.at("definition").get<std::string>(),
+                         .has_consumers = row.size() > 8 && row.at(8) != 0,
+                         .is_temporary = shape.at("auto_delete").get<bool>() || keys.contains("expires"),
                          .has_retention = is_stream ? keys.contains("max-age") || keys.contains("max-length-bytes")
                                                     : keys.contains("message-ttl"),
-                         .mirrors = entry.at("mirrors").at(0).get<std::size_t>(),
-                         .wanted_mirrors = entry.at("mirrors").at(1).get<std::size_t>()};
-    if (auto const counts = entry.find("counts"); counts != entry.end()) {
-        if (!counts->at(0).is_null()) {
-            details.messages = counts->at(0).get<std::uint64_t>();
-        }
-        details.transient = counts->at(1).get<std::uint64_t>();
-        details.has_consumers = counts->at(2) != 0;
+                         .mirrors = row.at(3).get<std::size_t>(),
+                         .wanted_mirrors =
+                             queue.kind == GroupKind::classic ? shape.at("mirrors").get<std::size_t>() : 0};
+    if (row.size() > 8 && row.at(6).is_number()) {
+        details.messages = row.at(6).get<std::uint64_t>();
+        details.transient = *details.messages - std::min(*details.messages, row.at(7).get<std::uint64_t>());
     }
     for (auto const& member : queue.members) {
         if (is_stream && member.state == Replica::State::leader) {
@@ -214,19 +65,52 @@ QueueDetails details_in(nlohmann::json const& entry, ReplicaGroup const& queue)
     return details;
 }
 
-void add_bindings(Census& census, nlohmann::json const& rows)
+QueueKey key_in(nlohmann::json const& row, std::size_t name = 1)
 {
+    return {row.at(0).get<std::string>(), row.at(name).get<std::string>()};
+}
+
+void add_details(Census& census, nlohmann::json const& answer)
+{
+    auto& groups = census.groups;
+    std::map<QueueKey, std::size_t> places;
+    for (std::size_t i = 0; i < groups.size(); ++i) {
+        places[groups[i].key()] = i;
+    }
+    for (auto const& row : answer.at("details")) {
+        auto const key = key_in(row);
+        if (row.at(4).is_string()) {
+            if (places.try_emplace(key, groups.size()).second) {
+                groups.push_back({.kind = GroupKind::classic, .vhost = key.first, .name = key.second});
+            }
+            groups[places[key]].members = {replica_in({{"node", row.at(4)}, {"state", row.at(5)}})};
+        }
+        if (places.contains(key)) { // else it is of a plugin's type
+            auto& queue = groups[places[key]];
+            queue.details = details_in(row, answer.at("shapes").at(row.at(2).get<std::size_t>()), queue);
+        }
+    }
+}
+
+void add_bindings(Census& census, nlohmann::json const& answer)
+{
+    std::map<QueueKey, std::string> exchanges;
+    for (auto const& row : answer.at("exchanges")) {
+        exchanges[key_in(row)] = row.at(2).get<std::string>();
+    }
     std::map<QueueKey, std::set<Binding>> bindings;
-    for (auto const& row : rows) {
-        auto const [vhost, queue, exchange, definition, rest] = row.get<std::array<std::string, 5>>();
-        bindings[{vhost, queue}].insert(
-            {.exchange = exchange, .exchange_definition = definition, .key_and_arguments = rest});
+    for (auto const& row : answer.at("bindings")) {
+        if (auto const from = exchanges.find(key_in(row, 2)); from != exchanges.end() && !from->first.second.empty()) {
+            bindings[key_in(row)].insert({.exchange = from->first.second,
+                                          .exchange_definition = from->second,
+                                          .key_and_arguments = row.at(3).get<std::string>()});
+        }
     }
     for (auto& group : census.groups) {
         auto const& own = bindings[group.key()];
         group.details.bindings.assign(own.begin(), own.end());
     }
-    census.has_bindings = rows.is_array();
+    census.has_bindings = answer.at("bindings").is_array();
 }
 
 ReplicaGroup group_in(nlohmann::json const& entry)
@@ -244,9 +128,6 @@ ReplicaGroup group_in(nlohmann::json const& entry)
     }
     for (auto const& member : entry.at("members")) {
         group.members.push_back(replica_in(member));
-    }
-    if (entry.contains("definition")) {
-        group.details = details_in(entry, group);
     }
     return group;
 }
@@ -297,14 +178,6 @@ std::string label_of(ReplicaGroup const& group)
                        group.vhost);
 }
 
-std::vector<std::string> census_command(std::vector<std::string> const& nodes, CensusDepth depth)
-{
-    constexpr std::array k_depths{"states", "inventory", "positions"};
-    return eval_command(std::string(k_census) + k_queue_details,
-                        {nodes.empty() ? "running" : fmt::format("{}", fmt::join(nodes, ",")),
-                         k_depths.at(static_cast<std::size_t>(depth))});
-}
-
 Census parse_census(std::string_view output)
 {
     constexpr std::string_view k_mark = "\ncensus:";
@@ -320,7 +193,10 @@ Census parse_census(std::string_view output)
         for (auto const& entry : answer.at("groups")) {
             census.groups.push_back(group_in(entry));
         }
-        add_bindings(census, answer.value("bindings", nlohmann::json()));
+        if (answer.contains("details")) {
+            add_details(census, answer);
+            add_bindings(census, answer);
+        }
         census.members = answer.value("members", census.members);
         census.down_vhosts = answer.value("down_vhosts", census.down_vhosts);
         for (auto const& entry : answer.value("unsynced", nlohmann::json::array())) {
