@@ -56,6 +56,10 @@ std::optional<Decision> step_for_leftovers(Facts const& facts, Wanted const& wan
     std::erase_if(queues, [&](auto const* one) { return !one->on(node) || one->is_dead() != first.is_dead(); });
     auto const deletion =
         fmt::format("rmqha queue delete --vhost {} -- {}", base::shell_word(first.vhost), base::shell_word(first.name));
+    if (!contains(facts.serving().front()->members, node)) {
+        return Stuck{node, "it has left the cluster, but is still the home of " + labels_of(queues),
+                     "Delete such a queue, and declare it again: " + deletion};
+    }
     if (!first.is_dead()) {
         return wait_or_stuck(facts, {node, "there is no answer from " + labels_of(queues),
                                      "The node may be overloaded. Check its log, and run the same command again."});

@@ -242,8 +242,8 @@ std::optional<Step> restore_step(Census const& census, std::string const& node)
 
 Decision wait_or_stuck(Facts const& facts, Stuck const& stuck)
 {
-    return facts.settled ? Decision{stuck}
-                         : Decision{Wait{stuck.node, fmt::format("{}: {}", stuck.node, stuck.reason)}};
+    auto const& known = facts.missing({stuck.node}).empty() ? stuck.node : facts.nodes.front().name;
+    return facts.settled ? Decision{stuck} : Decision{Wait{known, fmt::format("{}: {}", stuck.node, stuck.reason)}};
 }
 
 bool lacks_member(ReplicaGroup const& group, std::string const& node, Facts const& facts, Tried const& tried)

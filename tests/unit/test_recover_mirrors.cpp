@@ -69,3 +69,13 @@ TEST_CASE("a node that was restarted to end a partition does not become its winn
     CHECK(procedure::nodes_stopped_by(std::get<recover::Step>(recover::next_step(facts, {}, tried))) ==
           std::set<std::string>{test::k_b});
 }
+
+TEST_CASE("a queue on a node that was not named is reported", "[recover]")
+{
+    auto facts = test::well_cluster();
+    facts.nodes.pop_back();
+    facts.census->groups.push_back({.kind = recover::ReplicaGroup::Kind::classic, .members = {{.node = test::k_c}}});
+    CHECK(std::get<recover::Wait>(recover::next_step(facts, {}, {})).node == test::k_a); // one that can be looked at
+    facts.census->groups.back().members.front().node = "rabbit@former";
+    CHECK_THAT(std::get<recover::Stuck>(recover::next_step(facts, {}, {})).remedy, Catch::Contains("queue delete"));
+}
