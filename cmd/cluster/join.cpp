@@ -10,6 +10,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <memory>
 #include <variant>
 
@@ -102,7 +103,12 @@ ExitCode join_cluster(Context& context, JoinOptions const& options)
         if (!options.emit.empty() && outcome.done()) {
             return;
         }
-        if ((context.dry_run() && !outcome.taken.empty()) || (unfinished && outcome.done())) {
+        auto const removes = [](auto const& taken) { return recover::removal_in(taken.step).has_value(); };
+        if (!plans && std::ranges::any_of(outcome.taken, removes)) { // its earlier members went with that
+            replicas.reset();
+        }
+        if ((context.dry_run() && !outcome.taken.empty()) ||
+            (outcome.done() && (unfinished || !outcome.taken.empty()))) {
             count_replicas();
         }
         if (replicas && replicas->wanted > 0 && outcome.done() && !plans) {

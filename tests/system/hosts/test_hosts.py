@@ -180,6 +180,7 @@ def test_a_restart_compares_the_queues_with_those_before_a_kill(site, version):
 
 def test_an_emptied_member_joins_after_its_queues_are_named(site, version):
     *_, emptied = site.three_nodes(version)
+    site.declare("rabbit1", "jobs", "quorum")
     site.declare("rabbit3", "invoices", "classic")
     site.api("rabbit3", "POST", "bindings/%2F/e/amq.match/q/invoices", {"arguments": {"year": 2027}})
     bindings = site.api("rabbit1", "GET", "queues/%2F/invoices/bindings")
@@ -189,6 +190,7 @@ def test_an_emptied_member_joins_after_its_queues_are_named(site, version):
     site.rmqha("cluster join rabbit3 --to rabbit1", exits=64)
     assert "declared again" in site.rmqha("cluster join rabbit3 --to rabbit1 --yes")
     assert site.api("rabbit3", "GET", "queues/%2F/invoices/bindings") == bindings
+    assert len(site.api("rabbit3", "GET", "queues/%2F/jobs?disable_stats=true")["members"]) == 3
 
 
 def test_restart_fails_while_a_link_stays_down(site):
