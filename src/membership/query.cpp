@@ -9,7 +9,7 @@ namespace rmqha::membership {
 std::string query(procedure::World const& world, std::string const& node, std::vector<std::string> const& argv)
 {
     auto const run = [&] {
-        auto const deadline = recover::Lookout(world).look_until();
+        auto const deadline = recover::look_until(world);
         return runner::run_well(world.runner, node, {.argv = argv, .input = {}, .deadline = deadline}, world.stop);
     };
     try {

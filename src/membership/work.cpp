@@ -13,11 +13,11 @@ namespace rmqha::membership {
 
 using namespace std::chrono_literals;
 using procedure::Step;
+using recover::k_look_time;
 
 namespace {
 
-constexpr auto k_look_time = 1min; // for one look at a host
-constexpr int k_attempts = 3;      // a node that has just died still runs by its peers' word
+constexpr int k_attempts = 3; // a node that has just died still runs by its peers' word
 
 /// A node that has left a cluster may still run its old member of the stream coordinator, which keeps a new one from
 /// starting. It is deleted only if the coordinator's leader does not count it.

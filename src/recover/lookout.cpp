@@ -12,7 +12,6 @@ namespace {
 
 using namespace std::chrono_literals;
 
-constexpr auto k_look_time = 1min; // for all that is asked of a host
 constexpr auto k_least_look_time = 3s;
 constexpr auto k_pause = 1s;
 constexpr auto k_time_to_settle = 1min;
@@ -102,10 +101,10 @@ void Lookout::ended(Step const& step)
     m_restarts.erase(step.node);
 }
 
-base::TimePoint Lookout::look_until() const
+base::TimePoint look_until(procedure::World const& world)
 {
-    auto const now = m_world.clock.now();
-    return std::max(now + k_least_look_time, std::min(now + k_look_time, m_world.deadline));
+    auto const now = world.clock.now();
+    return std::max(now + k_least_look_time, std::min(now + k_look_time, world.deadline));
 }
 
 void Lookout::make_sure(Node& node)

@@ -8,6 +8,11 @@ namespace rmqha::recover {
 /// Why a cluster is not healthy, though its nodes' own tools show nothing wrong. An empty function never objects.
 using HealthCheck = std::function<std::optional<Stuck>(Facts const&)>;
 
+inline constexpr auto k_look_time = std::chrono::minutes(1); ///< for all that is asked of a host
+
+/// For a look that begins now: none goes on for long after the deadline.
+base::TimePoint look_until(procedure::World const& world);
+
 /// Looks at nodes again and again while steps are taken, and remembers what was tried. Not thread-safe.
 class Lookout {
 public:
@@ -33,9 +38,7 @@ public:
     /// failed in the same way before, and not just a moment ago.
     void run(Step const& step, std::vector<Command> const& commands);
     Tried const& tried() const noexcept { return m_tried; }
-
-    /// For a look that begins now: none goes on for long after the deadline.
-    base::TimePoint look_until() const;
+    base::TimePoint look_until() const { return recover::look_until(m_world); }
 
 private:
     void make_sure(Node& node);

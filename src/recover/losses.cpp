@@ -94,7 +94,7 @@ std::optional<Stuck> stuck_at_majority(Facts const& facts, Step const& step, Rem
         if (group.on(removal.node) != nullptr && group.members.size() > 1 && 2 * gone.size() >= group.members.size()) {
             return without_emptied(facts, gone,
                                    fmt::format("{}, and without it {} has no majority", step.reason, label_of(group)),
-                                   advice_to_save(facts.node(removal.node)));
+                                   advice_to_save(facts, facts.node(removal.node)));
         }
     }
     return std::nullopt;

@@ -31,7 +31,7 @@ std::optional<Stuck> waits_for_member(Facts const& facts, Node const& peer, Node
                                               member, peer.name);
         return Stuck{node.name, fmt::format("{}, and {} is down", why, member),
                      fmt::format("{0}{1} {3}, and go on without both: rmqha failover recover --lost {2} {3}",
-                                 advice_to_save(node), before, member, node.name)};
+                                 advice_to_save(facts, node), before, member, node.name)};
     }
     return std::nullopt;
 }

@@ -31,7 +31,7 @@ std::optional<Stuck> stuck_at_living(Facts const& facts, Facts const& survivors,
         Stuck stuck{name, "it is running, so it is not lost",
                     fmt::format("To bring it back into the cluster: rmqha failover recover --cluster\n{}To give it up "
                                 "all the same, stop it first",
-                                known && !survivors.is_seen_running(name) ? advice_to_save(*node) : "")};
+                                known && !survivors.is_seen_running(name) ? advice_to_save(facts, *node) : "")};
         if (managed && node->places.platform != runner::Platform::kubernetes) {
             stuck.remedy += ":";
             for (auto const& one : facts.nodes) {
@@ -140,7 +140,7 @@ std::optional<Stuck> stuck_at_emptied(Facts const& facts, Facts const& survivors
                                     : "";
         if (!why.empty() && !tried.renewed.contains(node.name)) {
             return Stuck{node.name, why + ", so it is not a survivor",
-                         advice_to_save(node) + "Stop it, and restore its data or add it to --lost."};
+                         advice_to_save(facts, node) + "Stop it, and restore its data or add it to --lost."};
         }
     }
     return std::nullopt;

@@ -62,20 +62,25 @@ orchestrator::Lines moving_clients(Facts const& facts, Side const& from, Node co
     return lines;
 }
 
-/// How to save what clients have left on that side. `lines`: those that keep them away from it.
-std::string saving(Facts const& facts, Wanted const& wanted, Side const& side, Side const& keeper,
-                   orchestrator::Lines lines)
+/// `options`: those that make a command ask their node.
+std::string dump_lines(Facts const& facts, Queues const& queues, std::string const& options)
 {
     constexpr std::size_t k_most_saved = 20;
+    std::string text;
+    for (std::size_t i = 0; i < std::min(queues.size(), k_most_saved); ++i) {
+        text += fmt::format("\n  rmqha queue dump {} --vhost {} --output saved-{}-{}.dump -- {}", options,
+                            base::shell_word(queues[i].vhost), facts.stamp, i + 1, base::shell_word(queues[i].name));
+    }
+    return text + (queues.size() > k_most_saved ? "\n  and so on" : "");
+}
+
+/// How to save what clients have left on that side. `lines`: those that keep them away from it.
+std::string saving(Facts const& facts, Wanted const& wanted, Side const& side, Side const& keeper,
+                   orchestrator::Lines const& lines)
+{
     auto const queues = queues_at_stake(side, keeper);
     if (queues.empty()) {
         return {};
-    }
-    auto const node = options_for(side, wanted);
-    for (std::size_t i = 0; i < std::min(queues.size(), k_most_saved); ++i) {
-        lines.push_back(fmt::format("rmqha queue dump {} --vhost {} --output saved-{}-{}.dump -- {}", node,
-                                    base::shell_word(queues[i].vhost), facts.stamp, i + 1,
-                                    base::shell_word(queues[i].name)));
     }
     return fmt::format("Clients have used the new cluster of {}: {} there may hold messages that exist nowhere else. "
                        "Keep clients out of that cluster, and save the messages:{}{}\nThat cluster may lack your "
@@ -83,20 +88,21 @@ std::string saving(Facts const& facts, Wanted const& wanted, Side const& side, S
                        "set_permissions.\nGo on only when all messages are saved. After the recovery, declare any "
                        "missing queues, and put the messages back: rmqha queue load FILE\n",
                        fmt::join(names_in(side), ", "), base::counted(queues.size(), "queue"),
-                       orchestrator::shown(lines), queues.size() > k_most_saved ? "\n  and so on" : "");
+                       orchestrator::shown(lines), dump_lines(facts, queues, options_for(side, wanted)));
 }
 
 } // namespace
 
-std::string advice_to_save(Node const& node)
+std::string advice_to_save(Facts const& facts, Node const& node)
 {
     if (!node.serves || (node.queues && node.queues->empty())) {
         return {};
     }
     return fmt::format("{} may hold messages that exist nowhere else. Before you stop it, keep clients away from it, "
-                       "and save each queue from its address: rmqha queue dump --node ADDRESS --vhost VHOST --output "
-                       "FILE QUEUE\n",
-                       node.name);
+                       "and save each queue from its address:{}\n",
+                       node.name,
+                       dump_lines(facts, node.queues ? *node.queues : Queues{{.vhost = "VHOST", .name = "QUEUE"}},
+                                  options_for({&node}, {})));
 }
 
 std::string before_joining(Facts const& facts, Wanted const& wanted, Side const& side, Side const& keeper)

@@ -5,8 +5,8 @@
 // What to tell the operator when nodes have lost their data, or run as a separate cluster. All of it is pure.
 namespace rmqha::recover {
 
-/// A line of advice for a node that serves clients as a separate cluster. Empty if it is known to have no queues.
-std::string advice_to_save(Node const& node);
+/// Advice for a node that serves clients as a separate cluster. Empty if it is known to have no queues.
+std::string advice_to_save(Facts const& facts, Node const& node);
 
 /// What to do before the nodes of `side` join `keeper`. Empty if none of their queues is known to need saving.
 std::string before_joining(Facts const& facts, Wanted const& wanted, Side const& side, Side const& keeper);
