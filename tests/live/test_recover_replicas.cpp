@@ -419,3 +419,20 @@ TEST_CASE("a partition is ended though its sides see each other again", "[own]")
         CHECK(cluster.exists("classic.three", node) == cluster.exists("classic.three", 1));
     }
 }
+
+TEST_CASE("a queue that has no mirror gets those of its policy", "[own]")
+{
+    if (!test::server_under_test().version.starts_with("3.")) {
+        test::skip("RabbitMQ 4 has no mirrors");
+        return;
+    }
+    ReplicatedCluster const cluster(2);
+    cluster.fill("classic.a", 1);
+    // The queue is not told of this policy, and so lacks its mirror as it can after a power failure.
+    cluster.evaluate(1, R"erl([Q] = rabbit_amqqueue:list(),
+        Policy = [{name, <<"ha">>}, {definition, [{<<"ha-mode">>, <<"all">>}]}],
+        mnesia:dirty_write(rabbit_queue, amqqueue:set_policy(Q, Policy)).)erl");
+    CHECK(steps_in(cluster.recover({"--cluster"})).at(0) == "mirror rabbit1");
+    cluster.local("kill", {"1"});
+    CHECK(cluster.messages("classic.a", 2) == 10);
+}

@@ -439,6 +439,8 @@ TEST_CASE("a refusal for a reason that no rule knows is shown with its user, but
     auto const cause = cause_of(refused("not_allowed: never seen before"));
     CHECK(cause.code == "CLIENTS-REFUSED");
     CHECK_THAT(cause.evidence.at(0), Catch::Contains("never seen before") && Catch::Contains("user \"shop\" on 10.0.0.5"));
+    CHECK_THAT(cause_of(refused("access to vhost '/' refused for user 'shop': vhost '/' is down")).summary,
+               Catch::Contains("a vhost is down"));
     CHECK_FALSE(refused("not_found: no queue 'q' in vhost '/'").diagnose().incident());
 }
 

@@ -75,3 +75,13 @@ TEST_CASE("a join with Khepri counts as unfinished until the node has served", "
     CHECK(recover::life_of(k_ready + begun + failed + begun).join == Life::Join::failed);
     CHECK(recover::life_of(begun + failed + begun + k_ready).join == Life::Join::none);
 }
+
+TEST_CASE("denied files and a wait for projections count only in the last boot", "[recover]")
+{
+    auto const denied = test::log_line(11, "error", "    eacces}}},");
+    CHECK(recover::life_of(k_boot + denied + k_ready).was_denied);
+    CHECK_FALSE(recover::life_of(k_boot + denied + k_boot).was_denied);
+    auto const waits = test::log_line(11, "info", "Waiting for Khepri projections for 30000 ms, 9 retries left");
+    CHECK(recover::life_of(k_boot + waits + waits).awaits_projections);
+    CHECK_FALSE(recover::life_of(k_boot + waits + k_boot + waits).awaits_projections);
+}
