@@ -104,7 +104,8 @@ Missing = [iolist_to_binary(io_lib:format("~s:~s", [M, F])) || {M, F, A} <- [
 )erl";
 
 /// Asks all queues at once: the broker's statistics are seconds old, and call a dead queue running. With Mnesia, the
-/// bindings of a queue whose node is down are only in the tables of durable routes.
+/// bindings of a queue whose node is down are only in the tables of durable routes. An auto-delete exchange goes with
+/// its last queue, so its definition has the bindings that lead to it.
 ///
 /// The broker interprets this, at a cost for each expression that grows with the variables in scope. So the work for
 /// each queue stands in small functions or in those of `lists`, and queues with the same arguments and policy share a
@@ -152,7 +153,12 @@ Bindings = Or(null, fun() ->
     Routes = [element(2, lists:unzip3(ets:tab2list(Table))) || not Khepri, Table <- [rabbit_durable_route, rabbit_semi_durable_route]],
     lists:flatmap(fun({binding, {_, _, _, X}, Key, {_, VHost, queue, Name}, Arguments}) -> [[VHost, Name, X, Pack({Key, Arguments})]];
                      (_) -> [] end, lists:usort(lists:append([rabbit_binding:list_explicit() | Routes]))) end),
-Exchanges = lists:map(fun(X) -> [_, {_, VHost, _, Name} | Fields] = tuple_to_list(X), [VHost, Name, Pack(lists:sublist(Fields, 5))] end,
+Define = fun Define(X, Seen) ->
+    [_, Name | Fields] = tuple_to_list(X),
+    {lists:sublist(Fields, 5),
+     [{B, Define(From, [Name | Seen])} || lists:nth(3, Fields), not lists:member(Name, Seen),
+         B <- rabbit_binding:list_for_destination(Name), {ok, From} <- [rabbit_exchange:lookup(element(2, B))]]} end,
+Exchanges = lists:map(fun(X) -> {_, VHost, _, Name} = element(2, X), [VHost, Name, Pack(Define(X, []))] end,
                       if is_list(Bindings) -> rabbit_exchange:list(); true -> [] end),
 Down = maps:from_list([{N, VHost} || Detailed, Serves, N <- Nodes, [VHost | _] <- [Call(N, rabbit_vhost_sup_sup, check, [])]]),
 io:put_chars([10, "census:", base64:encode(iolist_to_binary(rabbit_json:encode(#{

@@ -16,6 +16,10 @@ Homes = fun(Q) -> [atom_to_binary(N, utf8) || N <- case amqqueue:get_type_state(
     #{nodes := Nodes} when is_map(Nodes) -> maps:keys(Nodes);
     #{nodes := Nodes} -> Nodes;
     _ -> [node(amqqueue:get_pid(Q))] end] end,
+Bind = fun Bind({B = {_, X, _, _, _}, {Fields, Upstream}}) ->
+    [begin apply(rabbit_exchange, declare, [X | Fields] ++ [<<"rmqha">>]), lists:foreach(Bind, Upstream) end
+     || rabbit_exchange:lookup(X) == {error, not_found}],
+    ok = rabbit_binding:add(B, <<"rmqha">>) end,
 Declare = fun(VHost, Queue, [Definition]) ->
     [Delete(Q) || {ok, Q} <- [Lookup(VHost, Queue)], Homes(Q) == [_1]],
     {AutoDelete, Arguments} = Unpack(Definition),
@@ -25,8 +29,7 @@ Declare = fun(VHost, Queue, [Definition]) ->
      || Lookup(VHost, Queue) == {error, not_found}];
   (VHost, Queue, [Exchange, Definition, Binding]) ->
     X = rabbit_misc:r(VHost, exchange, Exchange), {Key, Arguments} = Unpack(Binding),
-    [apply(rabbit_exchange, declare, [X | Unpack(Definition)] ++ [<<"rmqha">>]) || rabbit_exchange:lookup(X) == {error, not_found}],
-    ok = rabbit_binding:add({binding, X, Key, rabbit_misc:r(VHost, queue, Queue), Arguments}, <<"rmqha">>) end,
+    Bind({{binding, X, Key, rabbit_misc:r(VHost, queue, Queue), Arguments}, Unpack(Definition)}) end,
 lists:foreach(fun([VHost, Queue | Rest]) ->
     try true = rabbit_vhost:exists(VHost), Declare(VHost, Queue, Rest) catch _:Why -> Skip(VHost, Queue, Why) end end,
     rabbit_json:decode(_2)).

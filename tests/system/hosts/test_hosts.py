@@ -182,14 +182,16 @@ def test_an_emptied_member_joins_after_its_queues_are_named(site, version):
     *_, emptied = site.three_nodes(version)
     site.declare("rabbit1", "jobs", "quorum")
     site.declare("rabbit3", "invoices", "classic")
-    site.api("rabbit3", "POST", "bindings/%2F/e/amq.match/q/invoices", {"arguments": {"year": 2027}})
-    bindings = site.api("rabbit1", "GET", "queues/%2F/invoices/bindings")
+    site.api("rabbit3", "PUT", "exchanges/%2F/billing", {"type": "headers", "durable": True, "auto_delete": True})
+    site.api("rabbit3", "POST", "bindings/%2F/e/billing/q/invoices", {"arguments": {"year": 2027}})
+    site.api("rabbit3", "POST", "bindings/%2F/e/amq.fanout/e/billing", {})
+    bindings = sorted(map(str, site.api("rabbit3", "GET", "bindings")))
     emptied.run("systemctl stop rabbitmq-server; rm -r /var/lib/rabbitmq/mnesia")
 
     assert 'queue "invoices"' in site.rmqha("cluster join rabbit3 --to rabbit1 --dry-run")
     site.rmqha("cluster join rabbit3 --to rabbit1", exits=64)
     assert "declared again" in site.rmqha("cluster join rabbit3 --to rabbit1 --yes")
-    assert site.api("rabbit3", "GET", "queues/%2F/invoices/bindings") == bindings
+    assert sorted(map(str, site.api("rabbit3", "GET", "bindings"))) == bindings
     assert len(site.api("rabbit3", "GET", "queues/%2F/jobs?disable_stats=true")["members"]) == 3
 
 
