@@ -2,6 +2,7 @@
 
 #include "base/poll.hpp"
 #include "recover/declarations.hpp"
+#include "recover/rescue_steps.hpp"
 #include "runner/tool.hpp"
 
 namespace rmqha::recover {
@@ -58,9 +59,14 @@ void QueueCheck::complete(Step& step)
     } else if (m_options.lost == LostQueues::declared_again) {
         add_removed_queues(step, *removal, *m_facts.census);
     } else {
-        for (auto const* const queue : queues_only_on(*m_facts.census, removal->node)) {
+        auto queues = queues_only_on(*m_facts.census, removal->node);
+        for (auto const* const queue : queues) {
             step.lost_queues.push_back(lost_queue(*queue, removal->node, Loss::queue));
         }
+        // RabbitMQ deletes only the classic ones, and fails to remove the last member of the others.
+        std::erase_if(queues, [](auto const* queue) { return queue->kind == ReplicaGroup::Kind::classic; });
+        auto const commands = delete_commands(queues, removal->peer);
+        step.commands.insert(step.commands.begin() + removal->place, commands.begin(), commands.end());
     }
 }
 

@@ -153,6 +153,11 @@ void add_batches(Step& step, std::string_view expressions, Plans const& queues, 
     }
 }
 
+void add_deletions(Step& step, Plans const& queues)
+{
+    add_batches(step, fmt::format("{}{}{}", k_look_up_queue, k_delete_queue, k_delete_lost_queues), queues);
+}
+
 Command force_command(GroupPlan const& plan)
 {
     auto const nodes = surviving_nodes(plan);
@@ -263,6 +268,15 @@ Step give_up_step(Facts const& facts, RescueOptions const& options, RescuePlan c
 
 } // namespace
 
+std::vector<Command> delete_commands(std::vector<ReplicaGroup const*> const& queues, std::string const& node)
+{
+    RescuePlan plan;
+    std::ranges::transform(queues, std::back_inserter(plan), [](auto const* queue) { return GroupPlan{*queue}; });
+    Step step{.code = {}, .node = node, .reason = {}, .loss = {}, .commands = {}};
+    add_deletions(step, plans_where(plan, [](GroupPlan const& /*one*/) { return true; }));
+    return step.commands;
+}
+
 bool was_forced(Tried const& tried)
 {
     return std::ranges::any_of(tried.steps, [](auto const& step) { return step.first == "force-boot"; });
@@ -347,9 +361,8 @@ std::vector<Step> rescue_steps(Facts const& facts, RescueOptions const& options,
         add_batches(add("shrink-streams", "streams still count the lost replicas"),
                     fmt::format("{}{}", k_look_up_queue, k_shrink_lost_streams), streams, {comma_list(options.lost)});
     }
-    add_batches(add("delete-queues", "queues have no replica left"),
-                fmt::format("{}{}{}", k_look_up_queue, k_delete_queue, k_delete_lost_queues),
-                plans_where(plan, [](GroupPlan const& one) { return one.outcome == PlanOutcome::deleted; }));
+    add_deletions(add("delete-queues", "queues have no replica left"),
+                  plans_where(plan, [](GroupPlan const& one) { return one.outcome == PlanOutcome::deleted; }));
     bool const dropped = !plans_of(plan, GroupKind::metadata, PlanOutcome::forced).empty();
     auto& forget = add("forget", "the cluster still counts the lost nodes");
     for (auto const& lost : options.lost) {

@@ -16,6 +16,9 @@ Step force_khepri_boot(Facts const& facts, RescueOptions const& options, GroupPl
 /// Saves the mirrors of stopped survivors, through one that serves.
 Step promote_mirrors(Facts const& facts, RescueOptions const& options, Node const& serving);
 
+/// Deletes queues whose replicas are all on nodes that are down, through `node`.
+std::vector<Command> delete_commands(std::vector<ReplicaGroup const*> const& queues, std::string const& node);
+
 /// Whether a boot was forced; the data directories have then been copied.
 bool was_forced(Tried const& tried);
 

@@ -216,6 +216,12 @@ TEST_CASE("streams get replicas from queue repair and cluster join, and lose the
     CHECK_THAT(cluster.rmqha({"cluster", "join", "rabbit3", "--to", "rabbit1", "--yes"}), compares);
     CHECK(replicas() == 3);
     CHECK(cluster.messages("stream.a", 3) == 10);
+
+    cluster.fill("quorum.only", 3, R"(, {<<"x-quorum-initial-group-size">>, long, 1})");
+    cluster.fill("stream.only", 3, R"(, {<<"x-initial-cluster-size">>, long, 1})");
+    CHECK_THAT(cluster.rmqha({"cluster", "forget", "rabbit3", "--force", "--yes"}), Contains("but 2 queues have lost"));
+    CHECK_FALSE(cluster.exists("quorum.only", 1));
+    CHECK_FALSE(cluster.exists("stream.only", 1));
 }
 
 TEST_CASE("a cluster goes on without two of its three nodes, and grows again", "[own]")
