@@ -1,6 +1,7 @@
 #include "recover/census.hpp"
 
 #include <charconv>
+#include <set>
 
 namespace rmqha::recover {
 namespace {
@@ -47,11 +48,15 @@ std::vector<std::string> stored_queues_command(std::string const& directory)
 std::vector<ReplicaGroup> parse_stored_queues(std::string_view output, std::string const& node)
 {
     std::vector<ReplicaGroup> queues;
+    std::set<QueueKey> seen;
     for (auto text = output; take_until(text, "VHOST: "), !text.empty();) {
-        queues.push_back({.kind = ReplicaGroup::Kind::classic,
-                          .vhost = std::string(take_until(text, "\nQUEUE: ")),
-                          .name = std::string(take_until(text, "\n")),
-                          .members = {{.node = node}}});
+        std::string const vhost(take_until(text, "\nQUEUE: "));
+        auto const line = take_until(text, "\n");
+        std::string const name(line.substr(0, line.find('\0'))); // each priority has files of its own, and follows that
+        if (seen.emplace(vhost, name).second) {
+            queues.push_back(
+                {.kind = ReplicaGroup::Kind::classic, .vhost = vhost, .name = name, .members = {{.node = node}}});
+        }
     }
     for (auto text = output; take_until(text, "queue_resource =>"), !text.empty();) {
         queues.push_back({.vhost = take_binary(text), .name = take_binary(text), .members = {{.node = node}}});

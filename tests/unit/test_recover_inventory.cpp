@@ -169,4 +169,9 @@ TEST_CASE("the queues of a stopped node are read from its files", "[recover]")
     REQUIRE(queues.size() == 2);
     CHECK(queues[0].key() == recover::QueueKey("/", "a b"));
     CHECK(queues[1].key() == recover::QueueKey("s\"p", "€"));
+
+    using namespace std::string_literals;
+    auto const priorities = recover::parse_stored_queues("VHOST: /\nQUEUE: p\0\1\nVHOST: /\nQUEUE: p\0\n\n"s, k_a);
+    REQUIRE(priorities.size() == 1);
+    CHECK(priorities[0].name == "p");
 }
