@@ -17,7 +17,8 @@ std::string comparison_page(std::optional<recover::Comparison> const& comparison
     }
     std::string text;
     if (comparison->queues > 0) {
-        text = fmt::format("Compared {} before and after:{}\n", base::counted(comparison->queues, "queue"),
+        text = fmt::format("Compared {} {}:{}\n", base::counted(comparison->queues, "queue"),
+                           comparison->since.empty() ? "before and after" : "with those of " + comparison->since,
                            comparison->changes.empty() ? " no loss found." : "");
     }
     std::map<recover::Comparison::Kind, std::size_t> shown;

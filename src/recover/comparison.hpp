@@ -22,6 +22,7 @@ struct Comparison {
     std::size_t queues = 0;          ///< that were compared
     std::vector<Change> changes{};   ///< in the order of Kind
     std::vector<std::string> gaps{}; ///< what could not be compared, and why
+    std::string since{};             ///< when the inventory was taken, if an earlier run took it
 
     std::size_t count(Kind kind) const;
     /// Each queue answers and has its replicas, or was named as lost.

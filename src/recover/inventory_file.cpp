@@ -115,7 +115,9 @@ InventoryFile::InventoryFile(procedure::World const& world)
             auto const entry = entry_in(one);
             stored.queues.emplace(entry.queue.key(), entry);
         }
+        m_began = json.at("began").get<std::string>();
         m_inventory = std::move(stored);
+        m_is_continued = true;
     } catch (std::exception const&) { // no reason to refuse a recovery
         m_is_damaged = m_inventory.has_begun = true;
     }
@@ -124,8 +126,11 @@ InventoryFile::InventoryFile(procedure::World const& world)
 void InventoryFile::record(Facts const& facts, Step const& step)
 {
     add_step(m_inventory, facts, step);
+    auto const now = base::format_time(m_world.clock.wall());
+    m_began = m_began.empty() ? now : m_began;
     nlohmann::json json{{"schema_version", 1},
-                        {"time", base::format_time(m_world.clock.wall())},
+                        {"began", m_began},
+                        {"time", now},
                         {"is_listed", m_inventory.is_listed},
                         {"has_bindings", m_inventory.has_bindings},
                         {"queues", nlohmann::json::array()}};
@@ -135,9 +140,20 @@ void InventoryFile::record(Facts const& facts, Step const& step)
     base::write_file(m_path, base::json_text(json));
 }
 
+void InventoryFile::update(Facts& facts)
+{
+    if (m_inventory.has_begun && !m_inventory.is_listed && facts.census) {
+        record(facts, {});
+    }
+    add_expectations(facts, m_inventory);
+}
+
 std::optional<Comparison> InventoryFile::close(Facts const& facts, LostQueues lost)
 {
     auto comparison = m_inventory.has_begun ? std::optional(compare(m_inventory, facts, lost)) : std::nullopt;
+    if (comparison && m_is_continued) {
+        comparison->since = m_began;
+    }
     if (comparison && m_is_damaged) {
         comparison->gaps.emplace_back("the inventory of an earlier run could not be read");
     }
@@ -150,7 +166,8 @@ void InventoryFile::discard()
     std::error_code ignored;
     std::filesystem::remove(m_path, ignored);
     m_inventory = {};
-    m_is_damaged = false;
+    m_began.clear();
+    m_is_continued = m_is_damaged = false;
 }
 
 } // namespace rmqha::recover

@@ -15,6 +15,8 @@ public:
     Inventory const& inventory() const noexcept { return m_inventory; }
     /// See add_step(). Throws Error(unavailable) if the file cannot be written.
     void record(Facts const& facts, Step const& step);
+    /// After a census: completes an inventory that was begun while no node served, and calls add_expectations().
+    void update(Facts& facts);
     /// Compares, and deletes the file. Nothing if no step was taken.
     std::optional<Comparison> close(Facts const& facts, LostQueues lost = LostQueues::declared_again);
     void discard();
@@ -23,6 +25,8 @@ private:
     procedure::World const& m_world;
     std::filesystem::path m_path;
     Inventory m_inventory;
+    std::string m_began; ///< the time of the first step
+    bool m_is_continued = false;
     bool m_is_damaged = false;
 };
 

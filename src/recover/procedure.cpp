@@ -31,7 +31,7 @@ public:
         if (needs_census(m_facts, m_wanted, tried)) {
             m_lookout.add_census(m_facts, census_nodes(m_facts), CensusDepth::inventory);
             m_lookout.add_unlisted_queues(m_facts);
-            add_expectations(m_facts, m_file.inventory());
+            m_file.update(m_facts);
         }
         auto decision = m_lookout.decide(
             m_facts, [&] { return next_step(m_facts, m_wanted, tried); }, m_health);

@@ -56,7 +56,7 @@ public:
         m_lookout.look_around(m_facts);
         add_mirrors(m_facts, m_options, m_lookout, m_world);
         add_survivors_census(m_facts, m_options, m_lookout);
-        add_expectations(m_facts, m_file.inventory());
+        m_file.update(m_facts);
         auto decision = m_lookout.decide(
             m_facts, [&] { return rescue_step(m_facts, m_options, m_lookout.tried()); }, m_health);
         if (auto const* const step = std::get_if<Step>(&decision); step != nullptr && step->code == "give-up") {

@@ -142,6 +142,14 @@ TEST_CASE("the next run declares what a killed one has deleted", "[recover]")
               R"([["/","c","D"],["/","c","x","X","K"]])");
         CHECK_THAT(close(), Contains("unhealthy; deleted, and could not be declared again"));
     }
+    SECTION("one that began while no node served is completed without a step")
+    {
+        recover::InventoryFile file(world);
+        file.discard();
+        file.record({}, {});
+        file.update(before);
+        CHECK_THAT(close(), Contains("unhealthy; gone"));
+    }
     SECTION("not later")
     {
         clock.advance(25h);
