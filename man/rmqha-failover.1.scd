@@ -496,7 +496,7 @@ possible steps:
 	The node that you named is in maintenance: it is revived, and accepts clients again.
 
 *cookie*
-	The node's Erlang cookie differs: it is replaced by that of the other nodes.
+	The node's Erlang cookie differs or is missing: it is replaced by that of the other nodes.
 
 *replace*
 	The node has no data, its database is corrupt, the cluster has removed it, or it has the data of a separate cluster

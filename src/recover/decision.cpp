@@ -441,13 +441,14 @@ Node const* cookie_model(Facts const& facts)
 std::optional<Step> cookie_step(Facts const& facts, Node const& node)
 {
     auto const* const model = cookie_model(facts);
-    if (model == nullptr || node.cookie.empty() || node.cookie == model->cookie) {
+    if (model == nullptr || !node.needs_cookie_of(*model)) {
         return std::nullopt;
     }
     Step step{.code = "cookie",
               .node = node.name,
-              .reason = fmt::format("different Erlang cookie from {}", model->name),
-              .loss = fmt::format("the current Erlang cookie of {}", node.name),
+              .reason = node.cookie.empty() ? "has no Erlang cookie"
+                                            : fmt::format("different Erlang cookie from {}", model->name),
+              .loss = node.cookie.empty() ? "" : fmt::format("the current Erlang cookie of {}", node.name),
               .commands = {}};
     // One that its peers see running was started with theirs: only its own tools cannot reach it.
     bool const seen = facts.is_seen_running(node.name);
@@ -467,7 +468,12 @@ void add_cookie(std::vector<Command>& commands, Node const& node, std::string co
     // Beside the old one, of the same owner, and then in its place: an empty file would keep the node from starting.
     auto const& file = node.places.cookie;
     auto const fresh = file + ".new";
-    commands.push_back({node.name, Words{"cp", "-fp", file, fresh}});
+    if (node.lacks_cookie) {
+        commands.push_back({node.name, Words{"install", "-m", "600", "/dev/null", fresh}});
+        commands.push_back({node.name, Words{"chown", "--reference=" + file.substr(0, file.rfind('/') + 1), fresh}});
+    } else {
+        commands.push_back({node.name, Words{"cp", "-fp", file, fresh}});
+    }
     commands.push_back({node.name, Words{"chmod", "600", fresh}});
     commands.push_back({node.name, Words{"dd", "of=" + fresh, "conv=fsync", "status=none"}, of, cookie});
     commands.push_back({node.name, Words{"chmod", "400", fresh}});

@@ -10,6 +10,13 @@ bool contains(std::vector<std::string> const& names, std::string const& name)
     return std::ranges::find(names, name) != names.end();
 }
 
+bool Node::needs_cookie_of(Node const& peer) const
+{
+    bool const makes_one =
+        lacks_cookie && process == runner::ProcessState::stopped && places.platform == runner::Platform::host;
+    return !peer.cookie.empty() && (cookie.empty() ? makes_one : cookie != peer.cookie);
+}
+
 bool Node::uses_khepri() const
 {
     auto const flag = feature_flags.find("khepri_db");

@@ -73,7 +73,10 @@ struct Node {
     std::vector<std::string> files_of_root{};
     std::string owner{};
     std::optional<Renaming> renaming{};
+    bool lacks_cookie = false; ///< there is no such file
 
+    /// Whether it needs the Erlang cookie of `peer`. A node on a host that has none would make up its own.
+    bool needs_cookie_of(Node const& peer) const;
     /// By its own account, so only when it serves.
     bool uses_khepri() const;
 };

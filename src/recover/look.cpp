@@ -139,7 +139,7 @@ private:
         try {
             m_node.cookie = read(m_node.places.cookie, k_small_file);
         } catch (base::Error const& error) {
-            m_lacks_cookie = error.code() == base::ExitCode::data; // there is no such file
+            m_node.lacks_cookie = error.code() == base::ExitCode::data; // there is no such file
         }
         m_node.cookie.erase(m_node.cookie.find_last_not_of("\r\n") + 1); // an editor's, or echo's: Erlang ignores it
     }
@@ -200,7 +200,7 @@ private:
     {
         look_for_data();
         // No node runs on a wiped host, and the broker's tools would leave a new Erlang cookie there.
-        bool const wiped = m_lacks_cookie && !m_node.has_data;
+        bool const wiped = m_node.lacks_cookie && !m_node.has_data;
         if (!wiped && (state == Life::State::serves || state == Life::State::unknown)) {
             ask();
             m_node.process = m_node.serves ? ProcessState::running : ProcessState::stopped;
@@ -288,7 +288,6 @@ private:
     base::TimePoint m_deadline;
     base::Stop const& m_stop;
     Node m_node;
-    bool m_lacks_cookie = false;
 };
 
 } // namespace

@@ -111,11 +111,6 @@ Step forget_pod(Node const& node, Node const& peer, std::string const& why)
     return step;
 }
 
-bool has_other_cookie(Node const& node, Node const& peer)
-{
-    return !node.cookie.empty() && !peer.cookie.empty() && node.cookie != peer.cookie;
-}
-
 std::string loss_by_joining(Node const& node)
 {
     return fmt::format("the data of {} as a separate cluster: queues, messages, users, policies", node.name);
@@ -147,7 +142,7 @@ Step replace_step(Facts const& facts, Node const& node, Node const& peer, std::s
     if (has_files) {
         commands.push_back(move_data_aside(node, facts.stamp));
     }
-    if (has_other_cookie(node, peer)) { // last: with it, the others' leaders would mix their data with the node's
+    if (node.needs_cookie_of(peer)) { // last: with it, the others' leaders would mix their data with the node's
         add_cookie(commands, node, peer.name, peer.cookie);
     }
     for (auto& command : commands) {
@@ -198,7 +193,7 @@ Decision step_to_join(Facts const& facts, Node const& node, Node const& peer, Tr
             is_counted ? waits_for_member(facts, peer, node, why) : waits_for_majority(peer, node, why)) {
         return *stuck;
     }
-    if (has_other_cookie(node, peer) && node.places.platform != runner::Platform::kubernetes) {
+    if (node.needs_cookie_of(peer) && node.places.platform != runner::Platform::kubernetes) {
         return tried.times("replace", node.name) > 1 // the first may have found no cookie to correct
                    ? Decision{no_help(node, "different Erlang cookie from " + peer.name)}
                    : replace_step(facts, node, peer, why + ", with another Erlang cookie");

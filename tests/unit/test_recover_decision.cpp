@@ -659,6 +659,9 @@ TEST_CASE("the cluster forgets a node without data before it starts, after a que
     CHECK_THAT(step.loss, Catch::Contains("only unmounted"));
     REQUIRE(step.commands.size() == 3);
     CHECK(words(step.commands[1]) == Codes{"rabbitmqctl", "forget_cluster_node", k_a});
+    facts.node(k_a).cookie.clear();
+    facts.node(k_a).lacks_cookie = true;
+    CHECK(decided<Step>(facts, k_cluster).commands.at(5).cookie_of == k_b);
 
     for (auto const* const peer : {k_b, k_c}) { // with Khepri
         kill(facts, peer);

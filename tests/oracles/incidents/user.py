@@ -76,4 +76,3 @@ class User:
             host = self.scene.gone.pop()
             host.boot()
             wipe(host)
-            host.set_cookie("prodcookie")
