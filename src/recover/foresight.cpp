@@ -65,6 +65,8 @@ void join_groups(Facts& facts, std::string const& node, std::function<bool(Repli
 void serve_with_peers(Facts& facts, Node& node)
 {
     auto const outside = given_up_nodes(facts);
+    auto const is_member = [&](Node const& one) { return classify(facts, one).data == Data::clustered; };
+    bool const has_cluster = std::ranges::any_of(facts.nodes, is_member);
     if (auto const pod = facts.orchestrator.members.find(node.name); pod != facts.orchestrator.members.end()) {
         pod->second.state = runner::SetMember::State::ready;
         pod->second.blocked_by.clear();
@@ -85,7 +87,7 @@ void serve_with_peers(Facts& facts, Node& node)
             continue;
         }
         add(node.members, peer.name);
-        if (peer.serves) {
+        if (peer.serves && (!has_cluster || is_member(peer))) {
             add(node.running, peer.name);
             add(peer.members, node.name);
             add(peer.running, node.name);

@@ -2,6 +2,7 @@
 
 #include "recover/backup.hpp"
 #include "recover/losses.hpp"
+#include "recover/replica_decision.hpp"
 #include "recover/sides_advice.hpp"
 
 #include <fmt/format.h>
@@ -17,7 +18,7 @@ using Words = std::vector<std::string>;
 /// Why `node` must not begin anew: another member is down. The two may be the majority of a quorum queue, and the empty
 /// node would vote for a leader that lacks what only they have confirmed. A member that has lost its data, too, has
 /// nothing to wait for.
-std::optional<Stuck> waits_for_member(Facts const& facts, Node const& peer, Node const& node, std::string const& why)
+std::optional<Decision> waits_for_member(Facts const& facts, Node const& peer, Node const& node, std::string const& why)
 {
     for (auto const& member : peer.members) {
         if (member == node.name || contains(peer.running, member) ||
@@ -29,15 +30,18 @@ std::optional<Stuck> waits_for_member(Facts const& facts, Node const& peer, Node
                                 : fmt::format("Start {} first. Otherwise, messages not yet replicated to {} are "
                                               "lost.\nIf it is lost for good, stop",
                                               member, peer.name);
-        return Stuck{node.name, fmt::format("{}, and {} is down", why, member),
-                     fmt::format("{0}{1} {3}, and go on without both: rmqha failover recover --lost {2} {3}",
-                                 advice_to_save(facts, node), before, member, node.name)};
+        Stuck const stuck{node.name, fmt::format("{}, and {} is down", why, member),
+                          fmt::format("{0}{1} {3}, and go on without both: rmqha failover recover --lost {2} {3}",
+                                      advice_to_save(facts, node), before, member, node.name)};
+        bool const is_on_its_way =
+            facts.missing({member}).empty() && facts.node(member).process == runner::ProcessState::running;
+        return is_on_its_way ? wait_or_stuck(facts, stuck) : stuck;
     }
     return std::nullopt;
 }
 
 /// With Khepri, a cluster without a majority takes no new member.
-std::optional<Stuck> waits_for_majority(Node const& peer, Node const& node, std::string const& why)
+std::optional<Decision> waits_for_majority(Node const& peer, Node const& node, std::string const& why)
 {
     if (contains(peer.members, node.name) || !peer.uses_khepri() || 2 * peer.running.size() > peer.members.size()) {
         return std::nullopt;
@@ -53,7 +57,7 @@ std::optional<Stuck> waits_for_majority(Node const& peer, Node const& node, std:
 }
 
 /// Why no running cluster can take the node as a new member.
-std::optional<Stuck> stuck_at_peers(Facts const& facts, Node const& node, std::string const& why)
+std::optional<Decision> stuck_at_peers(Facts const& facts, Node const& node, std::string const& why)
 {
     auto const peers = peers_of(facts, node);
     switch (classify(facts, node).membership) {

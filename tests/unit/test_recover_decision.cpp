@@ -370,6 +370,18 @@ TEST_CASE("a node that was reset does not join again while another member is dow
     CHECK(decided<Step>(facts, k_node).code == "join");
 }
 
+TEST_CASE("a node that was reset waits for a member that is starting", "[recover]")
+{
+    auto facts = well_cluster();
+    kill(facts, k_c);
+    facts.node(k_c).process = ProcessState::running;
+    facts.node(k_c).life.state = recover::Life::State::boots;
+    facts.node(k_b).members = facts.node(k_b).running = {k_b};
+    facts.node(k_a).running = {k_a};
+    decided<Wait>(facts, k_node);
+    CHECK(foreseen(facts, k_cluster).front() == "join rabbit@b");
+}
+
 TEST_CASE("two nodes that were reset do not wait for each other", "[recover]")
 {
     auto facts = well_cluster();
