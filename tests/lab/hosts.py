@@ -189,6 +189,7 @@ class Server(Host):
         if is_new:
             self.install(next(iter(self.prefixes)))
         self.run('mkdir /run/sshd; /usr/sbin/sshd -f /dev/null -h "$KEY" -o MaxStartups=50', KEY=self.network.directory / "host")
+        self.await_listener(22)
 
     def install(self, version):
         self.run(f"apt-get install -y 'rabbitmq-server={version}.*'")
