@@ -75,7 +75,7 @@ bool is_hidden_mistake(Cluster const& cluster, Request const& request)
 
 struct Start {
     Cluster cluster;
-    char const* arguments;
+    char const* arguments = nullptr;
 };
 
 std::vector<Start> all_starts()
@@ -128,7 +128,8 @@ public:
             while (m_disturbed.insert(hash_of(state)).second && state.advance(&mishaps, nullptr)) {
             }
             for (auto const& mishap : mishaps) {
-                if (end_of(suspect = mishap) != end) {
+                suspect = mishap;
+                if (end_of(mishap) != end) {
                     throw Violation("6: a kill or a failed command leads to another end");
                 }
             }
