@@ -875,7 +875,8 @@ quorum queues can be read from the disks; the rest is added when the first node 
 the command succeeds, for up to a day after the last step, so the same user's next run on this host continues it.
 
 A queue that a step deletes is named in the question and in the dry run. Except by *forget*, it is declared again
-through a running node, empty, with its arguments and bindings. A classic queue usually stays on that node. The queues
+through a running node, empty, with its arguments and bindings, and with the auto-delete exchanges that went with it.
+Restart consumers that have given up meanwhile. A classic queue usually stays on that node. The queues
 of a separate cluster are declared again only if it was running, and their vhost exists. *recover* removes no node
 while the queues cannot be listed.
 

@@ -103,7 +103,7 @@ std::string recovery_page(RecoveryReport const& report)
         }
         if (!step.loss.empty()) {
             text += fmt::format("   lost: {}\n", step.loss);
-            text += report.dry_run ? lost_queue_lines(step) : ""; // else they were shown before the question
+            text += report.dry_run && report.plan.empty() ? lost_queue_lines(step) : ""; // else they were shown before
         }
         for (auto const& line : commands) {
             text += fmt::format("     {}\n", report.dry_run ? line : runner::abridged(line));

@@ -43,7 +43,7 @@ std::string reservation_of(std::optional<recover::Comparison> const& comparison)
         return {};
     }
     constexpr std::array k_changes{"disappeared",    "stopped answering", "fewer replicas",
-                                   "fewer messages", "fewer bindings",    "lost all messages"};
+                                   "fewer messages", "fewer bindings",    "lost every replica"};
     auto const worst = comparison->changes.front().kind;
     auto const count = comparison->count(worst);
     return fmt::format(", but {} {} {}", base::counted(count, "queue"), count == 1 ? "has" : "have",

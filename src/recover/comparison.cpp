@@ -40,7 +40,9 @@ public:
         } else if (!now.has_leader()) {
             add(Kind::down, before, "does not answer");
         } else if (entry.loss == Loss::queue && !is_spared) {
-            add(Kind::lost, before, "lost its messages, and was declared again");
+            bool const is_deserted = before.details.has_consumers && !now.details.has_consumers;
+            add(Kind::lost, before,
+                fmt::format("declared again, empty{}", is_deserted ? "; its consumers have not come back" : ""));
         } else {
             compare_replicas(before, now);
             compare_lengths(entry, now.details);

@@ -4,6 +4,7 @@
 #include "procedure/procedure.hpp"
 #include "recover/backup.hpp"
 #include "recover/declarations.hpp"
+#include "recover/given_up.hpp"
 #include "recover/replica_decision.hpp"
 #include "recover/sides_advice.hpp"
 
@@ -105,7 +106,7 @@ std::optional<Stuck> stuck_at_majority(Facts const& facts, Step const& step, Rem
 procedure::LostQueue lost_queue(ReplicaGroup const& queue, std::string const& node, Loss loss)
 {
     auto const& details = queue.details;
-    auto const all = details.messages ? base::counted(*details.messages, "message") : "all messages";
+    auto const all = details.messages ? base::counted(*details.messages, "message") + " so far" : "all messages";
     auto const what = loss == Loss::queue     ? all
                       : loss == Loss::copy    ? fmt::format("{} on {}", all, node)
                       : details.transient > 0 ? base::counted(details.transient, "non-persistent message")
@@ -157,6 +158,7 @@ void add_removed_queues(Step& step, Removal const& removal, Census const& census
         }
     }
     add_to_loss(step, census.has_bindings ? "the messages of" : "the messages and bindings of", queues);
+    step.loss += durable.empty() ? "" : ", which will be declared again";
     auto const commands = declare_commands(durable, removal.peer, removal.node);
     step.commands.insert(step.commands.begin() + removal.place, commands.begin(), commands.end());
 }
@@ -178,6 +180,8 @@ void add_discarded_queues(Step& step, Facts const& facts)
             if (node.serves && winner != facts.nodes.end()) { // at its boot, it takes over that one's metadata
                 add_own_queues(step, facts, node, {.groups = *winner->queues});
             }
+        } else if (!classify(facts, node).is_separate() && contains(given_up_nodes(facts), name)) {
+            continue; // its queues were named then
         } else if (facts.census && facts.census->has_queues) {
             add_own_queues(step, facts, node, *facts.census);
         } else if (classify(facts, node).is_separate()) {

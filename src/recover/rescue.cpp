@@ -114,9 +114,10 @@ RescueOutcome rescue(std::vector<std::string> const& nodes, RescueOptions const&
     Rescue work(nodes, options, world, health);
     world.done = "recovered";
     world.attempts = k_rescue_attempts;
-    world.agrees = [&, agrees = world.agrees](Step const& step) {
+    world.agrees = [&, agrees = world.agrees](Step step) {
         if (step.code == "give-up") {
             announce(work.plan());
+            std::erase_if(step.lost_queues, [](auto const& queue) { return queue.loss != Loss::copy; }); // in the plan
         }
         return agrees(step);
     };

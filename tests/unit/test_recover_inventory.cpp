@@ -106,7 +106,7 @@ TEST_CASE("the side that loses a partition names the queues that only it has", "
     loser.queues->push_back(group_on(recover::ReplicaGroup::Kind::classic, {k_c}, "late"));
     auto const lost = std::get<recover::Step>(next_step(facts, {}, {})).lost_queues;
     REQUIRE(lost.size() == 2);
-    CHECK(lost[0].text == R"(queue "c" in vhost "/": 10 messages on rabbit@c)");
+    CHECK(lost[0].text == R"(queue "c" in vhost "/": 10 messages so far on rabbit@c)");
     CHECK(lost[1].loss == recover::Loss::queue);
 }
 

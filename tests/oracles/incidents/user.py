@@ -47,8 +47,8 @@ class User:
         errors += result.err
         print(errors + result.out)
         self.output += result.out
-        self.named.update(re.findall(r'will be lost from (?:queue|stream) "([^"]*)" in vhost "/": \w+ messages$', errors,
-                                     re.MULTILINE))
+        self.named.update(re.findall(r'will be lost from \w+ "(.*)" in vhost "/": \w+ messages(?: so far)?\n', errors),
+                          re.findall(r'"(.*)" in vhost "/"\n +is deleted', result.out))
         taken = re.findall(r"^rmqha: ([a-z-]+) rabbit@", errors, re.MULTILINE)
         self.runs.append(f"{arguments}: {' '.join(taken + ['remedy'] * result.code)}"
                          + f" (planned: {' '.join(planned)})" * (planned != taken))
