@@ -188,7 +188,9 @@ class Server(Host):
                      PREFIX=prefix)
         if is_new:
             self.install(next(iter(self.prefixes)))
-        self.run('mkdir /run/sshd; /usr/sbin/sshd -f /dev/null -h "$KEY" -o MaxStartups=50', KEY=self.network.directory / "host")
+        # The default key exchange costs a tenth of a second of CPU for each login.
+        self.run('mkdir /run/sshd; /usr/sbin/sshd -f /dev/null -h "$KEY" -o MaxStartups=50 -o KexAlgorithms=curve25519-sha256',
+                 KEY=self.network.directory / "host")
         self.await_listener(22)
 
     def install(self, version):
