@@ -878,7 +878,8 @@ A queue that a step deletes is named in the question and in the dry run. Except 
 through a running node, empty, with its arguments and bindings, and with the auto-delete exchanges that went with it.
 Restart consumers that have given up meanwhile. A classic queue usually stays on that node. The queues
 of a separate cluster are declared again only if it was running, and their vhost exists. *recover* removes no node
-while the queues cannot be listed.
+while the queues cannot be listed. A running node's queues are listed again once it has stopped. If a client has
+declared or bound another one meanwhile, *recover* asks again, and *forget* exits with 1; the node is still a member then.
 
 At the end, the queues are compared with the inventory (in JSON: _comparison_):
 

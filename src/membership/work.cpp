@@ -3,6 +3,7 @@
 #include "base/error.hpp"
 #include "recover/erlang.hpp"
 #include "recover/look.hpp"
+#include "recover/removal.hpp"
 #include "recover/replica_decision.hpp"
 
 #include <fmt/format.h>
@@ -32,7 +33,7 @@ case whereis(Name) /= undefined andalso ra:members([{Name, N} || N <- nodes()]) 
 
 std::optional<procedure::Stuck> MemberWork::take(Step const& step)
 {
-    procedure::run_commands(step.commands, m_world, step.code == "grow" ? m_world.stop : m_never);
+    recover::run_step(step, m_world, step.code == "grow" ? m_world.stop : m_never);
     return std::nullopt;
 }
 

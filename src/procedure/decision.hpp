@@ -33,6 +33,7 @@ struct LostQueue {
     std::string node; ///< that has the messages
     Loss loss = Loss::queue;
     std::string text{}; ///< its label, and what is known of it
+    std::size_t bindings = 0;
 };
 
 /// One thing to do, by commands that follow each other.
@@ -47,6 +48,7 @@ struct Step {
     std::vector<LostQueue> lost_queues = {}; ///< all that `loss` sums up
     std::string condition = {};              ///< of a dry run: what it depends on, which is not known yet
     bool starts_empty = false;               ///< it starts its node without data
+    bool removes_running_node = false;       ///< it stops a member, and removes it: see recover::run_step()
     /// Vhost and name of queues that have no process, and so lose nothing when their node stops.
     std::set<std::pair<std::string, std::string>> dead_queues = {};
 };

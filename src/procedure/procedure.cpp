@@ -189,13 +189,18 @@ Outcome run(Work& work, World const& world)
     return Procedure(work, world).run();
 }
 
-std::set<std::string> nodes_stopped_by(Step const& step)
+bool stops_node(Command const& command)
 {
     using What = decltype(Command::what);
+    return command.what == What(runner::Act::stop) ||
+           command.what == What(std::vector<std::string>{"rabbitmqctl", "stop_app"});
+}
+
+std::set<std::string> nodes_stopped_by(Step const& step)
+{
     std::set<std::string> nodes;
     for (auto const& command : step.commands) {
-        if (command.what == What(runner::Act::stop) ||
-            command.what == What(std::vector<std::string>{"rabbitmqctl", "stop_app"})) {
+        if (stops_node(command)) {
             nodes.insert(command.node);
         }
     }

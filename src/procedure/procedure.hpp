@@ -73,6 +73,9 @@ public:
 /// Interrupted. Nothing is undone then: the same again goes on from there.
 Outcome run(Work& work, World const& world);
 
+/// Whether it stops RabbitMQ on its node. Pure.
+bool stops_node(Command const& command);
+
 /// The nodes on which the step stops RabbitMQ. Pure.
 std::set<std::string> nodes_stopped_by(Step const& step);
 

@@ -3,6 +3,7 @@
 #include "base/error.hpp"
 #include "recover/look.hpp"
 #include "recover/look_around.hpp"
+#include "recover/removal.hpp"
 #include "recover/replica_decision.hpp"
 
 #include <algorithm>
@@ -41,10 +42,10 @@ void Lookout::add_unlisted_queues(Facts& facts) const
     recover::add_unlisted_queues(facts, m_world.runner, look_until(), m_world.stop);
 }
 
-void Lookout::run(Step const& step, std::vector<Command> const& commands)
+void Lookout::run(Step const& step)
 {
     try {
-        procedure::run_commands(commands, m_world, m_world.stop);
+        run_step(step, m_world, m_world.stop);
     } catch (base::Error const& error) {
         auto const now = m_world.clock.now();
         m_tried.add_failure(step);

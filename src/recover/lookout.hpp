@@ -34,9 +34,8 @@ public:
     Decision decide(Facts& facts, std::function<Decision()> const& decision_of_facts, HealthCheck const& health);
 
     void ended(Step const& step); ///< it was taken
-    /// Runs commands of the step, and throws as procedure::run_commands(). Notes in Tried::failing a step that has
-    /// failed in the same way before, and not just a moment ago.
-    void run(Step const& step, std::vector<Command> const& commands);
+    /// As run_step(). Notes in Tried::failing a step that has failed in the same way before, and not just a moment ago.
+    void run(Step const& step);
     Tried const& tried() const noexcept { return m_tried; }
     base::TimePoint look_until() const { return recover::look_until(m_world); }
 

@@ -115,7 +115,8 @@ procedure::LostQueue lost_queue(ReplicaGroup const& queue, std::string const& no
             .name = queue.name,
             .node = node,
             .loss = loss,
-            .text = fmt::format("{}: {}", label_of(queue), what)};
+            .text = fmt::format("{}: {}", label_of(queue), what),
+            .bindings = details.bindings.size()};
 }
 
 std::string loss_of_missing_data(std::string const& node)
@@ -213,6 +214,8 @@ Decision with_losses(Step step, Facts const& facts)
         return *stuck;
     }
     add_removed_queues(step, *removal, *facts.census);
+    step.removes_running_node =
+        facts.is_seen_running(removal->node) && procedure::nodes_stopped_by(step).contains(removal->node);
     return step;
 }
 

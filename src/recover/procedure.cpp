@@ -47,7 +47,7 @@ public:
     {
         m_file.record(m_facts, step);
         m_facts.stamp.clear();
-        m_lookout.run(step, step.commands);
+        m_lookout.run(step);
         return std::nullopt;
     }
 

@@ -69,9 +69,15 @@ public:
     std::optional<Stuck> take(Step const& step) override
     {
         m_file.record(m_facts, step);
+        if (std::ranges::none_of(step.commands, is_backup)) {
+            m_lookout.run(step);
+            return std::nullopt;
+        }
+        auto part = step;
         for (auto const& command : step.commands) {
             if (!is_backup(command)) {
-                m_lookout.run(step, {command});
+                part.commands = {command};
+                m_lookout.run(part);
             } else if (auto stuck = take_backup(command, m_world)) {
                 return stuck;
             }

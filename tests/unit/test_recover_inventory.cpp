@@ -2,6 +2,7 @@
 #include "base/stop.hpp"
 #include "recover/declarations.hpp"
 #include "recover/procedure.hpp"
+#include "recover/removal.hpp"
 #include "support/catch.hpp"
 #include "support/fake_runner.hpp"
 #include "support/manual_clock.hpp"
@@ -92,6 +93,37 @@ TEST_CASE("a node is not removed while the queues that this deletes are not know
     facts.census.reset();
     facts.settled = true;
     CHECK_THAT(std::get<recover::Stuck>(next_step(facts, {}, {})).reason, Contains("cannot list the queues"));
+}
+
+TEST_CASE("a running node is not removed with a queue or binding that came after the question", "[recover]")
+{
+    auto facts = stocked_cluster();
+    auto const step = std::get<recover::Step>(next_step(facts, {.node = k_b, .replace = true}, {}));
+    CHECK(step.removes_running_node);
+    auto& census = *facts.census;
+    CHECK(unannounced_queues(step, census).empty());
+    auto& queue = census.groups.back();
+    SECTION("a binding")
+    {
+        queue.details.bindings.push_back({"y", "Y", "K"});
+        CHECK(unannounced_queues(step, census).size() == 1);
+    }
+    SECTION("a queue, unless it has a mirror")
+    {
+        queue.name = "late";
+        CHECK(unannounced_queues(step, census).size() == 1);
+        queue.details.mirrors = 1;
+        CHECK(unannounced_queues(step, census).empty());
+    }
+    SECTION("or if they cannot be listed")
+    {
+        FakeRunner runner;
+        ManualClock clock;
+        base::Stop const stop;
+        CHECK_THROWS(recover::run_step(step, {.runner = runner, .clock = clock, .stop = stop}, stop));
+        REQUIRE(runner.done().size() == 2);
+        CHECK(runner.done().front() == "rabbit@b: stop");
+    }
 }
 
 TEST_CASE("the side that loses a partition names the queues that only it has", "[recover]")

@@ -195,6 +195,31 @@ def test_an_emptied_member_joins_after_its_queues_are_named(site, version):
     assert len(site.api("rabbit3", "GET", "queues/%2F/jobs?disable_stats=true")["members"]) == 3
 
 
+def declare_before(server, command, queue):
+    """A client declares a classic queue on the server just before rmqha runs `command` there, once."""
+    program, argument = command.split()
+    server.run(f"mkdir /var/real; mv /usr/local/sbin/{program} /var/real")
+    server.write(f"/usr/local/sbin/{program}", f"""#!/bin/sh
+case " $* " in *" {argument} "*) ! mkdir /run/once 2>/dev/null ||
+    curl -fsS -u ops:{PASSWORD} -X PUT -d '{{"durable": true}}' http://localhost:15672/api/queues/%2F/{queue} ;;
+esac
+exec /var/real/{program} "$@"
+""")
+    server.run(f"chmod 755 /usr/local/sbin/{program}")
+
+
+def test_a_queue_that_is_declared_after_the_question_is_not_deleted_unannounced(site, version):
+    first, second, third = site.three_nodes(version)
+    declare_before(third, "systemctl stop", "late")
+    result = site.rmqha("failover recover rabbit3 --replace --yes --deadline 20m")
+    assert 'will be lost from queue "late"' in result.err
+    assert first.lengths() == {"late": 0}
+
+    declare_before(first, "rabbitmqctl stop_app", "later")
+    assert 'just declared or bound queue "later"' in site.rmqha("cluster forget rabbit1 --force --yes", exits=1)
+    assert "rabbit@rabbit1" in second.ctl("cluster_status")["disk_nodes"]
+
+
 def test_restart_fails_while_a_link_stays_down(site):
     first, *_ = site.three_nodes("4.2", plugins=["rabbitmq_shovel", "rabbitmq_shovel_management"])
     for queue in ("from", "to"):
