@@ -3,6 +3,7 @@
 #include "base/units.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <nlohmann/json.hpp>
 
 #include <array>
@@ -19,7 +20,9 @@ std::string comparison_page(std::optional<recover::Comparison> const& comparison
     if (comparison->queues > 0) {
         text = fmt::format("Compared {} {}:{}\n", base::counted(comparison->queues, "queue"),
                            comparison->since.empty() ? "before and after" : "with those of " + comparison->since,
-                           comparison->changes.empty() ? " no loss found." : "");
+                           !comparison->changes.empty() ? ""
+                           : comparison->gaps.empty()   ? " no loss found."
+                                                        : " none is missing.");
     }
     std::map<recover::Comparison::Kind, std::size_t> shown;
     for (auto const& change : comparison->changes) {
@@ -43,11 +46,15 @@ std::string reservation_of(std::optional<recover::Comparison> const& comparison)
         return {};
     }
     constexpr std::array k_changes{"disappeared",    "stopped answering", "fewer replicas",
-                                   "fewer messages", "fewer bindings",    "lost every replica"};
-    auto const worst = comparison->changes.front().kind;
-    auto const count = comparison->count(worst);
-    return fmt::format(", but {} {} {}", base::counted(count, "queue"), count == 1 ? "has" : "have",
-                       k_changes.at(static_cast<std::size_t>(worst)));
+                                   "fewer messages", "fewer bindings",    "lost all messages"};
+    std::vector<std::string> parts;
+    for (std::size_t kind = 0; kind < k_changes.size(); ++kind) {
+        if (auto const count = comparison->count(static_cast<recover::Comparison::Kind>(kind)); count > 0) {
+            parts.push_back(fmt::format("{} {} {}", base::counted(count, "queue"), count == 1 ? "has" : "have",
+                                        k_changes.at(kind)));
+        }
+    }
+    return fmt::format(", but {}", fmt::join(parts, ", and "));
 }
 
 void add_comparison(nlohmann::ordered_json& answer, std::optional<recover::Comparison> const& comparison)

@@ -121,3 +121,19 @@ TEST_CASE("JSON has the steps of a recovery, and the nodes as they are, without 
     CHECK(json.at("steps").at(2).at("problem") == "it did not end in time");
     CHECK(json.at("problem").at("remedy") == "Make room, and try again.");
 }
+
+TEST_CASE("the end of a recovery claims no more than was compared, and counts each kind of change", "[recover]")
+{
+    using Kind = recover::Comparison::Kind;
+    recover::Comparison comparison{.queues = 3};
+    auto const page = [&] {
+        cmd::RecoveryReport report{.what = test::k_b, .dry_run = false, .entries = {}, .stuck = {}, .facts = {}};
+        report.comparison = comparison;
+        return cmd::recovery_page(report);
+    };
+    CHECK_THAT(page(), Contains("no loss found"));
+    comparison.gaps = {"length not known"};
+    CHECK_THAT(page(), Contains("before and after: none is missing."));
+    comparison.changes = {{Kind::shorter, {}, {}}, {Kind::lost, {}, {}}, {Kind::lost, {}, {}}};
+    CHECK_THAT(page(), Contains("recovered, but 1 queue has fewer messages, and 2 queues have lost all messages"));
+}
