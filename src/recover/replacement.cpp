@@ -1,6 +1,7 @@
 #include "recover/replacement.hpp"
 
 #include "recover/backup.hpp"
+#include "recover/host_faults.hpp"
 #include "recover/losses.hpp"
 #include "recover/replica_decision.hpp"
 #include "recover/sides_advice.hpp"
@@ -21,6 +22,9 @@ using Words = std::vector<std::string>;
 std::optional<Decision> waits_for_member(Facts const& facts, Node const& peer, Node const& node, std::string const& why)
 {
     for (auto const& member : peer.members) {
+        if (member != node.name && facts.missing({member}).empty() && !facts.node(member).files_of_root.empty()) {
+            return stuck_at_host_fault(facts.node(member)); // it may run, but without its replicas
+        }
         if (member == node.name || contains(peer.running, member) ||
             (facts.missing({member}).empty() && classify(facts, facts.node(member)).lacks_cluster_data())) {
             continue;

@@ -696,6 +696,15 @@ TEST_CASE("a fault of the host gets a remedy that keeps the node's data", "[reco
     CHECK_THAT(words(decided<Stuck>(facts, k_cluster).commands.at(1)).back(), Catch::Contains("NODENAME=rabbit@old"));
 }
 
+TEST_CASE("no node begins anew while another runs without its replicas", "[recover]")
+{
+    auto facts = well_cluster();
+    wipe(facts, k_b);
+    facts.node(k_a).files_of_root = {"/data/rabbit@a"};
+    CHECK(decided<Stuck>(facts, k_cluster).node == k_a);
+    CHECK(decided<Stuck>(facts, k_node).node == k_a);
+}
+
 TEST_CASE("a boot that fails for another reason has a way out", "[recover]")
 {
     auto facts = well_cluster();
