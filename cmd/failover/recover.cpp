@@ -119,8 +119,7 @@ ExitCode bring_back(Context& context, RecoverRequest& request, procedure::World 
     auto const facts = recover::look_ahead(request.nodes, world);
     auto const tried = recover::unfinished(*world.journal, context.clock.wall());
     RecoveryReport report{.what = request.what, .dry_run = true, .entries = {}, .stuck = {}, .facts = facts};
-    recover::InventoryFile const file(world);
-    add_decisions(report, recover::foreseen_steps(facts, request.wanted, tried, file.inventory()), world.runner);
+    add_decisions(report, recover::plan_recovery(facts, request.wanted, tried, world), world.runner);
     if (report.entries.empty() && report.waits.empty() && !report.stuck) {
         report.stuck = health(facts);
     }

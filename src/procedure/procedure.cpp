@@ -25,7 +25,10 @@ public:
     {
         while (!m_outcome.stuck) {
             m_world.stop.throw_if_requested();
-            auto const decision = with_costs(m_work.next());
+            auto decision = m_work.next();
+            if (auto* const step = std::get_if<Step>(&decision)) {
+                add_costs(*step, m_world);
+            }
             if (auto const* const wait = std::get_if<Wait>(&decision)) {
                 throw_if_late(m_world, wait->reason);
                 m_world.waits(wait->reason);
@@ -54,19 +57,6 @@ public:
     }
 
 private:
-    Decision with_costs(Decision decision) const
-    {
-        auto* const step = std::get_if<Step>(&decision);
-        if (step != nullptr && m_world.completes) {
-            m_world.completes(*step);
-        }
-        if (auto const cost = step != nullptr && m_world.costs_others ? m_world.costs_others(*step) : "";
-            !cost.empty()) {
-            step->loss += (step->loss.empty() ? "" : "; ") + cost;
-        }
-        return decision;
-    }
-
     bool is_agreed(Step const& step) const
     {
         return m_agreed && m_agreed->code == step.code && m_agreed->node == step.node && m_agreed->loss == step.loss &&
@@ -187,6 +177,16 @@ private:
 Outcome run(Work& work, World const& world)
 {
     return Procedure(work, world).run();
+}
+
+void add_costs(Step& step, World const& world)
+{
+    if (world.completes) {
+        world.completes(step);
+    }
+    if (auto const cost = world.costs_others ? world.costs_others(step) : ""; !cost.empty()) {
+        step.loss += (step.loss.empty() ? "" : "; ") + cost;
+    }
 }
 
 bool stops_node(Command const& command)

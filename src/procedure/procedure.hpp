@@ -73,6 +73,9 @@ public:
 /// Interrupted. Nothing is undone then: the same again goes on from there.
 Outcome run(Work& work, World const& world);
 
+/// Adds what World::completes and World::costs_others know of the step.
+void add_costs(Step& step, World const& world);
+
 /// Whether it stops RabbitMQ on its node. Pure.
 bool stops_node(Command const& command);
 

@@ -150,6 +150,22 @@ Facts look_ahead(std::vector<std::string> const& nodes, procedure::World const& 
     return facts;
 }
 
+std::vector<Decision> plan_recovery(Facts const& facts, Wanted const& wanted, Tried const& tried,
+                                    procedure::World const& world)
+{
+    auto decisions = foreseen_steps(facts, wanted, tried, InventoryFile(world).inventory());
+    auto running = facts.serving();
+    for (auto& decision : decisions) {
+        if (auto* const step = std::get_if<Step>(&decision)) {
+            auto const stopped = procedure::nodes_stopped_by(*step);
+            if (std::erase_if(running, [&](Node const* node) { return stopped.contains(node->name); }) > 0) {
+                procedure::add_costs(*step, world);
+            }
+        }
+    }
+    return decisions;
+}
+
 Tried unfinished(procedure::Journal const& journal, procedure::Journal::Wall now)
 {
     constexpr auto k_fresh = std::chrono::hours(1);

@@ -27,6 +27,10 @@ Tried unfinished(procedure::Journal const& journal, procedure::Journal::Wall now
 /// Done. `tried`: what an interrupted recovery had done, which this one would go on with. Pure.
 std::vector<Decision> foreseen_steps(Facts facts, Wanted const& wanted, Tried tried = {}, Inventory inventory = {});
 
+/// foreseen_steps() with the stored inventory, and with what the stop of each running node would cost its clients.
+std::vector<Decision> plan_recovery(Facts const& facts, Wanted const& wanted, Tried const& tried,
+                                    procedure::World const& world);
+
 /// The nodes that the census asks: those that serve in the cluster that is kept. Pure.
 std::vector<std::string> census_nodes(Facts const& facts);
 

@@ -194,6 +194,20 @@ TEST_CASE("the next run declares what a killed one has deleted", "[recover]")
     CHECK(close() == "none");
 }
 
+TEST_CASE("a dry run shows what the stop of a running node costs its clients", "[recover]")
+{
+    FakeRunner runner;
+    ManualClock clock;
+    base::Stop const stop;
+    TemporaryFolder const folder;
+    procedure::Journal const journal(base::History(folder / "events"), "a/b", "recovery");
+    procedure::World world{.runner = runner, .clock = clock, .stop = stop, .journal = &journal};
+    world.costs_others = [](auto const& /*step*/) { return "messages of a transient queue"; };
+    auto const plan = plan_recovery(stocked_cluster(), {.node = k_b, .replace = true}, {}, world);
+    CHECK_THAT(std::get<recover::Step>(plan.at(0)).loss, Contains("; messages of a transient queue"));
+    CHECK(std::get<recover::Step>(plan.at(1)).loss.empty());
+}
+
 TEST_CASE("many bindings are declared by several commands", "[recover]")
 {
     auto queue = stocked_cluster().census->groups.back();
