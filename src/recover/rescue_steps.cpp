@@ -91,15 +91,22 @@ lists:foreach(fun([VHost, Queue, _]) -> try
 /// A node that boots erases its mirrors of queues that another node leads. This makes the stopped mirrors of the lost
 /// nodes' queues their leaders, also on a node that waits for its peers. `forget_cluster_node --offline` does the same,
 /// but also deletes the queues without a mirror unannounced, and before RabbitMQ 3.13 the streams of those nodes.
+/// A node that stopped as the leader is not among the recoverable mirrors, so the node's own disk counts, too.
 constexpr std::string_view k_promote_mirrors = R"erl(
 Atoms = fun(Names) -> [binary_to_atom(N, utf8) || N <- binary:split(Names, <<",">>, [global])] end,
 yes = mnesia:force_load_table(rabbit_durable_queue), ok = mnesia:wait_for_tables([rabbit_durable_queue], 60000),
 Mirrors = fun(Q) -> try amqqueue:get_recoverable_slaves(Q) of L when is_list(L) -> L; _ -> [] catch _:_ -> [] end end,
+Dir = mnesia:system_info(directory),
+OnDisk = maps:from_list([{hd(binary:split(<<Text/binary, "INDEX: ">>, [<<0>>, <<10, "INDEX: ">>])), [node()]}
+                         || File <- filelib:wildcard("msg_stores/vhosts/*/queues/*/.queue_name", Dir),
+                            {ok, Text} <- [file:read_file(filename:join(Dir, File))]]),
+Holders = fun(Q) -> {_, VHost, _, Name} = amqqueue:get_name(Q),
+    maps:get(<<"VHOST: ", VHost/binary, 10, "QUEUE: ", Name/binary>>, OnDisk, []) ++ Mirrors(Q) end,
 {atomic, _} = mnesia:sync_transaction(fun() ->
     [mnesia:write(rabbit_durable_queue, amqqueue:set_pid(Q, rabbit_misc:node_to_fake_pid(Best)), write)
      || Q <- mnesia:match_object(rabbit_durable_queue, amqqueue:pattern_match_all(), write),
         is_pid(amqqueue:get_pid(Q)), lists:member(node(amqqueue:get_pid(Q)), Atoms(_1)),
-        Best <- lists:sublist([N || N <- Atoms(_2), lists:member(N, Mirrors(Q))], 1)] end),
+        Best <- lists:sublist([N || N <- Atoms(_2), lists:member(N, Holders(Q))], 1)] end),
 ok = mnesia:sync_log().
 )erl";
 
@@ -213,6 +220,11 @@ Step force_boot_step(Facts const& facts, RescueOptions const& options, std::stri
     return step;
 }
 
+std::string mirror_loss(RescueOptions const& options)
+{
+    return fmt::format("messages of mirrored queues that only {} had", fmt::join(options.lost, ", "));
+}
+
 /// For the survivors that do not serve; `first` has precedence, and runs the command.
 Command promote_command(Facts const& facts, RescueOptions const& options, Node const& first)
 {
@@ -311,6 +323,7 @@ Step force_mnesia_boot(Facts const& facts, RescueOptions const& options, Node co
 {
     auto step = force_boot_step(facts, options, latest.name);
     if (latest.may_have_mirrors) {
+        step.loss = mirror_loss(options) + "; " + step.loss;
         step.commands.push_back(promote_command(facts, options, latest));
     }
     add_force_boot(step.commands, latest);
@@ -322,7 +335,7 @@ Step promote_mirrors(Facts const& facts, RescueOptions const& options, Node cons
     return {.code = "promote-mirrors",
             .node = serving.name,
             .reason = "stopped nodes would erase their mirrors of the lost nodes' queues when they boot",
-            .loss = fmt::format("messages of mirrored queues that only {} had", fmt::join(options.lost, ", ")),
+            .loss = mirror_loss(options),
             .commands = {promote_command(facts, options, serving)}};
 }
 

@@ -7,21 +7,23 @@ from lab.wait import wait_until
 def test_the_mirrors_of_a_stopped_survivor_keep_their_messages(site):
     survivor, *lost = site.three_nodes("3.13")
     site.api("rabbit1", "PUT", "policies/%2F/mirrors", {"pattern": "^mirrored", "definition": {"ha-mode": "all"}})
-    site.declare("rabbit2", "mirrored", "classic")
+    leaders = {"mirrored": "rabbit2", "mirrored-from-here": "rabbit1"}  # a former leader counts as no mirror for RabbitMQ
 
-    def count(mirrors):  # the statistics of an idle queue can be out of date
-        return len(site.api("rabbit1", "GET", "queues/%2F?disable_stats=true")[0].get(mirrors, ()))
+    def count(queue, mirrors):  # the statistics of an idle queue can be out of date
+        return len(site.api("rabbit1", "GET", f"queues/%2F/{queue}?disable_stats=true").get(mirrors, ()))
 
-    wait_until("it has its mirrors", lambda: count("slave_nodes") == 2)
-    site.api("rabbit1", "POST", "queues/%2F/mirrored/actions", {"action": "sync"})
-    wait_until("they are synchronised", lambda: count("synchronised_slave_nodes") == 2)
-    site.publish("rabbit2", "mirrored", 50)
+    for queue, leader in leaders.items():
+        site.declare(leader, queue, "classic")
+        wait_until("it has its mirrors", lambda queue=queue: count(queue, "slave_nodes") == 2)
+        site.api("rabbit1", "POST", f"queues/%2F/{queue}/actions", {"action": "sync"})
+        wait_until("they are synchronised", lambda queue=queue: count(queue, "synchronised_slave_nodes") == 2)
+        site.publish("rabbit2", queue, 50)
     survivor.run("systemctl stop rabbitmq-server")
     for server in lost:
         server.power_off()
 
     site.rmqha("failover recover --lost rabbit2 rabbit3 --yes --deadline 20m")
-    site.expect_messages("rabbit1", {"mirrored": 50})
+    site.expect_messages("rabbit1", dict.fromkeys(leaders, 50))
 
 
 def test_given_up_nodes_that_rejoin_by_themselves_are_emptied(site):
