@@ -25,9 +25,13 @@ std::size_t usable_replicas(health::Queue const& queue, health::Snapshot const& 
 }
 
 /// A node may have left the cluster, or a policy changed.
-std::size_t possible_replicas(health::Queue const& queue)
+std::size_t possible_replicas(health::Queue const& queue, health::Snapshot const& snapshot)
 {
-    return queue.type == "classic" ? static_cast<std::size_t>(queue.wanted_replicas.value_or(1)) : queue.members.size();
+    if (queue.type != "classic") {
+        return queue.members.size();
+    }
+    auto const wanted = static_cast<std::size_t>(queue.wanted_replicas.value_or(1)); // counts all nodes of the context
+    return snapshot.members ? std::min(wanted, snapshot.members->size()) : wanted;
 }
 
 } // namespace
@@ -59,7 +63,8 @@ std::vector<health::Queue const*> weaker_queues(Replicas const& before, health::
         }
         // Without the policies, or while its node is down, it is not known how many mirrors a queue should have.
         bool const is_known = queue.type != "classic" || (now.policies && now.running.contains(queue.leader));
-        if (usable_replicas(queue, now) < (is_known ? std::min(had->second, possible_replicas(queue)) : had->second)) {
+        auto const expected = is_known ? std::min(had->second, possible_replicas(queue, now)) : had->second;
+        if (usable_replicas(queue, now) < expected) {
             weaker.push_back(&queue);
         }
     }

@@ -345,7 +345,11 @@ TEST_CASE("a queue is weaker until it has as many usable replicas as before, if 
     CHECK(weaker() == 1);
     one.queue().mirrors = std::vector<std::string>{"r2@h2"}; // the third is yet to be started
     CHECK(weaker() == 1);
-    one.queue().wanted_replicas = 2; // its node has left the cluster
+    if (GENERATE(true, false)) { // its node has left the cluster, and may still be in the context
+        snapshot.members = std::set<std::string>{"r1@h1", "r2@h2"};
+    } else {
+        one.queue().wanted_replicas = 2;
+    }
     CHECK(weaker() == 0);
     snapshot.queues->back().online->pop_back();
     CHECK(weaker() == 1);

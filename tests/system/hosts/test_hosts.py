@@ -220,6 +220,16 @@ def test_a_queue_that_is_declared_after_the_question_is_not_deleted_unannounced(
     assert "rabbit@rabbit1" in second.ctl("cluster_status")["disk_nodes"]
 
 
+def test_forget_does_not_wait_for_the_mirrors_of_the_removed_node(site):
+    first, *_ = site.three_nodes("3.13")
+    site.api("rabbit1", "PUT", "policies/%2F/mirrors", {"pattern": "", "definition": {"ha-mode": "all"}})
+    site.declare("rabbit2", "mirrored", "classic")
+    site.publish("rabbit2", "mirrored", 15)
+    site.wait_until_spare("rabbit2")
+    assert "no loss found" in site.rmqha("cluster forget rabbit2 --yes")
+    assert first.lengths() == {"mirrored": 15}
+
+
 def test_restart_fails_while_a_link_stays_down(site):
     first, *_ = site.three_nodes("4.2", plugins=["rabbitmq_shovel", "rabbitmq_shovel_management"])
     for queue in ("from", "to"):
