@@ -159,7 +159,7 @@ void add_removed_queues(Step& step, Removal const& removal, Census const& census
         }
     }
     add_to_loss(step, census.has_bindings ? "the messages of" : "the messages and bindings of", queues);
-    step.loss += durable.empty() ? "" : ", which will be declared again";
+    step.loss += durable.empty() ? "" : " (each durable queue is declared again, empty)";
     auto const commands = declare_commands(durable, removal.peer, removal.node);
     step.commands.insert(step.commands.begin() + removal.place, commands.begin(), commands.end());
 }
