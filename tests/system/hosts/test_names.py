@@ -49,9 +49,11 @@ def test_a_rescue_deletes_and_keeps_exactly_the_queues_that_it_names(site, versi
             assert set(queues_in(site, vhost)) >= set(names)
         assert_no_command_ran(first)
         return
-    site.rmqha(rescue)
+    changes = site.rmqha.json(rescue)["comparison"]["changes"]
+    assert {one["name"] for one in changes if one["change"] == "lost"} == set(AWKWARD_NAMES)
+    assert {one["node"] for one in queues_in(site, "/").values()} == {"rabbit@rabbit1"}  # they were declared again
     for vhost, names in kept.items():
-        assert set(queues_in(site, vhost)) == set(names)
+        assert set(queues_in(site, vhost)) == {*names, *AWKWARD_NAMES}
         for name in names:
             held = site.api("rabbit1", "POST", f"queues/{quoted(vhost)}/{quoted(name)}/get",
                             {"count": 9, "ackmode": "ack_requeue_false", "encoding": "auto"})
