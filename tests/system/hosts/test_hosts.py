@@ -209,15 +209,14 @@ exec /var/real/{program} "$@"
 
 
 def test_a_queue_that_is_declared_after_the_question_is_not_deleted_unannounced(site, version):
-    first, second, third = site.three_nodes(version)
+    first, _, third = site.three_nodes(version)
     declare_before(third, "systemctl stop", "late")
     result = site.rmqha("failover recover rabbit3 --replace --yes --deadline 20m")
     assert 'will be lost from queue "late"' in result.err
     assert first.lengths() == {"late": 0}
 
     declare_before(first, "rabbitmqctl stop_app", "later")
-    assert 'just declared or bound queue "later"' in site.rmqha("cluster forget rabbit1 --force --yes", exits=1)
-    assert "rabbit@rabbit1" in second.ctl("cluster_status")["disk_nodes"]
+    assert 'will be lost from queue "later"' in site.rmqha("cluster forget rabbit1 --force --yes").err
 
 
 def test_forget_does_not_wait_for_the_mirrors_of_the_removed_node(site):
