@@ -44,12 +44,12 @@ void run_step(Step const& step, procedure::World const& world, base::Stop const&
     auto const census = parse_census(runner::run_well(world.runner, removal.peer, job, stop));
     auto const queues = unannounced_queues(step, census);
     if (!census.has_queues || !queues.empty()) {
-        throw base::Error(
-            base::ExitCode::no,
-            fmt::format("{}: stopped, but not removed, because {}", removal.node,
-                        queues.empty() ? "its queues cannot be listed"
-                                       : fmt::format("a client has just declared or bound {}", labels_of(queues))),
-            "Run the same command again, or bring the node back: rmqha failover recover " + removal.node);
+        throw base::Error(base::ExitCode::no,
+                          fmt::format("{}: stopped, but not removed, because {}", removal.node,
+                                      queues.empty()
+                                          ? "its queues cannot be listed"
+                                          : fmt::format("a client has just declared or bound {}", labels_of(queues))),
+                          "Run the same command again, or bring the node back: rmqha failover recover " + removal.node);
     }
     procedure::run_commands({rest, step.commands.end()}, world, stop);
 }
