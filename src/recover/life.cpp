@@ -1,6 +1,7 @@
 #include "recover/life.hpp"
 
 #include "logs/scanner.hpp"
+#include "release/features.hpp"
 
 #include <algorithm>
 #include <array>
@@ -75,6 +76,12 @@ Life::Join join_in(std::string_view log)
 }
 
 } // namespace
+
+bool Life::is_half_upgraded() const
+{
+    return !version.empty() && !served_version.empty() &&
+           release::series_text(version) != release::series_text(served_version);
+}
 
 Life life_of(std::string_view log)
 {

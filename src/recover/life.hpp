@@ -31,6 +31,9 @@ struct Life {
     bool was_denied = false;                         ///< access to a file, since it booted
     bool has_schema_conflict = false;                ///< Mnesia could not merge its schema with a peer's
     bool awaits_projections = false;                 ///< of Khepri, for longer than any boot takes
+
+    /// It was last started with a release series with which it has never served.
+    bool is_half_upgraded() const;
 };
 
 /// `log` may begin anywhere. Pure.

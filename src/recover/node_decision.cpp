@@ -4,7 +4,6 @@
 #include "recover/host_faults.hpp"
 #include "recover/pod_decision.hpp"
 #include "recover/replacement.hpp"
-#include "release/features.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -55,8 +54,7 @@ std::string remedy_of(Facts const& facts, Node const& node)
         break;
     }
     auto const& life = node.life;
-    if (!life.version.empty() && !life.served_version.empty() &&
-        release::series_text(life.version) != release::series_text(life.served_version)) {
+    if (life.is_half_upgraded()) {
         return fmt::format("It has never served with RabbitMQ {}. Correct that error, or install RabbitMQ {} again, "
                            "and try again.\nIts log: {}",
                            life.version, life.served_version, node.places.log);

@@ -146,11 +146,26 @@ std::optional<Stuck> stuck_at_emptied(Facts const& facts, Facts const& survivors
     return std::nullopt;
 }
 
+/// An upgrade that the running cluster has refused can succeed while the peers boot, too. The cluster then has the
+/// feature flags of the new release, and no node of the old one can join. So such a node starts after the others, if
+/// Mnesia lets them boot without it.
+bool starts_later(Facts const& survivors, Node const& node)
+{
+    return node.life.is_half_upgraded() && node.process == ProcessState::stopped && survivors.serving().empty() &&
+           survivors.nodes.size() > 1 && std::ranges::all_of(survivors.nodes, [&](Node const& other) {
+               return &other == &node ||
+                      (!other.life.is_half_upgraded() && other.outlived_by && !contains(*other.outlived_by, node.name));
+           });
+}
+
 /// The first step for any survivor, else what keeps one, else what to wait for.
 Decision step_for_survivors(Facts const& survivors, Tried const& tried)
 {
     Decision found = Done{};
     for (auto const& node : survivors.nodes) {
+        if (starts_later(survivors, node)) {
+            continue;
+        }
         auto decision = step_for_node(survivors, node.name, tried);
         if (auto const* const step = std::get_if<Step>(&decision)) {
             return with_losses(*step, survivors);

@@ -273,3 +273,21 @@ TEST_CASE("a copy is made only if it fits, and files may vanish meanwhile", "[re
         CHECK_THROWS_WITH(copy(), Contains("I/O error"));
     }
 }
+
+TEST_CASE("a survivor whose upgrade has failed starts after the others, unless they need it", "[recover]")
+{
+    auto facts = well_cluster();
+    for (auto const* const name : {k_a, k_b, k_c}) {
+        kill(facts, name);
+    }
+    facts.census.reset();
+    facts.node(k_c).unreached = "no route to host";
+    facts.node(k_a).outlived_by = {k_a, k_b, k_c};
+    facts.node(k_a).life.version = "4.2.5";
+    facts.node(k_a).life.served_version = "3.13.7";
+    facts.node(k_b).may_have_mirrors = true;
+    facts.node(k_b).outlived_by = {k_b, k_c};
+    CHECK(rescue_does<recover::Step>(facts, {.lost = {k_c}}).node == k_b);
+    facts.node(k_b).outlived_by = {k_a, k_b};
+    CHECK(rescue_does<recover::Step>(facts, {.lost = {k_c}}).node == k_a);
+}
