@@ -23,7 +23,7 @@ bool is_on_host(Node const& node)
 }
 
 /// What only a person can do about it.
-std::string remedy_of(Facts const& facts, Node const& node)
+std::string remedy_of(Facts const& facts, Node const& node, Tried const& tried)
 {
     switch (node.life.trouble ? node.life.trouble->kind : Kind::boot_failed) {
     case Kind::disk_full:
@@ -60,7 +60,7 @@ std::string remedy_of(Facts const& facts, Node const& node)
                            life.version, life.served_version, node.places.log);
     }
     auto const remedy = fmt::format("Check its log: {}", node.places.log);
-    return facts.serving(node.name).empty()
+    return facts.serving(node.name).empty() || tried.emptied.contains(node.name)
                ? remedy
                : fmt::format("{}\nIf its data is beyond repair, bring it back empty: rmqha failover recover {} --replace",
                              remedy, node.name);
@@ -154,7 +154,7 @@ Decision after_failure(Facts const& facts, Node const& node, Tried const& tried)
         return step_to_replace(facts, node, tried, "its Mnesia schema is not the cluster's (merge_schema_failed)");
     }
     if (!node.life.trouble) {
-        return Stuck{node.name, "exited during startup", remedy_of(facts, node)};
+        return Stuck{node.name, "exited during startup", remedy_of(facts, node, tried)};
     }
     auto const kind = node.life.trouble->kind;
     // With Khepri one that was removed waits for a leader who does not know it.
@@ -164,7 +164,7 @@ Decision after_failure(Facts const& facts, Node const& node, Tried const& tried)
     if (kind == Kind::database_corrupt || kind == Kind::cluster_disagrees || removed) {
         return step_to_replace(facts, node, tried, trouble_text(*node.life.trouble));
     }
-    return Stuck{node.name, trouble_text(*node.life.trouble), remedy_of(facts, node)};
+    return Stuck{node.name, trouble_text(*node.life.trouble), remedy_of(facts, node, tried)};
 }
 
 /// How often the boot of a sound pod can fail. An empty one fails if its old cluster's leader reaches it in the middle
@@ -233,7 +233,8 @@ Decision step_for_starting(Facts const& facts, Node const& node, Tried const& tr
             fmt::format("Copy the others' cookie to {}, restart the node, and try again.", node.places.cookie)};
     }
     if (!tried.started.contains(node.name) && node.life.trouble && node.life.trouble->kind == Kind::files_short) {
-        return Stuck{node.name, "its boot has not ended: " + trouble_text(*node.life.trouble), remedy_of(facts, node)};
+        return Stuck{node.name, "its boot has not ended: " + trouble_text(*node.life.trouble),
+                     remedy_of(facts, node, tried)};
     }
     return wait_for_silent(node, tried).value_or(Wait{node.name, node.name + " is starting"});
 }

@@ -713,6 +713,9 @@ TEST_CASE("a boot that fails for another reason has a way out", "[recover]")
     CHECK_THAT(decided<Stuck>(facts, k_node, tried).remedy, Catch::EndsWith("recover rabbit@b --replace"));
     CHECK(foreseen(facts, {.node = k_b, .rebalance = false, .replace = true}) ==
           Codes{"replace rabbit@b", "join rabbit@b", "grow rabbit@b"});
+    auto replaced = tried;
+    replaced.emptied.insert(k_b);
+    CHECK_THAT(decided<Stuck>(facts, k_node, replaced).remedy, !Catch::Contains("--replace"));
     auto& life = facts.node(k_b).life;
     life.version = "4.2.5";
     life.served_version = "3.13.7";
