@@ -149,10 +149,11 @@ std::optional<Stuck> stuck_at_emptied(Facts const& facts, Facts const& survivors
 /// An upgrade that the running cluster has refused can succeed while the peers boot, too. The cluster then has the
 /// feature flags of the new release, and no node of the old one can join. So such a node starts after the others, if
 /// Mnesia lets them boot without it.
-bool starts_later(Facts const& survivors, Node const& node)
+bool starts_later(Facts const& survivors, Node const& node, Tried const& tried)
 {
-    return node.life.is_half_upgraded() && node.process == ProcessState::stopped && survivors.serving().empty() &&
-           survivors.nodes.size() > 1 && std::ranges::all_of(survivors.nodes, [&](Node const& other) {
+    return node.life.is_half_upgraded() && node.process == ProcessState::stopped &&
+           !tried.started.contains(node.name) && survivors.serving().empty() && survivors.nodes.size() > 1 &&
+           std::ranges::all_of(survivors.nodes, [&](Node const& other) {
                return &other == &node ||
                       (!other.life.is_half_upgraded() && other.outlived_by && !contains(*other.outlived_by, node.name));
            });
@@ -163,7 +164,7 @@ Decision step_for_survivors(Facts const& survivors, Tried const& tried)
 {
     Decision found = Done{};
     for (auto const& node : survivors.nodes) {
-        if (starts_later(survivors, node)) {
+        if (starts_later(survivors, node, tried)) {
             continue;
         }
         auto decision = step_for_node(survivors, node.name, tried);
@@ -177,17 +178,25 @@ Decision step_for_survivors(Facts const& survivors, Tried const& tried)
     return found;
 }
 
-/// With Mnesia, a node does not boot before those that ran when it stopped.
-std::optional<Step> mnesia_boot_step(Facts const& facts, Facts const& survivors, RescueOptions const& options)
+/// With Mnesia, a node does not boot before those that ran when it stopped. Forcing it holds for one boot, and with
+/// pause_minority it stops again whenever another survivor does.
+std::optional<Step> mnesia_boot_step(Facts const& facts, Facts const& survivors, RescueOptions const& options,
+                                     Tried const& tried)
 {
+    constexpr int k_most_forced_boots = 3;
     auto const* const latest = last_to_stop(survivors);
     if (latest == nullptr || !survivors.serving().empty() || wait_for_silent(survivors, {}, {})) {
         return std::nullopt;
     }
     bool const outlived = std::ranges::any_of(outliving(survivors, *latest),
                                               [&](std::string const& name) { return contains(options.lost, name); });
-    bool const all_wait = std::ranges::all_of(
-        survivors.nodes, [](Node const& node) { return node.process == ProcessState::running && node.life.awaits; });
+    bool const all_wait = std::ranges::all_of(survivors.nodes, [&](Node const& node) {
+        return (node.process == ProcessState::running && node.life.awaits && !tried.outdated(node)) ||
+               starts_later(survivors, node, tried);
+    });
+    if (was_forced(tried) && (!all_wait || tried.times("force-boot", latest->name) >= k_most_forced_boots)) {
+        return std::nullopt;
+    }
     bool const runs = latest->process == ProcessState::running;
     // Mirrors are promoted while it waits for its peers. That it gets so far also shows that its data can be read,
     // before that of a lost node is moved aside.
@@ -239,11 +248,11 @@ std::optional<Stuck> stuck_at_functions(Facts const& survivors, std::vector<Step
 /// While a survivor does not serve.
 Decision boot_step(Facts const& facts, Facts const& survivors, RescueOptions const& options, Tried const& tried)
 {
+    if (auto step = mnesia_boot_step(facts, survivors, options, tried)) {
+        return *std::move(step);
+    }
     if (was_forced(tried)) {
         return step_for_survivors(survivors, tried);
-    }
-    if (auto step = mnesia_boot_step(facts, survivors, options)) {
-        return *std::move(step);
     }
     auto const serving = survivors.serving();
     auto const has_stopped_mirrors = [](Node const& node) {

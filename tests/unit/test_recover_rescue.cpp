@@ -290,4 +290,21 @@ TEST_CASE("a survivor whose upgrade has failed starts after the others, unless t
     CHECK(rescue_does<recover::Step>(facts, {.lost = {k_c}}).node == k_b);
     facts.node(k_b).outlived_by = {k_a, k_b};
     CHECK(rescue_does<recover::Step>(facts, {.lost = {k_c}}).node == k_a);
+
+    SECTION("the other is forced again if it waits, as after a pause in the minority")
+    {
+        auto& other = facts.node(k_b);
+        other.outlived_by = {k_b};
+        other.process = runner::ProcessState::running;
+        other.life.state = recover::Life::State::boots;
+        other.life.awaits = true;
+        other.life.booted = logs::Time{} + std::chrono::hours(1);
+        recover::Tried tried;
+        tried.add("force-boot", k_b, std::nullopt);
+        CHECK(rescue_does<recover::Step>(facts, {.lost = {k_c}}, tried).code == "force-boot");
+        tried.add("force-boot", k_b, other.life.booted); // its log is that of the boot before
+        rescue_does<recover::Wait>(facts, {.lost = {k_c}}, tried);
+        tried.add("start", k_a, std::nullopt);
+        CHECK(rescue_does<recover::Stuck>(facts, {.lost = {k_c}}, tried).node == k_a);
+    }
 }
