@@ -642,6 +642,7 @@ A step that fails in the same way twice, at least 10 seconds apart, is not tried
 
 	A survivor that was stopped may not boot without the lost nodes, and cannot list its queues until it does. Then there
 	is an earlier question, for the step *force-boot*: it gives up later changes to queues, bindings, users and policies.
+	With _pause_minority_, that step is repeated if the node pauses because another survivor stops.
 	On RabbitMQ 3, a node that boots erases its mirrors of other nodes' queues. So the mirrors of stopped survivors are
 	promoted first, by *force-boot* or by the step *promote-mirrors*.
 

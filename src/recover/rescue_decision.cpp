@@ -206,8 +206,12 @@ std::optional<Step> mnesia_boot_step(Facts const& facts, Facts const& survivors,
     bool const can_force = latest->may_have_mirrors || moves_data
                                ? runs && latest->life.awaits
                                : runs || latest->places.platform != runner::Platform::kubernetes;
-    return (outlived || all_wait) && can_force ? std::optional(force_mnesia_boot(facts, options, *latest))
-                                               : std::nullopt;
+    if ((!outlived && !all_wait) || !can_force) {
+        return std::nullopt;
+    }
+    auto step_options = options;
+    step_options.backup = options.backup && !was_forced(tried); // a second copy would overwrite the first
+    return force_mnesia_boot(facts, step_options, *latest);
 }
 
 std::optional<Stuck> stuck_at_release(Facts const& survivors, RescuePlan const& plan)

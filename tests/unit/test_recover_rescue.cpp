@@ -301,7 +301,9 @@ TEST_CASE("a survivor whose upgrade has failed starts after the others, unless t
         other.life.booted = logs::Time{} + std::chrono::hours(1);
         recover::Tried tried;
         tried.add("force-boot", k_b, std::nullopt);
-        CHECK(rescue_does<recover::Step>(facts, {.lost = {k_c}}, tried).code == "force-boot");
+        auto const again = rescue_does<recover::Step>(facts, {.lost = {k_c}}, tried);
+        CHECK(again.code == "force-boot");
+        CHECK_THAT(programs_of(again), !Contains(" cp"));
         tried.add("force-boot", k_b, other.life.booted); // its log is that of the boot before
         rescue_does<recover::Wait>(facts, {.lost = {k_c}}, tried);
         tried.add("start", k_a, std::nullopt);
