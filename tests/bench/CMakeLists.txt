@@ -15,4 +15,7 @@ endforeach()
 add_executable(failover_time failover_time.cpp)
 target_link_libraries(failover_time PRIVATE rmqha_test_support)
 
-add_custom_target(benchmarks DEPENDS rmqha nullsink publish_c consume_c failover_time)
+add_executable(inventory_time inventory_time.cpp)
+target_link_libraries(inventory_time PRIVATE rmqha_test_support)
+
+add_custom_target(benchmarks DEPENDS rmqha nullsink publish_c consume_c failover_time inventory_time)
