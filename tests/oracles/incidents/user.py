@@ -25,7 +25,7 @@ class User:
             arguments = todo.pop(0) if todo else "--cluster"
             result = self._run(arguments)
             if result.code == 1:
-                todo = self._follow(result.out.split("\n\n")[-1]) or [arguments, *todo]
+                todo = self._follow(result.out.split("\n\n")[-1], arguments) or [arguments, *todo]
             elif "Given up:" in result.out:
                 self._replace_hosts()
             elif arguments == "--cluster":
@@ -54,7 +54,7 @@ class User:
                          + f" (planned: {' '.join(planned)})" * (planned != taken))
         return result
 
-    def _follow(self, remedy):
+    def _follow(self, remedy, arguments):
         """Returns the arguments of the recoveries that the remedy names."""
         for words in self.scene.repairs:
             if re.search(words, remedy):
@@ -68,6 +68,8 @@ class User:
                 if host.init:
                     stop(host)
         commands = [] if lines else re.findall(r"rmqha failover recover (.*)", remedy)
+        if "add it to --lost" in remedy:
+            commands = [f"{arguments} {remedy.split(':')[0]}"]
         assert lines or commands, f"there is nothing to follow in: {remedy}"
         return commands
 
