@@ -86,7 +86,8 @@ Queue = fun(Q) ->
     [Fields#{vhost => VHost, name => Name} || Fields <- Shape] end,
 Serves = rabbit:is_running(),
 Get = fun(Field, Qs) -> lists:map(fun amqqueue:Field/1, Qs) end,
-Found = if not Serves -> []; Detailed -> rabbit_amqqueue:list() ++ rabbit_amqqueue:list_durable(); true -> rabbit_amqqueue:list() end,
+Found = if Serves -> rabbit_amqqueue:list(); true -> [] end ++
+    if Serves, Detailed -> try rabbit_amqqueue:list_durable() catch error:undef -> ets:tab2list(rabbit_durable_queue) end; true -> [] end,
 {_, Queues} = lists:unzip(lists:ukeysort(1, lists:zip(Get(get_name, Found), Found))),
 {Classic, Replicated} = lists:partition(fun amqqueue:is_classic/1, Queues),
 Length = fun(Q) -> Or(#{}, fun() ->
