@@ -222,4 +222,10 @@ Census take_census(runner::Runner& runner, std::vector<std::string> const& nodes
     return parse_census(runner::run_well(runner, nodes.front(), job, stop));
 }
 
+Census take_inventory(runner::Runner& runner, std::string const& node, base::TimePoint deadline, base::Stop const& stop)
+{
+    runner::Job const job{.argv = census_command({}, CensusDepth::inventory), .input = {}, .deadline = deadline};
+    return parse_census(runner::run_well(runner, node, job, stop));
+}
+
 } // namespace rmqha::recover

@@ -144,6 +144,9 @@ Census parse_census(std::string_view output);
 /// Runs it for the first of `nodes`. Throws Error, and Interrupted.
 Census take_census(runner::Runner& runner, std::vector<std::string> const& nodes, CensusDepth depth,
                    base::TimePoint deadline, base::Stop const& stop);
+/// The same with CensusDepth::inventory, of the nodes that `node` sees running.
+Census take_inventory(runner::Runner& runner, std::string const& node, base::TimePoint deadline,
+                      base::Stop const& stop);
 
 /// The command that prints the names of the classic and quorum queues in a node's data directory. Pure.
 std::vector<std::string> stored_queues_command(std::string const& directory);

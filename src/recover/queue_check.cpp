@@ -3,7 +3,6 @@
 #include "base/poll.hpp"
 #include "recover/declarations.hpp"
 #include "recover/rescue_steps.hpp"
-#include "runner/tool.hpp"
 
 namespace rmqha::recover {
 
@@ -31,10 +30,7 @@ void QueueCheck::ask(std::vector<std::string> const& nodes)
     m_facts = {};
     for (auto const& node : nodes) {
         try {
-            runner::Job const job{.argv = census_command({}, CensusDepth::inventory),
-                                  .input = {},
-                                  .deadline = m_world.clock.now() + 1min};
-            if (auto census = parse_census(runner::run_well(m_world.runner, node, job, m_world.stop));
+            if (auto census = take_inventory(m_world.runner, node, m_world.clock.now() + 1min, m_world.stop);
                 census.has_queues) {
                 m_facts.census = std::move(census);
                 m_speaker = node;

@@ -3,7 +3,6 @@
 #include "base/error.hpp"
 #include "recover/lookout.hpp"
 #include "recover/losses.hpp"
-#include "runner/tool.hpp"
 
 #include <fmt/format.h>
 
@@ -39,9 +38,7 @@ void run_step(Step const& step, procedure::World const& world, base::Stop const&
         return command.node == removal.node && procedure::stops_node(command);
     }));
     procedure::run_commands({step.commands.begin(), rest}, world, stop);
-    runner::Job const job{
-        .argv = census_command({}, CensusDepth::inventory), .input = {}, .deadline = world.clock.now() + k_look_time};
-    auto const census = parse_census(runner::run_well(world.runner, removal.peer, job, stop));
+    auto const census = take_inventory(world.runner, removal.peer, world.clock.now() + k_look_time, stop);
     auto const queues = unannounced_queues(step, census);
     if (!census.has_queues || !queues.empty()) {
         throw base::Error(base::ExitCode::no,
