@@ -880,7 +880,8 @@ through a running node, empty, with its arguments and bindings, and with the aut
 Restart consumers that have given up meanwhile. A classic queue usually stays on that node. The queues
 of a separate cluster are declared again only if it was running, and their vhost exists. *recover* removes no node
 while the queues cannot be listed. A running node's queues are listed again once it has stopped. If a client has
-declared or bound another one meanwhile, *recover* and *forget* ask again. If you answer no, the node stays a stopped member.
+declared another one meanwhile, *recover* and *forget* ask again; if you answer no, the node stays a stopped member.
+A binding that was added meanwhile is declared again like the others.
 
 At the end, the queues are compared with the inventory (in JSON: _comparison_):
 

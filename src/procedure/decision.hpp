@@ -2,6 +2,7 @@
 
 #include "runner/runner.hpp"
 
+#include <optional>
 #include <set>
 #include <string>
 #include <variant>
@@ -33,7 +34,8 @@ struct LostQueue {
     std::string node; ///< that has the messages
     Loss loss = Loss::queue;
     std::string text{}; ///< its label, and what is known of it
-    std::size_t bindings = 0;
+    /// Those that are declared again with it: the exchange, and the key and arguments. Nothing: it loses all.
+    std::optional<std::set<std::pair<std::string, std::string>>> bindings{};
 };
 
 /// One thing to do, by commands that follow each other.
@@ -48,7 +50,7 @@ struct Step {
     std::vector<LostQueue> lost_queues = {}; ///< all that `loss` sums up
     std::string condition = {};              ///< of a dry run: what it depends on, which is not known yet
     bool starts_empty = false;               ///< it starts its node without data
-    bool removes_running_node = false;       ///< it stops a member, and removes it: see recover::run_step()
+    bool lists_queues_again = false;         ///< between a stop and a removal: see recover::run_step()
     /// Vhost and name of queues that have no process, and so lose nothing when their node stops.
     std::set<std::pair<std::string, std::string>> dead_queues = {};
 };

@@ -162,6 +162,17 @@ std::map<QueueKey, ReplicaGroup const*> Census::queues() const
     return found;
 }
 
+std::set<QueueKey> Census::without_synced_mirror() const
+{
+    std::set<QueueKey> found;
+    for (auto const& queue : unsynced) {
+        if (!queue.has_synced_mirror) {
+            found.emplace(queue.vhost, queue.name);
+        }
+    }
+    return found;
+}
+
 std::string labels_of(std::vector<ReplicaGroup const*> const& groups)
 {
     std::vector<std::string> labels;

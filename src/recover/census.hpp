@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <tuple>
@@ -110,6 +111,8 @@ struct Census {
     /// The first of that kind; null: there is none.
     ReplicaGroup const* find(ReplicaGroup::Kind kind) const;
     std::map<QueueKey, ReplicaGroup const*> queues() const;
+    /// The mirrored queues none of whose mirrors can take over.
+    std::set<QueueKey> without_synced_mirror() const;
 
     template <typename Test>
     std::vector<ReplicaGroup const*> where(Test test) const

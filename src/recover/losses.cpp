@@ -115,8 +115,7 @@ procedure::LostQueue lost_queue(ReplicaGroup const& queue, std::string const& no
             .name = queue.name,
             .node = node,
             .loss = loss,
-            .text = fmt::format("{}: {}", label_of(queue), what),
-            .bindings = details.bindings.size()};
+            .text = fmt::format("{}: {}", label_of(queue), what)};
 }
 
 std::string loss_of_missing_data(std::string const& node)
@@ -136,12 +135,7 @@ std::optional<Removal> removal_in(Step const& step)
 
 Groups queues_only_on(Census const& census, std::string const& node)
 {
-    std::set<QueueKey> unsynced;
-    for (auto const& queue : census.unsynced) {
-        if (!queue.has_synced_mirror) {
-            unsynced.emplace(queue.vhost, queue.name);
-        }
-    }
+    auto const unsynced = census.without_synced_mirror();
     return census.where([&](ReplicaGroup const& queue) {
         bool const fails_over = queue.has_leader() && queue.details.mirrors > 0 && !unsynced.contains(queue.key());
         return queue.is_queue() && queue.members.size() == 1 && queue.on(node) != nullptr && !fails_over;
@@ -153,7 +147,13 @@ void add_removed_queues(Step& step, Removal const& removal, Census const& census
     auto const queues = queues_only_on(census, removal.node);
     std::vector<ReplicaGroup> durable;
     for (auto const* const queue : queues) {
-        step.lost_queues.push_back(lost_queue(*queue, removal.node, Loss::queue));
+        auto& lost = step.lost_queues.emplace_back(lost_queue(*queue, removal.node, Loss::queue));
+        if (census.has_bindings) {
+            auto& bindings = lost.bindings.emplace();
+            for (auto const& binding : queue->details.bindings) {
+                bindings.emplace(binding.exchange, binding.key_and_arguments);
+            }
+        }
         if (!queue->details.definition.empty()) {
             durable.push_back(*queue);
         }
@@ -214,7 +214,7 @@ Decision with_losses(Step step, Facts const& facts)
         return *stuck;
     }
     add_removed_queues(step, *removal, *facts.census);
-    step.removes_running_node =
+    step.lists_queues_again =
         facts.is_seen_running(removal->node) && procedure::nodes_stopped_by(step).contains(removal->node);
     return step;
 }

@@ -49,7 +49,7 @@ void QueueCheck::complete(Step& step)
         return;
     }
     ask({removal->peer});
-    step.removes_running_node = m_facts.census && procedure::nodes_stopped_by(step).contains(removal->node);
+    step.lists_queues_again = m_facts.census && procedure::nodes_stopped_by(step).contains(removal->node);
     if (!m_facts.census) {
         step.loss += (step.loss.empty() ? "" : "; ") +
                      ("any queues that only " + removal->node + " has, which cannot be listed");

@@ -9,27 +9,40 @@
 #include <algorithm>
 
 namespace rmqha::recover {
+namespace {
+
+bool names_all_bindings(procedure::LostQueue const& lost, ReplicaGroup const& queue, Census const& census)
+{
+    return !lost.bindings ||
+           (census.has_bindings && std::ranges::all_of(queue.details.bindings, [&](Binding const& binding) {
+                return lost.bindings->contains({binding.exchange, binding.key_and_arguments});
+            }));
+}
+
+} // namespace
 
 std::vector<ReplicaGroup const*> unannounced_queues(Step const& step, Census const& census)
 {
-    std::map<QueueKey, std::size_t> bindings;
-    for (auto const& named : step.lost_queues) {
-        if (named.loss == Loss::queue) {
-            bindings[{named.vhost, named.name}] = named.bindings;
+    std::map<QueueKey, procedure::LostQueue const*> named;
+    for (auto const& lost : step.lost_queues) {
+        if (lost.loss == Loss::queue) {
+            named[{lost.vhost, lost.name}] = &lost;
         }
     }
+    auto const unsynced = census.without_synced_mirror();
     auto queues = queues_only_on(census, removal_in(step).value().node);
     std::erase_if(queues, [&](ReplicaGroup const* queue) {
-        auto const named = bindings.find(queue->key());
-        bool const is_announced = named != bindings.end() && named->second >= queue->details.bindings.size();
-        return is_announced || queue->details.definition.empty() || queue->details.mirrors > 0; // a mirror takes over
+        auto const lost = named.find(queue->key());
+        bool const fails_over = queue->details.mirrors > 0 && !unsynced.contains(queue->key());
+        return fails_over || queue->details.definition.empty() ||
+               (lost != named.end() && names_all_bindings(*lost->second, *queue, census));
     });
     return queues;
 }
 
 void run_step(Step const& step, procedure::World const& world, base::Stop const& stop)
 {
-    if (!step.removes_running_node) {
+    if (!step.lists_queues_again) {
         procedure::run_commands(step.commands, world, stop);
         return;
     }
@@ -43,8 +56,8 @@ void run_step(Step const& step, procedure::World const& world, base::Stop const&
     if (!census.has_queues || !queues.empty()) {
         throw base::Error(base::ExitCode::no,
                           fmt::format("{}: stopped, but not removed, because {}", removal.node,
-                                      queues.empty()
-                                          ? "its queues cannot be listed"
+                                      queues.empty() || !census.has_bindings
+                                          ? "its queues or their bindings cannot be listed"
                                           : fmt::format("a client has just declared or bound {}", labels_of(queues))),
                           "Run the same command again, or bring the node back: rmqha failover recover " + removal.node);
     }

@@ -99,21 +99,27 @@ TEST_CASE("a running node is not removed with a queue or binding that came after
 {
     auto facts = stocked_cluster();
     auto const step = std::get<recover::Step>(next_step(facts, {.node = k_b, .replace = true}, {}));
-    CHECK(step.removes_running_node);
+    CHECK(step.lists_queues_again);
     auto& census = *facts.census;
     CHECK(unannounced_queues(step, census).empty());
     auto& queue = census.groups.back();
     SECTION("a binding")
     {
-        queue.details.bindings.push_back({"y", "Y", "K"});
+        queue.details.bindings = {{"y", "Y", "K"}};
+        CHECK(unannounced_queues(step, census).size() == 1);
+        queue.details.bindings.clear();
+        CHECK(unannounced_queues(step, census).empty());
+        census.has_bindings = false;
         CHECK(unannounced_queues(step, census).size() == 1);
     }
-    SECTION("a queue, unless it has a mirror")
+    SECTION("a queue, unless it has a synchronised mirror")
     {
         queue.name = "late";
         CHECK(unannounced_queues(step, census).size() == 1);
         queue.details.mirrors = 1;
         CHECK(unannounced_queues(step, census).empty());
+        census.unsynced.push_back({.vhost = "/", .name = "late"});
+        CHECK(unannounced_queues(step, census).size() == 1);
     }
     SECTION("or if they cannot be listed")
     {
