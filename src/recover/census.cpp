@@ -85,9 +85,11 @@ void add_details(Census& census, nlohmann::json const& answer)
             }
             groups[places[key]].members = {replica_in({{"node", row.at(4)}, {"state", row.at(5)}})};
         }
-        if (places.contains(key)) { // else it is of a plugin's type
+        if (places.contains(key)) {
             auto& queue = groups[places[key]];
             queue.details = details_in(row, answer.at("shapes").at(row.at(2).get<std::size_t>()), queue);
+        } else {
+            ++census.plugin_queues;
         }
     }
 }

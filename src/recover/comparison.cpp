@@ -64,6 +64,9 @@ public:
         if (!m_has_bindings && queues > 0) {
             comparison.gaps.emplace_back("the bindings could not be listed");
         }
+        if (m_census.plugin_queues > 0) {
+            comparison.gaps.push_back(base::counted(m_census.plugin_queues, "queue") + " of a plugin's type");
+        }
         return comparison;
     }
 

@@ -80,6 +80,8 @@ TEST_CASE("a comparison reports each way in which a queue is worse off, and what
         CHECK_THAT(result(), Contains("unhealthy; gone"));
         was.details.is_temporary = true;
         CHECK(result() == "healthy");
+        after.census->plugin_queues = 2;
+        CHECK(result() == "healthy; ? 2 queues of a plugin's type");
         after.census.reset();
         CHECK(result() == "healthy; ? the queues cannot be listed");
     }
