@@ -69,16 +69,13 @@ public:
     std::optional<Stuck> take(Step const& step) override
     {
         m_file.record(m_facts, step);
-        if (std::ranges::none_of(step.commands, is_backup)) {
-            m_lookout.run(step);
-            return std::nullopt;
-        }
         auto part = step;
-        for (auto const& command : step.commands) {
-            if (!is_backup(command)) {
-                part.commands = {command};
+        for (auto from = step.commands.begin(); from != step.commands.end();) {
+            auto const backup = std::find_if(from, step.commands.end(), is_backup);
+            if (backup != from) {
+                part.commands.assign(std::exchange(from, backup), backup);
                 m_lookout.run(part);
-            } else if (auto stuck = take_backup(command, m_world)) {
+            } else if (auto stuck = take_backup(*from++, m_world)) {
                 return stuck;
             }
         }
