@@ -146,9 +146,8 @@ std::optional<Stuck> stuck_at_emptied(Facts const& facts, Facts const& survivors
     return std::nullopt;
 }
 
-/// An upgrade that the running cluster has refused can succeed while the peers boot, too. The cluster then has the
-/// feature flags of the new release, and no node of the old one can join. So such a node starts after the others, if
-/// Mnesia lets them boot without it.
+/// An upgrade that the running cluster has refused can succeed while the peers boot, too. Afterwards, no node of the
+/// old release can join. So such a node starts after the others, if Mnesia lets them boot without it.
 bool starts_later(Facts const& survivors, Node const& node, Tried const& tried)
 {
     return node.life.is_half_upgraded() && node.process == ProcessState::stopped &&
