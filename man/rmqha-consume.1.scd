@@ -59,6 +59,9 @@ Without *--count* and *--idle-timeout*, it runs until interrupted.
 	_body~timeout_; repeat for more. The conditions are those of *rmqha-queue*(1). *--count* and *--idle-timeout* count only
 	the messages that are shown.
 
+*--literal*
+	@help.
+
 *--binding-key* _KEY_
 	@help.
 

@@ -304,6 +304,9 @@ Drops all ready messages of queues; asks first. Unacknowledged messages stay. St
 	Drop only the messages that meet this condition; see *CONDITIONS*. The others are read and given back as by
 	*inspect*. Without *--yes*, the queue is read twice: first to count the selected messages for the question.
 
+*--literal*
+	@help.
+
 *--save* _FILE_
 	@help. Each message is removed only when it is on disk, and messages that arrive later stay in the queue. After an
 	interruption, _FILE_.part has the only copy of the removed messages: run the same command again to finish it. The
@@ -515,6 +518,9 @@ _TO_
 	Only messages that meet this condition; see *CONDITIONS*. Other messages are requeued at the end; see
 	*SAFETY COPIES*. *--count* then counts the selected messages.
 
+*--literal*
+	@help.
+
 *-c*, *--count* _N_
 	@help.
 
@@ -583,6 +589,9 @@ full. Messages that die again during the run are left for the next one.
 *--where* _CONDITION_
 	As for *move*.
 
+*--literal*
+	@help.
+
 *--origin-header* _NAME_
 	@help.
 
@@ -618,6 +627,9 @@ refuses, unless you add *--accept delayed-retry*. This also applies to *copy*, a
 
 *--where* _CONDITION_
 	Only messages that meet this condition; see *CONDITIONS*.
+
+*--literal*
+	@help.
 
 *--file* _FILE_
 	@help.
@@ -658,6 +670,9 @@ login. Where it reaches no stream listener, it counts them as unreadable.
 
 *--where* _CONDITION_
 	Only messages that meet this condition; see *CONDITIONS*. The others are read too.
+
+*--literal*
+	@help.
 
 *-c*, *--count* _N_
 	@help.
@@ -885,6 +900,15 @@ directory, or add *--accept unsaved-messages* to read without a copy.
 A condition of *--where* is a field, an operator and a value; quote it for the shell. A message must meet all
 conditions. *=* and *!=* compare exactly, *~* and *!~* search for a regular expression, and *<*, *<=*, *>* and *>=*
 compare numbers. A message that lacks the field meets only *!=* and *!~*.
+
+A value is taken literally. rmqha warns of one that looks like syntax, such as _"invoice"_, _a and b_, _a,b_, _inv\*_ or
+_~inv_, and shows the spelling that you probably meant. If no message has that exact value, *purge*, *move* and *retry*
+refuse to remove messages that the other spelling would keep; they read the queue once more to find out. *--literal*
+turns off both the warning and this check.
+
+*--dry-run* says how many messages match. It reads the queue as *inspect* does, so its messages are marked as
+redelivered. It says why it cannot count if the queue has consumers or more than 100,000 messages, or if reading would
+count towards a delivery limit or start a retry delay.
 
 _origin_, _reason_, _deaths_, _original-routing-key_
 	From the newest entry of the header x-death: the queue where the message died, why (rejected, expired, maxlen or

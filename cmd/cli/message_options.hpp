@@ -5,14 +5,22 @@
 #include <string>
 #include <vector>
 
+namespace rmqha::transfer {
+struct Misreading;
+}
+
 namespace rmqha::cmd {
 
 /// The conditions of a transfer::Selection.
-inline Option add_where(Command command, std::vector<std::string>& conditions)
-{
-    return command.add_text("--where", conditions, "CONDITION",
-                            "only messages that meet this condition, such as reason=expired, 'age>1h', "
-                            "header.tenant=acme or body~timeout; repeat for more");
-}
+struct Where {
+    std::vector<std::string> conditions;
+    bool is_literal = false;
+
+    /// None with --literal. Throws Error(usage) for a wrong condition.
+    std::vector<transfer::Misreading> misreadings() const;
+};
+
+/// Also adds --literal, and a warning for each misreading.
+Option add_where(Command command, Where& where);
 
 } // namespace rmqha::cmd

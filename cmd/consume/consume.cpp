@@ -45,7 +45,7 @@ struct ConsumeOptions {
     std::optional<std::string> exchange;
     std::vector<std::string> exchanges;
     std::vector<std::string> binding_keys;
-    std::vector<std::string> where;
+    Where where;
     messaging::CommandOptions command;
     Accepted accepted;
 };
@@ -236,7 +236,7 @@ base::ExitCode watch_exchange(Context& context, ConsumeOptions const& options)
         context, {.format = shows_keys ? with_keys : options.format, .separator = separator(options)});
     sink.unread = {};
     session::Management api(context, std::chrono::minutes(1));
-    transfer::Selection selection(options.where);
+    transfer::Selection selection(options.where.conditions);
     topology::Model const model(topology::get_topology(api, context.settings().vhost));
     std::set<std::string> names(options.exchanges.begin(), options.exchanges.end());
     if (options.exchange) {
@@ -280,7 +280,7 @@ base::ExitCode consume(Context& context, ConsumeOptions const& options)
     if (!options.binding_keys.empty()) {
         throw base::Error(base::ExitCode::usage, "--binding-key needs --exchange", "See \"rmqha consume --help\".");
     }
-    if (!options.where.empty()) {
+    if (!options.where.conditions.empty()) {
         throw base::Error(base::ExitCode::usage, "--where needs --exchange: a consumer cannot skip messages of a queue",
                           "To look at some of them, use `rmqha queue inspect --where`; to take them out, `rmqha queue "
                           "move --where`.");

@@ -20,7 +20,7 @@ namespace {
 struct DumpOptions {
     transfer::ScanOptions scan{.command = "queue dump"};
     std::string file;
-    std::vector<std::string> where;
+    Where where;
     bool verify = false;
     bool resume = false;
     Accepted accepted;
@@ -31,7 +31,7 @@ dump::SaveOptions saving_of(DumpOptions const& options)
     return {.file = options.file,
             .command = "dump",
             .queues = {options.scan.queue},
-            .where = options.where,
+            .where = options.where.conditions,
             .verify = options.verify};
 }
 
@@ -68,7 +68,7 @@ void answer_dump(Context& context, DumpOptions const& options, transfer::Scan co
            output::document({{"vhost", facts.vhost},
                              {"queue", facts.queue.name},
                              {"file", options.file},
-                             {"where", options.where},
+                             {"where", options.where.conditions},
                              {"messages", saved.totals.messages},
                              {"earlier", saved.earlier},
                              {"not_selected", skipped},
@@ -88,7 +88,7 @@ void answer_dump(Context& context, DumpOptions const& options, transfer::Scan co
 base::ExitCode dump_queue(Context& context, DumpOptions const& options)
 {
     auto reading = options.scan;
-    reading.selection = transfer::Selection(options.where);
+    reading.selection = transfer::Selection(options.where.conditions);
     reading.accepted = options.accepted.keys();
     reading.preview = context.dry_run();
     check_dump_file(context, options);

@@ -20,7 +20,7 @@ namespace {
 struct InspectOptions {
     transfer::ScanOptions scan{.command = "queue inspect"};
     std::string file;
-    std::vector<std::string> where;
+    Where where;
     std::vector<std::string> by;
     std::size_t samples = 3;
     Accepted accepted;
@@ -55,7 +55,7 @@ transfer::Scan scan_of(Context& context, transfer::ScanOptions const& options)
 base::ExitCode inspect(Context& context, InspectOptions const& options)
 {
     auto reading = options.scan;
-    reading.selection = transfer::Selection(options.where);
+    reading.selection = transfer::Selection(options.where.conditions);
     reading.accepted = options.accepted.keys();
     reading.preview = context.dry_run();
     std::vector<transfer::MessageField> by;
@@ -68,8 +68,8 @@ base::ExitCode inspect(Context& context, InspectOptions const& options)
                                     .restart = [&] { summary = transfer::Summary(by, options.samples); }};
     if (!options.file.empty()) {
         auto const scan = dump::scan_file(context, options.file, reading, visitor);
-        answer_inspection(context,
-                          {.facts = scan.facts, .where = options.where, .scan = scan.report, .summary = summary});
+        answer_inspection(
+            context, {.facts = scan.facts, .where = options.where.conditions, .scan = scan.report, .summary = summary});
         return base::ExitCode::ok;
     }
     auto scan = scan_of(context, reading);
@@ -79,7 +79,8 @@ base::ExitCode inspect(Context& context, InspectOptions const& options)
     }
     scan.run(visitor);
     auto const& report = scan.report();
-    answer_inspection(context, {.facts = scan.facts(), .where = options.where, .scan = report, .summary = summary});
+    answer_inspection(context,
+                      {.facts = scan.facts(), .where = options.where.conditions, .scan = report, .summary = summary});
     if (report.missed > 0) {
         context.console.warn(scan.facts().is_stream()
                                  ? "the stream stopped delivering before its end"

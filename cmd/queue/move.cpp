@@ -7,6 +7,7 @@
 
 #include "session/identity.hpp"
 #include "session/other_session.hpp"
+#include "transfer/match_counter.hpp"
 
 #include <fmt/format.h>
 
@@ -22,7 +23,7 @@ struct MoveOptions {
     bool to_origin = false;
     bool replaces_keys = false;
     std::optional<base::milliseconds> idle_timeout;
-    std::vector<std::string> where;
+    Where where;
     Accepted accepted;
 };
 
@@ -53,7 +54,7 @@ void check_distinct(Context& here, session::Session& there, transfer::MoveOrder 
 base::ExitCode run(Context& context, MoveOptions const& options)
 {
     auto order = options.order;
-    order.selection = transfer::Selection(options.where);
+    order.selection = transfer::Selection(options.where.conditions);
     bool const elsewhere = !options.target.vhost.empty() || !options.target.context.empty();
     if (order.to.empty() && !options.to_origin && !order.retry) {
         if (!elsewhere) {
@@ -77,12 +78,25 @@ base::ExitCode run(Context& context, MoveOptions const& options)
     transfer::Move move(context, there, order);
     auto& console = context.console;
     auto const obstacles = move.obstacles();
+    transfer::MatchCounter counter(context,
+                                   {.command = fmt::format("queue {}", order.verb()),
+                                    .selection = order.selection,
+                                    .misreadings = order.copy ? Where{}.misreadings() : options.where.misreadings(),
+                                    .accepted = order.accepted,
+                                    .origin_header = order.origin_header});
     if (context.dry_run() || !obstacles.empty()) {
+        auto const matches =
+            context.dry_run() && !order.selection.empty() ? std::optional(counter.preview(order.from)) : std::nullopt;
         if (context.dry_run() || !context.wants_table() || obstacles.size() > 1) { // else the error says it all
-            console.answer(preview_text(move, {.format = context.format(), .layout = console.layout()}));
+            console.answer(preview_text(move, matches, {.format = context.format(), .layout = console.layout()}));
         }
         topology::refuse(obstacles);
+        counter.refuse_misreading();
         return base::ExitCode::ok;
+    }
+    if (counter.needs_count()) {
+        counter.count(order.from);
+        counter.refuse_misreading();
     }
     warn_of_differences(console, move.report());
     try {

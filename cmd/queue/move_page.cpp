@@ -192,23 +192,28 @@ std::string report_text(MoveReport const& report, output::Format format)
     return text + "\n";
 }
 
-std::string preview_text(transfer::Move const& move, PreviewStyle const& style)
+std::string preview_text(transfer::Move const& move, std::optional<transfer::MatchCount> const& matches,
+                         PreviewStyle const& style)
 {
     auto const& report = move.report();
     auto const obstacles = move.obstacles();
     if (style.format != output::Format::table) {
         auto json = head_of(report);
         json["messages"] = move.messages();
+        if (matches) {
+            json["matches"] = matches_json(*matches);
+        }
         json["outcome"] = !obstacles.empty() ? "refused" : fmt::format("would be {}", past_verb(report));
         json["differences"] = differences_json(report.differences, obstacles);
         json["changed"] = false;
         return output::to_text(json, style.format == output::Format::json);
     }
-    return fmt::format("{} {} {}{} {}\n{}", obstacles.empty() ? "would" : "will not",
+    return fmt::format("{} {} {}{} {}\n{}{}", obstacles.empty() ? "would" : "will not",
                        report.copy    ? "copy"
                        : report.retry ? "retry"
                                       : "move",
                        report.where.empty() ? "" : "up to ", messages(move.messages()), route_of(report),
+                       matches ? output::escaped(matches_text(*matches)) + "\n" : "",
                        differences_page(report.differences, obstacles, style.layout));
 }
 

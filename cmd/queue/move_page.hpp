@@ -2,6 +2,7 @@
 
 #include "base/error.hpp"
 #include "output/console.hpp"
+#include "transfer/match_counter.hpp"
 #include "transfer/move.hpp"
 
 #include <nlohmann/json_fwd.hpp>
@@ -30,7 +31,8 @@ struct PreviewStyle {
     output::Layout layout{};
 };
 /// What --dry-run says, and a move that does not start.
-std::string preview_text(transfer::Move const& move, PreviewStyle const& style);
+std::string preview_text(transfer::Move const& move, std::optional<transfer::MatchCount> const& matches,
+                         PreviewStyle const& style);
 /// For a move that starts: a line for each difference.
 void warn_of_differences(output::Console& console, transfer::MoveReport const& report);
 

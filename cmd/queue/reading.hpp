@@ -12,6 +12,7 @@
 namespace rmqha::transfer {
 class Scan;
 struct Dropped;
+struct MatchCount;
 } // namespace rmqha::transfer
 
 namespace rmqha::cmd {
@@ -25,6 +26,9 @@ void note_without_age(output::Console& console, std::uint64_t messages);
 
 /// The path of the safety copy that was kept, or null.
 nlohmann::ordered_json safety_copy_json(transfer::Dropped const& dropped);
+
+/// What a dry run has counted for --where.
+nlohmann::ordered_json matches_json(transfer::MatchCount const& count);
 
 /// Answers --dry-run with "would VERB 12 messages of QUEUE REST", and what that would cost. Throws as
 /// Scan::require_readable().

@@ -17,13 +17,14 @@
 #include "topology/collect.hpp"
 #include "topology/deletion.hpp"
 #include "transfer/browsing.hpp"
-#include "transfer/selection.hpp"
+#include "transfer/match_counter.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
 #include <filesystem>
+#include <map>
 #include <memory>
 #include <span>
 #include <utility>
@@ -42,7 +43,7 @@ struct RemoveOptions : queues::Removal {
     queues::Choice choice;
     Accepted accepted;
     std::optional<std::string> save;
-    std::vector<std::string> where;
+    Where where;
 
     dump::SavedRemoval saving(Context const& context) const
     {
@@ -50,7 +51,7 @@ struct RemoveOptions : queues::Removal {
                 .file = save.value_or(""),
                 .any_number = context.assumes_yes(),
                 .accepted = accepted.keys(),
-                .where = where};
+                .where = where.conditions};
     }
 };
 
@@ -60,7 +61,24 @@ struct Consequences {
     std::vector<topology::Difference> obstacles{}; ///< those that are unknown, and not accepted
     bool known = true;                             ///< false: the broker did not say in time
     std::vector<RemovalOutcome> spared{};          ///< by --if-empty or --if-unused
+    /// Of --where, by queue; empty: no queue was read.
+    std::map<std::string, transfer::MatchCount> matches{};
 };
+
+/// For a dry run, for the question, and for the check of a value that looks like syntax.
+std::map<std::string, transfer::MatchCount> count_matches(Context& context, transfer::MatchCounter& counter,
+                                                          std::vector<Doomed> const& chosen)
+{
+    std::map<std::string, transfer::MatchCount> matches;
+    for (auto const& one : chosen) {
+        auto const& name = one.queue.name;
+        matches[name] = one.is_down              ? transfer::MatchCount{.why_unknown = "the queue is down"}
+                        : !context.dry_run()     ? counter.count(name)
+                        : one.messages.is_zero() ? transfer::MatchCount{.matching = 0}
+                                                 : counter.preview(name);
+    }
+    return matches;
+}
 
 Consequences consequences_of(Context& context, std::vector<Doomed> const& chosen, RemoveOptions const& options)
 {
@@ -120,7 +138,7 @@ bool are_current(std::vector<Doomed> const& chosen)
     return std::ranges::all_of(chosen, [](Doomed const& one) { return one.messages.exact; });
 }
 
-std::string question(std::vector<Doomed> const& chosen, RemoveOptions const& options)
+std::string question(std::vector<Doomed> const& chosen, Consequences const& consequences, RemoveOptions const& options)
 {
     std::uint64_t messages = 0;
     std::uint64_t unacknowledged = 0;
@@ -136,9 +154,13 @@ std::string question(std::vector<Doomed> const& chosen, RemoveOptions const& opt
     auto what = fmt::format("{} {}", options.verb(),
                             chosen.size() == 1 ? health::queue_label(chosen.front().queue)
                                                : fmt::format("these {} queues", base::format_count(chosen.size())));
-    if (!options.where.empty()) {
-        return fmt::format("drop {} from {}", base::counted(messages, "selected message"),
-                           what.substr(what.find(' ') + 1));
+    if (!options.where.conditions.empty()) {
+        transfer::MatchCount all{.matching = messages};
+        for (auto const& [name, count] : consequences.matches) {
+            all.read += count.read;
+        }
+        return fmt::format("drop {} from {} ({})", base::counted(messages, "selected message"),
+                           what.substr(what.find(' ') + 1), matches_text(all));
     }
     if (unknown == chosen.size()) {
         return what + " with an unknown number of messages";
@@ -168,7 +190,7 @@ base::ExitCode tell(Context& context, std::vector<RemovalOutcome> outcomes, Cons
             if (one.problem.empty()) {
                 console.answer_line(
                     fmt::format("{}: {}{}", health::queue_label(one.doomed.queue), options.done(),
-                                options.where.empty()
+                                options.where.conditions.empty()
                                     ? ""
                                     : " " + base::counted(one.doomed.messages.lower_bound(), "selected message")));
             } else if (one.unknown) {
@@ -184,15 +206,18 @@ base::ExitCode tell(Context& context, std::vector<RemovalOutcome> outcomes, Cons
             }
             continue;
         }
-        nlohmann::ordered_json const json{
-            {"vhost", one.doomed.queue.vhost},
-            {"name", one.doomed.queue.name},
-            {"outcome", one.problem.empty() ? done
-                        : one.unknown       ? "unknown"
-                                            : "failed"},
-            {"reason", one.problem},
-            {"messages", output::or_null<nlohmann::ordered_json>(one.doomed.messages.number)},
-            {"changed", has_changed(one)}};
+        nlohmann::ordered_json json{{"vhost", one.doomed.queue.vhost},
+                                    {"name", one.doomed.queue.name},
+                                    {"outcome", one.problem.empty() ? done
+                                                : one.unknown       ? "unknown"
+                                                                    : "failed"},
+                                    {"reason", one.problem},
+                                    {"messages", output::or_null<nlohmann::ordered_json>(one.doomed.messages.number)},
+                                    {"changed", has_changed(one)}};
+        if (auto const count = consequences.matches.find(one.doomed.queue.name);
+            context.dry_run() && count != consequences.matches.end()) {
+            json["matches"] = matches_json(count->second);
+        }
         if (context.format() == output::Format::ndjson) {
             console.answer(output::to_text(json, false));
         } else {
@@ -224,9 +249,13 @@ base::ExitCode preview(Context& context, std::vector<Doomed> const& chosen, Cons
     auto const planned = outcomes;
     std::ranges::copy(consequences.spared, std::back_inserter(outcomes));
     if (context.wants_table()) {
-        console.answer(
-            fmt::format("would {}{}:\n{}{}", saving_text(options), options.verb(), plan_text(chosen, console.layout()),
-                        differences_page(consequences.differences, consequences.obstacles, console.layout())));
+        console.answer(fmt::format("would {}{}{}:\n{}", saving_text(options), options.verb(),
+                                   consequences.matches.empty() ? "" : " the matching messages of",
+                                   plan_text(chosen, console.layout())));
+        for (auto const& [name, count] : consequences.matches) {
+            console.answer_line(fmt::format(R"(queue "{}": {})", name, matches_text(count)));
+        }
+        console.answer(differences_page(consequences.differences, consequences.obstacles, console.layout()));
         for (auto const& one : outcomes) {
             if (!one.problem.empty()) {
                 console.warn(fmt::format("{}: {}", health::queue_label(one.doomed.queue), one.problem));
@@ -252,7 +281,7 @@ base::ExitCode remove_all(Context& context, std::vector<Doomed> const& chosen, C
     try {
         if (options.save) {
             dump::remove_saving(context, chosen, options.saving(context), outcomes);
-        } else if (!options.where.empty()) {
+        } else if (!options.where.conditions.empty()) {
             dump::purge_selected(context, chosen, options.saving(context), outcomes);
         }
         for (auto const& one : std::span(chosen).subspan(outcomes.size())) {
@@ -270,7 +299,7 @@ base::ExitCode remove_all(Context& context, std::vector<Doomed> const& chosen, C
     }
     auto const code = tell(context, outcomes, consequences, options);
     for (auto const& one : outcomes) {
-        if (one.problem.empty() && options.where.empty()) {
+        if (one.problem.empty() && options.where.conditions.empty()) {
             transfer::clear_mark_after_removal(context, counter, one.doomed.queue.name, options.purge);
         }
     }
@@ -280,7 +309,10 @@ base::ExitCode remove_all(Context& context, std::vector<Doomed> const& chosen, C
 base::ExitCode remove(Context& context, RemoveOptions const& options)
 {
     check_queue_choice(options.choice);
-    bool const is_selective = !transfer::Selection(options.where).empty();
+    transfer::MatchCounter matches(context, {.command = "queue purge",
+                                             .selection = transfer::Selection(options.where.conditions),
+                                             .misreadings = options.where.misreadings(),
+                                             .accepted = options.accepted.keys()});
     if (options.save) {
         dump::check_destination(*options.save);
     }
@@ -323,22 +355,30 @@ base::ExitCode remove(Context& context, RemoveOptions const& options)
     std::ranges::copy(unsaved, std::back_inserter(consequences.differences));
     std::ranges::copy(topology::unaccepted(unsaved, topology::Impact::unknown, options.accepted.keys()),
                       std::back_inserter(consequences.obstacles));
+    bool const is_shown = context.dry_run() || !context.assumes_yes();
+    if (!options.where.conditions.empty() && consequences.obstacles.empty() && (is_shown || matches.needs_count())) {
+        consequences.matches = count_matches(context, matches, chosen);
+    }
     if (context.dry_run()) {
-        if (is_selective) {
-            console.note("these are all ready messages; `rmqha queue inspect --where` counts those that would go");
-        } else if (!are_current(chosen)) {
+        if (!are_current(chosen)) {
             console.note("some counts may be up to 5s old");
         }
-        return preview(context, chosen, consequences, options);
+        auto const code = preview(context, chosen, consequences, options);
+        matches.refuse_misreading();
+        return code;
     }
-    if (is_selective && consequences.obstacles.empty() && !context.assumes_yes()) {
-        dump::count_selected(context, chosen, options.saving(context));
+    matches.refuse_misreading();
+    for (auto& one : chosen) {
+        if (auto const count = consequences.matches.find(one.queue.name);
+            count != consequences.matches.end() && count->second.matching) {
+            one.messages = {count->second.matching, true};
+        }
     }
     if (chosen.size() > 1) {
         console.note(fmt::format("about to {}:\n{}", options.verb(),
                                  plan_text(chosen, {.width = console.width(), .verbose = console.layout().verbose})));
     }
-    auto const action = saving_text(options) + question(chosen, options) +
+    auto const action = saving_text(options) + question(chosen, consequences, options) +
                         (consequences.known ? "" : ", and risk losing messages that are routed there");
     if (!passes_gate(context, action, consequences.differences, consequences.obstacles)) {
         console.note(fmt::format("nothing was {}", options.done()));

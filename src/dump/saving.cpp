@@ -62,7 +62,7 @@ Emptied empty_into(session::Session& session, Saver* saver, Doomed const& one, S
     std::optional<transfer::Scan> scan;
     try {
         auto options = removing_scan(one, order);
-        if (options.count) { // count_selected() has warned of that before the question
+        if (options.count) { // the count before the question has warned of that
             options.accepted.insert({transfer::Browsing::k_key, transfer::Browsing::k_delay_key});
         }
         scan.emplace(session, options);
@@ -272,25 +272,6 @@ void remove_saving(session::Session& session, std::vector<Doomed> const& chosen,
             outcomes.push_back(outcome_of(one));
         }
         add_whereabouts(session, saver.contents(), order.file, outcomes.back());
-    }
-}
-
-void count_selected(session::Session& session, std::vector<Doomed>& chosen, SavedRemoval const& order)
-{
-    for (auto& one : chosen) {
-        if (one.is_down) {
-            continue;
-        }
-        auto options = removing_scan(one, order);
-        options.removes = false;
-        options.count.reset();
-        transfer::Scan scan(session, options);
-        scan.run({.take = [](transfer::MessageView const& /*message*/) {}});
-        if (scan.report().dropped.messages > 0) {
-            throw base::Error(base::ExitCode::partial, "nothing was purged",
-                              "Put the dropped messages back as shown above, then run the same command again.");
-        }
-        one.messages = {scan.report().tally.selected, true};
     }
 }
 

@@ -33,8 +33,6 @@ std::vector<topology::Difference> check_removal(session::Session& session, std::
 void remove_saving(session::Session& session, std::vector<queues::Doomed> const& chosen, SavedRemoval const& order,
                    std::vector<queues::RemovalOutcome>& outcomes);
 
-/// Reads the queues, and makes the numbers of their messages those that meet the conditions.
-void count_selected(session::Session& session, std::vector<queues::Doomed>& chosen, SavedRemoval const& order);
 /// Like remove_saving() for a purge with conditions, but without a file.
 void purge_selected(session::Session& session, std::vector<queues::Doomed> const& chosen, SavedRemoval const& order,
                     std::vector<queues::RemovalOutcome>& outcomes);

@@ -191,4 +191,13 @@ Match Selection::match(MessageView const& message) const
     return result;
 }
 
+bool is_condition(std::string const& text)
+{
+    try {
+        return Selection({text}).conditions().front().test != Selection::Test::exists;
+    } catch (base::Error const&) {
+        return false;
+    }
+}
+
 } // namespace rmqha::transfer

@@ -18,17 +18,6 @@ enum class Match {
 /// The messages that meet all conditions of --where. Pure.
 class Selection {
 public:
-    Selection() = default;
-    /// Each is FIELD, then one of = != ~ !~ < <= > >=, then a value; or header.NAME alone, which it must have.
-    /// Throws Error(usage).
-    explicit Selection(std::vector<std::string> conditions);
-
-    /// Whether it has no condition, and so selects every message.
-    bool empty() const noexcept { return m_conditions.empty(); }
-    std::vector<std::string> const& texts() const noexcept { return m_texts; }
-    Match match(MessageView const& message) const;
-
-private:
     enum class Test { exists, equal, pattern, less, greater };
     struct Condition {
         MessageField field;
@@ -40,6 +29,18 @@ private:
         std::optional<policy::Pattern> pattern{};
     };
 
+    Selection() = default;
+    /// Each is FIELD, then one of = != ~ !~ < <= > >=, then a value; or header.NAME alone, which it must have.
+    /// Throws Error(usage).
+    explicit Selection(std::vector<std::string> conditions);
+
+    /// Whether it has no condition, and so selects every message.
+    bool empty() const noexcept { return m_conditions.empty(); }
+    std::vector<std::string> const& texts() const noexcept { return m_texts; }
+    std::vector<Condition> const& conditions() const noexcept { return m_conditions; }
+    Match match(MessageView const& message) const;
+
+private:
     static Condition parse(std::string_view text);
     static void read_operand(Condition& condition, std::string_view typed);
     static bool holds(Condition const& condition, MessageField::Value const& value);
@@ -47,5 +48,8 @@ private:
     std::vector<std::string> m_texts;
     std::vector<Condition> m_conditions;
 };
+
+/// Whether the text is a valid condition with an operator. Pure.
+bool is_condition(std::string const& text);
 
 } // namespace rmqha::transfer

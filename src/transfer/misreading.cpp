@@ -1,0 +1,179 @@
+#include "transfer/misreading.hpp"
+
+#include "base/error.hpp"
+#include "base/shell.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <array>
+
+namespace rmqha::transfer {
+namespace {
+
+using Texts = std::vector<std::string>;
+
+struct Reading {
+    std::string problem;
+    std::vector<Texts> alternatives;
+    bool is_split = false;
+};
+
+std::string unquoted(std::string const& value)
+{
+    constexpr std::array<std::pair<std::string_view, std::string_view>, 5> k_quotes{
+        {{"\"", "\""}, {"'", "'"}, {"`", "`"}, {"“", "”"}, {"‘", "’"}}};
+    for (auto const& [opening, closing] : k_quotes) {
+        if (value.starts_with(opening) && value.ends_with(closing) &&
+            value.find(closing, opening.size()) == value.size() - closing.size()) {
+            return value.substr(opening.size(), value.size() - opening.size() - closing.size());
+        }
+    }
+    return value;
+}
+
+/// A regular expression for the same text, with "*" as in the shell.
+std::string expression_of(std::string const& glob)
+{
+    std::string expression;
+    for (char const letter : glob) {
+        expression += letter == '*'                                                          ? "."
+                      : std::string_view("\\^$.|?+()[]{}").find(letter) != std::string::npos ? "\\"
+                                                                                             : "";
+        expression += letter;
+    }
+    return expression;
+}
+
+Texts split_at(std::string const& value, std::string const& separator)
+{
+    auto const text = folded(value);
+    Texts parts;
+    for (std::size_t at = 0; at <= text.size();) {
+        auto const end = std::min(text.find(separator, at), text.size());
+        auto const part = value.substr(at, end - at);
+        auto const begin = std::min(part.find_first_not_of(' '), part.size());
+        parts.push_back(part.substr(begin, part.find_last_not_of(' ') + 1 - begin));
+        at = end + separator.size();
+    }
+    return parts;
+}
+
+std::optional<Reading> reading_of(Selection::Condition const& condition);
+
+/// The condition with its probable spelling, if that is one condition.
+std::string corrected(std::string const& text)
+{
+    auto const reading = reading_of(Selection({text}).conditions().front());
+    return reading && !reading->is_split ? reading->alternatives.front().front() : text;
+}
+
+std::string with_value(Selection::Condition const& condition, std::string const& value, bool is_pattern)
+{
+    return fmt::format("{}{}{}{}", condition.field.name(), condition.negated ? "!" : "", is_pattern ? "~" : "=", value);
+}
+
+/// "a=1 and b=2", or "a=1,2".
+std::optional<Reading> split_reading(Selection::Condition const& condition, std::string const& separator)
+{
+    auto parts = split_at(condition.text, separator);
+    if (parts.size() < 2 || std::ranges::count(parts, "") > 0) {
+        return std::nullopt;
+    }
+    bool const is_pattern = condition.pattern.has_value();
+    bool const is_list = separator.size() == 1;
+    Reading reading{.problem = fmt::format(R"("{}" is part of the value)", split_at(separator, "\n").front()),
+                    .alternatives = {},
+                    .is_split = true};
+    if (std::all_of(parts.begin() + 1, parts.end(), is_condition) && !(is_pattern && separator == "|")) {
+        parts.front() = with_value(condition, parts.front(), is_pattern);
+        std::ranges::transform(parts, parts.begin(), corrected);
+        bool const is_any = separator == " or " || separator.starts_with('|');
+        for (auto const& part : parts) {
+            (is_any || reading.alternatives.empty() ? reading.alternatives.emplace_back() : reading.alternatives.back())
+                .push_back(part);
+        }
+        return reading;
+    }
+    auto const has_blank = [](std::string const& part) {
+        return unquoted(part) == part && part.find(' ') != std::string::npos;
+    };
+    if (is_pattern || condition.field.name() == "body" || (is_list && std::ranges::any_of(parts, has_blank))) {
+        return std::nullopt; // ordinary text, or an ordinary regular expression
+    }
+    std::ranges::transform(parts, parts.begin(), [](auto const& part) { return expression_of(unquoted(part)); });
+    reading.alternatives = {{with_value(condition, fmt::format("^({})$", fmt::join(parts, "|")), true)}};
+    return reading;
+}
+
+std::optional<Reading> reading_of(Selection::Condition const& condition)
+{
+    bool const is_pattern = condition.pattern.has_value();
+    auto const& value = condition.text;
+    if (!is_pattern && condition.test != Selection::Test::equal) {
+        return std::nullopt;
+    }
+    if (!is_pattern && value.starts_with('~') && value.size() > 1) {
+        return Reading{R"("~" is part of the value)", {{with_value(condition, unquoted(value.substr(1)), true)}}};
+    }
+    auto const inner = unquoted(value);
+    for (auto const* const separator : {" and ", "&&", " or ", "||", ",", "|"}) {
+        if (auto reading = inner == value ? split_reading(condition, separator) : std::nullopt) {
+            return reading;
+        }
+    }
+    auto const* const problem = inner != value ? "the quotes are part of the value" : R"("*" is no wildcard)";
+    if (!is_pattern && inner.find('*') != std::string::npos) {
+        return Reading{problem, {{with_value(condition, "^" + expression_of(inner) + "$", true)}}};
+    }
+    return inner == value ? std::nullopt
+                          : std::optional(Reading{problem, {{with_value(condition, inner, is_pattern)}}});
+}
+
+} // namespace
+
+std::string Misreading::meant_text() const
+{
+    Texts alternatives;
+    for (auto const& selection : meant) {
+        Texts words;
+        for (auto const& text : selection.texts()) {
+            words.insert(words.end(), {"--where", text});
+        }
+        alternatives.push_back(base::shell_line(words));
+    }
+    return fmt::format("{}", fmt::join(alternatives, ", and another run with "));
+}
+
+bool Misreading::was_meant(MessageView const& message) const
+{
+    return std::ranges::any_of(meant, [&](Selection const& one) { return one.match(message) == Match::yes; });
+}
+
+std::vector<Misreading> misreadings_of(Selection const& selection)
+{
+    std::vector<Misreading> found;
+    for (std::size_t i = 0; i < selection.conditions().size(); ++i) {
+        auto const& condition = selection.conditions()[i];
+        try {
+            auto const reading = reading_of(condition);
+            if (!reading) {
+                continue;
+            }
+            // A pattern such as "a || b" matches everything, which says nothing about what was meant.
+            auto const literal = !condition.pattern  ? "==" + condition.text
+                                 : reading->is_split ? "~\\Q" + condition.text
+                                                     : "~" + condition.text;
+            found.push_back({.condition = selection.texts()[i],
+                             .problem = reading->problem,
+                             .meant = {reading->alternatives.begin(), reading->alternatives.end()},
+                             .literal = Selection({condition.field.name() + literal}),
+                             .may_widen = condition.negated || condition.pattern.has_value()});
+        } catch (base::Error const&) { // the other reading is no condition, so it was not meant
+        }
+    }
+    return found;
+}
+
+} // namespace rmqha::transfer

@@ -1,0 +1,37 @@
+#include "support/catch.hpp"
+#include "transfer/misreading.hpp"
+
+using namespace rmqha;
+
+namespace {
+
+std::string meant_by(std::string const& condition)
+{
+    auto const found = transfer::misreadings_of(transfer::Selection({condition}));
+    return found.empty() ? "" : found.front().meant_text();
+}
+
+} // namespace
+
+TEST_CASE("a value that looks like syntax gets the spelling that was probably meant")
+{
+    CHECK(meant_by(R"(type!="invoice")") == "--where 'type!=invoice'");
+    CHECK(meant_by("type == “invoice”") == "--where type=invoice");
+    CHECK(meant_by("body!~'time out'") == "--where 'body!~time out'");
+    CHECK(meant_by("type=~^inv") == "--where 'type~^inv'");
+    CHECK(meant_by("type!=shop.*") == R"(--where 'type!~^shop\..*$')");
+    CHECK(meant_by(R"(type!="a" AND age>1h)") == "--where 'type!=a' --where 'age>1h'");
+    CHECK(meant_by("type!=a,b") == "--where 'type!~^(a|b)$'");
+    CHECK(meant_by("type=a or b") == "--where 'type~^(a|b)$'");
+    CHECK(meant_by("body~a || type=b") == "--where 'body~a', and another run with --where type=b");
+}
+
+TEST_CASE("ordinary values and regular expressions raise no doubt")
+{
+    for (auto const* const condition :
+         {"type!=invoice", "type=", "age>1h", "header.tenant", "body~fish and chips", "type~^(a|b).*$",
+          R"(body~"state":"failed")", "header.error=no route, giving up", R"(body={"a":1,"b":2})", "type=\""}) {
+        CAPTURE(condition);
+        CHECK(meant_by(condition).empty());
+    }
+}
