@@ -108,7 +108,8 @@ _KEY=VALUE_
 	if you give _PATTERN_. If somebody else changes the policy meanwhile, nothing is changed, and the exit code is 1.
 
 *--drop* _KEY_
-	@help. A key that the policy does not have is no error.
+	@help. A key that the policy does not have is no error. *--drop* _a_ _b_ is refused, because _b_ would become the
+	pattern: put a new _PATTERN_ before *--add* and *--drop*.
 
 *--apply-to* _all|queues|classic\_queues|quorum\_queues|streams|exchanges_
 	@help.

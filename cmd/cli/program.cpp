@@ -6,6 +6,7 @@
 #include "cmd/cli/misspelt_variables.hpp"
 #include "cmd/cli/options.hpp"
 #include "cmd/cli/shared.hpp"
+#include "cmd/cli/stray_word.hpp"
 #include "cmd/cli/tree.hpp"
 #include "cmd/cli/typed_hints.hpp"
 #include "cmd/cli/unused_input.hpp"
@@ -271,6 +272,11 @@ ExitStatus run_program(int argc, char** argv, Environment const& environment)
         check_format(root, chosen(root, behaviours), options);
         auto command = chosen(root, behaviours);
         warn_of_unused_options(root, *context, command.effect, overwritten);
+        if (command.effect != Effect::reads && command.action) {
+            command.checks.emplace_back([&](Context& given) {
+                check_stray_words(given, {*chosen_commands(root).back(), behaviours});
+            });
+        }
         command.checks.emplace_back([&](Context& given) {
             await_broker(given, {.needs = needs_of(command_name(root)),
                                  .time = options.wait_for_broker,

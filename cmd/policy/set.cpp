@@ -1,4 +1,5 @@
 #include "cmd/cli/options.hpp"
+#include "cmd/cli/stray_word.hpp"
 #include "cmd/page/policy.hpp"
 #include "cmd/policy/commands.hpp"
 #include "cmd/policy/losses.hpp"
@@ -35,6 +36,7 @@ struct SetOptions {
     std::optional<std::int64_t> priority;
     bool operators = false;
     PolicyConsent consent;
+    std::optional<StrayWord> doubtful_pattern; ///< a plain word behind --add or --drop
 
     bool is_patch() const
     {
@@ -256,6 +258,10 @@ ExitCode set(Context& context, SetOptions const& options)
         throw Error(ExitCode::no, policy::title_of(named) + ": no such policy",
                     "See `rmqha policy list`. To create it if it is missing, give its PATTERN, too.");
     }
+    if (options.doubtful_pattern && (!there || there->pattern != options.pattern) &&
+        (there || policy::find_key(options.doubtful_pattern->word) != nullptr)) {
+        options.doubtful_pattern->refuse();
+    }
     return change_policy(context, api, change_from(there, wanted_policy(context, options, there.value_or(named))),
                          options);
 }
@@ -329,6 +335,13 @@ void add_policy_set(Command policy)
     sub.add_flag("--allow-unknown", options->consent.allow_unknown,
                  "accept keys that rmqha does not know, such as those of plugins");
     add_accept(sub, options->consent.accepted);
+    sub.add_check([sub, options](Context& /*context*/) {
+        for (auto const& stray : stray_words(sub)) {
+            if (stray.word == options->pattern && stray.word.find_first_of("^$.*|") == std::string::npos) {
+                options->doubtful_pattern = stray;
+            }
+        }
+    });
     sub.set_examples(
         {{"rmqha policy set limit '^orders\\.' max-length=100000 overflow=reject-publish --dry-run",
           "show which queues would change, and how"},

@@ -238,3 +238,12 @@ def test_another_default_queue_type_is_warned_of_where_it_can_refuse_clients(vho
     vhost.client.declare("jobs", {})
     assert "may be refused" in vhost.rmqha(line)
     assert "inequivalent arg 'x-queue-type'" in vhost.client.declare("jobs", {})
+
+
+def test_a_second_key_after_drop_does_not_become_the_pattern(vhost):
+    vhost.rmqha("policy set p ^orders$ max-length=5 overflow=reject-publish message-ttl=1h")
+    for word in ("overflow", "overflw"):
+        assert "repeat --drop" in vhost.rmqha("policy set p --drop max-length", word, exits=64).flat
+    assert vhost.cluster.api("GET", f"policies/{vhost.path}/p")["pattern"] == "^orders$"
+    vhost.rmqha("policy set p orders --drop max-length --drop overflow")
+    assert vhost.cluster.api("GET", f"policies/{vhost.path}/p")["pattern"] == "orders"

@@ -1,0 +1,2 @@
+64
+queue delete old --accept route links --yes

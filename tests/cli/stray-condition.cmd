@@ -1,0 +1,2 @@
+64
+queue purge dead --where type!=invoice and reason=expired --yes
