@@ -12,7 +12,8 @@ rmqha - run highly available RabbitMQ clusters: connect, publish, consume, monit
 
 *rmqha* is for people who run RabbitMQ clusters: by hand in a shell, from cron as a health check, and in
 scripts. It works when the cluster does not: with a node down, a network partition, an alarm, or a broker that
-accepts connections and never answers. It supports RabbitMQ 3.8 to 4.3.
+accepts connections and never answers. It supports RabbitMQ 3.8 to 4.3. It treats a newer release as 4.3; a command that
+changes something says so once, when the management API reports one.
 
 Results go to standard output, everything else to standard error. Queries finish within their deadline, and
 report what they could not find out as unknown.

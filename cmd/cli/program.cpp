@@ -17,6 +17,7 @@
 #include "base/stop.hpp"
 #include "base/version.hpp"
 #include "http/transport.hpp"
+#include "session/release_watch.hpp"
 
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
@@ -265,14 +266,18 @@ ExitStatus run_program(int argc, char** argv, Environment const& environment)
                 console->warn(warning);
             }
         }
-        auto const context = make_context(environment, *console, options, configuration);
+        session::ReleaseWatch watch(environment.network, *console);
+        bool const changes = chosen(root, behaviours).effect != Effect::reads;
+        Environment const watched{environment.stop, environment.clock, changes ? watch : environment.network,
+                                  environment.streams, environment.confirm};
+        auto const context = make_context(watched, *console, options, configuration);
         warn_of_empty_values(*context, empty_values);
         options.has_dry_run = chosen(root, behaviours).effect != Effect::changes;
         check_dry_run(root, options);
         check_format(root, chosen(root, behaviours), options);
         auto command = chosen(root, behaviours);
         warn_of_unused_options(root, *context, command.effect, overwritten);
-        if (command.effect != Effect::reads && command.action) {
+        if (changes && command.action) {
             command.checks.emplace_back([&](Context& given) {
                 check_stray_words(given, {*chosen_commands(root).back(), behaviours});
             });
