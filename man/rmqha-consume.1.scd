@@ -219,6 +219,8 @@ still missing and there is no other consumer, the exit code is 1.
 *At least once.* No message is acknowledged before it is processed, and none is lost when rmqha or a node ends.
 Messages may come twice, marked as redelivered, after a lost connection, an interrupt or a closed output. _COMMAND_
 should therefore do no harm when it runs twice for the same message; with *--parallel*, the two runs can even overlap.
+A classic queue on another node can also miss the last acknowledgements of a run. Given several nodes, rmqha asks the
+management API until they have arrived, which it can tell only while no other consumer holds messages.
 
 *Pipes.* Messages written to a pipe are acknowledged once the reader has read them. They are also acknowledged if they
 are all in the pipe and the reader has read nothing for a second. Without *--count*, the first 10 messages are written

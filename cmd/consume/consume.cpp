@@ -18,6 +18,7 @@
 #include "transfer/exchange_tap.hpp"
 #include "transfer/late_safety_copy.hpp"
 #include "transfer/safety_copy.hpp"
+#include "transfer/unacknowledged.hpp"
 
 #include <fmt/format.h>
 
@@ -84,6 +85,9 @@ messaging::ConsumeOptions consuming(Context& context, ConsumeOptions const& opti
     if (options.priority) {
         result.arguments.push_back({"x-priority", {*options.priority}});
     }
+    if (settings.nodes.size() > 1 && !result.queue.empty()) { // else the user may have no management API
+        transfer::watch_acknowledgements(context, result);
+    }
     return result;
 }
 
@@ -107,6 +111,10 @@ base::ExitCode receive(Context& context, messaging::ConsumeOptions const& option
     }
     auto const& summary = consumer.summary();
     console.note(consume_summary(summary, commands));
+    if (summary.unsettled > 0) {
+        console.warn(fmt::format("up to {} may be delivered again: their acknowledgements were late",
+                                 base::counted(summary.unsettled, "message")));
+    }
     if (summary.missing > 0) {
         console.error(
             fmt::format("{} {} not redelivered after the connection was lost", base::format_count(summary.missing),

@@ -361,20 +361,55 @@ bool ConsumeRun::nack_rest(base::TimePoint end)
 }
 
 /// Until the queue has heard the last acknowledgement. One that is on its way to another node when the connection ends
-/// may be overtaken by that, and its messages come again (measured with RabbitMQ 4.0). This question goes the same way,
-/// and needs no more than the permission to read.
+/// may be overtaken by that, and its messages come again (measured with RabbitMQ 4.0). For a quorum queue, this
+/// question goes the same way, and needs no more than the permission to read.
 bool ConsumeRun::await_queue(base::TimePoint end)
 {
-    m_at.channel->listen(nullptr);
+    struct LateDeliveries final : amqp::Listener {
+        std::uint64_t count = 0;
+        void on_delivery(amqp::Delivery&& /*delivery*/) override { ++count; }
+    } late;
+    m_at.channel->listen(&late);
     m_at.channel->heed(m_unheard);
+    bool has_answered = false;
     try {
         if (m_subscribed && cancels_last()) {
             unsubscribe(end);
         }
-        m_at.channel->declare_queue({.name = m_options.queue, .passive = true}, end);
-        return true;
+        auto const state = m_at.channel->declare_queue({.name = m_options.queue, .passive = true}, end);
+        has_answered = true;
+        await_acknowledgements(state.consumers <= (m_subscribed && !m_options.poll ? 1U : 0U), late.count);
     } catch (std::exception const&) { // the queue may be gone; it ends all the same
-        return false;
+    }
+    m_at.channel->listen(nullptr);
+    return has_answered;
+}
+
+/// A classic queue on another node gets acknowledgements through a delegate process. Every request that has an answer,
+/// and the end of the channel, go straight to the queue and can overtake them (delegate.erl of RabbitMQ 3.13 and 4.2).
+/// So only the number of unacknowledged messages shows that they have arrived, and only while nobody else holds any.
+/// `late`: deliveries since the listener was changed; it grows meanwhile.
+void ConsumeRun::await_acknowledgements(bool is_alone, std::uint64_t const& late)
+{
+    using namespace std::chrono_literals;
+    auto const settled = m_summary.acknowledged + m_summary.rejected;
+    if (!m_options.count_unacknowledged || settled == 0) {
+        return;
+    }
+    auto const end = last_words_by(m_clock.now(), is_alone ? 5s : 500ms, m_options.deadline);
+    while (auto const all = m_options.count_unacknowledged()) {
+        auto const held = m_kept_on_channel + m_arrived.size() + m_in_hand + late;
+        if (*all <= held) {
+            return;
+        }
+        if (m_subscribed) { // the queue may be sending more
+            unsubscribe(last_words_by(m_clock.now(), k_farewell, m_options.deadline));
+        } else if (m_clock.now() < end) {
+            m_clock.sleep_until(m_clock.now() + 50ms, m_unheard);
+        } else {
+            m_summary.unsettled = is_alone ? std::min(*all - held, settled) : 0;
+            return;
+        }
     }
 }
 

@@ -90,6 +90,7 @@ private:
     /// These two return whether they succeeded.
     bool nack_rest(base::TimePoint end);
     bool await_queue(base::TimePoint end);
+    void await_acknowledgements(bool is_alone, std::uint64_t const& late);
     void take_rest(Handler& handler);
     void tell_loss(std::string_view reason);
     /// `patiently`: what is under way may come to its end, as after an error or when enough has come; else the handler

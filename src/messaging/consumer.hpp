@@ -52,6 +52,9 @@ struct ConsumeOptions {
     base::Duration linger{};      ///< see amqp::Wait
     ReturnGuard* guard = nullptr; ///< may be null
     TemporaryQueue* temporary = nullptr; ///< in place of `queue`; may be null
+    /// The messages that all consumers of a classic queue hold now; nothing for another queue, or if that is not
+    /// known. May be null. Without it, the last acknowledgements can be lost when the queue is on another node.
+    std::function<std::optional<std::uint64_t>()> count_unacknowledged{};
 
     /// With a count always: else the broker sends, and forgets, as much as it can.
     bool acknowledges() const { return !auto_ack || count; }
@@ -68,6 +71,7 @@ struct ConsumeSummary {
     /// Messages that a lost connection held, and that had not come again when nothing more was waited for. 0 where
     /// others consume too: they may have them.
     std::uint64_t missing = 0;
+    std::uint64_t unsettled = 0; ///< at most so many acknowledgements had not reached the queue at the end
     /// Of a stream: what comes behind the last message that, with all before it, the handler was done with.
     std::optional<std::uint64_t> next_offset;
     base::Duration elapsed{};

@@ -5,6 +5,7 @@
 #include "session/connection.hpp"
 #include "session/other_session.hpp"
 #include "transfer/expiry_guard.hpp"
+#include "transfer/unacknowledged.hpp"
 
 #include <fmt/format.h>
 
@@ -230,6 +231,9 @@ messaging::ConsumeOptions Move::Run::reading_options(std::string const& queue)
     options.connection_attempts = m_here.settings().connection_attempts;
     options.retry_delay = m_here.settings().retry_delay;
     options.deadline = m_deadline;
+    if (m_source.behavior && m_source.queue.type == "classic") {
+        watch_acknowledgements(m_here, options);
+    }
     return options;
 }
 

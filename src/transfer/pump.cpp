@@ -66,7 +66,7 @@ void Pump::run()
     } catch (...) {
         failure = failure ? failure : std::current_exception();
     }
-    m_sent_again = publisher.ledger().maybe_duplicate;
+    m_sent_again = publisher.ledger().maybe_duplicate + consumer.summary().unsettled;
     m_reconnects = publisher.ledger().reconnects + consumer.summary().reconnects;
     m_cancelled = consumer.summary().cancelled > 0;
     m_missing = consumer.summary().missing;

@@ -8,6 +8,7 @@
 #include "transfer/room.hpp"
 #include "transfer/stream_count.hpp"
 #include "transfer/target_rules.hpp"
+#include "transfer/unacknowledged.hpp"
 
 #include <fmt/format.h>
 
@@ -132,6 +133,9 @@ messaging::ConsumeOptions Scan::consume_options() const
     options.encoded_properties = true;
     options.rereads_kept = true;
     m_browsing.configure(options);
+    if (m_facts.behavior && m_facts.queue.type == "classic") {
+        watch_acknowledgements(m_session, options);
+    }
     return options;
 }
 
@@ -161,6 +165,10 @@ void Scan::consume(messaging::ConsumeOptions const& options, ScanHandlerOptions 
         throw;
     }
     sum_up();
+    if (auto const unsettled = consumer.summary().unsettled; unsettled > 0) {
+        console.warn(fmt::format(R"(queue "{}": up to {} may be back in it: their acknowledgements were late)",
+                                 m_options.queue, base::counted(unsettled, "message")));
+    }
 }
 
 /// Also after a failure: the messages have gone back all the same.

@@ -461,3 +461,17 @@ class TestMoving:
         errors = moving.finish(ANY).err
         assert "no such queue" in errors
         assert "consumer_timeout" not in errors
+
+
+@pytest.mark.parametrize("line", ["queue move far near", "consume far --count 20"])
+def test_late_acknowledgements_are_awaited_or_reported(cluster, scene, cleanup, line):
+    """Acknowledgements reach a classic queue on another node through its delegates, which stand still here."""
+    scene.queue("near")
+    cluster.api("PUT", f"queues/{scene.vhost.path}/far", {"durable": True, "node": cluster.nodes[1]["name"]})
+    for _ in range(20):
+        scene.client.publish("", "far", b"x", {})
+    each = "[sys:%s(Pid) || {_, Pid, _, _} <- supervisor:which_children(delegate_sup)], ok."
+    cleanup.callback(cluster.ctl, "rabbitmqctl", "eval", each % "resume", node=2)
+    cluster.ctl("rabbitmqctl", "eval", each % "suspend", node=2)
+    said = scene.vhost.rmqha(line, "--strategy", "in_order", exits=(0, 3)).flat
+    assert "up to 20" in said
