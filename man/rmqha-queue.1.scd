@@ -199,7 +199,7 @@ seconds, and the stream does not count as healthy; *--wait* waits for them.
 	that is full of dead letters does not.
 
 	_empty_: the queues are counted, and so is each queue without consumers that dead-letters into them, since its
-	messages may have a TTL. Stop the publishers first. A quorum queue with consumers reports its unacknowledged messages only every 5 seconds, so the answer can take
+	messages may have a TTL; also one that is declared during the wait. Stop the publishers first. A quorum queue with consumers reports its unacknowledged messages only every 5 seconds, so the answer can take
 	that much longer. A message is gone once it is acknowledged, or delivered without acknowledgements, even if its
 	consumer still works on it. A pattern leaves out
 	streams.

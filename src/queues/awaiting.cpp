@@ -83,8 +83,9 @@ std::set<std::string> queues_to_drain(topology::Model const& model, Choice const
 /// Whether its messages will expire: by a TTL of the queue, or of each message in a retry loop.
 bool is_known_to_delay(topology::Model const& model, std::string const& name)
 {
-    auto const& queue = *model.queue(name);
-    return topology::is_delay_queue(model.behavior(queue)) || topology::has_retry_loop(model, queue);
+    auto const* const queue = model.queue(name);
+    return queue != nullptr &&
+           (topology::is_delay_queue(model.behavior(*queue)) || topology::has_retry_loop(model, *queue));
 }
 
 std::string holdings_text(topology::QueueCount const& count)
@@ -98,18 +99,46 @@ std::string holdings_text(topology::QueueCount const& count)
 
 class Drain {
 public:
-    Drain(session::Session& session, topology::Model const& model, Choice const& choice)
-        : m_session(session),
-          m_model(model),
-          m_names(queues_to_drain(model, choice)),
-          m_watched(topology::DeadLetterSources(model).before(m_names)),
-          m_options{.since = session.clock.now()}
+    Drain(session::Session& session, Choice const& choice, base::TimePoint deadline)
+        : m_session(session), m_api(session, deadline), m_model(read_model()), m_names(queues_to_drain(*m_model, choice))
     {
-        m_watched.insert(m_names.begin(), m_names.end());
-        m_options.declares = std::ranges::all_of(m_watched, [this](auto const& name) { return may_declare(name); });
+        watch_sources();
     }
 
     Awaited observe()
+    {
+        auto seen = count();
+        if (seen.obstacle.empty()) { // a worker may have declared its delay queue at the first retry
+            m_model = read_model();
+            seen.obstacle = watch_sources() ? k_counting_again : "";
+        }
+        return seen;
+    }
+
+private:
+    static constexpr auto k_counting_again = "the queues are being counted again";
+
+    std::unique_ptr<topology::Model const> read_model()
+    {
+        return std::make_unique<topology::Model const>(topology::get_topology(m_api, m_session.settings().vhost));
+    }
+
+    /// Returns whether there are new ones.
+    bool watch_sources()
+    {
+        auto const known = m_watched.size();
+        m_watched.merge(topology::DeadLetterSources(*m_model).before(m_names));
+        m_watched.insert(m_names.begin(), m_names.end());
+        if (m_watched.size() == known) {
+            return false;
+        }
+        m_options = {.since = m_session.clock.now(),
+                     .declares = std::ranges::all_of(m_watched, [this](auto const& name) { return may_declare(name); })};
+        m_was_empty = false;
+        return true;
+    }
+
+    Awaited count()
     {
         Awaited seen;
         bool moves = false;
@@ -138,20 +167,23 @@ public:
             m_options.since = m_session.clock.now();
         }
         if (seen.obstacle.empty()) {
-            seen.obstacle = !doubt.empty() || is_confirmed ? doubt : "the queues are being counted again";
+            seen.obstacle = !doubt.empty() || is_confirmed ? doubt : k_counting_again;
         }
         return seen;
     }
 
-private:
-    bool may_declare(std::string const& name) const { return !m_model.behavior(*m_model.queue(name)).expires; }
+    bool may_declare(std::string const& name) const
+    {
+        auto const* const queue = m_model->queue(name);
+        return queue != nullptr && !m_model->behavior(*queue).expires;
+    }
 
     /// A TTL of single messages cannot be seen without delivering them.
     std::string obstacle_of(std::string const& name, topology::QueueCount const& count) const
     {
         auto const text = fmt::format(R"(queue "{}" has {})", name, holdings_text(count));
         return m_names.contains(name)             ? text
-               : is_known_to_delay(m_model, name) ? "delay " + text
+               : is_known_to_delay(*m_model, name) ? "delay " + text
                                                   : text + " that may expire into the awaited queue";
     }
 
@@ -181,7 +213,8 @@ private:
     }
 
     session::Session& m_session;
-    topology::Model const& m_model;
+    session::Management m_api;
+    std::unique_ptr<topology::Model const> m_model;
     std::set<std::string> m_names;
     std::set<std::string> m_watched; ///< with the queues that dead-letter into them
     topology::CountOptions m_options;
@@ -216,9 +249,7 @@ std::optional<AwaitedQueue> consumers_of(session::Management& api, session::Amqp
 
 Awaited await_empty(session::Session& session, Choice const& choice, base::TimePoint deadline)
 {
-    session::Management api(session, deadline);
-    topology::Model const model(topology::get_topology(api, session.settings().vhost));
-    Drain drain(session, model, choice);
+    Drain drain(session, choice, deadline);
     return await(session, deadline, [&] { return drain.observe(); });
 }
 

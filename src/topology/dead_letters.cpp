@@ -50,6 +50,16 @@ std::optional<policy::DeadEnd> lost_keys(Model const& model, Queue const& queue,
                            .is_partial = true};
 }
 
+/// Whether a message with this key can come over one of the queue's bindings.
+bool may_get_key(Model const& model, std::string const& queue, std::string const& key)
+{
+    return std::ranges::any_of(model.bindings_to({Kind::queue, queue}), [&](Binding const* binding) {
+        auto const* const source = model.exchange(binding->source);
+        auto const type = source == nullptr ? "" : source->type;
+        return type == "topic" ? topic_matches(binding->routing_key, key) : type != "direct" || binding->routing_key == key;
+    });
+}
+
 /// The broker drops a message that returns to a queue without having been rejected on the way.
 std::optional<policy::DeadEnd> expiry_cycle(Model const& model, Queue const& queue, char const* setting)
 {
@@ -262,17 +272,28 @@ std::set<std::string> DeadLetterSources::before(std::set<std::string> const& que
 {
     std::set<std::string> found;
     std::set<Way const*> followed;
-    for (std::vector<std::string> open(queues.begin(), queues.end()); !open.empty();) {
-        auto [way, end] = m_ways.equal_range(open.back());
-        for (open.pop_back(); way != end; ++way) {
-            if (!followed.insert(way->second).second) {
-                continue;
+    std::vector<std::string> open(queues.begin(), queues.end());
+    auto const add = [&](std::string const& source) {
+        if (!queues.contains(source) && found.insert(source).second &&
+            m_model.behavior(*m_model.queue(source)).message_ttl) {
+            open.push_back(source);
+        }
+    };
+    auto with_any_key = by_name("");
+    while (!open.empty()) {
+        auto const name = std::move(open.back());
+        open.pop_back();
+        for (auto [way, end] = m_ways.equal_range(name); way != end; ++way) {
+            if (followed.insert(way->second).second) {
+                std::ranges::for_each(m_users.at(*way->second), add);
             }
-            for (auto const& source : m_users.at(*way->second)) {
-                if (!queues.contains(source) && found.insert(source).second &&
-                    m_model.behavior(*m_model.queue(source)).message_ttl) {
-                    open.push_back(source);
-                }
+        }
+        for (auto source = with_any_key.begin(); source != with_any_key.end();) {
+            if (may_get_key(m_model, *source, name)) {
+                add(*source);
+                source = with_any_key.erase(source);
+            } else {
+                ++source;
             }
         }
     }

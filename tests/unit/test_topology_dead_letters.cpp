@@ -53,10 +53,10 @@ TEST_CASE("what will still arrive in a queue is followed back through delay queu
     CHECK(sources.of("jobs") == Names{"kept", "minute"});
     CHECK(sources.by_name("jobs") == Names{"kept"});
     CHECK(sources.by_name("") == Names{"any"});
-    CHECK(sources.before({"jobs"}) == Names{"hour", "kept", "minute"});
-    CHECK(sources.before({"jobs", "minute"}) == Names{"hour", "kept"});
-    CHECK(sources.before({"dead"}) == Names{"jobs"});
-    CHECK(sources.before({"round"}).empty());
+    CHECK(sources.before({"jobs"}) == Names{"any", "hour", "kept", "minute"});
+    CHECK(sources.before({"jobs", "minute"}) == Names{"any", "hour", "kept"});
+    CHECK(sources.before({"dead"}) == Names{"any", "jobs"});
+    CHECK(sources.before({"round"}) == Names{"any"});
     auto const hour = model.behavior(*model.queue("hour"));
     CHECK(first_reached(model, hour, "hour", {"jobs"}) == "jobs");
     CHECK_FALSE(first_reached(model, hour, "hour", {"dead"}));

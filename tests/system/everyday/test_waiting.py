@@ -336,3 +336,23 @@ def test_a_framework_is_recognised_by_its_client_api(cluster, vhost):
             client_properties={"client_api": "MassTransit"})) as connection:
         connection.channel().basic_consume("jobs", print)
         wait_until("the plan has its advice", lambda: "SetQuorumQueue" in vhost.rmqha("queue migrate jobs --plan", exits=(0, 1)))
+
+
+class TestWaitEmpty:
+    def test_a_delay_queue_that_is_declared_meanwhile_is_waited_for(self, vhost):
+        fill(vhost, "jobs", 1)
+        waiting = vhost.rmqha.start("queue status jobs --wait empty --deadline 5m")
+        waiting.prints('queue "jobs" has 1 message')
+        fill(vhost, "retry", 1, TO_JOBS | {"x-message-ttl": HOUR})
+        vhost.client.channel.queue_purge("jobs")
+        waiting.prints('delay queue "retry" has 1 message')
+        vhost.client.channel.queue_purge("retry")
+        waiting.finish()
+
+    @pytest.mark.parametrize("exchange, key, exits", [("amq.fanout", "", 75), ("amq.topic", "*", 75), ("amq.topic", "mail.*", 0)])
+    def test_dead_letters_may_return_by_their_own_key(self, vhost, exchange, key, exits):
+        fill(vhost, "jobs", 0)
+        fill(vhost, "retry", 1, {"x-message-ttl": HOUR, "x-dead-letter-exchange": ""})
+        vhost.client.channel.queue_bind("retry", exchange, key)
+        said = vhost.rmqha("queue status jobs --wait empty --deadline", "5s" if exits else "5m", exits=exits)
+        assert ('delay queue "retry"' in said) == bool(exits)
