@@ -125,7 +125,8 @@ Listing 50,000 queues takes about 100 MB of memory, in every format.
 
 _PATTERN_
 	Show only queues whose name matches this regular expression, anywhere in the name. If at most 10 queues of the
-	vhost match, their messages and consumers are counted instead of taken from the statistics.
+	vhost match, their messages and consumers are counted instead of taken from the statistics. A quorum queue reports
+	what its consumers hold only every 5 seconds; if one looks empty and the output is no terminal, rmqha waits for that.
 
 *--all-vhosts*
 	@help.

@@ -294,7 +294,8 @@ void count_few(Context& context, queues::View& view, queues::Filter const& filte
         }
     }
     if (named.size() <= queues::k_most_counted) {
-        queues::refresh_counts(context, named, queues::Counted::all);
+        queues::refresh_counts(
+            context, named, context.console.answers_to_terminal() ? queues::Counted::all : queues::Counted::all_exact);
     }
 }
 

@@ -16,7 +16,7 @@ constexpr auto k_count_timeout = std::chrono::seconds(3);
 std::set<std::string> declarable(session::Session& session, std::vector<health::Queue> const& queues, Counted counted)
 {
     std::set<std::string> names;
-    auto const needs = [counted](health::Queue const& one) { return one.type == "quorum" || counted == Counted::all; };
+    auto const needs = [counted](health::Queue const& one) { return one.type == "quorum" || counted != Counted::messages; };
     if (std::ranges::none_of(queues, needs)) {
         return names;
     }
@@ -40,6 +40,27 @@ std::set<std::string> declarable(session::Session& session, std::vector<health::
         session.console.detail(error.what());
     }
     return names;
+}
+
+/// Its consumers may have taken messages since its last tick.
+bool may_hide_messages(health::Queue const& queue, topology::QueueCount const& count)
+{
+    return queue.type == "quorum" && queue.messages == 0U && !count.total.exact && count.consumers != 0U;
+}
+
+void count_after_tick(session::Session& session, std::vector<health::Queue*> const& queues, base::TimePoint since)
+{
+    session.clock.sleep_until(
+        std::min<base::TimePoint>(since + topology::k_tick_time, session.deadline(base::milliseconds::max())),
+        session.stop);
+    topology::Counter counter(session, k_count_timeout);
+    for (auto* const queue : queues) {
+        auto const count = counter.count(queue->vhost, queue->name, {.since = since, .declares = false});
+        set_lengths(*queue, count);
+        if (!count.total.exact && queue->messages == 0U) {
+            queue->messages = queue->messages_unacknowledged = std::nullopt;
+        }
+    }
 }
 
 } // namespace
@@ -74,15 +95,23 @@ void refresh_counts(session::Session& session, std::vector<health::Queue*> queue
     std::erase_if(queues, [](health::Queue const* one) { return one->type == "stream"; });
     std::vector<health::Queue> copies;
     std::ranges::transform(queues, std::back_inserter(copies), [](auto const* one) { return *one; });
+    auto const since = session.clock.now();
     auto const counts = count_now(session, copies, counted);
+    std::vector<health::Queue*> doubtful;
     for (std::size_t i = 0; i < counts.size(); ++i) {
         auto const& count = counts[i];
         set_lengths(*queues[i], count);
         // A busy quorum queue can answer with no consumers.
-        if (counted == Counted::all && count.consumers &&
+        if (counted != Counted::messages && count.consumers &&
             (!count.is_ticked || *count.consumers > 0 || !queues[i]->consumers)) {
             queues[i]->consumers = count.consumers;
         }
+        if (counted == Counted::all_exact && may_hide_messages(*queues[i], count)) {
+            doubtful.push_back(queues[i]);
+        }
+    }
+    if (!doubtful.empty()) {
+        count_after_tick(session, doubtful, since);
     }
 }
 

@@ -14,7 +14,11 @@ namespace rmqha::queues {
 /// More queues are not counted one by one.
 inline constexpr std::size_t k_most_counted = 10;
 
-enum class Counted { messages, all }; ///< all: consumers too
+enum class Counted {
+    messages,
+    all,       ///< consumers too
+    all_exact, ///< and a quorum queue that looks empty, but may have consumers, is counted after its next tick
+};
 
 /// What these queues of one vhost hold now, in their order; the statistics are up to ten seconds old. Changes nothing:
 /// a passive declaration, which a quorum queue needs for this, is left out where it would renew an expiry or be

@@ -356,3 +356,12 @@ class TestWaitEmpty:
         vhost.client.channel.queue_bind("retry", exchange, key)
         said = vhost.rmqha("queue status jobs --wait empty --deadline", "5s" if exits else "5m", exits=exits)
         assert ('delay queue "retry"' in said) == bool(exits)
+
+
+def test_messages_that_a_consumer_has_just_taken_are_in_the_depth(vhost):
+    fill(vhost, "work", 0, QUORUM)
+    with vhost.cluster.connect(vhost.name) as worker:
+        worker.channel().basic_consume("work", lambda *_: None)
+        wait_until("the first tick", lambda: vhost.cluster.api("GET", f"queues/{vhost.path}/work").get("consumers") == 1)
+        fill(vhost, "work", 50, QUORUM)
+        assert vhost.rmqha("queue list ^work$ --columns messages --no-headers").out.strip() == "50"
