@@ -206,7 +206,8 @@ seconds, and the stream does not count as healthy; *--wait* waits for them.
 	streams.
 
 	_consumers_: a queue that does not exist yet is waited for. With a pattern, at least one must match. The consumers of a
-	stream, and those of a queue on which the user has no permission, come from the statistics.
+	stream, those of a queue on which the user has no permission, and those that wait behind the single active consumer of
+	a quorum queue come from the statistics.
 
 *--min-consumers* _N_
 	@help.

@@ -223,12 +223,13 @@ private:
 };
 
 /// Nothing if there is no such queue. Statistics, which are seconds old, count only where AMQP cannot: for the
-/// consumers of a stream, and for a user who may not declare the queue.
+/// consumers of a stream, for a user who may not declare the queue, and for consumers that wait behind a single
+/// active one. Those count once the statistics are `newer` than the start.
 std::optional<AwaitedQueue> consumers_of(session::Management& api, session::Amqp& amqp, std::string const& vhost,
-                                         std::string const& name)
+                                         std::string const& name, bool newer)
 {
-    auto const queue =
-        api.find_json(management::path_of("/api/queues", vhost, name) + "?columns=name,type,consumers", "queue");
+    auto const queue = api.find_json(
+        management::path_of("/api/queues", vhost, name) + "?columns=name,type,consumers,arguments", "queue");
     if (queue.is_null()) {
         return std::nullopt;
     }
@@ -238,7 +239,12 @@ std::optional<AwaitedQueue> consumers_of(session::Management& api, session::Amqp
         auto const refusal = amqp.attempt([&](amqp::Channel& channel, base::TimePoint deadline) {
             state = channel.declare_queue({.name = name, .passive = true}, deadline);
         });
-        if (state || refusal->retry() != amqp::Retry::never) {
+        auto const arguments = management::object_in(queue, "arguments");
+        bool const has_standbys = management::text(queue, "type") == "quorum" &&
+                                  management::truth(arguments, "x-single-active-consumer") == true;
+        if (state && state->consumers > 0 && has_standbys && newer) {
+            found.consumers = std::max<std::uint64_t>(found.consumers.lower_bound(), state->consumers);
+        } else if (state || refusal->retry() != amqp::Retry::never) {
             found.consumers = state ? std::optional<std::uint64_t>(state->consumers) : std::nullopt;
         }
     }
@@ -260,6 +266,7 @@ Awaited await_consumers(session::Session& session, Choice const& choice, std::ui
     session::Management api(session, deadline);
     session::Amqp amqp(session, {.command = "queue status", .timeout = k_await_request_time, .quiet = true});
     require_vhost(session, vhost);
+    auto const next_tick = session.clock.now() + topology::k_tick_time;
     return await(session, deadline, [&] {
         api.limit(session, k_await_request_time);
         auto names = choice.names;
@@ -272,7 +279,7 @@ Awaited await_consumers(session::Session& session, Choice const& choice, std::ui
         }
         Awaited seen{.obstacle = names.empty() ? "no queue matches" : ""};
         for (auto const& name : names) {
-            auto const found = consumers_of(api, amqp, vhost, name);
+            auto const found = consumers_of(api, amqp, vhost, name, session.clock.now() >= next_tick);
             auto const& consumers = seen.queues.emplace_back(found.value_or(AwaitedQueue{name})).consumers;
             if (seen.obstacle.empty() && !(consumers >= least)) {
                 seen.obstacle = fmt::format(

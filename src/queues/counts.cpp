@@ -16,7 +16,9 @@ constexpr auto k_count_timeout = std::chrono::seconds(3);
 std::set<std::string> declarable(session::Session& session, std::vector<health::Queue> const& queues, Counted counted)
 {
     std::set<std::string> names;
-    auto const needs = [counted](health::Queue const& one) { return one.type == "quorum" || counted != Counted::messages; };
+    auto const needs = [counted](health::Queue const& one) {
+        return one.type == "quorum" || counted != Counted::messages;
+    };
     if (std::ranges::none_of(queues, needs)) {
         return names;
     }
@@ -104,7 +106,9 @@ void refresh_counts(session::Session& session, std::vector<health::Queue*> queue
         // A busy quorum queue can answer with no consumers.
         if (counted != Counted::messages && count.consumers &&
             (!count.is_ticked || *count.consumers > 0 || !queues[i]->consumers)) {
-            queues[i]->consumers = count.consumers;
+            // And it leaves out those that wait behind a single active one.
+            bool const has_standbys = count.is_ticked && queues[i]->arguments.contains("x-single-active-consumer");
+            queues[i]->consumers = has_standbys ? std::max(queues[i]->consumers, count.consumers) : count.consumers;
         }
         if (counted == Counted::all_exact && may_hide_messages(*queues[i], count)) {
             doubtful.push_back(queues[i]);

@@ -365,3 +365,12 @@ def test_messages_that_a_consumer_has_just_taken_are_in_the_depth(vhost):
         wait_until("the first tick", lambda: vhost.cluster.api("GET", f"queues/{vhost.path}/work").get("consumers") == 1)
         fill(vhost, "work", 50, QUORUM)
         assert vhost.rmqha("queue list ^work$ --columns messages --no-headers").out.strip() == "50"
+
+
+def test_consumers_behind_a_single_active_one_are_counted(vhost):
+    fill(vhost, "single", 0, QUORUM | {"x-single-active-consumer": True})
+    with vhost.cluster.connect(vhost.name) as workers:
+        for _ in range(3):
+            workers.channel().basic_consume("single", lambda *_: None)
+        vhost.rmqha("queue status single --wait consumers --min-consumers 3 --deadline 2m")
+        assert vhost.rmqha("queue list ^single$ --columns consumers --no-headers").out.strip() == "3"
