@@ -13,6 +13,7 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <cmath>
 #include <cstdint>
 #include <limits>
 #include <utility>
@@ -23,6 +24,8 @@ namespace {
 
 using amqp::Properties;
 using Json = nlohmann::ordered_json;
+
+constexpr auto* k_array_hint = "Write each message on a line of its own, without the brackets: jq -c '.[]' FILE";
 
 [[noreturn]] void refuse_envelope(std::string const& reason, std::string const& hint = {})
 {
@@ -37,10 +40,17 @@ using Json = nlohmann::ordered_json;
 
 std::uint64_t number_of(Json const& json, std::string const& where, std::uint64_t most)
 {
-    if (!json.is_number_unsigned() || json.get<std::uint64_t>() > most) {
+    // Spreadsheets and scripts also write "2" and 2.0.
+    auto number = json.is_string() ? base::parsed_json<Json>(json.get<std::string>()) : json;
+    constexpr double k_largest_exact = 9e15;
+    if (auto const real = number.is_number_float() ? number.get<double>() : -1;
+        real >= 0 && real < k_largest_exact && real == std::floor(real)) {
+        number = static_cast<std::uint64_t>(real);
+    }
+    if (!number.is_number_unsigned() || number.get<std::uint64_t>() > most) {
         refuse_envelope(fmt::format("{} must be a whole number from 0 to {}", where, most));
     }
-    return json.get<std::uint64_t>();
+    return number.get<std::uint64_t>();
 }
 
 void read_property(std::string const& key, Json const& value, Properties& into)
@@ -160,7 +170,7 @@ Json parsed(std::string_view line)
         auto json = base::required_json<Json>(line);
         if (!json.is_object()) {
             refuse_envelope("an envelope must be a JSON object, not " + type_of(json),
-                            json.is_array() ? "Write each message on a line of its own, without the brackets." : "");
+                            json.is_array() ? k_array_hint : "");
         }
         return json;
     } catch (Json::exception const& error) {
@@ -169,7 +179,8 @@ Json parsed(std::string_view line)
         std::string_view const text = error.what();
         auto const column = text.find("column");
         auto const reason = column == std::string_view::npos ? text.find("] ") + 2 : column;
-        refuse_envelope(fmt::format("invalid JSON: {}", text.substr(reason)));
+        refuse_envelope(fmt::format("invalid JSON: {}", text.substr(reason)),
+                        line.starts_with('[') ? k_array_hint : "");
     }
 }
 

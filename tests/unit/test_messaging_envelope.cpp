@@ -227,3 +227,16 @@ TEST_CASE("headers nested too deep are refused, however deep")
     Message into;
     CHECK_THROWS_WITH(messaging::read_envelope(line, into), Catch::Contains("nested deeper than 64"));
 }
+
+TEST_CASE("a whole number may be written as text, or with a decimal point")
+{
+    auto const priority_of = [](std::string const& value) {
+        messaging::Message message;
+        messaging::read_envelope(R"({"body":"","properties":{"priority":)" + value + "}}", message);
+        return int{message.properties.priority.value()};
+    };
+    CHECK(priority_of(R"("2")") == 2);
+    CHECK(priority_of("2.0") == 2);
+    CHECK_THROWS(priority_of("2.5"));
+    CHECK_THROWS(priority_of(R"("high")"));
+}
