@@ -19,7 +19,12 @@ namespace {
 using Json = nlohmann::ordered_json;
 
 constexpr std::string_view k_body = "body.";
-constexpr std::string_view k_headers = "headers.";
+
+/// Conditions have the singular.
+bool names_header(std::string const& field)
+{
+    return field.starts_with("headers.") || field.starts_with("header.");
+}
 
 /// The number of a word; nothing for other names.
 std::optional<std::size_t> word_number(std::string_view name)
@@ -158,7 +163,7 @@ DeliveryTemplate::DeliveryTemplate(std::string_view text) : m_template(text, {.e
     static auto const known = delivery_fields();
     for (auto const& field : m_template.fields()) {
         m_wants_json = m_wants_json || field.starts_with(k_body);
-        bool const inner = field.starts_with(k_body) || field.starts_with(k_headers);
+        bool const inner = field.starts_with(k_body) || names_header(field);
         if (!inner && std::find(known.begin(), known.end(), field) == known.end()) {
             throw base::Error(base::ExitCode::usage, fmt::format("template \"{}\": unknown field \"{}\"", text, field),
                               fmt::format("Use {}, headers.NAME or body.MEMBER.{}", fmt::join(known, ", "),
@@ -188,8 +193,8 @@ void DeliveryTemplate::render(amqp::Delivery const& delivery, std::string& out) 
             append_number(properties.timestamp, to);
         } else if (field == "headers") {
             to += base::json_text(json_of(properties.headers));
-        } else if (field.starts_with(k_headers)) {
-            append_header(properties.headers, field.substr(k_headers.size()), to);
+        } else if (names_header(field)) {
+            append_header(properties.headers, field.substr(field.find('.') + 1), to);
         } else if (field.starts_with(k_body)) {
             if (auto const* const found = member(json, field.substr(k_body.size()))) {
                 to += text_of(*found);

@@ -187,8 +187,8 @@ std::string folded(std::string_view word)
 MessageField::MessageField(std::string_view name, std::string_view option) : m_name(folded(name))
 {
     constexpr std::string_view k_header = "header.";
-    if (m_name.starts_with(k_header) && name.size() > k_header.size()) {
-        m_key = name.substr(k_header.size());
+    if ((m_name.starts_with(k_header) || m_name.starts_with("headers.")) && name.find('.') + 1 < name.size()) {
+        m_key = name.substr(name.find('.') + 1); // templates have the plural
         m_name = std::string(k_header) + m_key;
         m_get = header_value;
         return;

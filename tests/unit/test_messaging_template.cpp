@@ -73,7 +73,7 @@ TEST_CASE("a template that cannot be points at the place")
         {"{body}\\x", "a backslash must be followed by n, t, r, 0 or \\ at character 7"},
         {"\\", "at character 1"},
         {"{bdy}", "unknown field \"bdy\""},
-        {"{header.x}", "unknown field \"header.x\""},
+        {"{head.x}", "unknown field \"head.x\""},
     }));
     CAPTURE(text);
     CHECK_THROWS_WITH(DeliveryTemplate(text), Catch::Contains(reason));
@@ -94,7 +94,7 @@ TEST_CASE("a delivery is written as its template says")
                                    {"inner", {amqp::Table{{"x", {std::string("y")}}}}}};
     CHECK(shown("{exchange}/{routing_key} {redelivered} {message_id} {priority}\\t{body.id}\\n", delivery) ==
           "events/user.new true m-1 3\t7\n");
-    CHECK(shown("{headers.tries} {headers.from.host} {headers.at} {headers.inner.x}", delivery) == "2 h 17 y");
+    CHECK(shown("{header.tries} {headers.from.host} {headers.at} {headers.inner.x}", delivery) == "2 h 17 y");
     CHECK(shown("{body.tags}{body.name}", delivery) == "[\"a\"]x");
     CHECK(shown("{{{body}}}\\0", delivery) == "{" + delivery.body + "}" + std::string(1, '\0'));
     CHECK(shown("{headers.inner}", delivery) == R"({"x":"y"})");

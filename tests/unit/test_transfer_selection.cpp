@@ -30,8 +30,8 @@ transfer::Match match_of(std::string const& condition, bool dead = true)
 TEST_CASE("a condition selects by header, property, reason, age or body")
 {
     for (auto const* const condition :
-         {"origin=work", "Reason=EXPIRED", "age > 1H", "age<=2h", "header.Tries>9", "header.Tries", "header.other!=x",
-          "content_type=a/b", "body~time", "size<1kb"}) {
+         {"origin=work", "Reason=EXPIRED", "age > 1H", "age<=2h", "header.Tries>9", "headers.Tries", "header.Tries",
+          "header.other!=x", "content_type=a/b", "body~time", "size<1kb"}) {
         INFO(condition);
         CHECK(match_of(condition) == transfer::Match::yes);
     }
