@@ -267,7 +267,7 @@ void remove_saving(session::Session& session, std::vector<Doomed> const& chosen,
             removal.if_empty = one.doomed.queue.type == "classic"; // the broker checks once more
             one.doomed.queue.messages_unacknowledged = 0U;
             api.allow(session, queues::k_remove_time);
-            outcomes.push_back(queues::remove_queue(api, one.doomed, removal));
+            outcomes.push_back(queues::remove_queue(api, one.doomed, removal, &counter.amqp(one.doomed.queue.vhost)));
         } else {
             outcomes.push_back(outcome_of(one));
         }

@@ -137,11 +137,19 @@ std::string unmet_condition(Doomed const& doomed, Removal const& removal, bool s
                : "";
 }
 
-RemovalOutcome remove_queue(session::Management& api, Doomed const& doomed, Removal const& removal)
+RemovalOutcome remove_queue(session::Management& api, Doomed const& doomed, Removal const& removal, session::Amqp* amqp)
 {
     auto const& queue = doomed.queue;
     if (auto const why = removal_obstacle(queue, removal); !why.empty()) {
         return {.doomed = doomed, .problem = why};
+    }
+    try {
+        if (amqp != nullptr && !removal.purge && queue.type != "classic" && !doomed.is_down &&
+            amqp->try_delete_queue(queue.name)) {
+            return {.doomed = doomed, .problem = {}};
+        }
+    } catch (base::Error const& error) {
+        return {.doomed = doomed, .problem = error.what(), .code = error.code(), .unknown = true};
     }
     auto path = path_of(queue);
     if (removal.purge) {
@@ -192,7 +200,7 @@ RemovalOutcome remove_agreed(session::Management& api, topology::Counter& counte
     auto const agreed = consent.any_number ? base::Told<std::uint64_t>() : doomed.messages.number;
     bool const checks_here = doomed.queue.type != "classic" && (removal.if_empty || removal.if_unused);
     if (!agreed && !removal.if_empty && !checks_here) {
-        return remove_queue(api, doomed, removal);
+        return remove_queue(api, doomed, removal, &counter.amqp(doomed.queue.vhost));
     }
     auto const count = counter.count(doomed.queue.vhost, doomed.queue.name,
                                      {.wait = topology::CountOptions::Wait::for_exact,
@@ -221,7 +229,7 @@ RemovalOutcome remove_agreed(session::Management& api, topology::Counter& counte
     }
     // The broker checks once more.
     removal.if_empty = removal.if_empty || (doomed.messages.is_zero() && doomed.queue.type == "classic");
-    return remove_queue(api, doomed, removal);
+    return remove_queue(api, doomed, removal, &counter.amqp(doomed.queue.vhost));
 }
 
 void check_removable(std::vector<Listed> const& chosen, Removal const& removal)

@@ -59,7 +59,9 @@ std::string removal_obstacle(management::Queue const& queue, Removal const& remo
 std::string unmet_condition(Doomed const& doomed, Removal const& removal, bool saves);
 
 /// Deletes or purges a queue, whatever it holds. Throws Error when no node is reached or the login is refused.
-RemovalOutcome remove_queue(session::Management& api, Doomed const& doomed, Removal const& removal);
+/// `amqp`: for quorum queues and streams, in their vhost; may be null.
+RemovalOutcome remove_queue(session::Management& api, Doomed const& doomed, Removal const& removal,
+                            session::Amqp* amqp = nullptr);
 
 /// "it now has 4 messages, not 3; ...". Pure.
 std::string growth_text(std::uint64_t now, std::uint64_t agreed);

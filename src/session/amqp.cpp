@@ -118,6 +118,24 @@ amqp::QueueState Amqp::queue_state(std::string const& queue)
                       "See `rmqha queue list`, or create it with `rmqha queue declare`.");
 }
 
+bool Amqp::try_delete_queue(std::string const& queue)
+{
+    bool is_sent = false;
+    try {
+        return !attempt([&](amqp::Channel& channel, base::TimePoint deadline) {
+            if (std::exchange(is_sent, true)) { // by now it may be a new queue
+                throw base::Error(base::ExitCode::unavailable, "the connection was lost");
+            }
+            channel.delete_queue(queue, deadline);
+        });
+    } catch (base::Error const&) {
+        if (is_sent) {
+            throw;
+        }
+        return false;
+    }
+}
+
 void Amqp::disconnect() noexcept
 {
     if (auto const channel = std::move(m_channel)) {

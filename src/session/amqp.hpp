@@ -47,6 +47,10 @@ public:
     /// The same, but throws Error(no) if there is no such queue.
     amqp::QueueState queue_state(std::string const& queue);
 
+    /// For a quorum queue or stream: if the client of an HTTP request is killed, the broker leaves that half deleted.
+    /// Returns false if nothing was done, for lack of a connection or a permission. Is never sent twice.
+    bool try_delete_queue(std::string const& queue);
+
     /// For a long pause, in which nobody would keep the heartbeats, and to log in again with new permissions.
     void disconnect() noexcept;
     /// For publishers and consumers in the same vhost.

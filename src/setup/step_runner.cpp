@@ -173,9 +173,19 @@ void StepRunner::remove(Step step)
 {
     if (auto const objection = objection_to(step)) {
         m_spared[step.objects.front().id] = *objection;
-    } else {
-        send(step);
+        return;
     }
+    auto const& object = step.objects.front();
+    try {
+        if (object.id.kind == Kind::queue && text_of(object, "type") != "classic" &&
+            m_counter.amqp(object.id.vhost).try_delete_queue(object.id.names.front())) {
+            m_deleted.insert(object.id);
+            return;
+        }
+    } catch (Error const& error) {
+        stop(fmt::format("{}: {}", title_of(object.id), error.what()));
+    }
+    send(step);
 }
 
 /// Why a queue, exchange or vhost must stay. If the broker can make sure itself, the request is changed to ask for

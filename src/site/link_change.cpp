@@ -38,6 +38,9 @@ void change_binding(Site& site, LinkChange const& change, topology::Binding cons
 
 void apply_link_change(Site& site, LinkChange const& change)
 {
+    if (!change.replicated_queue.empty() && site.try_delete_queue(change.vhost, change.replicated_queue)) {
+        return;
+    }
     if (change.request) {
         site.send(*change.request, change.title);
     } else if (change.binding) {

@@ -200,6 +200,7 @@ private:
                                       title_of(topology::Object{topology::Kind::queue, queue.name}),
                                       management::queue_path(m_vhost, queue.name));
                 change.messages = total_of(facts.readings, queue.name);
+                change.replicated_queue = queue.type == "classic" ? "" : queue.name;
                 change.is_orphan =
                     is_buffer && is_covered() &&
                     !queue.name.ends_with(" -> " + m_question.sites.at(other_slot(m_slot))->cluster_name);

@@ -33,6 +33,7 @@ struct LinkChange {
     std::optional<management::Write> request{};
     std::optional<topology::Binding> binding{};
     std::optional<std::uint64_t> messages{}; ///< of a queue that is deleted
+    std::string replicated_queue{};          ///< the name of a deleted queue, unless that is classic
     bool is_orphan = false;                  ///< a buffer that no link consumes from
 
     bool deletes_queue() const { return stage == Stage::delete_queues; }

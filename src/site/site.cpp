@@ -101,6 +101,11 @@ void Site::call(std::string const& vhost, session::Amqp::Request const& request)
     vhost_of(vhost).amqp.call(title(), request);
 }
 
+bool Site::try_delete_queue(std::string const& vhost, std::string const& queue)
+{
+    return vhost_of(vhost).amqp.try_delete_queue(queue);
+}
+
 std::optional<amqp::QueueState> Site::queue_state(std::string const& vhost, std::string const& queue)
 {
     try {

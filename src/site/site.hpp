@@ -42,6 +42,8 @@ public:
     void send(management::Write const& request, std::string const& subject);
     /// The request must be safe to repeat.
     void call(std::string const& vhost, session::Amqp::Request const& request);
+    /// See session::Amqp.
+    bool try_delete_queue(std::string const& vhost, std::string const& queue);
     /// Nothing if there is no such queue. A quorum queue that cannot answer reports no messages and no consumers.
     std::optional<amqp::QueueState> queue_state(std::string const& vhost, std::string const& queue);
 

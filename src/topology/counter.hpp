@@ -45,6 +45,12 @@ public:
     [[nodiscard]] std::optional<Counts> count_all(std::string const& vhost, CountOptions const& options = {},
                                                   Filter const& wanted = {});
 
+    /// Its connection, for the deletion that follows a count.
+    session::Amqp& amqp(std::string const& vhost)
+    {
+        m_amqp.use_vhost(vhost);
+        return m_amqp;
+    }
     /// For a long pause: see session::Amqp.
     void disconnect() noexcept { m_amqp.disconnect(); }
 

@@ -374,3 +374,12 @@ def test_consumers_behind_a_single_active_one_are_counted(vhost):
             workers.channel().basic_consume("single", lambda *_: None)
         vhost.rmqha("queue status single --wait consumers --min-consumers 3 --deadline 2m")
         assert vhost.rmqha("queue list ^single$ --columns consumers --no-headers").out.strip() == "3"
+
+
+@pytest.mark.parametrize("line", ["queue delete old", "setup delete queue old"])
+def test_a_quorum_queue_is_not_deleted_by_a_request_that_a_kill_would_cut_short(cluster, vhost, line):
+    fill(vhost, "old", 0, QUORUM)
+    with Meter(cluster) as meter:
+        cluster.program(line, "--yes", f"--vhost={vhost.name}", *meter.options)
+        assert [one for one in meter.cost.requests if one.startswith("DELETE")] == []
+    assert vhost.queue_types() == {}
