@@ -687,6 +687,14 @@ The delivery count of a held message cannot be seen. It counts as a loss if the 
 that many redeliveries, or if the same command has disconnected the queue's consumers that often. In other cases where
 the limit is low, or can have been reached, there is only a warning.
 
+# DELAYED EXCHANGES
+
+An exchange of the type _x-delayed-message_, from the plugin rabbitmq\_delayed\_message\_exchange, keeps each message on the node
+that received it, without a replica. rmqha counts these messages before it deletes or reroutes something, in *queue status
+--wait empty*, and after a move to another vhost. It cannot see their routing keys, so all count for each queue that the
+exchange routes to. Each node reports only its own: give rmqha the address of every node, and a user with the tag monitoring.
+Otherwise the number is not known, and never counts as 0.
+
 # STRATEGIES
 
 *--strategy* decides which node a connection goes to. If that node does not answer, the next one is tried.

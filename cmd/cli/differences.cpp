@@ -72,7 +72,9 @@ std::string indented_lines(std::string const& text, int width)
 
 std::string dropping_text(std::vector<topology::Waiting> const& hit)
 {
-    return "drop " + output::escaped(topology::waiting_text(hit)) + " on expiry or rejection";
+    return "drop " + output::escaped(topology::waiting_text(hit)) +
+           (std::ranges::all_of(hit, &topology::Waiting::is_exchange) ? " when they are due"
+                                                                      : " on expiry or rejection");
 }
 
 /// Empty for a key of a difference.

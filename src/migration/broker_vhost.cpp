@@ -191,7 +191,7 @@ std::vector<topology::Waiting> BrokerVhost::still_to_arrive(std::vector<std::str
     auto api = api_of(m_session);
     topology::Model const model(topology::get_topology(api, m_vhost));
     topology::Counter counter(m_session, k_request_time);
-    return count_waiting(counter, model, topology::DeadLetterSources(model).before({queues.begin(), queues.end()}));
+    return topology::still_to_arrive(counter, model, {queues.begin(), queues.end()});
 }
 
 Usage BrokerVhost::usage(std::string const& queue)

@@ -100,7 +100,10 @@ std::string holdings_text(topology::QueueCount const& count)
 class Drain {
 public:
     Drain(session::Session& session, Choice const& choice, base::TimePoint deadline)
-        : m_session(session), m_api(session, deadline), m_model(read_model()), m_names(queues_to_drain(*m_model, choice))
+        : m_session(session),
+          m_api(session, deadline),
+          m_model(read_model()),
+          m_names(queues_to_drain(*m_model, choice))
     {
         watch_sources();
     }
@@ -126,22 +129,24 @@ private:
     /// Returns whether there are new ones.
     bool watch_sources()
     {
-        auto const known = m_watched.size();
+        auto const known = m_watched.size() + m_exchanges.size();
         m_watched.merge(topology::DeadLetterSources(*m_model).before(m_names));
         m_watched.insert(m_names.begin(), m_names.end());
-        if (m_watched.size() == known) {
+        m_exchanges.merge(topology::delayed_exchanges_before(*m_model, m_watched));
+        if (m_watched.size() + m_exchanges.size() == known) {
             return false;
         }
         m_options = {.since = m_session.clock.now(),
-                     .declares = std::ranges::all_of(m_watched, [this](auto const& name) { return may_declare(name); })};
+                     .declares =
+                         std::ranges::all_of(m_watched, [this](auto const& name) { return may_declare(name); })};
         m_was_empty = false;
         return true;
     }
 
     Awaited count()
     {
-        Awaited seen;
-        bool moves = false;
+        Awaited seen{.obstacle = delayed_messages()};
+        bool moves = !seen.obstacle.empty();
         std::string doubt;
         for (auto const& [name, count] : count_watched()) {
             bool const is_named = m_names.contains(name);
@@ -162,7 +167,8 @@ private:
             }
         }
         // A message can pass from a queue that is counted later to one that was counted earlier.
-        bool const is_confirmed = std::exchange(m_was_empty, seen.obstacle.empty()) || m_watched.size() == 1;
+        bool const is_confirmed =
+            std::exchange(m_was_empty, seen.obstacle.empty()) || m_watched.size() + m_exchanges.size() == 1;
         if (moves) {
             m_options.since = m_session.clock.now();
         }
@@ -182,9 +188,28 @@ private:
     std::string obstacle_of(std::string const& name, topology::QueueCount const& count) const
     {
         auto const text = fmt::format(R"(queue "{}" has {})", name, holdings_text(count));
-        return m_names.contains(name)             ? text
+        return m_names.contains(name)              ? text
                : is_known_to_delay(*m_model, name) ? "delay " + text
-                                                  : text + " that may expire into the awaited queue";
+                                                   : text + " that may expire into the awaited queue";
+    }
+
+    /// Empty if the delayed exchanges are known to hold none.
+    std::string delayed_messages()
+    {
+        if (m_exchanges.empty()) {
+            return {};
+        }
+        auto const all = topology::Counter(m_session, k_await_request_time).count_delayed(m_session.settings().vhost);
+        if (!all) {
+            return "the delayed exchanges could not be listed";
+        }
+        for (auto const& one : *all) {
+            if (auto const total = one.total(); m_exchanges.contains(one.exchange) && !total.is_zero()) {
+                return fmt::format(R"(exchange "{}" has {} that may arrive in the awaited queue{}{})", one.exchange,
+                                   topology::delayed_text(total), total.exact ? "" : ": ", one.gap());
+            }
+        }
+        return {};
     }
 
     topology::Counter::Counts count_watched()
@@ -216,7 +241,8 @@ private:
     session::Management m_api;
     std::unique_ptr<topology::Model const> m_model;
     std::set<std::string> m_names;
-    std::set<std::string> m_watched; ///< with the queues that dead-letter into them
+    std::set<std::string> m_watched;   ///< with the queues that dead-letter into them
+    std::set<std::string> m_exchanges; ///< the delayed ones that route to those
     topology::CountOptions m_options;
     std::optional<topology::Counter> m_counter;
     bool m_was_empty = false;

@@ -22,7 +22,8 @@ struct Awaited {
 };
 
 /// Until they have no message that is ready, unacknowledged or delayed, and none waits in a queue without consumers
-/// that dead-letters into them. Throws Error(no) if one does not exist, none matches, or a named one is a stream.
+/// that dead-letters into them, or in a delayed exchange. Throws Error(no) if one does not exist, none matches, or a
+/// named one is a stream.
 Awaited await_empty(session::Session& session, Choice const& choice, base::TimePoint deadline);
 
 /// Until each has at least so many consumers. They need not exist yet: workers declare their queues.

@@ -12,8 +12,10 @@ topology::Count count_messages(topology::Counter& counter, Identity const& id, t
     if (id.kind != Kind::vhost) {
         return counter.count(id.vhost, id.names.front(), options).total;
     }
+    auto const delayed = counter.count_delayed(id.vhost); // first: what is due meanwhile is counted in its queue
     auto const counts = counter.count_all(id.vhost, options);
-    return counts ? topology::total_of(*counts) : topology::Count{};
+    auto const waiting = delayed ? topology::total_of(*delayed) : topology::Count{};
+    return counts && waiting.exact ? topology::total_of(*counts) + waiting : topology::Count{};
 }
 
 void count_deletions(session::Session& session, session::Management& api, Plan& plan)

@@ -315,12 +315,12 @@ ExchangeBehavior Policies::behavior(Exchange const& exchange) const
         result.unknown.push_back(
             {exchange.type, "the hash of a key selects a queue by the order of the bindings, which the broker does not "
                             "report: keys may go to other queues than before"});
-    } else if (!is_one_of(k_exchange_types, exchange.type)) {
+    } else if (!is_one_of(k_exchange_types, routing_type(exchange))) {
         result.unknown.push_back(
             {exchange.type, fmt::format("rmqha does not know how an exchange of type {} routes", exchange.type)});
     } else {
         for (auto const& [name, value] : exchange.arguments) {
-            if (name.starts_with("x-") && name != "x-internal-purpose") {
+            if (name.starts_with("x-") && name != "x-internal-purpose" && name != "x-delayed-type") {
                 result.unknown.push_back({name, fmt::format("rmqha does not know what the argument {} does", name)});
             }
         }

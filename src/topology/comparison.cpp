@@ -210,15 +210,16 @@ private:
         for (auto const& one : m_before.topology().bindings) {
             auto const* const source = m_before.exchange(one.source);
             auto const* const next = m_after.exchange(one.source);
-            if (source == nullptr || (kept.contains(identity(one)) && next != nullptr && next->type == source->type)) {
+            if (source == nullptr ||
+                (kept.contains(identity(one)) && next != nullptr && routing_type(*next) == routing_type(*source))) {
                 continue;
             }
-            bool const keyed = source->type == "direct" || source->type == "topic";
+            bool const keyed = routing_type(*source) == "direct" || routing_type(*source) == "topic";
             auto example = example_for(one);
-            if (source->type != "headers") {
+            if (routing_type(*source) != "headers") {
                 example.headers.reset();
             }
-            if (source->type == "fanout") { // one route for all its bindings
+            if (routing_type(*source) == "fanout") { // one route for all its bindings
                 example.routing_key = "";
             }
             auto const& found = diversion(example, example);

@@ -2,7 +2,7 @@
 
 #include "session/amqp.hpp"
 #include "session/management.hpp"
-#include "topology/message_count.hpp"
+#include "topology/delayed.hpp"
 
 #include <functional>
 #include <map>
@@ -44,6 +44,9 @@ public:
     /// The queues of a vhost, or those that `wanted` chooses, by name. Nothing if the broker does not list them.
     [[nodiscard]] std::optional<Counts> count_all(std::string const& vhost, CountOptions const& options = {},
                                                   Filter const& wanted = {});
+
+    /// The delayed exchanges of a vhost, or of all. Asks each node, if there are any. Nothing if they cannot be listed.
+    [[nodiscard]] std::optional<std::vector<DelayedMessages>> count_delayed(std::optional<std::string> const& vhost);
 
     /// Its connection, for the deletion that follows a count.
     session::Amqp& amqp(std::string const& vhost)

@@ -17,16 +17,18 @@ bool loses_key(Model const& model, Binding const& binding, std::string const& ex
 {
     auto const* const source = model.exchange(binding.source);
     auto const is_routed = [&](std::string const& key) { return !model.route({exchange, key}).queues.empty(); };
-    if (source == nullptr || (source->type != "direct" && source->type != "topic") || is_routed(binding.routing_key)) {
+    if (source == nullptr || (routing_type(*source) != "direct" && routing_type(*source) != "topic") ||
+        is_routed(binding.routing_key)) {
         return false;
     }
-    if (source->type == "direct" || !has_wildcard(binding.routing_key)) {
+    if (routing_type(*source) == "direct" || !has_wildcard(binding.routing_key)) {
         return true;
     }
     auto const* const target = model.exchange(exchange);
     return target != nullptr && !model.behavior(*target).alternate_exchange &&
            std::ranges::none_of(model.bindings_from(exchange), [&](Binding const* next) {
-               return (target->type != "direct" && (target->type != "topic" || has_wildcard(next->routing_key))) ||
+               return (routing_type(*target) != "direct" &&
+                       (routing_type(*target) != "topic" || has_wildcard(next->routing_key))) ||
                       topic_matches(binding.routing_key, next->routing_key);
            });
 }
@@ -55,8 +57,9 @@ bool may_get_key(Model const& model, std::string const& queue, std::string const
 {
     return std::ranges::any_of(model.bindings_to({Kind::queue, queue}), [&](Binding const* binding) {
         auto const* const source = model.exchange(binding->source);
-        auto const type = source == nullptr ? "" : source->type;
-        return type == "topic" ? topic_matches(binding->routing_key, key) : type != "direct" || binding->routing_key == key;
+        auto const type = source == nullptr ? "" : routing_type(*source);
+        return type == "topic" ? topic_matches(binding->routing_key, key)
+                               : type != "direct" || binding->routing_key == key;
     });
 }
 
@@ -124,7 +127,7 @@ std::vector<Message> dead_letters_of(Model const& model, Queue const& queue)
     std::set<std::optional<std::string>> keys;
     for (auto const* const binding : model.bindings_to({Kind::queue, queue.name})) {
         auto const* const source = model.exchange(binding->source);
-        auto const type = source == nullptr ? "" : source->type;
+        auto const type = source == nullptr ? "" : routing_type(*source);
         keys.emplace(binding->routing_key);
         if (type != "direct" && (type != "topic" || binding->routing_key.find_first_of("*#") != std::string::npos)) {
             keys.emplace(std::nullopt);

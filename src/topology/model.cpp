@@ -138,7 +138,7 @@ Model::Model(Topology topology)
     }
     for (auto& [source, outgoing] : m_outgoing) {
         std::ranges::sort(outgoing.wildcards, {}, literal_prefix);
-        if (auto const* const one = exchange(std::string(source)); one == nullptr || one->type != "headers") {
+        if (auto const* const one = exchange(std::string(source)); one == nullptr || routing_type(*one) != "headers") {
             continue;
         }
         std::map<Header, std::size_t> uses;
@@ -186,15 +186,16 @@ std::pair<std::vector<Binding const*>, bool> Model::matches(Exchange const& exch
         return {{}, false};
     }
     auto const& outgoing = found->second;
+    auto const type = routing_type(exchange);
     std::vector<Binding const*> matching;
-    if ((exchange.type == "direct" || exchange.type == "topic") && message.routing_key) {
+    if ((type == "direct" || type == "topic") && message.routing_key) {
         for (auto [one, end] = outgoing.by_key.equal_range(*message.routing_key); one != end; ++one) {
             matching.push_back(one->second);
         }
-        if (exchange.type == "topic") {
+        if (type == "topic") {
             add_wildcard_matches(outgoing.wildcards, *message.routing_key, matching);
         }
-    } else if (exchange.type == "headers" && message.headers) {
+    } else if (type == "headers" && message.headers) {
         std::vector<Header> headers(message.headers->begin(), message.headers->end());
         headers.emplace_back();
         for (auto const& header : headers) {
@@ -205,7 +206,7 @@ std::pair<std::vector<Binding const*>, bool> Model::matches(Exchange const& exch
             }
         }
     } else {
-        return {outgoing.all, exchange.type == "fanout" || (exchange.type == "topic" && outgoing.by_key.contains("#"))};
+        return {outgoing.all, type == "fanout" || (type == "topic" && outgoing.by_key.contains("#"))};
     }
     bool const sure = !matching.empty();
     return {std::move(matching), sure};

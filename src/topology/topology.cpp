@@ -18,6 +18,17 @@ std::string_view to_string(Kind kind)
     return kind == Kind::queue ? "queue" : kind == Kind::exchange ? "exchange" : "vhost";
 }
 
+bool is_delayed(Exchange const& exchange)
+{
+    return exchange.type == k_delayed_type;
+}
+
+std::string routing_type(Exchange const& exchange)
+{
+    auto const delayed = exchange.arguments.find("x-delayed-type");
+    return is_delayed(exchange) && delayed != exchange.arguments.end() ? string_in(delayed->second) : exchange.type;
+}
+
 std::string title_of(Object const& object)
 {
     return fmt::format("{} \"{}\"", to_string(object.kind), object.name);

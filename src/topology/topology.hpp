@@ -34,6 +34,11 @@ struct Exchange {
     bool operator==(Exchange const&) const = default;
 };
 
+inline constexpr std::string_view k_delayed_type = "x-delayed-message"; ///< see delayed.hpp
+bool is_delayed(Exchange const& exchange);
+/// The type by whose rules it routes: that of a delayed exchange is an argument.
+std::string routing_type(Exchange const& exchange);
+
 enum class Kind { queue, exchange, vhost };
 std::string_view to_string(Kind kind);
 

@@ -28,7 +28,7 @@ std::string hop_text(Model const& model, Hop const& hop)
     if (hop.exchange.empty()) {
         return "default exchange";
     }
-    auto const& type = model.exchange(hop.exchange)->type;
+    auto const type = routing_type(*model.exchange(hop.exchange));
     auto const condition = hop.binding != nullptr ? condition_of(*hop.binding, type) : "no binding matches";
     return fmt::format(R"(exchange "{}", {}{})", hop.exchange, condition.empty() ? type : condition,
                        hop.binding != nullptr ? "" : ", so its alternate exchange gets it");
@@ -48,7 +48,7 @@ std::string dead_end_text(Model const& model, std::string const& name)
     }
     std::set<std::string> conditions;
     for (std::size_t i = 0; i < bindings.size() && conditions.size() <= k_most_named; ++i) {
-        conditions.insert(condition_of(*bindings[i], exchange->type));
+        conditions.insert(condition_of(*bindings[i], routing_type(*exchange)));
     }
     return fmt::format(R"(no binding of {} exchange "{}" matches; it has {}{} {})", exchange->type, name,
                        base::counted(bindings.size(), "binding"), conditions.size() > k_most_named ? ", such as" : ":",
@@ -95,7 +95,7 @@ Trace trace_of(Model const& model, Message const& message)
             auto const* const exchange = model.exchange(object.name);
             // A plugin's exchange may keep a message, or send it elsewhere.
             bool const is_plugins =
-                exchange != nullptr && exchange->type.starts_with("x-") && !exchange->type.ends_with("-hash");
+                exchange != nullptr && routing_type(*exchange).starts_with("x-") && !exchange->type.ends_with("-hash");
             auto steps = arrival.path;
             steps.push_back(dead_end_text(model, object.name));
             trace.dead_ends.push_back(fmt::format("{}", fmt::join(steps, "; then ")));

@@ -31,8 +31,26 @@ std::set<std::string> with_sources(Model const& model, std::set<std::string> que
     return queues;
 }
 
-} // namespace
+/// Those of these exchanges that are not known to be empty.
+std::vector<Waiting> count_delayed(Counter& counter, std::string const& vhost, std::set<std::string> const& exchanges)
+{
+    std::vector<Waiting> waiting;
+    auto const counts = exchanges.empty() ? std::nullopt : counter.count_delayed(vhost);
+    for (auto const& name : exchanges) {
+        Count messages;
+        if (counts) {
+            auto const found = std::ranges::find(*counts, name, &DelayedMessages::exchange);
+            messages = found == counts->end() ? Count{0U, true} : found->total();
+        }
+        if (!messages.is_zero()) {
+            waiting.push_back({vhost, name, messages, true});
+        }
+    }
+    return waiting;
+}
 
+/// Those of these queues that are not known to be without such messages. In a queue that has consumers and no TTL,
+/// messages wait for the consumers.
 std::vector<Waiting> count_waiting(Counter& counter, Model const& model, std::set<std::string> const& queues)
 {
     if (queues.empty()) {
@@ -54,12 +72,28 @@ std::vector<Waiting> count_waiting(Counter& counter, Model const& model, std::se
     return waiting;
 }
 
+} // namespace
+
+std::vector<Waiting> still_to_arrive(Counter& counter, Model const& model, std::set<std::string> const& queues)
+{
+    auto const sources = DeadLetterSources(model).before(queues);
+    auto targets = sources;
+    targets.insert(queues.begin(), queues.end());
+    auto waiting = count_delayed(counter, model.topology().vhost, delayed_exchanges_before(model, targets));
+    std::ranges::move(count_waiting(counter, model, sources), std::back_inserter(waiting));
+    return waiting;
+}
+
 std::vector<Waiting> messages_hit(session::Session& session, std::vector<Difference> const& differences)
 {
     std::map<std::string, std::set<std::string>> cut_off; // by vhost
+    std::map<std::string, std::set<Object>> rerouted;
     for (auto const& one : differences) {
         if (cuts_way(one)) {
             cut_off[one.vhost].insert(one.object.name);
+        } else if (one.object.kind == Kind::exchange && one.key == "route") {
+            cut_off[one.vhost];
+            rerouted[one.vhost].insert(one.object);
         }
     }
     std::vector<Waiting> hit;
@@ -69,6 +103,8 @@ std::vector<Waiting> messages_hit(session::Session& session, std::vector<Differe
             api.limit(session, k_waiting_time);
             Model const model(get_topology(api, vhost));
             Counter counter(session, k_waiting_time);
+            std::ranges::move(count_delayed(counter, vhost, delayed_exchanges_before(model, rerouted[vhost])),
+                              std::back_inserter(hit));
             std::ranges::move(count_waiting(counter, model, with_sources(model, queues)), std::back_inserter(hit));
         } catch (base::Error const& error) {
             session.console.detail(error.what());
@@ -86,6 +122,11 @@ std::string waiting_text(std::vector<Waiting> const& waiting)
     std::vector<std::string> parts;
     for (auto const& one : std::span(waiting).first(std::min(waiting.size(), k_most_named))) {
         auto const number = one.messages.lower_bound();
+        if (one.is_exchange) { // it does not tell their keys
+            parts.push_back(fmt::format(R"({}{} of exchange "{}")", one.messages.exact ? "up to " : "",
+                                        delayed_text(one.messages), one.queue));
+            continue;
+        }
         parts.push_back(fmt::format(R"({} of queue "{}")",
                                     number > 0 ? base::counted(number, "message") : "an unknown number of messages",
                                     one.queue));

@@ -7,18 +7,18 @@
 #include <string>
 #include <vector>
 
-// Messages that are on their way: they wait in one queue until they expire into another.
+// Messages that are on their way: they wait in one queue until they expire into another, or in a delayed exchange.
 namespace rmqha::topology {
 
 struct Waiting {
     std::string vhost;
-    std::string queue;
+    std::string queue; ///< or exchange
     Count messages{};
+    bool is_exchange = false;
 };
 
-/// Those of these queues that are not known to be without such messages. In a queue that has consumers and no TTL,
-/// messages wait for the consumers.
-std::vector<Waiting> count_waiting(Counter& counter, Model const& model, std::set<std::string> const& queues);
+/// The other queues, and the exchanges, that are not known to be without messages that will arrive in these queues.
+std::vector<Waiting> still_to_arrive(Counter& counter, Model const& model, std::set<std::string> const& queues);
 
 /// The waiting messages that lose their way by these differences. Asks the broker only if a way is cut.
 std::vector<Waiting> messages_hit(session::Session& session, std::vector<Difference> const& differences);

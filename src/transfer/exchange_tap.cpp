@@ -19,12 +19,9 @@ namespace {
 constexpr base::milliseconds k_following_time = std::chrono::seconds(5);
 
 /// "direct", "fanout", "topic" or "headers".
-std::string routing_type(topology::Exchange const& exchange)
+std::string tappable_type(topology::Exchange const& exchange)
 {
-    auto const delayed = exchange.arguments.find("x-delayed-type");
-    auto type = exchange.type == "x-delayed-message" && delayed != exchange.arguments.end()
-                    ? topology::string_in(delayed->second)
-                    : exchange.type;
+    auto type = topology::routing_type(exchange);
     if (type != "direct" && type != "fanout" && type != "topic" && type != "headers") {
         throw base::Error(base::ExitCode::no,
                           fmt::format(R"(exchange "{}": with the type {}, a further queue may get a share of the )"
@@ -107,7 +104,7 @@ TapPlan plan_tap(topology::Model const& model, std::string const& exchange, std:
             fmt::format(R"(exchange "{}" in vhost "{}": no such exchange)", exchange, model.topology().vhost),
             "See `rmqha setup list exchanges`.");
     }
-    auto const type = routing_type(*found);
+    auto const type = tappable_type(*found);
     if (!keys.empty() && (type == "fanout" || type == "headers")) {
         base::fail(base::ExitCode::usage, R"(--binding-key: exchange "{}" has the type {}, which ignores keys)",
                    exchange, type);

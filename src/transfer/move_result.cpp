@@ -22,7 +22,7 @@ void warn_of_delayed(session::Session& session, std::string const& queue)
         return;
     }
     topology::Counter counter(session);
-    auto const waiting = count_waiting(counter, *model, topology::DeadLetterSources(*model).before({queue}));
+    auto const waiting = still_to_arrive(counter, *model, {queue});
     if (!waiting.empty()) {
         session.console.warn(fmt::format(R"({} will still arrive in queue "{}" on expiry, and are not moved)",
                                          waiting_text(waiting), queue));
