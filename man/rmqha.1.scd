@@ -695,6 +695,10 @@ that received it, without a replica. rmqha counts these messages before it delet
 exchange routes to. Each node reports only its own: give rmqha the address of every node, and a user with the tag monitoring.
 Otherwise the number is not known, and never counts as 0.
 
+The broker counts each delayed message as unroutable, and returns it to a publisher that asks for that, although it keeps it:
+use *publish --no-mandatory*. So in a vhost where such an exchange is in use, MESSAGES-UNROUTABLE is reported only for another
+exchange that routes nothing at all. The rates of unroutable messages, and *--unroutable-max*, include the delayed ones.
+
 # STRATEGIES
 
 *--strategy* decides which node a connection goes to. If that node does not answer, the next one is tried.

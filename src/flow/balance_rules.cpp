@@ -87,6 +87,10 @@ void add_unroutable(Evidence const& evidence, std::vector<Problem> const& proble
     };
     std::map<std::pair<std::string, bool>, Publishers> groups; // by vhost, and whether the messages are returned
     for (auto const& [name, channel] : evidence.facts.channels) {
+        if (channel.traffic.returned.recent + channel.traffic.unroutable.recent == 0 ||
+            may_delay_messages(channel, evidence)) {
+            continue;
+        }
         bool const is_explained =
             may_send_replies(channel, evidence) || std::ranges::count(problems, channel.vhost, &Problem::vhost) > 0;
         for (bool const is_returned : {true, false}) {

@@ -434,7 +434,8 @@ private:
     {
         auto vhosts = m_knows_federation ? m_behaviors.federated_vhosts() : std::set<std::string>{};
         for (auto const& [name, channel] : m_facts.channels) {
-            if (channel.traffic.unroutable.rate > 0) {
+            if (channel.traffic.unroutable.rate > 0 ||
+                channel.traffic.unroutable.recent + channel.traffic.returned.recent > 0) {
                 vhosts.insert(channel.vhost);
             }
         }

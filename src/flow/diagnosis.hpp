@@ -79,6 +79,8 @@ std::optional<Problem> failing_consumers(Queue const& queue, Evidence const& evi
 
 /// Whether what the channel seems to drop may be the replies of an RPC server.
 bool may_send_replies(Channel const& channel, Evidence const& evidence);
+/// Whether its unroutable messages may be waiting in a delayed exchange.
+bool may_delay_messages(Channel const& channel, Evidence const& evidence);
 
 /// Whether what its consumers hold may only be waiting for its time, as Celery's ETA tasks do.
 bool may_hold_scheduled(Queue const& queue);

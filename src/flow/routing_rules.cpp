@@ -20,6 +20,7 @@ struct LeakingExchanges {
     std::vector<std::string> dead_ends;
     std::vector<std::string> others;
     bool all_allowed = false; ///< there are some, and may_drop is set for each
+    bool has_delayed = false; ///< a delayed exchange gets messages, which the broker counts as unroutable
 };
 
 LeakingExchanges leaking_exchanges(std::string const& vhost, Evidence const& evidence)
@@ -28,6 +29,10 @@ LeakingExchanges leaking_exchanges(std::string const& vhost, Evidence const& evi
     bool allowed = false;
     for (auto const& exchange : evidence.facts.exchanges) {
         auto const& name = exchange.definition.name;
+        if (exchange.vhost == vhost && is_delayed(exchange.definition)) {
+            leaking.has_delayed = leaking.has_delayed || exchange.received.recent > 0;
+            continue;
+        }
         if (exchange.vhost != vhost || exchange.received.rate == 0 ||
             (exchange.routed.rate > 0 && exchange.received.recent < exchange.routed.recent + k_least_unroutable)) {
             continue;
@@ -57,6 +62,9 @@ std::optional<Problem> unroutable(Channel const& channel, Evidence const& eviden
         return std::nullopt;
     }
     auto const leaking = leaking_exchanges(channel.vhost, evidence);
+    if (leaking.has_delayed && leaking.dead_ends.empty()) {
+        return std::nullopt;
+    }
     bool const all = drops_everything(channel.traffic);
     // Its drops must be enough to be those of a dead end: another publisher may be the one that uses it.
     bool const alone = std::ranges::count_if(evidence.facts.channels, [&](auto const& other) {
@@ -95,12 +103,20 @@ std::optional<Problem> unroutable(Channel const& channel, Evidence const& eviden
 
 } // namespace
 
+bool may_delay_messages(Channel const& channel, Evidence const& evidence)
+{
+    return leaking_exchanges(channel.vhost, evidence).has_delayed;
+}
+
 bool may_send_replies(Channel const& channel, Evidence const& evidence)
 {
     if (!evidence.facts.counts_replies_as_dropped || channel.traffic.unroutable.rate == 0) {
         return false;
     }
     auto const leaking = leaking_exchanges(channel.vhost, evidence);
+    if (leaking.has_delayed && leaking.dead_ends.empty() && leaking.others.empty()) {
+        return false;
+    }
     auto const serves = [&](auto const& other) {
         return other.second.connection == channel.connection &&
                (other.second.traffic.delivered + other.second.traffic.auto_acknowledged).recent > 0;
