@@ -132,6 +132,10 @@ either if they have crashed on a running node, or are non-voters.
 	without their publisher noticing, those that are published while it is unavailable. See *OTHER CLIENTS' MESSAGES* in *rmqha*(1). These
 	are warnings; with *--strict*, the answer is no.
 
+*STOP-MESSAGES-DELAYED*
+	Messages wait on the node in a delayed exchange, and come late if they are due while it is down. A warning; with
+	*--strict*, the answer is no.
+
 *STOP-MESSAGES-UNCONFIRMED*
 	Only for a kill, so only among the losses of a drill: a classic queue may not have written the messages that it has
 	just received without confirms.

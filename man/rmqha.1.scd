@@ -695,6 +695,9 @@ that received it, without a replica. rmqha counts these messages before it delet
 exchange routes to. Each node reports only its own: give rmqha the address of every node, and a user with the tag monitoring.
 Otherwise the number is not known, and never counts as 0.
 
+A message that is due is routed once, without a confirm. It is dropped if its queue is unavailable at that moment: a stop of a
+classic queue's node counts as such a loss, and so can the election of a quorum queue's leader, of which rmqha cannot warn.
+
 The broker counts each delayed message as unroutable, and returns it to a publisher that asks for that, although it keeps it:
 use *publish --no-mandatory*. So in a vhost where such an exchange is in use, MESSAGES-UNROUTABLE is reported only for another
 exchange that routes nothing at all. The rates of unroutable messages, and *--unroutable-max*, include the delayed ones.

@@ -6,6 +6,7 @@
 #include "release/features.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 
@@ -265,6 +266,13 @@ private:
                 drops_all ? "stop its publishers meanwhile, or use a quorum queue"
                           : "stop its publishers meanwhile, turn on publisher confirms, or use a quorum queue",
                 Loss{.cause = LossCause::unroutable, .certain = false, .awaits_statistics = m_use.awaits_counters});
+        } else if (std::ranges::any_of(m_use.delayed_on, [&](auto const& node) { return node != m_queue.leader; })) {
+            add(k_messages_unroutable,
+                fmt::format("a delayed exchange routes to it, and while {} is down, the messages that become due on "
+                            "other nodes are dropped",
+                            m_queue.leader),
+                "wait until the exchange is empty, or use a quorum queue",
+                Loss{.cause = LossCause::unroutable, .certain = false});
         }
     }
 
@@ -356,6 +364,30 @@ private:
 QueueLosses losses_at(health::Queue const& queue, StopFacts const& facts, StopQuestion const& question)
 {
     return management::is_own_queue(queue.name) ? QueueLosses{} : LossRules(queue, facts, question).judge();
+}
+
+std::vector<Objection> delayed_messages_at(StopFacts const& facts, StopQuestion const& question)
+{
+    std::vector<Objection> objections;
+    for (auto const& exchange : facts.delayed) {
+        topology::Count count{0U, true};
+        for (auto const& node : question.nodes) {
+            count = count + topology::Count{exchange.on(node).lower_bound(), exchange.on(node).has_value()};
+        }
+        if (can_restart_nodes(question.disturbance) && !count.is_zero()) {
+            objections.push_back({.code = k_messages_delayed,
+                                  .severity = question.strict ? health::Severity::critical : health::Severity::warning,
+                                  .object = exchange.label(),
+                                  .reason = fmt::format("it has {} on {}, without a replica: none is delivered while "
+                                                        "the node is down{}",
+                                                        topology::delayed_text(count), fmt::join(question.nodes, ", "),
+                                                        question.disturbance == Disturbance::kill
+                                                            ? ", and a kill can lose the newest"
+                                                            : ""),
+                                  .remedy = "keep the stop short, and keep the node's data"});
+        }
+    }
+    return objections;
 }
 
 QueueUse use_of(health::Queue const& queue, StopFacts const& facts)

@@ -14,6 +14,7 @@ inline constexpr char const* k_messages_transient = "STOP-MESSAGES-TRANSIENT";
 inline constexpr char const* k_messages_unsynchronised = "STOP-MESSAGES-UNSYNCHRONISED";
 inline constexpr char const* k_messages_unroutable = "STOP-MESSAGES-UNROUTABLE";
 inline constexpr char const* k_messages_unconfirmed = "STOP-MESSAGES-UNCONFIRMED";
+inline constexpr char const* k_messages_delayed = "STOP-MESSAGES-DELAYED";
 inline constexpr char const* k_delivery_limit = "STOP-DELIVERY-LIMIT";
 inline constexpr char const* k_consumer_auto_ack = "STOP-CONSUMER-AUTO-ACK";
 inline constexpr char const* k_manual_sync = "STOP-MANUAL-SYNC";
@@ -24,6 +25,9 @@ struct QueueLosses {
     bool is_deleted = false; ///< certainly, so it is not merely unavailable
 };
 QueueLosses losses_at(health::Queue const& queue, StopFacts const& facts, StopQuestion const& question);
+
+/// One warning for each delayed exchange that may hold messages on the question's nodes.
+std::vector<Objection> delayed_messages_at(StopFacts const& facts, StopQuestion const& question);
 
 /// What is known of the queue's use; without StopFacts::uses, only its length.
 QueueUse use_of(health::Queue const& queue, StopFacts const& facts);

@@ -94,6 +94,7 @@ void add_uses(session::Session& session, StopFacts& facts, std::vector<StopQuest
         UseReader reader(session, query, steps);
         await_statistics(session, query, [&] {
             facts.uses = reader.read(*facts.snapshot.queues);
+            facts.delayed = reader.delayed();
             return harms_of(facts, steps);
         });
     } catch (base::Error const& error) {
@@ -109,6 +110,7 @@ Harms deletions_by(session::Session& session, StopQuestion const& step, UseQuery
         facts.snapshot = snapshot_by(reader);
         await_statistics(session, query, [&] {
             facts.uses = reader.read(*facts.snapshot.queues);
+            facts.delayed = reader.delayed();
             return harms_of(facts, step);
         });
     } catch (base::Error const& error) {

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -32,6 +33,8 @@ struct QueueUse {
     /// Its next figures may differ: a classic queue has just grown, or a publisher has just begun, and the counters of
     /// publishers are yet to come; or a quorum queue looks empty, as it does after an election until its next tick.
     bool awaits_counters = false;
+    /// The nodes on which messages for it may wait in a delayed exchange; see topology::DelayedMessages.
+    std::set<std::string> delayed_on{};
     /// Of a quorum queue that has consumers, and has no dead-letter exchange.
     std::optional<std::int64_t> delivery_limit{};
     std::uint64_t redeliveries = 0;   ///< of all its messages, as far as the statistics go back

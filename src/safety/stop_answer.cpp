@@ -22,7 +22,7 @@ struct Kind {
 };
 
 /// In the order they are told.
-constexpr std::array<Kind, 22> k_kinds{{
+constexpr std::array<Kind, 23> k_kinds{{
     {"STOP-NO-NODE-LEFT", "no node would be left", ""},
     {"STOP-METADATA-MAJORITY", "the metadata store would lose its majority", ""},
     {k_partition_handling, "the nodes left would be a minority", ""},
@@ -40,10 +40,12 @@ constexpr std::array<Kind, 22> k_kinds{{
     {k_messages_unsynchronised, "1 mirrored queue may lose messages", "mirrored queues may lose messages"},
     {k_messages_transient, "1 queue would lose transient messages", "queues would lose transient messages"},
     {k_messages_unroutable, "1 queue would miss new messages", "queues would miss new messages"},
+    {k_messages_delayed, "1 exchange has delayed messages there", "exchanges have delayed messages there"},
     {k_queue_exclusive, "1 exclusive queue would be deleted", "exclusive queues would be deleted"},
     {k_queue_auto_delete, "1 auto-delete queue would be deleted", "auto-delete queues would be deleted"},
     {k_delivery_limit, "1 queue may drop held messages", "queues may drop held messages"},
-    {k_consumer_auto_ack, "1 queue has a consumer without acknowledgements", "queues have consumers without acknowledgements"},
+    {k_consumer_auto_ack, "1 queue has a consumer without acknowledgements",
+     "queues have consumers without acknowledgements"},
     {"STOP-QUEUE-OFFLINE", "1 unreplicated queue goes offline", "unreplicated queues go offline"},
     {k_queue_deleted, "1 transient queue would be deleted", "transient queues would be deleted"},
 }};

@@ -3,6 +3,7 @@
 #include "health/collect.hpp"
 #include "health/snapshot.hpp"
 #include "safety/queue_use.hpp"
+#include "topology/delayed.hpp"
 
 #include <cstdint>
 #include <optional>
@@ -23,6 +24,7 @@ struct StopFacts {
     /// Nothing when nobody told: the management API does not.
     std::optional<std::string> partition_handling;
     QueueUses uses{}; ///< see add_uses(); what a queue without an entry loses is not known
+    std::vector<topology::DelayedMessages> delayed{}; ///< likewise
 };
 
 /// Asks every node as monitor status does, and then what is missing for this question: vhosts, and the members of

@@ -235,6 +235,7 @@ void add_queue_harms(StopFacts const& facts, StopQuestion const& question, std::
         }
         std::ranges::move(losses.objections, std::back_inserter(out));
     }
+    std::ranges::move(delayed_messages_at(facts, question), std::back_inserter(out));
 }
 
 void add_queue_objections(StopFacts const& facts, StopQuestion const& question, std::vector<Objection>& out)

@@ -6,7 +6,8 @@
 #include "output/console.hpp"
 #include "policy/requests.hpp"
 #include "safety/confirms.hpp"
-#include "topology/message_count.hpp"
+#include "topology/collect.hpp"
+#include "topology/counter.hpp"
 
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
@@ -88,6 +89,7 @@ QueueUses UseReader::read(std::vector<health::Queue> const& expected)
     }
     read_delivery_limits();
     read_confirms();
+    read_delayed();
     return m_uses;
 }
 
@@ -245,6 +247,34 @@ void UseReader::read_confirms()
         auto& use = m_uses[key];
         use.received_unconfirmed = vhost->second != Confirms::all;
         use.awaits_counters = use.awaits_counters || vhost->second == Confirms::pending;
+    }
+}
+
+void UseReader::read_delayed()
+{
+    if (!m_delayed_on && std::ranges::any_of(m_disturbances, can_restart_nodes)) {
+        m_delayed_on.emplace();
+        m_delayed = topology::Counter(m_session, m_query.timeout).count_delayed(std::nullopt).value_or(m_delayed);
+        std::erase_if(m_delayed, [](auto const& one) { return one.total().is_zero(); });
+        std::map<std::string, topology::Model> models;
+        session::Management api(m_session, m_session.clock.now() + m_query.timeout);
+        for (auto const& one : m_delayed) {
+            if (!models.contains(one.vhost)) {
+                models.emplace(one.vhost, topology::get_topology(api, one.vhost));
+            }
+            for (auto const& queue : models.at(one.vhost).route({.exchange = one.exchange}).queues) {
+                for (auto const& [node, messages] : one.by_node) {
+                    if (messages != 0U) {
+                        (*m_delayed_on)[{one.vhost, queue}].insert(node);
+                    }
+                }
+            }
+        }
+    }
+    for (auto& [key, use] : m_uses) {
+        if (m_delayed_on && m_delayed_on->contains(key)) {
+            use.delayed_on = m_delayed_on->at(key);
+        }
     }
 }
 

@@ -24,6 +24,8 @@ public:
     QueueUses read(std::vector<health::Queue> const& expected);
 
     std::string const& version() const { return m_version; }
+    /// As of the first read(); empty unless a step can restart nodes.
+    std::vector<topology::DelayedMessages> const& delayed() const { return m_delayed; }
 
 private:
     using QueueKey = management::QueueKey;
@@ -37,6 +39,7 @@ private:
     void read_statistics(std::string const& place, bool with_samples);
     void read_delivery_limits();
     void read_confirms();
+    void read_delayed();
 
     session::Session& m_session;
     UseQuery m_query;
@@ -47,6 +50,8 @@ private:
     std::optional<flow::Behaviors> m_behaviors;
     std::map<QueueKey, std::uint64_t> m_fewest; ///< the least length since the first look
     std::map<std::pair<QueueKey, std::string>, base::TimePoint> m_empty_since; ///< of quorum queues, with their leader
+    std::vector<topology::DelayedMessages> m_delayed;
+    std::optional<std::map<QueueKey, std::set<std::string>>> m_delayed_on; ///< see QueueUse
 
     // Of the current look
     std::map<QueueKey, management::Queue> m_queues;

@@ -354,3 +354,15 @@ TEST_CASE("a queue is weaker until it has as many usable replicas as before, if 
     snapshot.queues->back().online->pop_back();
     CHECK(weaker() == 1);
 }
+
+TEST_CASE("delayed messages wait for their own node, and are dropped while their classic queue is down", "[safety]")
+{
+    Bystander one;
+    one.facts.delayed = {{.vhost = "/", .exchange = "later", .by_node = {{"r1@h1", 5U}, {"r2@h2", 0U}, {"r3@h3", {}}}}};
+    one.use().delayed_on = {"r1@h1"};
+    CHECK(one.harms(Disturbance::stop) == "QUEUE-OFFLINE, MESSAGES-DELAYED");
+    CHECK(one.harms(Disturbance::stop, "r2@h2").empty());
+    CHECK(one.harms(Disturbance::stop, "r3@h3") == "MESSAGES-DELAYED");
+    one.use().delayed_on.insert("r3@h3");
+    CHECK(one.harms(Disturbance::stop) == "QUEUE-OFFLINE, MESSAGES-UNROUTABLE ?, MESSAGES-DELAYED");
+}
