@@ -695,6 +695,9 @@ that received it, without a replica. rmqha counts these messages before it delet
 exchange routes to. Each node reports only its own: give rmqha the address of every node, and a user with the tag monitoring.
 Otherwise the number is not known, and never counts as 0.
 
+The messages are deleted with their node's data. *cluster forget* needs *--force* while it counts some there; it and *failover
+recover* name them in the question of each removal.
+
 A message that is due is routed once, without a confirm. It is dropped if its queue is unavailable at that moment: a stop of a
 classic queue's node counts as such a loss, and so can the election of a quorum queue's leader, of which rmqha cannot warn.
 

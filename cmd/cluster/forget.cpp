@@ -8,6 +8,7 @@
 #include "maintenance/step_costs.hpp"
 #include "recover/look.hpp"
 #include "recover/queue_check.hpp"
+#include "topology/counter.hpp"
 
 #include <fmt/format.h>
 
@@ -46,6 +47,8 @@ void add_queues(Context& context, membership::ForgetFacts& facts)
             return;
         }
         facts.has_streams = std::ranges::count(*stop_facts.snapshot.queues, "stream", &health::Queue::type) > 0;
+        stop_facts.delayed =
+            topology::Counter(context, k_stop_facts_time).count_delayed(std::nullopt).value_or(stop_facts.delayed);
         facts.objections = membership::objections_to_leaving(std::move(stop_facts), facts.leaver,
                                                              facts.nodes.node(facts.leaver).serves);
     } catch (Error const& error) {
@@ -150,7 +153,8 @@ void add_cluster_forget(Command cluster)
     auto const options = std::make_shared<ForgetOptions>();
     auto const sub = cluster.add_command("forget", "Remove a node from its cluster, and delete its data; asks first");
     sub.add_text("node", options->node, "NODE", "Node to remove: rabbit@rabbit4, or its host").required();
-    sub.add_flag("--force", options->force, "Remove it even if queues lose their majority or their only replica");
+    sub.add_flag("--force", options->force,
+                 "Remove it even if queues lose their majority or their only replica, or delayed messages are lost");
     add_emit(sub, options->emit);
     add_resume(sub, options->resume);
     sub.set_examples({{"rmqha cluster forget rabbit4 --dry-run", "what queues would lose, and the commands"},

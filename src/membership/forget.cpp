@@ -1,6 +1,7 @@
 #include "membership/forget.hpp"
 
 #include "base/units.hpp"
+#include "safety/losses.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -100,6 +101,14 @@ std::optional<Stuck> objection_of(ForgetFacts const& facts, Node const& peer)
     }
     if (facts.objections->empty()) {
         return std::nullopt;
+    }
+    if (std::ranges::all_of(*facts.objections,
+                            [](auto const& one) { return one.code == safety::k_messages_delayed; })) {
+        return Stuck{
+            facts.leaver, text_of(*facts.objections),
+            fmt::format("Keep publishers away from it, and wait until they are due: rmqha cluster drain {}\nTo "
+                        "remove it anyway: --force",
+                        facts.leaver)};
     }
     auto const first =
         facts.nodes.node(facts.leaver).serves
@@ -226,6 +235,16 @@ std::vector<safety::Objection> objections_to_leaving(safety::StopFacts facts, st
         bool const counts = objection.severity == Severity::critical || objection.severity == Severity::unknown;
         return !counts || objection.code == "STOP-QUEUE-DELETED"; // the step's question names their messages
     });
+    for (auto const& exchange : facts.delayed) {
+        if (auto const messages = exchange.on(node); messages > 0U) {
+            objections.push_back({.code = safety::k_messages_delayed,
+                                  .severity = Severity::critical,
+                                  .object = exchange.label(),
+                                  .reason = fmt::format("{} would lose {}", exchange.label(),
+                                                        base::counted(*messages, "delayed message")),
+                                  .remedy = {}});
+        }
+    }
     return objections;
 }
 

@@ -92,6 +92,8 @@ Holdings holdings_in(json const& definitions, std::string_view defaults)
     auto const exchanges = list_in(definitions, "exchanges");
     holdings.exchanges = std::size_t(std::ranges::count_if(
         exchanges, [](json const& exchange) { return !exchange.value("name", "").starts_with("amq."); }));
+    holdings.has_delayed_exchange = std::ranges::any_of(
+        exchanges, [](json const& exchange) { return exchange.value("type", "") == "x-delayed-message"; });
     holdings.policies = list_in(definitions, "policies").size() + list_in(definitions, "parameters").size();
     return holdings;
 }
@@ -116,7 +118,8 @@ std::string to_text(Holdings const& holdings)
         parts.push_back(listed(holdings.vhosts, "vhost"));
     }
     if (holdings.exchanges > 0) {
-        parts.push_back(base::counted(holdings.exchanges, "exchange"));
+        parts.push_back(base::counted(holdings.exchanges, "exchange") +
+                        (holdings.has_delayed_exchange ? " with any delayed messages" : ""));
     }
     if (holdings.policies > 0) {
         parts.push_back(holdings.policies == 1 ? "1 policy or parameter"

@@ -18,6 +18,7 @@ struct Holdings {
     std::vector<std::string> vhosts;
     std::size_t exchanges = 0;
     std::size_t policies = 0; ///< and parameters, as of shovels and federation
+    bool has_delayed_exchange = false;
 
     bool operator==(Holdings const&) const = default;
 };

@@ -210,6 +210,7 @@ Census parse_census(std::string_view output)
             add_details(census, answer);
             add_bindings(census, answer);
         }
+        census.has_delayed_exchanges = answer.value("has_delayed", false);
         census.members = answer.value("members", census.members);
         census.down_vhosts = answer.value("down_vhosts", census.down_vhosts);
         for (auto const& entry : answer.value("unsynced", nlohmann::json::array())) {

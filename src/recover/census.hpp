@@ -107,6 +107,7 @@ struct Census {
     std::vector<std::string> members{};               ///< of the cluster; not with CensusDepth::states
     std::map<std::string, std::string> down_vhosts{}; ///< the first that does not run, by node
     bool has_bindings = true;                         ///< false: they could not be listed
+    bool has_delayed_exchanges = false;               ///< see topology/delayed.hpp; not with CensusDepth::states
     std::size_t plugin_queues = 0;                    ///< durable ones of a plugin's type, which are not in `groups`
 
     /// The first of that kind; null: there is none.

@@ -167,6 +167,7 @@ io:put_chars([10, "census:", base64:encode(iolist_to_binary(rabbit_json:encode(#
               ++ lists:flatmap(Queue, if Deep -> Queues; true -> Replicated end),
     details => Details, shapes => lists:map(Describe, Shapes), exchanges => Exchanges,
     bindings => Bindings, down_vhosts => Down, members => [N || Detailed, Serves, N <- Or(Nodes, fun() -> Cluster(list_members, all) end)],
+    has_delayed => Detailed andalso Serves andalso Or(false, fun() -> lists:keymember('x-delayed-message', 3, rabbit_exchange:list()) end),
     has_queues => Serves, unsynced => Unsynced, missing => Missing,
     can_force => erlang:function_exported(ra_server_proc, force_shrink_members_to_current_member, 1)}))), 10]).
 )erl";

@@ -142,6 +142,14 @@ Groups queues_only_on(Census const& census, std::string const& node)
     });
 }
 
+void add_delayed_messages(Step& step, std::string const& node, Census const& census)
+{
+    if (census.has_delayed_exchanges) {
+        step.loss +=
+            fmt::format("{}any messages that wait on {} in delayed exchanges", step.loss.empty() ? "" : "; ", node);
+    }
+}
+
 void add_removed_queues(Step& step, Removal const& removal, Census const& census)
 {
     auto const queues = queues_only_on(census, removal.node);
@@ -160,6 +168,7 @@ void add_removed_queues(Step& step, Removal const& removal, Census const& census
     }
     add_to_loss(step, census.has_bindings ? "the messages of" : "the messages and bindings of", queues);
     step.loss += durable.empty() ? "" : " (each durable queue is declared again, empty)";
+    add_delayed_messages(step, removal.node, census);
     auto const commands = declare_commands(durable, removal.peer, removal.node);
     step.commands.insert(step.commands.begin() + removal.place, commands.begin(), commands.end());
 }

@@ -23,7 +23,10 @@ std::optional<Removal> removal_in(Step const& step);
 /// The queues that the removal of this node deletes.
 std::vector<ReplicaGroup const*> queues_only_on(Census const& census, std::string const& node);
 
-/// Names those, and adds the commands that declare them again.
+/// Names what else only that node has. Its clients can add more until it stops, so this goes without a count.
+void add_delayed_messages(Step& step, std::string const& node, Census const& census);
+
+/// Names its queues and those messages, and adds the commands that declare them again.
 void add_removed_queues(Step& step, Removal const& removal, Census const& census);
 
 /// Names the queues that only a node has whose data the step discards: one that is separate, was removed, or loses a

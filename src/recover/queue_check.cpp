@@ -56,6 +56,7 @@ void QueueCheck::complete(Step& step)
     } else if (m_options.lost == LostQueues::declared_again) {
         add_removed_queues(step, *removal, *m_facts.census);
     } else {
+        add_delayed_messages(step, removal->node, *m_facts.census);
         auto queues = queues_only_on(*m_facts.census, removal->node);
         for (auto const* const queue : queues) {
             step.lost_queues.push_back(lost_queue(*queue, removal->node, Loss::queue));

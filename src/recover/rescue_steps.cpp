@@ -267,6 +267,9 @@ Step give_up_step(Facts const& facts, RescueOptions const& options, RescuePlan c
                                                   one.outcome == PlanOutcome::deleted ? Loss::queue : Loss::messages));
         }
     }
+    if (facts.census) {
+        add_delayed_messages(step, fmt::format("{}", fmt::join(options.lost, ", ")), *facts.census);
+    }
     auto const version = release::parse_version(facts.node(step.node).version);
     if (version && release::find_release(version->series) == nullptr) { // the steps call its internal functions
         step.loss += "; possibly more, as this has not been tested with RabbitMQ " + to_string(version->series);

@@ -174,6 +174,10 @@ TEST_CASE("a queue objects when it loses its majority or its only copy for good"
         return found;
     };
     CHECK(codes("r3@h3", true).empty());
+    facts.delayed = {{.vhost = "/", .exchange = "later", .by_node = {{"r2@h2", 5U}, {"r3@h3", 0U}}}};
+    CHECK(codes("r2@h2", true) == Lines{"STOP-MESSAGES-DELAYED"});
+    CHECK(codes("r3@h3", true).empty());
+    facts.delayed.clear();
     auto& queue = facts.snapshot.queues->front();
     queue.members = {"r1@h1", "r3@h3"};
     queue.online = queue.members;

@@ -92,6 +92,8 @@ TEST_CASE("a node is not removed while the queues that this deletes are not know
     auto facts = stocked_cluster();
     wipe(facts, k_b);
     CHECK_THAT(std::get<recover::Step>(next_step(facts, {}, {})).loss, Contains("the messages of queue \"c\""));
+    facts.census->has_delayed_exchanges = true;
+    CHECK_THAT(std::get<recover::Step>(next_step(facts, {}, {})).loss, Contains("on rabbit@b in delayed exchanges"));
     facts.census.reset();
     facts.settled = true;
     CHECK_THAT(std::get<recover::Stuck>(next_step(facts, {}, {})).reason, Contains("cannot list the queues"));
