@@ -696,7 +696,8 @@ exchange routes to. Each node reports only its own: give rmqha the address of ev
 Otherwise the number is not known, and never counts as 0.
 
 The messages are deleted with their node's data. *cluster forget* needs *--force* while it counts some there; it and *failover
-recover* name them in the question of each removal.
+recover* name them in the question of each removal. They are also deleted when the plugin is disabled, and when the cluster moves to
+Khepri; *cluster upgrade-check* and *enable-flags* say so.
 
 A message that is due is routed once, without a confirm. It is dropped if its queue is unavailable at that moment: a stop of a
 classic queue's node counts as such a loss, and so can the election of a quorum queue's leader, of which rmqha cannot warn.

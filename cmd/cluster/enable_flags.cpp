@@ -5,8 +5,10 @@
 
 #include "base/units.hpp"
 #include "maintenance/feature_flags.hpp"
+#include "maintenance/upgrade_facts.hpp"
 #include "output/json.hpp"
 #include "output/text.hpp"
+#include "topology/delayed.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -73,11 +75,22 @@ base::ExitCode enable_feature_flags(Context& context, EnableFlagsOptions const& 
     auto const names = known_names(context);
     auto const runner = make_runner(context, names);
     auto const journal = journal_of(context, "enable-flags");
+    auto const delayed = recover::contains(options.flags, maintenance::k_khepri_flag)
+                             ? maintenance::count_delayed_messages(context)
+                             : std::nullopt;
     auto const agrees = [&](procedure::Step const& step) {
         context.console.note(fmt::format("{} {}", step.reason, step.loss));
-        return context.confirmed("enable " + step.reason);
+        return context.confirmed("enable " + step.reason +
+                                 (step.reason == maintenance::k_khepri_flag && delayed
+                                      ? ", and lose " + topology::delayed_text(*delayed)
+                                      : ""));
     };
     FlagsReport report{.outcome = {}, .commands = {}, .dry_run = context.dry_run(), .named = !options.flags.empty()};
+    if (delayed) {
+        context.console.warn(fmt::format("the move to Khepri deletes the messages that wait in delayed exchanges (now "
+                                         "{}), and their plugin works again only after a restart of each node",
+                                         topology::delayed_text(*delayed)));
+    }
     run_procedure(
         context,
         {.runner = *runner, .journal = journal, .timeout = k_flags_time, .agrees = agrees, .dry_run = report.dry_run},

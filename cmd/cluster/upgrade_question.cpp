@@ -98,6 +98,7 @@ UpgradeReport ask_for_upgrade(Context& context, UpgradeQuestion const& question)
     health::Snapshot snapshot;
     auto facts = maintenance::collect_upgrade_facts(collecting, context.transport(), context.stop, snapshot);
     fail_unless_reached(snapshot);
+    facts.delayed = maintenance::count_delayed_messages(context);
     if (auto* const nodes = std::get_if<std::vector<maintenance::UpgradeFacts::Node>>(&facts.nodes)) {
         std::erase_if(*nodes, [&](auto const& node) { return !node.running && question.without.contains(node.name); });
     }

@@ -6,6 +6,7 @@
 #include "management/users.hpp"
 #include "release/releases.hpp"
 #include "safety/stop_answer.hpp"
+#include "topology/message_count.hpp"
 
 #include <set>
 #include <string>
@@ -35,7 +36,8 @@ struct UpgradeFacts {
     Answer<std::set<std::string>> hidden_vhosts;        ///< whose policies and queues the user may not see
     Answer<std::vector<std::string>> deprecated_in_use; ///< as the broker lists them
     Answer<std::vector<NodeConfig>> configs;
-    bool uses_extra_bcc = false; ///< for a standby; only an administrator is told
+    bool uses_extra_bcc = false;              ///< for a standby; only an administrator is told
+    std::optional<topology::Count> delayed{}; ///< messages in delayed exchanges; nothing: no such exchange was seen
 };
 
 /// One release series on the way, and what has to be done before it.

@@ -1,5 +1,6 @@
 #include "base/units.hpp"
 #include "maintenance/upgrade_rules.hpp"
+#include "topology/delayed.hpp"
 
 #include <fmt/format.h>
 
@@ -217,6 +218,14 @@ base::Told<std::vector<std::string>> plugins_of_node(UpgradeFacts::Node const& n
     return node.plugins;
 }
 
+std::string delayed_plugin_advice(Crossing const& step)
+{
+    auto const& delayed = step.facts.delayed;
+    return fmt::format("install a build for {} with the new version, if there is one. Disabling the plugin deletes the "
+                       "messages that wait in its exchanges{}: stop their publishers, and wait until all are due",
+                       step.name(), delayed ? fmt::format(" (now {})", topology::delayed_text(*delayed)) : "");
+}
+
 void add_plugin_findings(Crossing const& step, audit::Findings& out)
 {
     audit::Findings found;
@@ -240,7 +249,9 @@ void add_plugin_findings(Crossing const& step, audit::Findings& out)
                 .object = node.name,
                 .key = plugin,
                 .evidence = fmt::format("the plugin {} does not come with {}", plugin, step.name()),
-                .advice = fmt::format("disable it, or install a build for {} with the new version", step.name())};
+                .advice = plugin == topology::k_delayed_plugin
+                              ? delayed_plugin_advice(step)
+                              : fmt::format("disable it, or install a build for {} with the new version", step.name())};
             add_for_node(finding_of(question, step.accepted), node.name, found);
         }
     }

@@ -6,6 +6,7 @@
 #include "health/hidden_vhosts.hpp"
 #include "management/fields.hpp"
 #include "runner/tool.hpp"
+#include "topology/counter.hpp"
 
 #include <nlohmann/json.hpp>
 
@@ -108,6 +109,12 @@ UpgradeFacts collect_upgrade_facts(health::CollectOptions options, http::Transpo
     snapshot = health::assemble(answers);
     add_versions(facts.nodes, snapshot);
     return facts;
+}
+
+std::optional<topology::Count> count_delayed_messages(session::Session& session)
+{
+    auto const all = topology::Counter(session, std::chrono::seconds(5)).count_delayed(std::nullopt);
+    return all && !all->empty() ? std::optional(topology::total_of(*all)) : std::nullopt;
 }
 
 void add_channels_from_host(UpgradeFacts& facts, runner::Runner& runner, base::TimePoint deadline,

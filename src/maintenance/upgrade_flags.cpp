@@ -34,15 +34,17 @@ void add_about_flags(std::vector<std::string> names, std::string evidence, std::
     }
 }
 
-void add_disabled(std::vector<std::string> names, std::string const& evidence, audit::Findings& out)
+void add_disabled(UpgradeFacts const& facts, std::vector<std::string> names, std::string const& evidence,
+                  audit::Findings& out)
 {
     bool const khepri = std::erase(names, k_khepri_flag) > 0;
     add_about_flags(std::move(names), evidence, k_enable_flags, out);
     if (khepri) {
-        add_about_flags(
-            {k_khepri_flag}, evidence,
-            fmt::format("move the metadata to Khepri, which cannot be undone: {} {}", k_enable_flags, k_khepri_flag),
-            out);
+        add_about_flags({k_khepri_flag}, evidence,
+                        fmt::format("move the metadata to Khepri, which cannot be undone{}: {} {}",
+                                    facts.delayed ? ", and deletes the messages that wait in delayed exchanges" : "",
+                                    k_enable_flags, k_khepri_flag),
+                        out);
     }
 }
 
@@ -73,7 +75,7 @@ void add_flags_of_next_step(Crossing const& step, audit::Findings& out)
             too_new.emplace_back(name);
         }
     }
-    add_disabled(std::move(disabled), fmt::format("disabled, but required by {}", step.name()), out);
+    add_disabled(step.facts, std::move(disabled), fmt::format("disabled, but required by {}", step.name()), out);
     add_about_flags(std::move(missing),
                     fmt::format("required by {}, but not available in the running version", step.name()),
                     "upgrade to the latest patch release of the running series first", out);
@@ -127,7 +129,7 @@ void add_disabled_flags(UpgradeFacts const& facts, audit::Findings& out)
             disabled.push_back(flag.name);
         }
     }
-    add_disabled(std::move(disabled), "disabled, and a later release may require it", out);
+    add_disabled(facts, std::move(disabled), "disabled, and a later release may require it", out);
 }
 
 } // namespace rmqha::maintenance

@@ -371,6 +371,9 @@ TEST_CASE("a plugin from elsewhere is not known to work until the user vouches f
     CHECK(upgrade.verdict == Verdict::unknown);
     CHECK(finding(upgrade.steps.at(0).findings, "UPGRADE-PLUGIN").objects == std::vector<std::string>{"r3@h3"});
     CHECK(upgrade_of(facts, version("3.13"), {"rabbitmq_delayed_message_exchange"}).verdict == Verdict::yes);
+    facts.delayed = topology::Count{50U, true};
+    CHECK_THAT(finding(upgrade_of(facts, version("3.13")).steps.at(0).findings, "UPGRADE-PLUGIN").remedy,
+               Contains("deletes the messages that wait in its exchanges (now 50 delayed messages)"));
     node.plugins.reset();
     CHECK(upgrade_of(facts, version("3.13")).verdict == Verdict::unknown);
 }
