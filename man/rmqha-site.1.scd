@@ -92,7 +92,7 @@ unnoticed.
 	Latin-1, because federation links crash there. A queue with such a name is covered: its link and buffer are named after its hash.
 
 Nor are messages that came before *setup* saw their queue, or what plugins keep outside queues: the retained messages of MQTT, and
-those in a delayed-message exchange. Shovels, your own federation upstreams, global parameters, rabbitmq.conf, and users without
+those in a delayed-message exchange, whose queues are therefore covered only partly, also with *--extra-bcc*. Shovels, your own federation upstreams, global parameters, rabbitmq.conf, and users without
 permissions in the covered vhosts are not copied. At most 500 queues can be covered. Queues and exchanges whose names begin with
 "rmqha." or "federation: ", or end in ".before-switch", stay at their site.
 

@@ -104,8 +104,7 @@ std::vector<std::string> kept_by_plugins(Plan const& plan)
     for (auto const& [name, vhost] : plan.active.vhosts) {
         for (auto const& exchange : vhost.model->topology().exchanges) {
             if (plan.record.vhosts.contains(name) &&
-                (exchange.type == "x-delayed-message" || exchange.type == "x-recent-history" ||
-                 exchange.type == "x-lvc")) {
+                (is_delayed(exchange) || exchange.type == "x-recent-history" || exchange.type == "x-lvc")) {
                 kept.push_back(fmt::format(R"(the messages that the {} exchange "{}" in vhost "{}" holds)",
                                            exchange.type, exchange.name, name));
             }

@@ -3,6 +3,7 @@
 #include "policy/pattern.hpp"
 #include "site/names.hpp"
 #include "topology/dead_letters.hpp"
+#include "topology/delayed.hpp"
 
 #include <fmt/format.h>
 
@@ -97,6 +98,13 @@ QueueCoverage coverage_of_queue(topology::Model const& model, topology::Queue co
         result.uses_extra_bcc = patterns.extra_bcc && patterns.extra_bcc->matches(queue.name);
         if (!result.uses_extra_bcc) {
             add_bindings(model, result);
+        }
+        // The plugin passes over extra_bcc, and what waits in it has no copy yet.
+        if (auto const delayed = delayed_exchanges_before(model, std::set{queue.name}); !delayed.empty()) {
+            set_gap(result, Gap::exchange_type,
+                    fmt::format(R"(messages that wait in the x-delayed-message exchange "{}" are not copied)",
+                                *delayed.begin()));
+            result.remedy.clear();
         }
     }
     return result;

@@ -4,11 +4,23 @@
 #include "site/fence.hpp"
 #include "site/plan.hpp"
 #include "site/switch_steps.hpp"
+#include "topology/counter.hpp"
 
 #include <algorithm>
 
 namespace rmqha::site {
 namespace {
+
+/// For the question; empty if there are none.
+std::string delayed_messages_left(Site& site, Record const& record)
+{
+    auto all = topology::Counter(site.session())
+                   .count_delayed(std::nullopt)
+                   .value_or(std::vector<topology::DelayedMessages>{});
+    std::erase_if(all, [&](auto const& one) { return !record.vhosts.contains(one.vhost); });
+    auto const total = topology::total_of(all);
+    return total.is_zero() ? "" : fmt::format(", and leave {} behind", topology::delayed_text(total));
+}
 
 [[noreturn]] void refuse(std::string const& reason, std::string const& hint)
 {
@@ -89,10 +101,11 @@ std::string check_readiness(Handover const& handover)
     for (auto const& kept : kept_by_plugins(plan)) {
         pair.session().console.warn(fmt::format("{} stay at {}", kept, handover.from.title()));
     }
-    return with_losses_of_fence(
-        handover.from, scope,
-        fmt::format("disconnect the clients of {}, and move about {} to {}", handover.from.title(),
-                    base::counted(check_queues(handover, plan), "message"), handover.to.title()));
+    return with_losses_of_fence(handover.from, scope,
+                                fmt::format("disconnect the clients of {}, and move about {} to {}{}",
+                                            handover.from.title(),
+                                            base::counted(check_queues(handover, plan), "message"), handover.to.title(),
+                                            delayed_messages_left(handover.from, record)));
 }
 
 /// Also declares what clients have declared since the last setup.

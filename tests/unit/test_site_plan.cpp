@@ -300,3 +300,18 @@ TEST_CASE("a site that is down, given up or in use is a finding, and so is a que
     CHECK_THAT(first_after(stream), StartsWith("SITE-UNCOVERED") && Contains("--accept stream"));
     CHECK(first_after(stream, {.accepted = {"stream"}}).empty());
 }
+
+TEST_CASE("a queue behind a delayed exchange is not covered, with or without extra_bcc", "[site]")
+{
+    topology::Model const model(
+        {.version = "3.13.7",
+         .vhost = "/",
+         .queues = {{.name = "jobs"}},
+         .exchanges = {{.name = "late", .type = "x-delayed-message"}},
+         .bindings = {{.source = "late", .destination = {topology::Kind::exchange, "amq.fanout"}},
+                      {.source = "amq.fanout", .destination = {topology::Kind::queue, "jobs"}}}});
+    site::Record record;
+    CHECK(site::coverage_of(model, record).at(0).gap == site::Gap::exchange_type);
+    record.extra_bcc_pattern = "jobs";
+    CHECK(site::coverage_of(model, record).at(0).gap == site::Gap::exchange_type);
+}
