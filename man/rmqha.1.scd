@@ -496,7 +496,7 @@ _default-exchange_
 
 _delay-queue_
 	*queue retry*: send a message back to the delay queue in which it expired. *queue load*: load the dump of a
-	delay queue into a queue without a message TTL.
+	delay queue into a queue without a message TTL. *queue migrate*: let messages begin a delay of more than an hour again.
 
 _delayed-retry_
 	Messages that are read and stay in the queue would be withheld from its consumers for more than 10 seconds, by

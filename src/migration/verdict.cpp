@@ -5,6 +5,7 @@
 #include "migration/spare.hpp"
 #include "topology/binding_arguments.hpp"
 #include "topology/dead_letters.hpp"
+#include "topology/delayed.hpp"
 
 #include <fmt/format.h>
 
@@ -38,6 +39,7 @@ public:
     {
         judge_priorities();
         judge_expiry();
+        judge_delays();
         judge_deliveries();
         judge_declares();
         judge_bindings();
@@ -87,6 +89,31 @@ private:
                  .text = "it expires without use, and declaring a quorum queue again does not count as use: while it "
                          "has no consumers, it can be deleted with its messages",
                  .remedy = "Remove the limit, or make sure that it always has a consumer."});
+        }
+    }
+
+    /// A moved message begins its TTL anew.
+    void judge_delays()
+    {
+        constexpr auto k_harmless = std::chrono::hours(1);
+        auto const& name = m_queue.after.name;
+        auto const before = m_models.before.behavior(*m_queue.before);
+        auto const messages = m_facts.messages.find(name);
+        if (is_delay_queue(before) && (messages == m_facts.messages.end() || messages->second > 0)) {
+            base::milliseconds const delay(*before.message_ttl);
+            add({.verdict = delay > k_harmless ? Verdict::meaning : Verdict::ready,
+                 .key = "delay-queue",
+                 .text = fmt::format("it is a delay queue, and the delay of its messages starts again: they arrive up "
+                                     "to {} late",
+                                     base::format_duration(delay)),
+                 .remedy = delay > k_harmless ? "Migrate it when it is empty, or leave it out." : ""});
+        }
+        if (auto const exchanges = delayed_exchanges_before(m_models.before, std::set{name});
+            m_facts.mode == Mode::elsewhere && !exchanges.empty()) {
+            add({.key = "x-delayed-message",
+                 .text = fmt::format(R"(messages that wait in exchange "{}" will still arrive in the old queue)",
+                                     *exchanges.begin()),
+                 .remedy = "Run the same command again when they are due."});
         }
     }
 

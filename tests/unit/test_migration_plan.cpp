@@ -557,3 +557,17 @@ TEST_CASE("no queue is replaced in place unless it is known that nothing comes t
     unbound.facts.source.bindings.clear();
     CHECK(unbound.judged() == "clients default-exchange");
 }
+
+TEST_CASE("a long delay that would start again is an objection, and a short one a note", "[migration]")
+{
+    Scene scene("4.2.5", {{"x-message-ttl", "1000000000"}, {"x-dead-letter-exchange", R"("amq.fanout")"}});
+    auto const has_note = [&] {
+        return std::ranges::count(scene.verdict().reasons, "delay-queue", &migration::Reason::key) > 0;
+    };
+    CHECK_FALSE(has_note());
+    scene.facts.messages["jobs"] = 5;
+    CHECK(scene.judged() == "meaning delay-queue");
+    scene.jobs().arguments["x-message-ttl"] = "40000";
+    CHECK(scene.judged() == "ready");
+    CHECK(has_note());
+}
