@@ -130,7 +130,8 @@ either if they have crashed on a running node, or are non-voters.
 *STOP-MESSAGES-TRANSIENT*, *STOP-MESSAGES-UNSYNCHRONISED*, *STOP-MESSAGES-UNROUTABLE*
 	A classic queue would lose messages: those that are not persistent; all, because no synchronised mirror is left; or,
 	without their publisher noticing, those that are published while it is unavailable. See *OTHER CLIENTS' MESSAGES* in *rmqha*(1). These
-	are warnings; with *--strict*, the answer is no.
+	are warnings; with *--strict*, the answer is no. The broker does not count the publishers of AMQP 1.0, MQTT and STOMP. In a
+	vhost with such clients, the last code also names a queue that gets more than was counted, or that such a client consumes.
 
 *STOP-MESSAGES-DELAYED*
 	Messages wait on the node in a delayed exchange, and come late if they are due while it is down. A warning; with

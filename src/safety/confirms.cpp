@@ -66,4 +66,15 @@ Confirms confirms_in(std::string const& vhost, std::function<http::Result(std::s
     return confirms_of_vhost(base::parsed_json<nlohmann::json>(std::get<http::Response>(result).body));
 }
 
+bool may_have_other_protocols(std::string const& vhost, std::function<http::Result(std::string const&)> const& get)
+{
+    bool found = false;
+    auto const path = fmt::format("/api/vhosts/{}/connections?columns=protocol", base::percent_encoded(vhost));
+    auto const problem = management::for_each_item(get(path), [&](nlohmann::json const& connection) {
+        auto const protocol = management::text(connection, "protocol");
+        found = found || !(protocol.empty() || protocol.ends_with("0-9-1") || protocol == "stream");
+    });
+    return found || problem;
+}
+
 } // namespace rmqha::safety

@@ -19,4 +19,7 @@ enum class Confirms : std::uint8_t {
 /// to which queue. `get` asks the management API.
 Confirms confirms_in(std::string const& vhost, std::function<http::Result(std::string const&)> const& get);
 
+/// False if all connections of the vhost are known to speak AMQP 0-9-1 or the stream protocol.
+bool may_have_other_protocols(std::string const& vhost, std::function<http::Result(std::string const&)> const& get);
+
 } // namespace rmqha::safety

@@ -34,9 +34,9 @@ Harms Gate::announce(Harms const& harms)
 {
     Harms news;
     std::ranges::copy_if(harms, std::back_inserter(news), [&](Objection const& harm) {
-        bool const matters =
-            harm.loss || is_deletion(harm) || harm.code == k_delivery_limit || harm.code == k_consumer_auto_ack ||
-            harm.code == k_messages_delayed;
+        bool const matters = harm.loss || is_deletion(harm) || harm.code == k_delivery_limit ||
+                             harm.code == k_consumer_auto_ack || harm.code == k_messages_delayed ||
+                             harm.code == k_messages_unroutable;
         return matters && m_announced.emplace(harm.object, harm.code, harm.loss.has_value()).second;
     });
     auto const warn = [&](auto const& is_one, std::size_t most, char const* rest) {

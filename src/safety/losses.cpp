@@ -273,6 +273,13 @@ private:
                             m_queue.leader),
                 "wait until the exchange is empty, or use a quorum queue",
                 Loss{.cause = LossCause::unroutable, .certain = false});
+        } else if (m_use.may_receive_uncounted) {
+            add(k_messages_unroutable,
+                fmt::format(
+                    "it is not known whether clients of AMQP 1.0, MQTT or STOMP publish to it; while {} is down, "
+                    "messages that they send without acknowledgement are dropped unnoticed",
+                    m_queue.leader),
+                "stop those publishers meanwhile, or use a quorum queue", std::nullopt);
         }
     }
 
@@ -375,16 +382,16 @@ std::vector<Objection> delayed_messages_at(StopFacts const& facts, StopQuestion 
             count = count + topology::Count{exchange.on(node).lower_bound(), exchange.on(node).has_value()};
         }
         if (can_restart_nodes(question.disturbance) && !count.is_zero()) {
-            objections.push_back({.code = k_messages_delayed,
-                                  .severity = question.strict ? health::Severity::critical : health::Severity::warning,
-                                  .object = exchange.label(),
-                                  .reason = fmt::format("it has {} on {}, without a replica: none is delivered while "
-                                                        "the node is down{}",
-                                                        topology::delayed_text(count), fmt::join(question.nodes, ", "),
-                                                        question.disturbance == Disturbance::kill
-                                                            ? ", and a kill can lose the newest"
-                                                            : ""),
-                                  .remedy = "keep the stop short, and keep the node's data"});
+            objections.push_back(
+                {.code = k_messages_delayed,
+                 .severity = question.strict ? health::Severity::critical : health::Severity::warning,
+                 .object = exchange.label(),
+                 .reason =
+                     fmt::format("it has {} on {}, without a replica: none is delivered while "
+                                 "the node is down{}",
+                                 topology::delayed_text(count), fmt::join(question.nodes, ", "),
+                                 question.disturbance == Disturbance::kill ? ", and a kill can lose the newest" : ""),
+                 .remedy = "keep the stop short, and keep the node's data"});
         }
     }
     return objections;

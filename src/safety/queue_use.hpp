@@ -30,6 +30,8 @@ struct QueueUse {
     bool receives = false;       ///< it is being published to; only read for a step that restarts nodes
     /// Within the last minute, from a publisher that is not known to wait for confirms.
     bool received_unconfirmed = false;
+    /// It may get messages over AMQP 1.0, MQTT or STOMP, which are in no counter.
+    bool may_receive_uncounted = false;
     /// Its next figures may differ: a classic queue has just grown, or a publisher has just begun, and the counters of
     /// publishers are yet to come; or a quorum queue looks empty, as it does after an election until its next tick.
     bool awaits_counters = false;

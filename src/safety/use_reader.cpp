@@ -67,6 +67,7 @@ QueueUses UseReader::read(std::vector<health::Queue> const& expected)
     m_deadline = m_session.clock.now() + m_query.timeout;
     m_uses.clear();
     m_published_to.clear();
+    m_unexplained.clear();
     m_queues.clear();
     // The broker leaves a queue out of its lengths if it takes a second to answer.
     constexpr int k_attempts = 3;
@@ -89,6 +90,7 @@ QueueUses UseReader::read(std::vector<health::Queue> const& expected)
     }
     read_delivery_limits();
     read_confirms();
+    read_protocols();
     read_delayed();
     return m_uses;
 }
@@ -177,9 +179,9 @@ void UseReader::read_statistics(std::string const& place, bool with_samples)
     auto path =
         fmt::format("/api/queues{}?columns=vhost,name,messages,messages_persistent,message_stats.redeliver", place);
     if (with_samples) {
-        path += fmt::format(
-            ",message_stats.publish,message_stats.publish_details,messages_details&{}&lengths_age=10&lengths_incr=5",
-            management::k_with_samples);
+        path += fmt::format(",message_stats.publish,message_stats.publish_details,message_stats.deliver_get,"
+                            "message_stats.deliver_get_details,messages_details&{}&lengths_age=10&lengths_incr=5",
+                            management::k_with_samples);
     }
     bool const kills = m_disturbances.contains(Disturbance::kill);
     auto const problem = management::for_each_item(get(path), [&](nlohmann::json const& item) {
@@ -203,6 +205,15 @@ void UseReader::read_statistics(std::string const& place, bool with_samples)
         bool const is_uncounted = kills && published.recent == 0 && management::counter_in(item, "messages").recent > 0;
         use.awaits_counters = is_uncounted || (published.rate == 0 && published.latest > 0);
         use.receives = published.rate > 0 || use.awaits_counters;
+        auto const lengths = management::samples_of(item, "messages");
+        bool const shrinks = !lengths.empty() && lengths.rbegin()->second < lengths.begin()->second;
+        bool const grows = !lengths.empty() && lengths.rbegin()->second > lengths.begin()->second;
+        bool const has_uncounted_consumer =
+            std::ranges::any_of(use.consumers.known(), [](auto const& one) { return one.connection.empty(); });
+        if ((published.rate == 0 && (grows || has_uncounted_consumer)) ||
+            (!shrinks && management::counter_in(counters, "deliver_get").rate > 2 * published.rate)) {
+            m_unexplained.push_back(key);
+        }
         if (is_uncounted) {
             use.received_unconfirmed = true;
         } else if (use.receives || (kills && published.recent > 0 && use.messages != 0U)) {
@@ -247,6 +258,18 @@ void UseReader::read_confirms()
         auto& use = m_uses[key];
         use.received_unconfirmed = vhost->second != Confirms::all;
         use.awaits_counters = use.awaits_counters || vhost->second == Confirms::pending;
+    }
+}
+
+void UseReader::read_protocols()
+{
+    std::map<std::string, bool> by_vhost;
+    for (auto const& key : m_unexplained) {
+        auto const [vhost, is_new] = by_vhost.try_emplace(key.first);
+        if (is_new) {
+            vhost->second = may_have_other_protocols(key.first, [this](auto const& path) { return get(path); });
+        }
+        m_uses[key].may_receive_uncounted = vhost->second;
     }
 }
 

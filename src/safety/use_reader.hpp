@@ -40,6 +40,7 @@ private:
     void read_delivery_limits();
     void read_confirms();
     void read_delayed();
+    void read_protocols();
 
     session::Session& m_session;
     UseQuery m_query;
@@ -56,6 +57,7 @@ private:
     // Of the current look
     std::map<QueueKey, management::Queue> m_queues;
     std::vector<QueueKey> m_published_to; ///< classic queues for which it matters whether that was with confirms
+    std::vector<QueueKey> m_unexplained;  ///< classic queues that get, or may get, more than is counted as published
     QueueUses m_uses;
 };
 

@@ -131,8 +131,8 @@ TEST_CASE("a kill waits for the confirms of a publisher that has just begun", "[
     OneQueueBroker broker(0);
     broker.network.http.answer(
         "/api/queues?columns=vhost,name,messages,messages_persistent,message_stats.redeliver,message_stats.publish,"
-        "message_stats.publish_details,messages_details&msg_rates_age=60&msg_rates_incr=5"
-        "&lengths_age=10&lengths_incr=5",
+        "message_stats.publish_details,message_stats.deliver_get,message_stats.deliver_get_details,messages_details"
+        "&msg_rates_age=60&msg_rates_incr=5&lengths_age=10&lengths_incr=5",
         200, fmt::format(R"([{{"vhost":"/","name":"q","message_stats":{}}}])", counters({3, 3}, {})));
     bool const has_just_begun = GENERATE(false, true);
     broker.network.http.answer("GET",

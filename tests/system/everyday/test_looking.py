@@ -3,6 +3,7 @@ import itertools
 import json
 
 import pika
+import proton.utils
 import pytest
 
 from lab.cluster import Cluster
@@ -137,3 +138,19 @@ def test_feature_flags_are_listed(cluster):
     listed = cluster.rmqha.json("cluster status --feature-flags")["feature_flags"]
     reported = cluster.api("GET", "feature-flags")
     assert {one["name"]: one["state"] for one in listed} == {one["name"]: one["state"] for one in reported}
+
+
+def test_a_queue_that_is_fed_without_a_channel_is_named_before_a_stop(cluster, vhost):
+    if cluster.version < (4, 0):
+        pytest.skip("before RabbitMQ 4.0, AMQP 1.0 is a plugin, whose sessions have channels")
+    vhost.client.declare("fed", {})
+    client = proton.utils.BlockingConnection(f"{cluster.host}:{cluster.port}", user=cluster.user, password=cluster.password,
+                                             allowed_mechs="PLAIN", virtual_host=f"vhost:{vhost.name}")
+    sender = client.create_sender("/queues/fed")
+
+    def is_named():
+        sender.send(proton.Message(body="m", durable=True))
+        return "not known whether clients of AMQP 1.0" in vhost.rmqha("failover can-stop", cluster.nodes[0]["name"], exits=1).flat
+
+    wait_until("the warning", is_named)
+    client.close()
