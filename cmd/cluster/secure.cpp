@@ -44,6 +44,12 @@ struct SecureOptions {
     bool check = false;
 };
 
+management::Answer<std::vector<User>> users_with_hashes(session::Management& api)
+{
+    return management::read_users_with_hashes(api.get(management::path::k_users),
+                                              [&](auto const& path) { return api.get(path); });
+}
+
 /// The rules of `monitor audit` that are about users. TLS takes certificates, and a change on the nodes.
 ExitCode check_users(Context& context, session::Management& api)
 {
@@ -57,7 +63,7 @@ ExitCode check_users(Context& context, session::Management& api)
         return std::ranges::find(k_codes, rule.code) != k_codes.end();
     });
     audit::Facts facts;
-    facts.users = management::read_users(api.get(management::path::k_users));
+    facts.users = users_with_hashes(api);
     facts.connections = management::read_connections(api.get(management::path::k_connections));
     audit.findings = audit::findings_of(facts, audit.rules);
     audit.took = context.clock.now() - start;
@@ -191,8 +197,8 @@ private:
 
 std::vector<User> users_of_broker(Context& context)
 {
-    return session::Management(context, setup::k_setup_time)
-        .get(management::path::k_users, management::read_users, "users");
+    session::Management api(context, setup::k_setup_time);
+    return api.value(users_with_hashes(api), "users");
 }
 
 /// The first node whose host lists the users, and those.

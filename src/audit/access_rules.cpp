@@ -76,7 +76,7 @@ Findings default_password(Facts const& facts)
     Seen unknown;
     std::string first;
     for (auto const& user : *value_of(facts.users)) {
-        if (user.password_hash.empty() && user.hashing.empty()) {
+        if (!user.is_hash_known || (user.password_hash.empty() && user.hashing.empty())) {
             unknown.add(user_label(user.name));
             continue;
         }

@@ -197,7 +197,8 @@ Facts collect(health::CollectOptions options, http::Transport& transport, base::
     facts.mirroring = management::read_mirroring(*result++);
     facts.listeners = listeners_of(result[0], result[1]);
     result += 2;
-    facts.users = management::read_users(*result++);
+    facts.users =
+        management::read_users_with_hashes(*result++, [&](auto const& one) { return asker.ask({one}).front(); });
     facts.connections = management::read_connections(*result++);
     facts.consumers = management::read_consumers(*result++);
     facts.channels = management::read_channels(*result++);

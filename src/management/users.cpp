@@ -1,22 +1,57 @@
 #include "management/users.hpp"
 
+#include "base/json.hpp"
 #include "base/units.hpp"
 #include "management/fields.hpp"
 
 #include <nlohmann/json.hpp>
 
+#include <algorithm>
+#include <map>
+
 namespace rmqha::management {
 
 using nlohmann::json;
 
+namespace {
+
+User user_in(json const& item)
+{
+    return {.name = text(item, "name"),
+            .tags = tags(item),
+            .password_hash = text(item, "password_hash"),
+            .hashing = text(item, "hashing_algorithm"),
+            .is_hash_known = item.contains("password_hash") || truth(item, "has_password") == false};
+}
+
+} // namespace
+
 Answer<std::vector<User>> read_users(http::Result const& result)
 {
-    return list_of<User>(result, [](json const& item) {
-        return User{.name = text(item, "name"),
-                    .tags = tags(item),
-                    .password_hash = text(item, "password_hash"),
-                    .hashing = text(item, "hashing_algorithm")};
-    });
+    return list_of<User>(result, user_in);
+}
+
+Answer<std::vector<User>> read_users_with_hashes(http::Result const& result,
+                                                 std::function<http::Result(std::string const& path)> const& get)
+{
+    auto answer = read_users(result);
+    auto* const users = std::get_if<std::vector<User>>(&answer);
+    if (users == nullptr || std::ranges::all_of(*users, &User::is_hash_known)) {
+        return answer;
+    }
+    auto const definitions = get("/api/definitions");
+    auto const* const response = std::get_if<http::Response>(&definitions);
+    auto const root = base::parsed_json<json>(response == nullptr ? "" : response->body);
+    std::map<std::string, User> defined;
+    if (auto const* const list = member(root, "users")) {
+        for (auto const& item : *list) {
+            defined.emplace(text(item, "name"), user_in(item));
+        }
+    }
+    for (auto& user : *users) {
+        user = defined.try_emplace(user.name, user).first->second;
+    }
+    return answer;
 }
 
 Answer<std::vector<Listener>> read_listeners(http::Result const& result)

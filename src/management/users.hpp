@@ -3,6 +3,7 @@
 #include "base/told.hpp"
 #include "management/clients.hpp"
 
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
@@ -15,9 +16,13 @@ struct User {
     std::vector<std::string> tags;
     std::string password_hash; ///< Base64 of four bytes of salt and the hash; empty: no login by password, or not told
     std::string hashing;       ///< "rabbit_password_hashing_sha256"
+    bool is_hash_known = true;
 };
 
 Answer<std::vector<User>> read_users(http::Result const& result);
+/// The same, with the hashes that only the definitions have, as is planned from RabbitMQ 4.4 on.
+Answer<std::vector<User>> read_users_with_hashes(http::Result const& result,
+                                                 std::function<http::Result(std::string const& path)> const& get);
 /// Listeners of all nodes, from the overview.
 Answer<std::vector<Listener>> read_listeners(http::Result const& result);
 /// The addresses that web plugins of each node were configured with, from /api/nodes: up to RabbitMQ 3.x the overview

@@ -133,6 +133,12 @@ private:
         }
         // What the file does not have stays as it is.
         wanted.fields.insert(there.fields.begin(), there.fields.end());
+        if (there.id.kind == Kind::user && !wanted.fields.contains("password_hash")) {
+            m_plan.obstacles.push_back({title_of(there.id),
+                                        "the broker does not report its password_hash, so a change would erase it",
+                                        "Give its password, too."});
+            return;
+        }
         m_plan.changes.push_back({.action = declared ? Action::replace : Action::change,
                                   .before = there,
                                   .after = std::move(wanted),

@@ -179,6 +179,9 @@ ClusterState get_setup(session::Management& api, std::optional<Scope> const& sco
     }
     json root{{"users", with_keys(api.get_json("/api/users", "users"),
                                   {"name", "password_hash", "hashing_algorithm", "tags", "limits"})}};
+    if (!scope->vhost && !std::ranges::all_of(root["users"], [](json const& one) { return one.contains("password_hash"); })) {
+        return get_setup(api, checkpoint); // only the definitions have the hashes
+    }
     ClusterState state{.version = api.get(management::path::k_overview, management::read_overview, "overview").version,
                        .id = api.get(management::path::k_cluster_id, management::read_cluster_id, "cluster ID"),
                        .scope = scope};

@@ -52,10 +52,17 @@ TEST_CASE("a cluster that is as wanted stays untouched", "[setup]")
     CHECK(plan("vhosts = [\"/\"]\nqueues = [\"q\"]", k_shop).changes.empty()); // what is not said stays
 }
 
+TEST_CASE("a user whose password hash is not known is changed only with a password", "[setup]")
+{
+    auto const* const actual = R"(users = [{ name = "u", tags = ["monitoring"] }])";
+    CHECK(plan(R"(users = [{ name = "u", tags = [] }])", actual).obstacles.size() == 1);
+    CHECK(plan(R"(users = [{ name = "u", tags = [], password_hash = "" }])", actual).changes.size() == 1);
+}
+
 TEST_CASE("differences are named field by field", "[setup]")
 {
-    auto const changed =
-        plan(R"(users = [{ name = "u", tags = ["policymaker"], limits = { max-channels = 5 } }])", k_shop);
+    auto const changed = plan(R"(users = [{ name = "u", tags = ["policymaker"], limits = { max-channels = 5 } }])",
+                              R"(users = [{ name = "u", tags = ["monitoring"], password_hash = "" }])");
     REQUIRE(changed.changes.size() == 1);
     auto const& fields = changed.changes.front().fields;
     REQUIRE(fields.size() == 2);
