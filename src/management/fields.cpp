@@ -99,9 +99,9 @@ base::Told<std::uint64_t> transient_messages_in(nlohmann::json const& queue)
     return *messages - std::min(*messages, *persistent);
 }
 
-Problem unreadable(char const* wanted)
+Problem unreadable(std::string const& wanted)
 {
-    return {Problem::Kind::unreadable, std::string("the answer is not ") + wanted};
+    return {Problem::Kind::unreadable, "the answer is not " + wanted};
 }
 
 bool has_name(json const& item)
@@ -136,6 +136,12 @@ std::optional<Problem> for_each_item(http::Result const& result, std::function<v
         return Problem{Problem::Kind::unreadable, "the answer is nested too deeply"};
     }
     return body.is_array() ? std::nullopt : std::optional(unreadable("a JSON array"));
+}
+
+std::string missing_field(nlohmann::json const& object, std::span<char const* const> fields)
+{
+    auto const found = std::ranges::find_if(fields, [&](char const* field) { return !object.contains(field); });
+    return found == fields.end() ? "" : *found;
 }
 
 } // namespace rmqha::management

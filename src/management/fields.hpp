@@ -10,6 +10,7 @@
 #include <functional>
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <tuple>
 #include <vector>
@@ -35,7 +36,7 @@ std::vector<std::string> tags(nlohmann::json const& object);
 base::Told<std::uint64_t> transient_messages_in(nlohmann::json const& queue);
 
 /// "the answer is not a JSON array".
-Problem unreadable(char const* wanted);
+Problem unreadable(std::string const& wanted);
 
 /// Hands everything in the list that `result` is to `take`, one after the other, so that no more than one is ever held
 /// as JSON. What kept it from being a list; nothing when all went well.
@@ -89,6 +90,21 @@ void drop_repeated(std::vector<Queue>& queues)
         }
     }
     std::erase_if(queues, [&](Queue const& queue) { return repeated.contains(&queue); });
+}
+
+/// The first of these fields that the object lacks; empty if it has all.
+std::string missing_field(nlohmann::json const& object, std::span<char const* const> fields);
+
+/// As list_of(), for objects that are written back or rebuilt: an absent field must not pass for an empty one.
+template <typename Item, typename Read>
+Answer<std::vector<Item>> complete_list_of(http::Result const& result, std::span<char const* const> fields, Read read)
+{
+    std::string missing;
+    auto answer = list_of<Item>(result, [&](nlohmann::json const& item) {
+        missing = missing.empty() ? missing_field(item, fields) : missing;
+        return read(item);
+    });
+    return missing.empty() ? std::move(answer) : unreadable("a list with the field \"" + missing + "\"");
 }
 
 } // namespace rmqha::management

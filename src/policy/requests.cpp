@@ -13,6 +13,7 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <array>
 #include <set>
 
 namespace rmqha::policy {
@@ -46,8 +47,9 @@ std::vector<Policy> get_policies(session::Management& api, PolicyKind kind, std:
     auto const result = api.get(within(base_path(kind), vhost));
     auto answer = management::read_policies(result, kind);
     management::for_each_item(result, [&](nlohmann::json const& item) {
-        if (!item.contains("vhost") || !item.contains("pattern") || !item.contains("definition")) {
-            answer = management::unreadable("a list of policies with their patterns and definitions");
+        constexpr std::array k_fields{"vhost", "pattern", "definition", "apply-to", "priority"};
+        if (auto const missing = management::missing_field(item, k_fields); !missing.empty()) {
+            answer = management::unreadable(fmt::format(R"(a list of policies with the field "{}")", missing));
         }
     });
     check_vhost(management::problem_of(answer), vhost);

@@ -6,6 +6,7 @@
 #include "setup/binding_types.hpp"
 #include "setup/entry.hpp"
 #include "setup/ownership.hpp"
+#include "setup/reported_fields.hpp"
 #include "setup/secrets.hpp"
 #include "setup/setup.hpp"
 
@@ -217,6 +218,9 @@ private:
 
     void read_one(json entry, Form const& form, std::string const& place, Secrets secrets)
     {
+        if (m_options.is_answer) {
+            require_reported_fields(entry, form, place);
+        }
         if (form.kind == Kind::parameter && is_special(entry, place)) {
             return;
         }

@@ -38,6 +38,7 @@ struct ReadOptions {
     bool vhost_given = false;          ///< it was asked for: definitions of a single vhost are for this one
     bool allow_unknown = false;        ///< policy keys of plugins
     bool of_cluster = false;           ///< what a running cluster has: a queue without a type is classic
+    bool is_answer = false;            ///< of the broker: a field that it lacks is unknown, and gets no default
     bool skips_unfilled_links = false; ///< a shovel or upstream with a variable that is not given is only noted
     Variables variables{};
     policy::Checkpoint checkpoint = [] {}; ///< called for each entry

@@ -65,10 +65,10 @@ Setup internal_exchanges(session::Management& api, std::string const& version,
     return list_of(version, "exchanges", std::move(list));
 }
 
-bool has_descriptions(Setup const& state)
+bool has_vhost_field(Setup const& state, char const* field)
 {
-    return std::ranges::any_of(state.objects, [](Wanted const& wanted) {
-        return wanted.object.id.kind == Kind::vhost && wanted.object.fields.contains("description");
+    return std::ranges::any_of(state.objects, [field](Wanted const& wanted) {
+        return wanted.object.id.kind == Kind::vhost && wanted.object.fields.contains(field);
     });
 }
 
@@ -179,7 +179,8 @@ ClusterState get_setup(session::Management& api, std::optional<Scope> const& sco
     }
     json root{{"users", with_keys(api.get_json("/api/users", "users"),
                                   {"name", "password_hash", "hashing_algorithm", "tags", "limits"})}};
-    if (!scope->vhost && !std::ranges::all_of(root["users"], [](json const& one) { return one.contains("password_hash"); })) {
+    if (!scope->vhost &&
+        !std::ranges::all_of(root["users"], [](json const& one) { return one.contains("password_hash"); })) {
         return get_setup(api, checkpoint); // only the definitions have the hashes
     }
     ClusterState state{.version = api.get(management::path::k_overview, management::read_overview, "overview").version,
@@ -195,8 +196,9 @@ ClusterState get_setup(session::Management& api, std::optional<Scope> const& sco
     } catch (session::RequestCrashed const&) { // see read_clients()
         return get_setup(api, checkpoint);
     }
-    auto read = parse_setup(base::json_text(root),
-                            {.path = "definitions of the cluster", .of_cluster = true, .checkpoint = checkpoint});
+    auto read = parse_setup(
+        base::json_text(root),
+        {.path = "definitions of the cluster", .of_cluster = true, .is_answer = true, .checkpoint = checkpoint});
     if (has_vhost && scope->has_routing) {
         add(read, internal_exchanges(api, state.version, scope->vhost));
     } else if (scope->vhost && !has_vhost) { // for names that are like it
@@ -211,14 +213,19 @@ ClusterState get_setup(session::Management& api, std::optional<Scope> const& sco
 ClusterState get_setup(session::Management& api, policy::Checkpoint const& checkpoint)
 {
     auto const body = api.get_text(k_definitions, "definitions");
-    if (body.find(R"("queues")") == std::string::npos && body.find(R"("vhosts")") != std::string::npos) {
-        api.fail(management::unreadable("definitions with a list of queues"), "definitions");
+    for (auto const* const list :
+         {"users", "permissions", "parameters", "policies", "exchanges", "queues", "bindings"}) {
+        if (body.find(fmt::format(R"("{}")", list)) == std::string::npos &&
+            body.find(R"("vhosts")") != std::string::npos) {
+            api.fail(management::unreadable(fmt::format("definitions with a list of {}", list)), "definitions");
+        }
     }
-    auto read = parse_setup(body, {.path = "definitions of the cluster", .of_cluster = true, .checkpoint = checkpoint});
+    auto read = parse_setup(
+        body, {.path = "definitions of the cluster", .of_cluster = true, .is_answer = true, .checkpoint = checkpoint});
     // The definitions of RabbitMQ 4.3 do not include the cluster's ID.
     ClusterState state{.version = read.version,
                        .id = api.get(management::path::k_cluster_id, management::read_cluster_id, "cluster ID")};
-    if (!has_descriptions(read)) {
+    if (!has_vhost_field(read, "description") || !has_vhost_field(read, "default_queue_type")) {
         // Those of RabbitMQ 3 have only the names of vhosts.
         add(read, list_of(state.version, "vhosts", api.get_json(k_vhosts, "vhosts")));
     }

@@ -14,6 +14,7 @@
 #include <nlohmann/json.hpp>
 
 #include <algorithm>
+#include <array>
 
 namespace rmqha::site {
 namespace {
@@ -25,8 +26,10 @@ std::vector<Permission> get_permissions(Site& site)
         return Permission{text(one, "vhost"), text(one, "user"), text(one, "configure"), text(one, "write"),
                           text(one, "read")};
     };
-    return site.api().value(management::list_of<Permission>(site.api().get("/api/permissions"), read),
-                            site.title() + ": permissions");
+    constexpr std::array k_fields{"vhost", "user", "configure", "write", "read"};
+    return site.api().value(
+        management::complete_list_of<Permission>(site.api().get("/api/permissions"), k_fields, read),
+        site.title() + ": permissions");
 }
 
 std::vector<Permission> open_permissions(Site& site, FenceScope const& scope)

@@ -12,6 +12,7 @@
 #include <fmt/format.h>
 #include <nlohmann/json.hpp>
 
+#include <array>
 #include <set>
 
 namespace rmqha::topology {
@@ -119,12 +120,14 @@ management::Answer<std::vector<Queue>> read_queues(http::Result const& result)
 
 management::Answer<std::vector<Exchange>> read_exchanges(http::Result const& result)
 {
-    return management::list_of<Exchange>(result, exchange_in);
+    constexpr std::array k_fields{"name", "type", "durable", "auto_delete", "internal", "arguments"};
+    return management::complete_list_of<Exchange>(result, k_fields, exchange_in);
 }
 
 management::Answer<std::vector<Binding>> read_bindings(http::Result const& result)
 {
-    auto answer = management::list_of<Binding>(result, binding_in);
+    constexpr std::array k_fields{"source", "destination", "destination_type", "routing_key", "arguments"};
+    auto answer = management::complete_list_of<Binding>(result, k_fields, binding_in);
     if (auto* const bindings = std::get_if<std::vector<Binding>>(&answer)) {
         std::erase_if(*bindings, [](Binding const& one) { return one.source.empty(); });
     }

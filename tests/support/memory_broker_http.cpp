@@ -126,7 +126,13 @@ private:
     {
         auto list = json::array();
         for (auto const& [name, type] : m_broker.exchanges) {
-            list.push_back({{"name", name}, {"vhost", "/"}, {"type", type}, {"durable", true}});
+            list.push_back({{"name", name},
+                            {"vhost", "/"},
+                            {"type", type},
+                            {"durable", true},
+                            {"auto_delete", false},
+                            {"internal", false},
+                            {"arguments", json::object()}});
         }
         return list;
     }
@@ -135,13 +141,22 @@ private:
     {
         auto queues = json::array();
         for (auto const& [name, queue] : m_broker.queues) {
-            queues.push_back({{"name", name}, {"vhost", "/"}, {"durable", true}, {"arguments", queue.arguments}});
+            queues.push_back({{"name", name},
+                              {"vhost", "/"},
+                              {"durable", true},
+                              {"auto_delete", false},
+                              {"arguments", queue.arguments}});
         }
         return {
             {"rabbitmq_version", m_broker.version},
             {"vhosts", json::array({{{"name", "/"}}})},
             {"permissions",
              json::array({{{"user", "guest"}, {"vhost", "/"}, {"configure", ".*"}, {"write", ".*"}, {"read", ".*"}}})},
+            {"users", json::array()},
+            {"parameters", json::array()},
+            {"policies", json::array()},
+            {"exchanges", json::array()},
+            {"bindings", json::array()},
             {"queues", queues}};
     }
 

@@ -48,9 +48,10 @@ TEST_CASE("a policy is looked up in the list, which users without the tag policy
     test::ScriptedServer const server([](test::Peer& peer) {
         auto const request = peer.read_until("\r\n\r\n");
         bool const single = request.find("/api/policies/%2F/") != std::string::npos;
-        std::string const body = single ? R"({"error":"not_authorised","reason":"User not authorised"})"
-                                        : R"([{"vhost":"/","name":"cap","pattern":"","definition":{}},)"
-                                          R"({"vhost":"/","name":"limit","pattern":"^a","definition":{}}])";
+        std::string const body =
+            single ? R"({"error":"not_authorised","reason":"User not authorised"})"
+                   : R"([{"vhost":"/","name":"cap","pattern":"","definition":{},"apply-to":"all","priority":0},)"
+                     R"({"vhost":"/","name":"limit","pattern":"^a","definition":{},"apply-to":"all","priority":0}])";
         peer.send(fmt::format("HTTP/1.1 {}\r\nConnection: close\r\nContent-Length: {}\r\n\r\n{}",
                               single ? "401 Unauthorized" : "200 OK", body.size(), body));
     });
