@@ -34,6 +34,13 @@ base::Duration pause_after_nack(base::Duration lasted)
 std::string why(amqp::Returned const& returned)
 {
     auto const code = fmt::format("{} {}", returned.reply_code, returned.reply_text);
+    if (!returned.exchange.empty() &&
+        std::ranges::count(returned.properties.headers, "x-delay", &amqp::Field::name) > 0) {
+        return fmt::format(
+            "exchange \"{}\" returned it ({}). An x-delayed-message exchange does that although it keeps "
+            "the message: do not send it again, and use --no-mandatory",
+            returned.exchange, code);
+    }
     return returned.exchange.empty() ? fmt::format("no such queue: \"{}\" ({})", returned.routing_key, code)
                                      : fmt::format("exchange \"{}\" routes the key \"{}\" to no queue ({})",
                                                    returned.exchange, returned.routing_key, code);

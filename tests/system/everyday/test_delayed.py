@@ -93,3 +93,7 @@ def test_they_are_not_reported_as_dropped(vhost, plugin):
         publisher = connection.channel()
         wait_until("an ordinary exchange is reported", lambda: "routes them to no queue" in says(vhost.rmqha))
         assert "no queue" not in says(plugin.rmqha)
+
+
+def test_a_returned_message_with_a_delay_is_not_called_lost(plugin):
+    assert "although it keeps the message" in plugin.rmqha("publish --exchange later --routing-key k -H x-delay=5 x", exits=ANY).flat
