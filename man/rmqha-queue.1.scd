@@ -903,7 +903,7 @@ A condition of *--where* is a field, an operator and a value; quote it for the s
 conditions. *=* and *!=* compare exactly, *~* and *!~* search for a regular expression, and *<*, *<=*, *>* and *>=*
 compare numbers. A message that lacks the field meets only *!=* and *!~*.
 
-A value is taken literally. rmqha warns of one that looks like syntax, such as _"invoice"_, _a and b_, _a,b_, _inv\*_ or
+A value is taken literally, and letter case matters. rmqha warns of one that looks like syntax, such as _"invoice"_, _a and b_, _(a,b)_, _inv%_, _inv\*_ or
 _~inv_, and shows the spelling that you probably meant. If no message has that exact value, *purge*, *move* and *retry*
 refuse to remove messages that the other spelling would keep; they read the queue once more to find out. *--literal*
 turns off both the warning and this check.

@@ -33,6 +33,26 @@ std::string unquoted(std::string const& value)
     return value;
 }
 
+/// Without the blanks, the semicolon, and the brackets or slashes that other languages put around it.
+std::string unwrapped(Selection::Condition const& condition)
+{
+    auto value = condition.text;
+    if (condition.field.name() == "body") { // in JSON and XML, all of these are ordinary
+        return value;
+    }
+    auto const is_in = [&](char opening, char closing) {
+        return value.size() > 2 && value.front() == opening && value.back() == closing;
+    };
+    if (!condition.pattern) {
+        value.erase(value.find_last_not_of(" ;") + 1);
+    }
+    bool const is_list =
+        is_in('[', ']') && value.find_first_of("[]-", 1) == value.size() - 1 && value.find(',') != std::string::npos;
+    bool const is_wrapped =
+        condition.pattern ? is_list || is_in('/', '/') : is_in('(', ')') || is_in('[', ']') || is_in('{', '}');
+    return is_wrapped ? value.substr(1, value.size() - 2) : value;
+}
+
 /// A regular expression for the same text, with "*" as in the shell.
 std::string expression_of(std::string const& glob)
 {
@@ -75,15 +95,18 @@ std::string with_value(Selection::Condition const& condition, std::string const&
 }
 
 /// "a=1 and b=2", or "a=1,2".
-std::optional<Reading> split_reading(Selection::Condition const& condition, std::string const& separator)
+std::optional<Reading> split_reading(Selection::Condition const& condition, std::string const& value,
+                                     std::string const& separator)
 {
-    auto parts = split_at(condition.text, separator);
+    auto parts = split_at(value, separator);
     if (parts.size() < 2 || std::ranges::count(parts, "") > 0) {
         return std::nullopt;
     }
     bool const is_pattern = condition.pattern.has_value();
     bool const is_list = separator.size() == 1;
-    Reading reading{.problem = fmt::format(R"("{}" is part of the value)", split_at(separator, "\n").front()),
+    auto const word = split_at(separator, "\n").front();
+    Reading reading{.problem = word.empty() ? "the blank is part of the value"
+                                            : fmt::format(R"("{}" is part of the value)", word),
                     .alternatives = {},
                     .is_split = true};
     if (std::all_of(parts.begin() + 1, parts.end(), is_condition) && !(is_pattern && separator == "|")) {
@@ -99,12 +122,44 @@ std::optional<Reading> split_reading(Selection::Condition const& condition, std:
     auto const has_blank = [](std::string const& part) {
         return unquoted(part) == part && part.find(' ') != std::string::npos;
     };
-    if (is_pattern || condition.field.name() == "body" || (is_list && std::ranges::any_of(parts, has_blank))) {
-        return std::nullopt; // ordinary text, or an ordinary regular expression
+    auto const field = condition.field.name();
+    bool const is_text = field == "body" || (separator == " " && field.starts_with("header.")) ||
+                         (is_list && std::ranges::any_of(parts, has_blank));
+    bool const is_expression = separator == "|" || separator == " " || value.find_first_of("{[") != std::string::npos ||
+                               (!condition.negated && value == condition.text);
+    if (is_text || (is_pattern && is_expression)) {
+        return std::nullopt;
     }
-    std::ranges::transform(parts, parts.begin(), [](auto const& part) { return expression_of(unquoted(part)); });
-    reading.alternatives = {{with_value(condition, fmt::format("^({})$", fmt::join(parts, "|")), true)}};
+    for (auto& part : parts) {
+        part = is_pattern ? unquoted(part) : expression_of(unquoted(part));
+    }
+    auto const any = fmt::format("{}", fmt::join(parts, "|"));
+    reading.alternatives = {{with_value(condition, is_pattern ? any : "^(" + any + ")$", true)}};
     return reading;
+}
+
+/// Of a single value: "inv*", SQL's "inv%", and the "a|" that an unset variable leaves.
+std::optional<Reading> wildcard_reading(Selection::Condition const& condition, std::string const& value)
+{
+    auto const* const marks = condition.pattern ? "%|" : "%";
+    auto const begin = value.find_first_not_of(marks);
+    if (begin == std::string::npos) {
+        return std::nullopt;
+    }
+    auto const core = value.substr(begin, value.find_last_not_of(marks) + 1 - begin);
+    auto const mark = begin > 0 ? value.front() : value.back();
+    auto const* const problem = mark == '|' ? "an empty alternative matches everything" : R"("%" is no wildcard)";
+    if (condition.pattern) {
+        return core == value || core.ends_with('\\')
+                   ? std::nullopt
+                   : std::optional(Reading{problem, {{with_value(condition, core, true)}}, true});
+    }
+    auto const glob = (begin > 0 ? "*" : "") + core + (value.back() == '%' ? "*" : "");
+    if (glob.find('*') == std::string::npos) {
+        return std::nullopt;
+    }
+    return Reading{core == value ? R"("*" is no wildcard)" : problem,
+                   {{with_value(condition, "^" + expression_of(glob) + "$", true)}}};
 }
 
 std::optional<Reading> reading_of(Selection::Condition const& condition)
@@ -117,18 +172,21 @@ std::optional<Reading> reading_of(Selection::Condition const& condition)
     if (!is_pattern && value.starts_with('~') && value.size() > 1) {
         return Reading{R"("~" is part of the value)", {{with_value(condition, unquoted(value.substr(1)), true)}}};
     }
-    auto const inner = unquoted(value);
-    for (auto const* const separator : {" and ", "&&", " or ", "||", ",", "|"}) {
-        if (auto reading = inner == value ? split_reading(condition, separator) : std::nullopt) {
+    auto const bare = unwrapped(condition);
+    auto const inner = unquoted(bare);
+    for (auto const* const separator : {" and ", "&&", " or ", "||", "\\|", ",", "|", " "}) {
+        if (auto reading = inner == bare ? split_reading(condition, bare, separator) : std::nullopt) {
             return reading;
         }
     }
-    auto const* const problem = inner != value ? "the quotes are part of the value" : R"("*" is no wildcard)";
-    if (!is_pattern && inner.find('*') != std::string::npos) {
-        return Reading{problem, {{with_value(condition, "^" + expression_of(inner) + "$", true)}}};
+    if (auto reading = wildcard_reading(condition, inner)) {
+        return reading;
     }
-    return inner == value ? std::nullopt
-                          : std::optional(Reading{problem, {{with_value(condition, inner, is_pattern)}}});
+    if (inner == value) {
+        return std::nullopt;
+    }
+    return Reading{inner != bare ? "the quotes are part of the value" : "every character is part of the value",
+                   {{with_value(condition, inner, is_pattern)}}};
 }
 
 } // namespace

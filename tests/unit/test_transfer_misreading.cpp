@@ -26,11 +26,33 @@ TEST_CASE("a value that looks like syntax gets the spelling that was probably me
     CHECK(meant_by("body~a || type=b") == "--where 'body~a', and another run with --where type=b");
 }
 
+TEST_CASE("so do the lists and wildcards of other languages")
+{
+    for (auto const* const list : {R"(type!=["a","b"])", "type!=('a', 'b')", "type!={a,b}", "type!=a b"}) {
+        CAPTURE(list);
+        CHECK(meant_by(list) == "--where 'type!~^(a|b)$'");
+    }
+    for (auto const* const list : {"type!~a,b", "type!~a or b", R"(type!~a\|b)", "type!~[a,b]"}) {
+        CAPTURE(list);
+        CHECK(meant_by(list) == "--where 'type!~a|b'");
+    }
+    for (auto const* const value : {"type!=(a)", "type!=a;", "type!=a "}) {
+        CAPTURE(value);
+        CHECK(meant_by(value) == "--where 'type!=a'");
+    }
+    for (auto const* const pattern : {"type~/a/", "type~%a%", "type~a|"}) {
+        CAPTURE(pattern);
+        CHECK(meant_by(pattern) == "--where 'type~a'");
+    }
+    CHECK(meant_by("type!=a%") == "--where 'type!~^a.*$'");
+}
+
 TEST_CASE("ordinary values and regular expressions raise no doubt")
 {
     for (auto const* const condition :
          {"type!=invoice", "type=", "age>1h", "header.tenant", "body~fish and chips", "type~^(a|b).*$",
-          R"(body~"state":"failed")", "header.error=no route, giving up", R"(body={"a":1,"b":2})", "type=\""}) {
+          R"(body~"state":"failed")", "header.error=no route, giving up", R"(body={"a":1,"b":2})", "type=\"",
+          "type!~^a{1,2}$", "type!~[a-z,]", "header.error!=no route"}) {
         CAPTURE(condition);
         CHECK(meant_by(condition).empty());
     }
