@@ -235,7 +235,7 @@ std::vector<EmptyValue> unexplained_empty_values(CLI::App& root)
                 } else if (takes_pairs && value.find_first_of("=~") == value.size() - 1 &&
                            !value.ends_with("dead-letter-exchange=")) { // the default exchange
                     found.push_back({(option->get_positional() ? "" : typed_name(*option) + " ") +
-                                     value.substr(0, value.size() - 1)});
+                                     value.substr(0, value.find_last_not_of("!=~") + 1)});
                 }
             }
         }
