@@ -691,7 +691,7 @@ the limit is low, or can have been reached, there is only a warning.
 
 An exchange of the type _x-delayed-message_, from the plugin rabbitmq\_delayed\_message\_exchange, keeps each message on the node
 that received it, without a replica. rmqha counts these messages before it deletes or reroutes something, in *queue status
---wait empty*, and after a move to another vhost. It cannot see their routing keys, so all count for each queue that the
+--wait empty*, *queue why* and *queue delete --if-empty*, and after a move to another vhost. It cannot see their routing keys, so all count for each queue that the
 exchange routes to. Each node reports only its own: give rmqha the address of every node, and a user with the tag monitoring.
 Otherwise the number is not known, and never counts as 0.
 

@@ -338,8 +338,11 @@ base::ExitCode remove(Context& context, RemoveOptions const& options)
     queues::check_removable(listed, options);
     auto chosen = queues::count_doomed(context, listed, options, context.dry_run() || !context.assumes_yes());
     std::vector<RemovalOutcome> spared;
+    auto awaited = options.if_empty ? queues::awaited_messages(context, chosen.front().queue.vhost)
+                                    : std::map<std::string, std::string>{};
     std::erase_if(chosen, [&](Doomed const& one) {
-        auto const why = queues::unmet_condition(one, options, options.save.has_value());
+        auto why = queues::unmet_condition(one, options, options.save.has_value());
+        why = why.empty() ? awaited[one.queue.name] : why;
         if (!why.empty()) {
             spared.push_back({one, why});
         }
@@ -395,7 +398,7 @@ void add_queue_remove(Command queue)
     auto const sub = queue.add_command("delete", "Delete queues with all their messages; asks first");
     add_queue_choice(sub, deleting->choice, "");
     auto const if_empty = sub.add_flag("--if-empty", deleting->if_empty,
-                                       "delete only if the queue has no messages, ready or unacknowledged");
+                                       "delete only if the queue has no messages: ready, unacknowledged or delayed");
     sub.add_if_exists("queue", &deleting->choice.if_exists);
     sub.add_flag("--if-unused", deleting->if_unused, "delete only if the queue has no consumers");
     sub.add_text("--save", deleting->save, "FILE", "save the messages in this new dump file first")

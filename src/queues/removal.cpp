@@ -188,6 +188,27 @@ RemovalOutcome remove_queue(session::Management& api, Doomed const& doomed, Remo
             .code = problem->kind == Kind::permission ? base::ExitCode::denied : base::ExitCode::data};
 }
 
+std::map<std::string, std::string> awaited_messages(session::Session& session, std::string const& vhost)
+{
+    std::map<std::string, std::string> reasons;
+    std::optional<topology::Model> model;
+    auto const all = topology::Counter(session).count_delayed(vhost);
+    for (auto const& one : all.value_or(std::vector<topology::DelayedMessages>{})) {
+        if (one.total().is_zero()) {
+            continue;
+        }
+        if (!model) {
+            session::Management api(session, k_remove_time);
+            model.emplace(topology::get_topology(api, vhost));
+        }
+        for (auto const& queue : model->route({.exchange = one.exchange}).queues) {
+            reasons[queue] = fmt::format(R"(exchange "{}" has {} that may arrive in it)", one.exchange,
+                                         topology::delayed_text(one.total()));
+        }
+    }
+    return reasons;
+}
+
 std::string growth_text(std::uint64_t now, std::uint64_t agreed)
 {
     return fmt::format("it now has {}, not {}; run the command again, or use --yes for any number",

@@ -72,6 +72,9 @@ struct Consent {
     bool any_number = false; ///< --yes
 };
 
+/// By queue of the vhost: why --if-empty does not hold, if a delayed exchange may have messages for it.
+std::map<std::string, std::string> awaited_messages(session::Session& session, std::string const& vhost);
+
 /// Like remove_queue(), but only if a new count shows that no more messages go than were agreed to, and none with
 /// --if-empty.
 RemovalOutcome remove_agreed(session::Management& api, topology::Counter& counter, Doomed doomed, Removal removal,

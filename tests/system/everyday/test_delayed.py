@@ -97,3 +97,8 @@ def test_they_are_not_reported_as_dropped(vhost, plugin):
 
 def test_a_returned_message_with_a_delay_is_not_called_lost(plugin):
     assert "although it keeps the message" in plugin.rmqha("publish --exchange later --routing-key k -H x-delay=5 x", exits=ANY).flat
+
+
+def test_a_queue_that_they_wait_for_is_not_deleted_as_empty(vhost, plugin):
+    assert "50 delayed messages that may arrive" in plugin.rmqha("queue delete jobs other --if-empty --yes", exits=3).flat
+    assert list(vhost.queue_types()) == ["jobs"]
