@@ -6,6 +6,7 @@
 #include "queues/harms.hpp"
 #include "session/management.hpp"
 #include "topology/collect.hpp"
+#include "topology/counter.hpp"
 
 #include <algorithm>
 
@@ -96,6 +97,16 @@ QueuePath get_queue_path(session::Session& session, std::string const& name, con
     path.bindings = api.get(management::path_of(listed) + "/bindings", topology::read_bindings, "bindings");
     if (auto& queue = path.queue; queue.is_counted && queue.type != "stream" && queue.length() == 0) {
         path.fresh = count_now(session, {listed}).front().total.lower_bound();
+        auto const is_bound_to = [&](std::string const& source) {
+            auto const* const exchange = path.exchange(source);
+            return exchange != nullptr && is_delayed(exchange->definition) &&
+                   std::ranges::count(path.bindings, source, &topology::Binding::source) > 0;
+        };
+        if (std::ranges::any_of(path.bindings, is_bound_to, &topology::Binding::source)) {
+            path.delayed = topology::Counter(session, k_why_time).count_delayed(listed.vhost).value_or(path.delayed);
+            std::erase_if(path.delayed,
+                          [&](auto const& one) { return !is_bound_to(one.exchange) || one.total().is_zero(); });
+        }
     }
     for (auto const& finding : findings) {
         if (finding.severity >= health::Severity::warning && is_about(finding, path, report->problems)) {

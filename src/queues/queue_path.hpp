@@ -4,6 +4,7 @@
 #include "flow/collect.hpp"
 #include "health/findings.hpp"
 #include "health/log_findings.hpp"
+#include "topology/delayed.hpp"
 #include "topology/topology.hpp"
 
 #include <optional>
@@ -25,6 +26,7 @@ struct QueuePath {
     std::vector<health::Finding> gaps{};
     flow::Limits limits{};
     std::uint64_t fresh = 0; ///< messages that were counted just now in a queue whose statistics say that it is empty
+    std::vector<topology::DelayedMessages> delayed{}; ///< of the exchanges that it is bound to, if it is empty
     std::optional<flow::Balance> balance{};
     logs::RecentLogs logs{};               ///< the errors of clients that may use it
     std::optional<health::Gap> logs_gap{}; ///< why they were not read, or not all of them

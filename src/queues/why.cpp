@@ -181,6 +181,13 @@ Explanation why_empty(QueuePath const& path)
 {
     auto const list = fmt::format("rmqha setup set binding EXCHANGE --vhost {} destination={} routing_key=KEY",
                                   base::shell_word(path.queue.key.first), base::shell_word(path.queue.key.second));
+    if (!path.delayed.empty()) {
+        return {.verdict = Verdict::idle,
+                .stage = Stage::bindings,
+                .reason = fmt::format(R"(exchange "{}" has {} that may arrive in this queue)",
+                                      path.delayed.front().exchange, delayed_text(path.delayed.front().total())),
+                .next = "if they never do, compare their routing keys with the bindings above"};
+    }
     auto const lost = std::ranges::find(path.findings, flow::k_messages_unroutable, &health::Finding::code);
     auto const busy = std::ranges::find_if(path.bindings, [&](topology::Binding const& binding) {
         auto const* const exchange = path.exchange(binding.source);

@@ -96,9 +96,15 @@ def test_they_are_not_reported_as_dropped(vhost, plugin):
 
 
 def test_a_returned_message_with_a_delay_is_not_called_lost(plugin):
-    assert "although it keeps the message" in plugin.rmqha("publish --exchange later --routing-key k -H x-delay=5 x", exits=ANY).flat
+    said = plugin.rmqha("publish --exchange later --routing-key k -H x-delay=5 x", exits=ANY)
+    assert "although it keeps the message" in said.flat
 
 
 def test_a_queue_that_they_wait_for_is_not_deleted_as_empty(vhost, plugin):
     assert "50 delayed messages that may arrive" in plugin.rmqha("queue delete jobs other --if-empty --yes", exits=3).flat
     assert list(vhost.queue_types()) == ["jobs"]
+
+
+def test_they_explain_an_empty_queue(plugin):
+    wait_until("the explanation",
+               lambda: 'exchange "later" has 50 delayed messages' in plugin.rmqha("queue why jobs", exits=ANY).flat)
