@@ -385,11 +385,10 @@ std::vector<Objection> delayed_messages_at(StopFacts const& facts, StopQuestion 
             objections.push_back(
                 {.code = k_messages_delayed,
                  .severity = question.strict ? health::Severity::critical : health::Severity::warning,
-                 .object = exchange.label(),
+                 .object = fmt::format("{} on {}", exchange.label(), fmt::join(question.nodes, ", ")),
                  .reason =
-                     fmt::format("it has {} on {}, without a replica: none is delivered while "
-                                 "the node is down{}",
-                                 topology::delayed_text(count), fmt::join(question.nodes, ", "),
+                     fmt::format("it has {} there, without a replica: none is delivered while the node is down{}",
+                                 topology::delayed_text(count),
                                  question.disturbance == Disturbance::kill ? ", and a kill can lose the newest" : ""),
                  .remedy = "keep the stop short, and keep the node's data"});
         }
