@@ -695,7 +695,7 @@ that received it, without a replica. rmqha counts these messages before it delet
 exchange routes to. Each node reports only its own: give rmqha the address of every node, and a user with the tag monitoring.
 Otherwise the number is not known, and never counts as 0.
 
-The messages are deleted with their node's data. *cluster forget* needs *--force* while it counts some there; it and *failover
+The messages are deleted with their node's data. *cluster forget* needs *--force* for a running node that may have some; it and *failover
 recover* name them in the question of each removal. They are also deleted when the plugin is disabled, and when the cluster moves to
 Khepri; *cluster upgrade-check* and *enable-flags* say so.
 

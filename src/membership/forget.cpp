@@ -104,11 +104,9 @@ std::optional<Stuck> objection_of(ForgetFacts const& facts, Node const& peer)
     }
     if (std::ranges::all_of(*facts.objections,
                             [](auto const& one) { return one.code == safety::k_messages_delayed; })) {
-        return Stuck{
-            facts.leaver, text_of(*facts.objections),
-            fmt::format("Keep publishers away from it, and wait until they are due: rmqha cluster drain {}\nTo "
-                        "remove it anyway: --force",
-                        facts.leaver)};
+        return Stuck{facts.leaver, text_of(*facts.objections),
+                     "Keep publishers away from it, and wait until they are due. They can be counted only through the "
+                     "node's own management API, and not in maintenance mode.\nTo remove it anyway: --force"};
     }
     auto const first =
         facts.nodes.node(facts.leaver).serves
@@ -236,12 +234,12 @@ std::vector<safety::Objection> objections_to_leaving(safety::StopFacts facts, st
         return !counts || objection.code == "STOP-QUEUE-DELETED"; // the step's question names their messages
     });
     for (auto const& exchange : facts.delayed) {
-        if (auto const messages = exchange.on(node); messages > 0U) {
+        if (auto const messages = exchange.on(node); messages != 0U && runs) { // the question names those of others
             objections.push_back({.code = safety::k_messages_delayed,
                                   .severity = Severity::critical,
                                   .object = exchange.label(),
                                   .reason = fmt::format("{} would lose {}", exchange.label(),
-                                                        base::counted(*messages, "delayed message")),
+                                                        topology::delayed_text({messages, messages.has_value()})),
                                   .remedy = {}});
         }
     }

@@ -177,6 +177,8 @@ TEST_CASE("a queue objects when it loses its majority or its only copy for good"
     facts.delayed = {{.vhost = "/", .exchange = "later", .by_node = {{"r2@h2", 5U}, {"r3@h3", 0U}}}};
     CHECK(codes("r2@h2", true) == Lines{"STOP-MESSAGES-DELAYED"});
     CHECK(codes("r3@h3", true).empty());
+    facts.delayed.front().by_node["r3@h3"].reset();
+    CHECK(codes("r3@h3", true) == Lines{"STOP-MESSAGES-DELAYED"});
     facts.delayed.clear();
     auto& queue = facts.snapshot.queues->front();
     queue.members = {"r1@h1", "r3@h3"};
