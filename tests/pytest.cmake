@@ -37,6 +37,8 @@ foreach(suite applications bystanders causes everyday hosts)
 endforeach()
 add_pytest(agreement-oracle.main agreement-oracle-main oracles/agreement -m main --brokers=${newest})
 add_pytest(agreement-oracle agreement-oracle oracles/agreement -k "not (main and ${newest})")
+add_pytest(fields-oracle.main fields-oracle-main oracles/fields -m main)
+add_pytest(fields-oracle fields-oracle oracles/fields -m "not main")
 
 # and none of these.
 add_pytest(current-applications current-applications system/applications -m current)

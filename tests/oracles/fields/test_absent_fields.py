@@ -87,7 +87,8 @@ def places_in(answer):
 @pytest.mark.parametrize("name", COMMANDS)
 def test_an_absent_field_destroys_nothing(cluster, name, tmp_path, monkeypatch):
     monkeypatch.setenv("SWEPT_PASSWORD", "another")
-    (tmp_path / "setup.toml").write_text(f'[[users]]\nname = "{USER}"\ntags = ["monitoring"]\n[[vhosts]]\nname = "a"\ntags = ["three"]\n')
+    (tmp_path / "setup.toml").write_text(
+        f'[[users]]\nname = "{USER}"\ntags = ["monitoring"]\n[[vhosts]]\nname = "a"\ntags = ["three"]\n')
     line = COMMANDS[name].replace("FILE", str(tmp_path / "setup.toml")) + " --yes --deadline 20s"
     fields = set()
 
@@ -97,7 +98,8 @@ def test_an_absent_field_destroys_nothing(cluster, name, tmp_path, monkeypatch):
                           if key in FIELDS or ("definitions" in path and isinstance(value, list)))
 
     def leave_out(field):
-        return lambda path, answer: [item.pop(field[2], None) for place, item in list(places_in(answer)) if (path, place) == field[:2]]
+        return lambda path, answer: [item.pop(field[2], None) for place, item in list(places_in(answer))
+                                     if (path, place) == field[:2]]
 
     build(cluster)
     before = state_of(cluster)
@@ -128,6 +130,7 @@ def as_4_4(path, answer):
             item["has_password"] = bool(item.pop("password_hash"))
 
 
+@pytest.mark.main
 def test_hashes_that_only_the_definitions_have_are_kept_and_audited(cluster):
     build(cluster)
     with Front(Vhost(cluster, "a"), as_4_4) as front:
