@@ -689,21 +689,21 @@ the limit is low, or can have been reached, there is only a warning.
 
 # DELAYED EXCHANGES
 
-An exchange of the type _x-delayed-message_, from the plugin rabbitmq\_delayed\_message\_exchange, keeps each message on the node
-that received it, without a replica. rmqha counts these messages before it deletes or reroutes something, in *queue status
---wait empty*, *queue why* and *queue delete --if-empty*, and after a move to another vhost. It cannot see their routing keys, so all count for each queue that the
-exchange routes to. Each node reports only its own: give rmqha the address of every node, and a user with the tag monitoring.
-Otherwise the number is not known, and never counts as 0.
+An exchange of the type _x-delayed-message_, from the plugin rabbitmq\_delayed\_message\_exchange, keeps each message on
+the node that received it, without a replica. rmqha counts these messages before it deletes or reroutes something, after
+a move to another vhost, and in *queue status --wait empty*, *queue why* and *queue delete --if-empty*. It cannot see
+their routing keys, so all count for each queue that the exchange routes to. Each node reports only its own: give rmqha
+the address of every node, and a user with the tag monitoring. Otherwise the number is not known, and never counts as 0.
 
-The messages are deleted with their node's data. *cluster forget* needs *--force* for a running node that may have some; it and *failover
-recover* name them in the question of each removal. They are also deleted when the plugin is disabled, and when the cluster moves to
-Khepri; *cluster upgrade-check* and *enable-flags* say so.
+The messages are deleted with their node's data. *cluster forget* needs *--force* for a running node that may have some;
+it and *failover recover* name them in the question of each removal. They are also deleted when the plugin is disabled,
+and when the cluster moves to Khepri; *cluster upgrade-check* and *enable-flags* say so.
 
-A message that is due is routed once, without a confirm. It is dropped if its queue is unavailable at that moment: a stop of a
-classic queue's node counts as such a loss, and so can the election of a quorum queue's leader, of which rmqha cannot warn.
+A message that is due is routed once, without a confirm, and is dropped if its queue is unavailable at that moment.
+rmqha counts the stop of a classic queue's node as such a loss. It does not warn of the short election in a quorum queue.
 
-The broker counts each delayed message as unroutable, and returns it to a publisher that asks for that, although it keeps it:
-use *publish --no-mandatory*. So in a vhost where such an exchange is in use, MESSAGES-UNROUTABLE is reported only for another
+The broker counts each delayed message as unroutable. It returns a mandatory one although it keeps it, so use
+*publish --no-mandatory*. In a vhost where such an exchange is in use, MESSAGES-UNROUTABLE is reported only for another
 exchange that routes nothing at all. The rates of unroutable messages, and *--unroutable-max*, include the delayed ones.
 
 # STRATEGIES
