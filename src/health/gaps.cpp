@@ -83,6 +83,11 @@ void add_figure_gaps(Snapshot const& snapshot, std::vector<Gap>& gaps)
     bool any_told = false;
     bool sockets_told = false;
     for (Node const& node : snapshot.nodes) {
+        if (node.up() && !node.memory_used && node.address.empty()) { // add_node_gaps() has the configured ones
+            shared.add(codes::Fact::node_metrics,
+                       "memory, disk and descriptors not known: the other nodes do not report them",
+                       "enable the plugin rabbitmq_management_agent there, or add the node with --node", node);
+        }
         if (!node.up() || !node.memory_used) {
             continue;
         }

@@ -438,6 +438,18 @@ TEST_CASE("after a timeout, the remedy names the limits that apply")
     CHECK(remedy_after(Problem::Cause::not_connected) == "allow more time with --connection-timeout and --deadline");
 }
 
+TEST_CASE("a member that is reached only through its peers is not known to have memory, unless they report it")
+{
+    auto answers = three();
+    answers.nodes.resize(1);
+    CHECK(gap(assemble(answers), "MEMORY-HIGH") == nullptr);
+    std::get<std::vector<management::Node>>(answers.nodes[0].nodes)[2].memory_used.reset();
+    auto const snapshot = assemble(answers);
+    REQUIRE(gap(snapshot, "MEMORY-HIGH") != nullptr);
+    CHECK(gap(snapshot, "MEMORY-HIGH")->object.node() == name(3));
+    CHECK_FALSE(gap(snapshot, "MEMORY-HIGH")->skipped);
+}
+
 TEST_CASE("clients that could not be listed are not known to be within their limits")
 {
     auto answers = three();
