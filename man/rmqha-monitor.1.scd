@@ -116,7 +116,8 @@ become critical at the second level.
 	queues that an older version declared. Up to 200 of these are asked one by one; the lag of the rest is UNKNOWN.
 
 *CLIENT-CONNECTIONS*, *CLIENT-CHANNELS* (clients)
-	A client has too many connections, or too many channels on one connection: it probably leaks them.
+	A client has too many connections, or too many channels on one connection: it probably leaks them. More than
+	20,000 connections are not listed: that is UNKNOWN, unless *--client-connections-max* is above their number.
 
 *CLIENT-CHURN* (clients)
 	Clients keep opening new connections, perhaps one per message. A client is named only if it was seen to open most of them.

@@ -58,6 +58,7 @@ struct ClusterAnswers {
     std::optional<management::Answer<management::ClientTotals>> client_totals{};
     std::vector<Client> clients{};
     std::optional<management::Problem> clients_unlisted{}; ///< why these are not known, although they matter
+    bool may_hide_leak = false; ///< they are too many to list, and more than one client may have
     /// By node name: whether it runs a member of the stream coordinator. Only of the nodes that reported it.
     std::map<std::string, bool> stream_coordinator{};
     /// Whose queues `queues` does not have, for want of permissions.

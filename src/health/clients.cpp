@@ -1,5 +1,6 @@
 #include "health/clients.hpp"
 
+#include "base/units.hpp"
 #include "flow/answers.hpp"
 #include "health/asker.hpp"
 #include "usage/collect.hpp"
@@ -77,13 +78,20 @@ void ask_for_clients(ClusterAnswers& cluster, ClientLimits const& limits, Asker&
     if (totals == nullptr || !may_exceed(*totals, limits)) {
         return;
     }
-    if (totals->connections > k_most_listed || totals->channels > k_most_listed) {
-        cluster.clients_unlisted = {management::Problem::Kind::not_supported, "they are too many to list"};
+    if (totals->connections > k_most_listed) {
+        cluster.clients_unlisted = {management::Problem::Kind::not_supported,
+                                    base::format_count(*totals->connections) + " connections are too many to list"};
+        cluster.may_hide_leak = totals->connections > limits.connections;
         return;
     }
-    auto const results = asker.ask({management::path::k_connection_use, management::path::k_channel_use});
+    std::vector<std::string> paths{management::path::k_connection_use}; // it has the number of channels of each
+    if (!(totals->channels > k_most_listed)) {
+        paths.emplace_back(management::path::k_channel_use);
+    }
+    auto const results = asker.ask(paths);
     auto const connections = management::read_connection_use(results.front());
-    auto const channels = management::read_channel_use(results.back());
+    auto const channels =
+        results.size() > 1 ? management::read_channel_use(results.back()) : std::vector<management::ChannelUse>{};
     if (problem_of(connections) != nullptr &&
         (totals->connections > limits.connections || totals->channels > limits.channels)) {
         cluster.clients_unlisted = *problem_of(connections);
@@ -95,7 +103,7 @@ void ask_for_clients(ClusterAnswers& cluster, ClientLimits const& limits, Asker&
     auto& clients = cluster.clients = clients_of(listed(connections), listed(channels));
     if (totals->opened > static_cast<double>(limits.opened)) {
         if (auto const churn =
-                usage::find_churn([&](auto const& paths) { return asker.ask(paths); }, totals->connections)) {
+                usage::find_churn([&](auto const& more) { return asker.ask(more); }, totals->connections)) {
             clients.push_back(
                 {.user = churn->user, .host = churn->host, .given_name = {}, .opened = churn->connections});
         }

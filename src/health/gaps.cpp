@@ -162,8 +162,10 @@ void add_client_gap(Answers const& answers, std::vector<Gap>& gaps)
     if (auto const& problem = answers.cluster.clients_unlisted) {
         gaps.push_back(gap_of(codes::Fact::client_list, "clients",
                               "connections and channels of each client not known: " + problem->reason,
-                              remedy_for(&*problem, answers)));
-        gaps.back().skipped = problem->kind == Problem::Kind::not_supported;
+                              answers.cluster.may_hide_leak
+                                  ? "if that many are expected, set --client-connections-max above their number"
+                                  : remedy_for(&*problem, answers)));
+        gaps.back().skipped = problem->kind == Problem::Kind::not_supported && !answers.cluster.may_hide_leak;
     }
 }
 

@@ -507,3 +507,28 @@ TEST_CASE("each queue that nodes count adds to the time there is for listing the
     CHECK(answers.added >= 3s);
     CHECK(transport.deadline() == asked.deadline + answers.added);
 }
+
+TEST_CASE("a leak does not look healthy when it has outgrown what can be listed")
+{
+    auto const findings_with = [](int connections, ClientLimits const& limits) {
+        test::FakeTransport transport;
+        answer_as_recorded(transport);
+        transport.answer(management::path::k_client_totals, 200,
+                         fmt::format(R"({{"object_totals": {{"connections": {}, "channels": 30000}}, )"
+                                     R"("churn_rates": {{}}, "message_stats": {{}}}})",
+                                     connections));
+        transport.answer(management::path::k_connection_use, 200, R"([{"name": "c", "user": "u", "channels": 2000}])");
+        auto wanted = options();
+        wanted.clients = limits;
+        base::Stop const stop;
+        auto findings = findings_of(assemble(collect(wanted, transport, stop)), {.clients = limits});
+        CHECK(times_asked(transport, management::path::k_channel_use) == 0);
+        return findings;
+    };
+    auto const severity_of = [](std::vector<Finding> const& findings, char const* code) {
+        return test::only(findings, code) != nullptr ? test::only(findings, code)->severity : Severity::ok;
+    };
+    CHECK(severity_of(findings_with(15, {}), "CLIENT-CHANNELS") == Severity::warning);
+    CHECK(severity_of(findings_with(25'000, {}), "CLIENT-CONNECTIONS") == Severity::unknown);
+    CHECK(severity_of(findings_with(25'000, {.connections = 30'000}), "CLIENT-CONNECTIONS") == Severity::skipped);
+}
