@@ -4,6 +4,7 @@
 #include "management/site_objects.hpp"
 #include "policy/in_force.hpp"
 #include "release/features.hpp"
+#include "topology/behavior.hpp"
 
 #include <fmt/format.h>
 
@@ -69,7 +70,8 @@ Findings poison_dropped(Facts const& facts)
                                     "keep failing on is dropped",
                         .remedy = policy_remedy("dead-letter-exchange=EXCHANGE")},
                        [&](InForce const& queue) { // a lower limit is a finding of AUDIT-DELIVERY-LIMIT
-                           return queue.number("delivery-limit", by_default) >= k_deliveries_min &&
+                           auto const limit = queue.number("delivery-limit", by_default);
+                           return limit >= k_deliveries_min && limit < topology::k_endless_deliveries &&
                                   !queue.text("dead-letter-exchange");
                        });
 }

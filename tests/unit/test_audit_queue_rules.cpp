@@ -69,6 +69,7 @@ TEST_CASE("a delivery limit needs a dead-letter exchange, also the default one")
     CHECK(verdict(facts, k_code) == Severity::ok);
     CHECK(verdict(facts_with("quorum", {}, {{"dead-letter-exchange", R"("dlx")"}}), k_code) == Severity::ok);
     CHECK(verdict(facts_with("quorum", {{"x-delivery-limit", "-1"}}), k_code) == Severity::ok);
+    CHECK(verdict(facts_with("quorum", {}, {{"delivery-limit", "1000000000"}}), k_code) == Severity::ok);
     CHECK(verdict(facts_with("classic", {}), k_code) == Severity::ok);
 }
 
