@@ -223,6 +223,10 @@ Finds likely mistakes in policies. *rmqha monitor audit* reports the same.
 *POLICY-SHADOWED*
 	The policy applies to none of the queues it matches, or federates none of the exchanges.
 
+*POLICY-NO-MIRRORS*
+	The policy has no _ha-mode_, and outranks one that has, so durable classic queues have no mirrors. A policy with
+	_expires_ is taken to be meant for temporary queues.
+
 *POLICY-NO-QUEUE*
 	The policy matches no queue.
 

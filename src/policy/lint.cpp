@@ -82,6 +82,49 @@ void see(std::vector<Verdict> const& verdicts, std::string const& queue, std::ma
     }
 }
 
+/// Only one policy applies to a queue, so one that sets a length limit also takes its mirrors away.
+class LostMirrors {
+public:
+    explicit LostMirrors(Evaluator const& evaluator) : m_evaluator(evaluator) {}
+
+    void look_at(PolicyQueue const& queue, std::vector<Verdict> const& verdicts)
+    {
+        auto const mirroring = std::ranges::find_if(verdicts, [](Verdict const& one) {
+            return one.fate == Fate::outranked && one.policy->definition.contains("ha-mode");
+        });
+        if (mirroring == verdicts.end() || queue.type != "classic" || queue.exclusive || queue.durable == false ||
+            m_evaluator.rules().unknown.contains("ha-mode")) {
+            return;
+        }
+        auto const effective = m_evaluator.effective(queue);
+        if (effective.definition.contains("ha-mode") || effective.definition.contains("expires")) {
+            return; // the latter is how temporary queues are exempted
+        }
+        auto& finding = m_findings[{queue.vhost, effective.policy, mirroring->policy->name}];
+        finding.queue = finding.queues++ == 0 ? queue.name : finding.queue;
+    }
+
+    void move_to(std::vector<LintFinding>& findings)
+    {
+        for (auto& [place, finding] : m_findings) {
+            auto const& [vhost, winner, mirroring] = place;
+            finding.code = "POLICY-NO-MIRRORS";
+            finding.vhost = vhost;
+            finding.policy = winner;
+            finding.text = fmt::format(R"(outranks the mirroring policy "{}", and leaves {} without mirrors)", mirroring,
+                                       finding.queues == 1 ? fmt::format(R"(queue "{}")", finding.queue)
+                                                           : fmt::format(R"({}, such as "{}",)",
+                                                                         queues_text(finding.queues), finding.queue));
+            finding.remedy = "Add the ha-* keys to this policy: only one policy applies to a queue.";
+            findings.push_back(std::move(finding));
+        }
+    }
+
+private:
+    Evaluator const& m_evaluator;
+    std::map<std::tuple<std::string, std::string, std::string>, LintFinding> m_findings;
+};
+
 class Linter {
 public:
     std::vector<LintFinding> findings;
@@ -212,11 +255,13 @@ std::vector<LintFinding> lint(Evaluator const& evaluator, std::vector<PolicyQueu
 {
     std::map<Policy const*, Sight> sights;
     Pitfalls pitfalls(evaluator, targets);
+    LostMirrors lost_mirrors(evaluator);
     for (auto const& queue : queues) {
         checkpoint();
-        for (auto const kind : {PolicyKind::policy, PolicyKind::operator_policy}) {
-            see(evaluator.matching(queue, kind), queue.name, sights);
-        }
+        auto const verdicts = evaluator.matching(queue, PolicyKind::policy);
+        see(verdicts, queue.name, sights);
+        see(evaluator.matching(queue, PolicyKind::operator_policy), queue.name, sights);
+        lost_mirrors.look_at(queue, verdicts);
         pitfalls.look_at(queue);
     }
     Linter linter;
@@ -244,6 +289,7 @@ std::vector<LintFinding> lint(Evaluator const& evaluator, std::vector<PolicyQueu
         linter.judge(gap);
     }
     pitfalls.move_to(linter.findings);
+    lost_mirrors.move_to(linter.findings);
     std::ranges::stable_sort(linter.findings, [](auto const& a, auto const& b) {
         return std::tie(a.vhost, a.policy, a.kind, a.code) < std::tie(b.vhost, b.policy, b.kind, b.code);
     });

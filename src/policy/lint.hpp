@@ -14,7 +14,8 @@ struct LintFinding {
     /// POLICY-TIE: same priority as another that matches the same queues. POLICY-NOT-APPLIED: has a key that queues it
     /// matches do not take. POLICY-KEY-UNUSED: has a key that does nothing. POLICY-SHADOWED: wins at no queue it
     /// matches. POLICY-NO-QUEUE: matches no queue. POLICY-INVALID: holds what no broker of today takes.
-    /// POLICY-PATTERN: rmqha cannot read its pattern. And what pitfalls_of() has.
+    /// POLICY-PATTERN: rmqha cannot read its pattern. POLICY-NO-MIRRORS: outranks a mirroring policy, and has no
+    /// ha-mode. And what pitfalls_of() has.
     std::string code;
     std::string vhost;
     std::string policy; ///< of a tie: the first by name; empty when the queue's own arguments are to blame

@@ -56,6 +56,23 @@ TEST_CASE("each way to miss has its code")
     CHECK(codes({linted_policy("a", "(", 2, {{"expires", "1"}})}) == Codes{"POLICY-PATTERN a"});
 }
 
+TEST_CASE("a policy that outranks the mirroring one must mirror too")
+{
+    auto const found = [](policy::PolicyDefinition definition, char const* version) {
+        policy::Evaluator const evaluator(
+            {linted_policy("ha", "", 0, {{"ha-mode", R"("all")"}}), linted_policy("own", "^pay", 5, std::move(definition))},
+            policy::rules_of(version));
+        auto const findings = policy::lint(evaluator, {{.vhost = "/", .name = "orders", .type = "classic"},
+                                                       {.vhost = "/", .name = "payments", .type = "classic"}});
+        auto const lost = std::ranges::find(findings, "POLICY-NO-MIRRORS", &policy::LintFinding::code);
+        return lost == findings.end() ? "" : lost->policy + " " + lost->queue;
+    };
+    CHECK(found({{"max-length", "9"}}, "3.13.7") == "own payments");
+    CHECK(found({{"max-length", "9"}, {"ha-mode", R"("all")"}}, "3.13.7").empty());
+    CHECK(found({{"expires", "9000"}}, "3.13.7").empty());
+    CHECK(found({{"max-length", "9"}}, "4.2.5").empty());
+}
+
 TEST_CASE("a policy for one type of queues is told that none of that type matches")
 {
     auto logs = linted_policy("logs", ".*", 1, {{"max-age", "\"7D\""}});
