@@ -34,7 +34,7 @@ std::string policy_page(policy::Policy const& policy);
 std::string settings_table(policy::Explanation const& explanation, output::Layout const& layout);
 /// What is in force at a queue, where from, and what became of every policy.
 std::string explanation_page(policy::Explanation const& explanation, output::Layout const& layout);
-std::string lint_page(std::vector<policy::LintFinding> const& findings);
+std::string lint_page(std::vector<policy::LintFinding> const& findings, std::optional<std::string> const& only_vhost);
 /// What would be done, and what it does to the queues.
 std::string plan_page(policy::Plan const& plan, output::Layout const& layout);
 

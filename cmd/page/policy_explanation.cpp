@@ -1,6 +1,7 @@
 #include "cmd/page/policy.hpp"
 
 #include "base/json.hpp"
+#include "base/units.hpp"
 #include "output/json.hpp"
 #include "output/table.hpp"
 
@@ -146,12 +147,10 @@ nlohmann::ordered_json explanation_json(policy::Explanation const& explanation)
     return json;
 }
 
-std::string lint_page(std::vector<policy::LintFinding> const& findings)
+std::string lint_page(std::vector<policy::LintFinding> const& findings, std::optional<std::string> const& only_vhost)
 {
-    if (findings.empty()) {
-        return "no findings\n";
-    }
-    std::string page;
+    auto page = findings.empty() ? std::string("no findings") : base::counted(findings.size(), "finding");
+    page += only_vhost ? fmt::format(" in vhost \"{}\"; --all-vhosts checks all\n", output::escaped(*only_vhost)) : "\n";
     for (auto const& finding : findings) {
         bool const of_queue = finding.policy.empty(); // its own arguments are to blame
         page += fmt::format("{}  {} \"{}\" in vhost \"{}\"\n  {}\n  {}\n", finding.code,

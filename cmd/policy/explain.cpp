@@ -77,7 +77,7 @@ ExitCode lint(Context& context, ExplainOptions const& options)
     auto& console = context.console;
     switch (context.format()) {
     case output::Format::table:
-        console.answer(lint_page(findings));
+        console.answer(lint_page(findings, vhost));
         break;
     case output::Format::json:
         console.answer(output::to_text(output::document({{"findings", lint_json(findings)}})));

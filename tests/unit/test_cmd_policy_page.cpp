@@ -119,3 +119,9 @@ TEST_CASE("a policy is shown with control characters escaped")
     overflow = drop-head
 )");
 }
+
+TEST_CASE("lint says when it has checked only one vhost")
+{
+    CHECK(cmd::lint_page({}, "shop") == "no findings in vhost \"shop\"; --all-vhosts checks all\n");
+    CHECK(cmd::lint_page({}, std::nullopt) == "no findings\n");
+}
