@@ -1,6 +1,7 @@
 #include "cmd/context/changes.hpp"
 
 #include "base/error.hpp"
+#include "base/shell.hpp"
 #include "base/spelling.hpp"
 #include "config/edit.hpp"
 #include "config/home_path.hpp"
@@ -85,6 +86,25 @@ Values context_changes(std::vector<std::string> const& words)
     auto changes = changes_of(words);
     check(changes);
     return changes;
+}
+
+void warn_of_dropped_silences(output::Console& console, ContextEntry const& before, Values const& changes)
+{
+    auto const old = before.source.values.find("silence");
+    auto const given = changes.find("silence");
+    if (old == before.source.values.end() || given == changes.end() || given->second.empty()) {
+        return;
+    }
+    std::vector<std::string> dropped;
+    for (auto const& silence : old->second) {
+        if (std::ranges::count(given->second, silence) == 0) {
+            dropped.push_back("silence=" + silence);
+        }
+    }
+    if (!dropped.empty()) {
+        console.warn("this replaces the whole list of silences; to keep the earlier ones, repeat it with " +
+                     base::shell_line(dropped));
+    }
 }
 
 void refuse_two_clusters(ContextEntry const& changed, Values const& changes)

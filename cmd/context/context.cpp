@@ -250,6 +250,9 @@ ExitCode set(Context& context, std::string const& name, std::vector<std::string>
     auto const changed = std::ranges::find(file.contexts, name, &ContextEntry::name);
     refuse_two_clusters(*changed, changes);
     config::resolve({changed->source});
+    if (entry != known.end()) {
+        warn_of_dropped_silences(context.console, *entry, changes);
+    }
     return write(context, own, text,
                  fmt::format("context \"{}\" {} {}", name, entry == known.end() ? "added to" : "changed in", path));
 }
