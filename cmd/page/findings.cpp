@@ -65,31 +65,6 @@ Style style_of(Severity severity)
     return Style::good;
 }
 
-/// Breaks `text` at blanks into lines of at most `width` columns, all but the first indented.
-std::string wrapped(std::string const& text, int width, std::size_t indent)
-{
-    std::string result;
-    int column = static_cast<int>(indent);
-    bool first = true;
-    for (std::size_t at = 0; at <= text.size();) {
-        std::size_t const end = std::min(text.find(' ', at), text.size());
-        std::string const word = text.substr(at, end - at);
-        int const length = output::display_width(word);
-        if (!first && column + 1 + length > width) {
-            result += "\n" + std::string(indent, ' ');
-            column = static_cast<int>(indent);
-        } else if (!first) {
-            result += ' ';
-            ++column;
-        }
-        result += word;
-        column += length;
-        first = false;
-        at = end + 1;
-    }
-    return result;
-}
-
 std::string queues_table(Status const& status, PageOptions const& options)
 {
     if (!status.snapshot.queues) {

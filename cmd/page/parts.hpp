@@ -19,7 +19,8 @@ std::string in_short(health::Finding const& finding);
 /// "2/3": copies that are of use, of all.
 std::string copies_text(health::Queue const& queue, std::set<std::string> const& running);
 
-/// Breaks `text` at blanks into lines of at most `width` columns, all but the first indented by `indent`.
+/// Breaks `text` at blanks into lines of at most `width` columns, all but the first indented by `indent`. A command
+/// stays on one line, however long, so that it can be pasted.
 std::string wrapped(std::string const& text, int width, std::size_t indent);
 
 /// A finding that stands for all those that differ from it only in their object.

@@ -61,7 +61,47 @@ bool is_tool(std::string_view text)
     return std::ranges::any_of(k_tools, [&](auto tool) { return text.starts_with(tool); });
 }
 
+bool begins_command(std::string_view text)
+{
+    static constexpr std::array<std::string_view, 9> k_others{"rmqha cluster ", "rmqha context ", "rmqha publish ",
+                                                              "rmqha site ",    "sudo ",          "systemctl ",
+                                                              "kubectl ",       "docker ",        "helm "};
+    return own_command(text) > 0 || is_tool(text) ||
+           std::ranges::any_of(k_others, [&](auto start) { return text.starts_with(start); });
+}
+
+/// Whether the sentence goes on with this word.
+bool is_prose(std::string_view word)
+{
+    static constexpr std::array<std::string_view, 14> k_words{"and", "as", "does", "ended", "for", "if",   "in",
+                                                              "is",  "on", "or",   "shows", "to",  "with", "&&"};
+    return word.starts_with('(') || std::ranges::count(k_words, word) > 0;
+}
+
 } // namespace
+
+std::size_t command_size(std::string_view text)
+{
+    if (text.starts_with('`')) {
+        auto const end = text.find('`', 1);
+        return end != std::string_view::npos && begins_command(text.substr(1)) ? end + 1 : 0;
+    }
+    if (!begins_command(text)) {
+        return 0;
+    }
+    std::size_t size = 0;
+    for (std::size_t at = 0; at < text.size(); at = size + 1) {
+        auto const end = std::min(text.find(' ', past_quote(text, at)), text.size());
+        if (is_prose(text.substr(at, end - at))) {
+            break;
+        }
+        size = end;
+        if (std::string_view(",;.:)").find(text[end - 1]) != std::string_view::npos) {
+            break;
+        }
+    }
+    return size;
+}
 
 std::string as_typed(std::string const& remedy, Reach const& reach)
 {

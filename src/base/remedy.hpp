@@ -1,6 +1,7 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 
 namespace rmqha::base {
 
@@ -19,5 +20,8 @@ struct Reach {
 /// command was given, and RabbitMQ's tools through `rmqha cluster ctl` on a local cluster. Quoted words stay. What has
 /// been through this once stays as it is. Pure.
 std::string as_typed(std::string const& remedy, Reach const& reach);
+
+/// The number of bytes of the command line that `text` begins with; 0 if it begins with none. Pure.
+std::size_t command_size(std::string_view text);
 
 } // namespace rmqha::base

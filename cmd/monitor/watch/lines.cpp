@@ -17,6 +17,8 @@ using health::Finding;
 using health::Severity;
 using output::Style;
 
+constexpr std::size_t k_finding_indent = 10;
+
 char const* sign_of(Event::Kind kind)
 {
     return kind == Event::Kind::appeared ? "+" : kind == Event::Kind::gone ? "-" : "~";
@@ -61,6 +63,18 @@ void add_lines(std::vector<std::string>& lines, std::string const& text)
         auto const end = std::min(text.find('\n', at), text.size());
         lines.push_back(text.substr(at, end - at));
         at = end + 1;
+    }
+}
+
+/// The screen would cut off a command that is longer than a line.
+void add_remedy(std::vector<std::string>& lines, std::string const& remedy, int columns)
+{
+    std::vector<std::string> whole;
+    add_lines(whole, std::string(k_finding_indent, ' ') +
+                         wrapped("→ next: " + output::escaped(remedy), columns, k_finding_indent + 2));
+    for (auto const& line : whole) {
+        auto const parts = output::display_width(line) > columns ? output::wrap(line, columns) : std::vector{line};
+        lines.insert(lines.end(), parts.begin(), parts.end());
     }
 }
 
@@ -117,7 +131,6 @@ std::string watch_footer(WatchControls const& controls, WatchPageOptions const& 
 WatchList watch_findings(WatchData const& data, WatchControls const& controls, WatchPageOptions const& options,
                          bool whole)
 {
-    constexpr std::size_t k_indent = 10;
     std::vector<Finding> meant;
     std::copy_if(data.status.findings.begin(), data.status.findings.end(), std::back_inserter(meant),
                  [&](Finding const& finding) { return is_meant(finding, controls.filter); });
@@ -133,16 +146,15 @@ WatchList watch_findings(WatchData const& data, WatchControls const& controls, W
     for (auto const& like : like_findings(meant, false)) {
         std::string const severity(to_string(like.finding->severity));
         std::string const head = output::styled(severity, style_of(like.finding->severity), options.color) +
-                                 std::string(k_indent - severity.size(), ' ');
+                                 std::string(k_finding_indent - severity.size(), ' ');
         std::string const text = output::escaped(finding_text(like));
         if (!whole) {
             lines.push_back(head + text);
             continue;
         }
-        add_lines(lines, head + wrapped(text, options.columns, k_indent));
+        add_lines(lines, head + wrapped(text, options.columns, k_finding_indent));
         if (!like.finding->remedy.empty()) {
-            add_lines(lines, std::string(k_indent, ' ') + wrapped("→ next: " + output::escaped(like.finding->remedy),
-                                                                  options.columns, k_indent + 2));
+            add_remedy(lines, like.finding->remedy, options.columns);
         }
     }
     std::string title = fmt::format("findings: {} critical, {} warning, {} unknown", base::format_count(critical),
