@@ -848,6 +848,9 @@ The causes have these codes:
 *CONSUMER-TIMEOUT*
 	Consumers did not acknowledge messages within _consumer_timeout_.
 
+*CLIENTS-NOT-READING*
+	The broker dropped clients that did not read from their sockets, as happens to a busy consumer without a prefetch limit.
+
 *HEARTBEAT-STORM*, *HEARTBEATS-MISSED*
 	Clients missed heartbeats. It is a storm if this happened at least ten times, on at least three hosts at once.
 

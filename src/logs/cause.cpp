@@ -18,7 +18,7 @@ namespace {
 
 using Rule = Causes (*)(Case const&);
 
-constexpr std::array<Rule, 40> k_rules{database_corrupt,
+constexpr std::array<Rule, 41> k_rules{database_corrupt,
                                        disk_full,
                                        port_taken,
                                        name_taken,
@@ -51,6 +51,7 @@ constexpr std::array<Rule, 40> k_rules{database_corrupt,
                                        elections,
                                        plugin_skipped,
                                        consumers_time_out,
+                                       clients_do_not_read,
                                        heartbeats_missed,
                                        clients_vanish,
                                        handshakes_unfinished,

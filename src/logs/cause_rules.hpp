@@ -96,6 +96,7 @@ Causes queue_not_replicated(Case const& the_case);
 Causes elections(Case const& the_case);
 
 Causes consumers_time_out(Case const& the_case);
+Causes clients_do_not_read(Case const& the_case);
 Causes heartbeats_missed(Case const& the_case);
 Causes clients_vanish(Case const& the_case);
 Causes handshakes_unfinished(Case const& the_case);

@@ -29,6 +29,8 @@ std::string error_text(Event const& event)
         return "negotiated " + event.detail;
     case Kind::heartbeat_missed:
         return "missed heartbeats from client";
+    case Kind::send_timeout:
+        return "a client was dropped because it did not read from its socket";
     case Kind::client_vanished:
         return "client unexpectedly closed TCP connection";
     case Kind::consumer_timeout:
@@ -107,6 +109,8 @@ ClientError error_of(Repeat repeat, std::string const& vhost, Kind kind, Time no
         error.remedy = "check which client still uses an old password, and whether its user exists";
     } else if (kind == Kind::negotiation_refused) {
         error.remedy = "change this setting in these clients, or upgrade their library";
+    } else if (kind == Kind::send_timeout) {
+        error.remedy = k_limit_the_prefetch;
     } else if (kind == Kind::consumer_timeout) {
         error.remedy =
             "acknowledge each message as soon as it is processed, and lower the prefetch, or raise consumer_timeout";

@@ -52,8 +52,14 @@ bool take_refusal(Message const& message, Event& event)
     event.vhost = between(message.line, "vhost: '", "'");
     event.user = between(message.line, "user: '", "'");
     event.user = event.user.empty() ? between(reason, "user '", "'") : event.user;
-    // The broker closes connections when it is told to, and channels whose consumers time out.
+    if (event.detail.find("send_failed") != std::string::npos && event.detail.find("timeout") != std::string::npos) {
+        event.kind = Kind::send_timeout;
+        event.subject = event.host;
+    }
+    // The broker closes connections when it is told to, and channels whose consumers time out. An error "while
+    // terminating" follows the one that ended the connection.
     return !event.detail.empty() && event.detail.find("connection_forced") == std::string::npos &&
+           message.line.find("error while terminating") == std::string_view::npos &&
            event.detail.find("acknowledgement on channel") == std::string::npos;
 }
 
@@ -149,6 +155,7 @@ constexpr std::array k_client_patterns{
     Pattern{"refusing link ", "", Kind::client_refused, take_amqp10_error},
     Pattern{"client unexpectedly closed TCP connection", "", Kind::client_vanished, take_client},
     Pattern{"missed heartbeats from client", "", Kind::heartbeat_missed, take_client},
+    Pattern{"{writer,send_failed,", "timeout", Kind::send_timeout, take_client}, // up to 3.13
     Pattern{"{handshake_timeout,", "", Kind::handshake_timeout, take_client},
     Pattern{"PLAIN login refused: ", "", Kind::login_refused, take_login},
     Pattern{"AMQPLAIN login refused: ", "", Kind::login_refused, take_login},

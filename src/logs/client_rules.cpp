@@ -1,5 +1,6 @@
 #include "logs/cause_rules.hpp"
 
+#include "logs/refusals.hpp"
 #include "release/features.hpp"
 
 #include <fmt/format.h>
@@ -107,6 +108,20 @@ Causes heartbeats_missed(Case const& the_case)
         causes.push_back(std::move(cause));
     }
     return causes;
+}
+
+Causes clients_do_not_read(Case const& the_case)
+{
+    auto const episodes = the_case.of({Kind::send_timeout});
+    if (episodes.empty()) {
+        return {};
+    }
+    auto cause = cause_of(the_case, "CLIENTS-NOT-READING", Certainty::probable, episodes);
+    cause.summary = fmt::format("{} stopped reading from a connection, {}: the broker closed it, and redelivers its "
+                                "unacknowledged messages",
+                                distinct_text(episodes, "client host"), times_text(total(episodes)));
+    cause.remedy = std::string(k_limit_the_prefetch) + "; if they have one, check the network between them and the node";
+    return {cause};
 }
 
 Causes clients_vanish(Case const& the_case)

@@ -101,6 +101,7 @@ constexpr std::array k_rows{
         "consumer timeout on {0}: a message was not acknowledged within {1}"},
     Row{Kind::client_vanished, {"client-vanished", info, object}, "client closed its TCP connection abruptly: {0}"},
     Row{Kind::heartbeat_missed, {"heartbeat-missed", warning, object}, "no heartbeats from client {0}"},
+    Row{Kind::send_timeout, {"send-timeout", warning, object}, "client {0} dropped: it does not read from its socket"},
     Row{Kind::handshake_timeout,
         {"handshake-timeout", info, object},
         "client connected but did not log in in time: {0}"},

@@ -85,6 +85,7 @@ enum class Kind {
     // clients
     client_vanished, ///< closed TCP without closing AMQP
     heartbeat_missed,
+    send_timeout, ///< the client has not read from its socket for send_timeout, 30 s by default
     handshake_timeout,
     login_refused,
     negotiation_refused, ///< its frame_max, channel_max or heartbeat is outside the node's limits

@@ -11,7 +11,7 @@ constexpr auto k_long_boot = std::chrono::minutes(1);
 /// What shows that it serves, or has a cause of its own.
 constexpr std::array k_ends_of_start{Kind::ready, Kind::boot, Kind::stop_asked, Kind::stopped, Kind::boot_failed, Kind::killed,
     Kind::database_corrupt, Kind::peers_awaited, Kind::peers_timeout, Kind::client_vanished, Kind::heartbeat_missed,
- Kind::login_refused, Kind::client_refused, Kind::consumer_timeout};
+    Kind::send_timeout, Kind::login_refused, Kind::client_refused, Kind::consumer_timeout};
 
 Event waited(std::size_t node, Time from, Time until)
 {

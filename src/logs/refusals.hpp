@@ -10,6 +10,9 @@ namespace rmqha::logs {
 /// How the text begins for what is no AMQP client.
 inline constexpr char const* k_other_protocol = "another protocol on the AMQP port: ";
 
+inline constexpr char const* k_limit_the_prefetch =
+    "give these consumers a prefetch limit (basic.qos): without one, the broker sends more than a busy consumer reads";
+
 std::string remedy_for_refusal(std::string const& text);
 
 /// Whether healthy clients cause it again and again: by asking whether a queue exists, waiting for an exclusive one, or

@@ -227,6 +227,8 @@ std::vector<Sample> const k_samples{
      "closing AMQP connection <0.899.0> ([::1]:39798 -> [::1]:5772, duration: '1M, 4s'):\nmissed heartbeats from "
      "client, timeout: 60s",
      Kind::heartbeat_missed, "[::1]", ""},
+    {"error", "closing AMQP connection <0.1.0> (10.1.2.3:45616 -> 127.0.0.1:5772):\n{writer,send_failed,timeout}",
+     Kind::send_timeout, "10.1.2.3", ""},
     {"error", "closing AMQP connection <0.1.0> (10.1.2.3:45616 -> 127.0.0.1:5772):\n{handshake_timeout,handshake}",
      Kind::handshake_timeout, "10.1.2.3", ""},
     {"error",

@@ -102,3 +102,20 @@ TEST_CASE("a passive declaration is no refusal until it persists")
     CHECK_THAT(refused_with(line, 10).diagnose().causes.at(0).evidence.at(0),
                Catch::Contains(R"(user "shop" on 10.0.0.5)"));
 }
+
+TEST_CASE("a client that is dropped for not reading is counted once, and needs a prefetch limit")
+{
+    std::string const client = "AMQP connection <0.613.0> (127.0.0.1:35298 -> 127.0.0.1:30801 - scan worker";
+    std::string const running = "Error on " + client + ", vhost: '/', user: 'rmqha', state: running), channel 1:";
+    test::Logs logs;
+    if (GENERATE(true, false)) { // 4.2.5
+        logs.add("a@h", 1, running, "error").add("a@h", 1, " {shutdown,{writer,send_failed,timeout}}", "error");
+        logs.add("a@h", 2, running + "error while terminating:", "error").add("a@h", 2, "shutdown", "error");
+    } else { // 3.13.7
+        logs.add("a@h", 1, "closing " + client + "):", "error").add("a@h", 1, "{writer,send_failed,timeout}", "error");
+    }
+    auto const diagnosis = logs.diagnose();
+    REQUIRE(test::codes_of(diagnosis) == std::vector<std::string>{"CLIENTS-NOT-READING"});
+    CHECK_THAT(diagnosis.causes.front().summary, Catch::Contains("once"));
+    CHECK_THAT(diagnosis.causes.front().remedy, Catch::Contains("prefetch"));
+}
