@@ -91,6 +91,7 @@ std::vector<Repeat> merge_names(std::vector<Repeat> const& repeats)
             for (auto const& [client, times] : more.clients) {
                 sum.clients[client] += times;
             }
+            sum.connections.insert(more.connections.begin(), more.connections.end());
         }
     }
     return merged;

@@ -120,9 +120,10 @@ struct Event {
     std::string subject;        ///< the node, queue, client ... it is about; may be empty
     std::string detail;         ///< "net_tick_timeout", "3.10.8"; may be empty
     std::optional<Time> before; ///< of the message before this one in the log
-    std::string user{};         ///< this and the next two: of a client, as far as they are known
+    std::string user{};         ///< this and the next three: of a client, as far as they are known
     std::string host{};
     std::string vhost{};
+    std::string connection{}; ///< the name that the client has given it
 };
 
 /// Whether a node has a new database with which it has not served yet, after an event of this kind.

@@ -154,7 +154,12 @@ std::string clients_text(Repeat const& refusal)
     std::string text;
     for (std::size_t i = 0; i < std::min(clients.size(), k_named); ++i) {
         auto const& [user, host] = clients[i].first;
-        text += fmt::format("{}{}{}{}{}", i == 0 ? ": " : ", ", user.empty() ? "" : fmt::format("user \"{}\"", user),
+        auto const named = refusal.connections.find(clients[i].first);
+        text += i == 0 ? ": " : ", ";
+        text += named == refusal.connections.end()
+                    ? ""
+                    : fmt::format("connection \"{}\" {} ", named->second, user.empty() ? "on" : "of");
+        text += fmt::format("{}{}{}{}", user.empty() ? "" : fmt::format("user \"{}\"", user),
                             user.empty() || host.empty() ? "" : " on ", host,
                             clients.size() > 1 ? fmt::format(" ({})", clients[i].second) : "");
     }

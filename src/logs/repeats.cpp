@@ -69,6 +69,9 @@ void Repeats::add(Event const& event)
     if (Repeat::Client const client{event.user, event.host};
         client != Repeat::Client{} && (group.clients.size() < k_most_clients || group.clients.contains(client))) {
         ++group.clients[client];
+        if (!event.connection.empty()) {
+            group.connections[client] = event.connection;
+        }
     }
 }
 

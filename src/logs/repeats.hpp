@@ -20,6 +20,7 @@ struct Repeat {
     Time last{};
     std::set<std::size_t> nodes{};
     std::map<Client, std::uint64_t> clients{}; ///< the first twenty
+    std::map<Client, std::string> connections{}; ///< of these, the name of the last connection that had one
 };
 
 /// What texts have in common that differ only in numbers and quoted names: "no queue '…' in vhost '…'".

@@ -39,6 +39,7 @@ std::vector<Event> events_of(Entry const& entry)
         auto const line = text.substr(hit.at, text.substr(hit.at).find('\n'));
         auto const after = std::min(hit.at + line.size() + 1, text.size());
         Event event{entry.time, entry.time, hit.pattern->kind, 0, {}, {}, entry.before};
+        event.connection = entry.connection;
         Message const message{.line = line, .head = head, .rest = text.substr(after), .from = text.substr(hit.at)};
         if (hit.pattern->read != nullptr && !hit.pattern->read(message, event)) {
             continue;
@@ -156,6 +157,7 @@ void Scanner::take_aside(std::string_view stamp, std::string_view text)
 void Scanner::begin_message(Prefix const& prefix, std::string_view message)
 {
     end_message();
+    m_names.update(m_head);
     // RabbitMQ 3.10 lists the feature flags before it logs its boot. They do not show that the node ran before.
     // Nor does a replica of a stream at the head of a log: the peers start it as soon as they can reach the node.
     bool const is_early_replica = m_before.empty() && m_head.find("osiris") != std::string::npos;
@@ -252,6 +254,7 @@ void Scanner::end_message()
     if (auto const time = parse_stamp(std::string_view(m_prefix).substr(0, m_stamp), m_zone)) {
         m_entry.time = *time;
         m_entry.before = m_before.empty() ? std::nullopt : parse_stamp(m_before, m_zone);
+        m_entry.connection = m_names.find(m_head);
         m_found(m_entry);
     }
     m_entry.hits.clear();

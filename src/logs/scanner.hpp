@@ -1,5 +1,6 @@
 #pragma once
 
+#include "logs/connection_names.hpp"
 #include "logs/lines.hpp"
 #include "logs/pattern.hpp"
 #include "logs/prefix.hpp"
@@ -24,6 +25,7 @@ struct Entry {
     /// The first line, then those from the first hit on, without prefixes, each ending in "\n"; cut after 16 KiB.
     std::string text;
     std::vector<Hit> hits; ///< at most 64; none in an error that no pattern knows, whose first lines are the text
+    std::string connection{}; ///< the name that the client has given the connection that it is about, if known
 };
 
 /// What the message says: an event for each hit that turns out to be one, without the node's number. What is said twice
@@ -73,6 +75,7 @@ private:
     Patterns const& m_patterns = patterns();
     LocalZone m_zone;
     Lines m_cut;
+    ConnectionNames m_names;
     /// Whether messages of several lines are written in one (log.file.formatter.single_line); nothing: not known yet.
     std::optional<bool> m_joins;
     std::string m_prefix;    ///< of the message that is being read; empty before the first

@@ -119,3 +119,22 @@ TEST_CASE("a client that is dropped for not reading is counted once, and needs a
     CHECK_THAT(diagnosis.causes.front().summary, Catch::Contains("once"));
     CHECK_THAT(diagnosis.causes.front().remedy, Catch::Contains("prefetch"));
 }
+
+TEST_CASE("a refusal names the connection as its client has, until the address is used again")
+{
+    std::string const address = "10.0.0.5:4711 -> 10.0.0.1:5672";
+    std::string const connection = GENERATE_COPY("<0.9.0> (" + address + ")", address); // 3.13.7, 4.2.5
+    bool const is_closed = GENERATE(false, true);
+    test::Logs logs;
+    logs.add("a@h", 1, "connection " + connection + " has a client-provided name: new - worker");
+    if (is_closed) {
+        logs.add("a@h", 2, "closing AMQP connection <0.9.0> (" + address + " - new - worker, vhost: '/', user: 'shop')");
+    }
+    logs.add("a@h", 3, "Channel error on connection <0.9.0> (" + address + ", vhost: '/', user: 'shop'), channel 1:",
+             "error");
+    logs.add("a@h", 3, "operation basic.ack caused a channel exception precondition_failed: unknown delivery tag 5",
+             "error");
+    CHECK_THAT(logs.diagnose().causes.at(0).evidence.at(0),
+               Catch::EndsWith(is_closed ? R"(: user "shop" on 10.0.0.5)"
+                                         : R"(: connection "new - worker" of user "shop" on 10.0.0.5)"));
+}
