@@ -60,7 +60,7 @@ Status status_of(Context& context, StatusOptions const& options)
     }
     auto const& settings = context.settings();
     auto const rules = rules_of(settings, options.rules);
-    health::FlowOptions const flow{.thresholds = rules.thresholds, .observe = options.observe};
+    health::FlowOptions const flow{.thresholds = rules.thresholds, .observe = options.observe, .samples_more = true};
 
     Status status;
     status.snapshot =

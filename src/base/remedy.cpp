@@ -103,6 +103,24 @@ std::size_t command_size(std::string_view text)
     return size;
 }
 
+std::string remedy_of(std::vector<Advice> const& steps, Reach const& reach)
+{
+    std::string remedy;
+    for (auto const& [text, command, operands] : steps) {
+        remedy += (remedy.empty() ? "" : "; ") + text;
+        if (command.empty()) {
+            continue;
+        }
+        auto words = command;
+        if (std::ranges::any_of(operands, [](std::string const& one) { return one.starts_with('-'); })) {
+            words.emplace_back("--");
+        }
+        words.insert(words.end(), operands.begin(), operands.end());
+        remedy += (text.empty() ? "" : ": ") + as_typed("rmqha " + shell_line(words), reach);
+    }
+    return remedy;
+}
+
 std::string as_typed(std::string const& remedy, Reach const& reach)
 {
     std::string_view const text = remedy;

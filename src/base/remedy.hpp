@@ -2,6 +2,7 @@
 
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace rmqha::base {
 
@@ -20,6 +21,16 @@ struct Reach {
 /// command was given, and RabbitMQ's tools through `rmqha cluster ctl` on a local cluster. Quoted words stay. What has
 /// been through this once stays as it is. Pure.
 std::string as_typed(std::string const& remedy, Reach const& reach);
+
+/// A step of a remedy.
+struct Advice {
+    std::string text;
+    std::vector<std::string> command{};  ///< without "rmqha"; empty: the step has none
+    std::vector<std::string> operands{}; ///< users' names, which may look like options
+};
+
+/// "text: command; text: command", with the options that reach the cluster. Pure.
+std::string remedy_of(std::vector<Advice> const& steps, Reach const& reach);
 
 /// The number of bytes of the command line that `text` begins with; 0 if it begins with none. Pure.
 std::size_t command_size(std::string_view text);

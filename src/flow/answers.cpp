@@ -96,6 +96,37 @@ void add_trend(Queue& queue, json const& details)
     queue.growth = (length(0) - length(age)) / (k_sample_seconds * static_cast<double>(age));
 }
 
+/// The broker's last sample of a length is at the next full minute, and that of a counter at the one before.
+std::vector<MinuteSample> minute_samples_in(json const& queue)
+{
+    auto const lengths = management::samples_of(queue, "messages");
+    auto const messages = number(queue, "messages");
+    if (lengths.empty() || !messages) {
+        return {};
+    }
+    std::vector<MinuteSample> samples;
+    for (auto const& [time, length] : lengths) {
+        samples.push_back({.messages = static_cast<std::int64_t>(length)});
+    }
+    samples.back().messages = static_cast<std::int64_t>(*messages);
+    auto const& statistics = object_in(queue, "message_stats");
+    auto const add = [&](char const* name, std::int64_t MinuteSample::*counter) {
+        auto const series = management::samples_of(statistics, name);
+        auto sample = samples.begin();
+        for (auto const& [time, length] : lengths) {
+            auto const found = time == lengths.rbegin()->first ? series.end() : series.lower_bound(time);
+            *sample++.*counter +=
+                static_cast<std::int64_t>(found != series.end() ? found->second : count_in(statistics, name));
+        }
+    };
+    add("publish", &MinuteSample::published);
+    add("redeliver", &MinuteSample::redelivered);
+    for (auto const* const name : {"ack", "deliver_no_ack", "get_no_ack"}) {
+        add(name, &MinuteSample::consumed);
+    }
+    return samples;
+}
+
 Channel channel_of(json const& item)
 {
     return {.name = text(item, "name"),
@@ -128,6 +159,19 @@ std::string queue_details_path(Queue const& queue)
     return fmt::format("{0}?msg_rates_age={1}&msg_rates_incr={2}&lengths_age={1}&lengths_incr={2}",
                        management::queue_path(queue.key.first, queue.key.second), age.count(),
                        k_sample_interval.count());
+}
+
+std::string queue_history_path(QueueKey const& queue)
+{
+    return fmt::format("{0}?msg_rates_age={1}&msg_rates_incr=60&lengths_age={1}&lengths_incr=60",
+                       management::queue_path(queue.first, queue.second),
+                       std::chrono::seconds(k_backlog_window).count());
+}
+
+std::vector<MinuteSample> read_minute_samples(http::Result const& result)
+{
+    auto const answer = named_object_of<std::vector<MinuteSample>>(result, minute_samples_in);
+    return value_of(answer) != nullptr ? *value_of(answer) : std::vector<MinuteSample>{};
 }
 
 std::string current_length_path(QueueKey const& queue)

@@ -15,6 +15,11 @@ std::string queue_details_path(Queue const& queue);
 /// `listed`, with the statistics and consumers of the answer.
 Answer<Queue> read_queue_details(http::Result const& result, Queue listed);
 
+/// With a sample for each minute of k_backlog_window. Also for read_queue_details().
+std::string queue_history_path(QueueKey const& queue);
+/// Empty if the answer has no samples.
+std::vector<MinuteSample> read_minute_samples(http::Result const& result);
+
 /// For management::read_queue(). A classic queue answers itself; others report their last tick.
 std::string current_length_path(QueueKey const& queue);
 

@@ -78,7 +78,7 @@ public:
         send();
         complete_links();
         Routes routes(m_cluster, m_request, m_ask);
-        m_facts.waits = examine_waits(m_cluster, m_thresholds, m_request, m_behaviors, routes, m_ask);
+        examine_backlogs({m_cluster, m_thresholds, m_request, m_behaviors, routes, m_ask}, m_facts);
         examine_departures(m_facts.queues, routes, m_ask);
         confirm_drops();
         examine_clients();

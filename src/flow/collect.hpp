@@ -26,9 +26,13 @@ struct Cluster {
     std::string user{}; ///< who asks
     bool is_administrator = false;
     std::chrono::seconds counted_for = Facts{}.counted_for;
+    std::chrono::seconds uptime = BacklogFacts{}.uptime; ///< see BacklogFacts
     /// Reads `dropped` if that is empty, which takes long on a large cluster. May be null.
     std::function<std::map<std::string, std::uint64_t>()> read_dropped{};
 };
+
+/// Each takes one request. Beyond this number, the trend of the least likely ones is not known.
+inline constexpr std::size_t k_most_sampled_backlogs = 150;
 
 struct Request {
     bool remembers = false; ///< the history goes on to a later collection
@@ -37,6 +41,7 @@ struct Request {
     bool with_publishers = false;                    ///< and the channels and exchanges of their vhosts
     double unroutable_max = 0;                       ///< per second: up to this, nobody asks who publishes them
     std::function<bool(base::milliseconds)> pause{}; ///< waits, unless the deadline is too near; may be null
+    std::size_t most_backlogs = k_most_sampled_backlogs;
 };
 
 /// A fact that is missing.

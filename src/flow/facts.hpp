@@ -1,5 +1,6 @@
 #pragma once
 
+#include "flow/backlog.hpp"
 #include "flow/samples.hpp"
 #include "management/clients.hpp"
 #include "management/counter.hpp"
@@ -154,7 +155,6 @@ struct Wait {
     std::string dead_letters_of{}; ///< a queue with consumers that dead-letters into it
     std::string dead_end{};        ///< of a delay queue: see policy::DeadEnd::target
     bool expires_too_soon = false; ///< see the function of that name
-    bool is_idle = false;          ///< it is known to have received nothing in the last minute
 };
 
 /// max-connections, max-channels or max-queues.
@@ -179,7 +179,8 @@ struct Facts {
     std::vector<Link> links{};
     bool has_shovel_definitions = false;            ///< else a shovel without a status is not among the links
     std::map<QueueKey, std::uint64_t> unconsumed{}; ///< ready messages of the queues that have no consumer
-    std::map<QueueKey, Wait> waits{};               ///< of some of these
+    std::map<QueueKey, Wait> waits{};               ///< of these
+    std::map<QueueKey, Backlog> backlogs{};         ///< of these, and of the queues above their queue_backlog_max
     std::vector<DiskUse> disk_use{};
     std::vector<Connection> blocked{}; ///< by an alarm
     /// By node: messages that quorum queues without a dead-letter exchange dropped at their delivery limit.

@@ -46,7 +46,7 @@ double suspicion_of(management::Queue const& listed, Traffic const& traffic, Beh
         return 0;
     }
     auto const behavior = behaviors.queue_of(listed).behavior;
-    bool const is_meant = listed.consumers == 0U && behavior.dead_letter_exchange; // see examine_waits()
+    bool const is_meant = listed.consumers == 0U && behavior.dead_letter_exchange; // see examine_backlogs()
     return can_lose_unread(behavior) && !is_meant
                ? gone / total(traffic.published) + (traffic.published.rate > traffic.acknowledged.rate ? 1 : 0)
                : 0;

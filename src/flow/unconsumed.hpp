@@ -5,9 +5,16 @@
 
 namespace rmqha::flow {
 
-/// Finds out why the messages of Facts::unconsumed wait. What the broker does not say stays as a Wait has it by
-/// default, which excuses nothing.
-std::map<QueueKey, Wait> examine_waits(Cluster const& cluster, Thresholds const& thresholds, Request const& request,
-                                       Behaviors& behaviors, Routes& routes, Ask const& ask);
+struct BacklogSources {
+    Cluster const& cluster;
+    Thresholds const& thresholds;
+    Request const& request;
+    Behaviors& behaviors;
+    Routes& routes;
+    Ask const& ask;
+};
+
+/// Fills in Facts::waits and Facts::backlogs. What the broker does not say keeps its default, which excuses nothing.
+void examine_backlogs(BacklogSources const& sources, Facts& facts);
 
 } // namespace rmqha::flow

@@ -81,6 +81,7 @@ std::optional<Finding> backlog(Queue const& queue, flow::Limits const& limits)
     }
     auto remedy = "add consumers, or raise queue_backlog_max if this is expected; for the cause: " +
                   flow::queue_command("why", {queue.vhost, queue.name});
+    bool const is_withheld = std::max(dead, held) > ready;
     if (dead > std::max(ready, held)) {
         remedy = k_take_dead_letters;
     } else if (held > ready) {
@@ -97,25 +98,84 @@ std::optional<Finding> backlog(Queue const& queue, flow::Limits const& limits)
                    .cause = "QUEUE-BACKLOG",
                    .value = static_cast<double>(all),
                    .limit = static_cast<double>(broken->limit),
-                   .unit = "messages"};
+                   .unit = "messages",
+                   .remedy_kind = is_withheld ? "withheld" : ""};
 }
 
-std::string unconsumed_remedy(flow::QueueKey const& queue, flow::Wait const& wait)
+std::string minutes_text(std::chrono::minutes span)
 {
+    return span.count() > 1 ? fmt::format("in the last {} minutes", span.count()) : "in the last minute";
+}
+
+/// The end of the evidence.
+std::string trend_text(flow::Backlog const& backlog)
+{
+    auto const redelivered = backlog.redelivered == 0 ? ""
+                                                      : fmt::format("; {} redelivered {}", base::format_count(backlog.redelivered),
+                                                                    minutes_text(flow::k_backlog_window));
+    switch (backlog.trend) {
+    case flow::Trend::deserted:
+        return "; it was still consumed " + minutes_text(backlog.age) + redelivered;
+    case flow::Trend::growing:
+        return fmt::format("; {} more {}{}", base::format_count(backlog.growth), minutes_text(backlog.age), redelivered);
+    default:
+        return redelivered;
+    }
+}
+
+std::vector<base::Advice> unconsumed_advice(flow::QueueKey const& queue, flow::Backlog const& backlog,
+                                            std::string const& dead_letters_of)
+{
+    auto const with_queue = [&](std::string text, std::vector<std::string> command) {
+        command.insert(command.end(), {"--vhost", queue.first});
+        return base::Advice{std::move(text), std::move(command), {queue.second}};
+    };
+    std::vector<std::string> const read_the_log{"failover", "diagnose", "--since", "10m"};
+    if (backlog.redelivered > 0) {
+        return {{"its consumers take messages and leave without acknowledging them; read their logs, and the broker's",
+                 read_the_log},
+                with_queue("to see whether one message makes them fail", {"queue", "inspect"})};
+    }
+    switch (backlog.role) {
+    case flow::Role::dead_letters:
+    case flow::Role::errors:
+        return {with_queue(dead_letters_of.empty()
+                               ? "see why these messages failed"
+                               : fmt::format(R"(it gets the dead letters of "{}"; see why they failed)", dead_letters_of),
+                           {"queue", "inspect"}),
+                with_queue("then send them back", {"queue", "retry"})};
+    case flow::Role::buffer:
+        return {{"its length limit or TTL bounds it; if it needs no consumer, set needs_consumers = false for it"}};
+    case flow::Role::batch:
+        return {{"it is emptied in batches; check that this job still runs"}};
+    case flow::Role::abandoned:
+        return {with_queue(backlog.trend == flow::Trend::resting
+                               ? "nobody has consumed it since its node started; if it is no longer needed"
+                               : "start its consumers, or if it is no longer needed",
+                           {"queue", "delete", "--save", "FILE"})};
+    case flow::Role::work:
+        break;
+    }
+    return {{"start its consumers; if they are running, the broker may have refused them", read_the_log}};
+}
+
+std::string unconsumed_remedy(flow::QueueKey const& queue, flow::Backlog const& backlog, Snapshot const& snapshot)
+{
+    auto const wait = snapshot.flow ? snapshot.flow->facts.wait_of(queue) : flow::Wait{};
     if (wait.may_delay) {
         return (wait.delays ? "" : "start its consumers, unless it is a delay queue: ") + flow::head_remedy(queue);
     }
-    if (!wait.dead_letters_of.empty()) {
-        return fmt::format(R"(it gets the dead letters of "{}": see why they failed with `{}`, then send them back )"
-                           "with `{}`",
-                           wait.dead_letters_of, flow::queue_command("inspect", queue),
-                           flow::queue_command("retry", queue));
-    }
-    auto const start = fmt::format("start its consumers; if they are running, the broker may have refused them: {}",
-                                   flow::k_read_the_log);
-    return wait.is_idle ? start + "; if it is no longer needed, save its messages and delete it: " +
-                              flow::queue_command("delete", queue, "--save FILE")
-                        : start;
+    return base::remedy_of(unconsumed_advice(queue, backlog, wait.dead_letters_of), snapshot.reach);
+}
+
+flow::Backlog sampled_backlog(Queue const& queue, Snapshot const& snapshot)
+{
+    flow::QueueKey const key{queue.vhost, queue.name};
+    auto backlog = snapshot.flow && snapshot.flow->facts.backlogs.contains(key)
+                       ? snapshot.flow->facts.backlogs.at(key)
+                       : flow::backlog_of({.name = queue.name, .has_consumers = queue.consumers != 0U});
+    backlog.messages = *queue.messages;
+    return backlog;
 }
 
 } // namespace
@@ -153,28 +213,34 @@ void add_backlog_findings(Queue const& queue, Snapshot const& snapshot, flow::Th
     flow::QueueKey const key{queue.vhost, queue.name};
     auto const wait = snapshot.flow ? snapshot.flow->facts.wait_of(key) : flow::Wait{};
     bool const needs_consumers = limits.needs_consumers.value_or(!queue.delays && !wait.delays) && !wait.is_polled;
-    if (auto finding = limits.needs_consumers == true || !queue.delays ? backlog(queue, limits) : std::nullopt) {
-        if (wait.may_delay || !wait.dead_letters_of.empty()) {
-            finding->remedy = unconsumed_remedy(key, wait);
-        }
-        out.push_back(std::move(*finding));
-    }
-    if (auto finding = dead_letters(queue)) {
-        out.push_back(std::move(*finding));
-    }
     auto const waiting = queue.messages_ready ? *queue.messages_ready : *queue.messages;
     bool const is_ours =
         queue.name == management::k_failover_queue; // keeps what controllers have done, while none runs, too
     bool const waits_for_owner = flow::is_session_queue(queue.name) ||
                                  (flow::has_uuid_name(queue.name) && queue.arguments.contains("x-expires"));
-    if (waiting > 0 && queue.consumers && *queue.consumers == 0 && needs_consumers && !is_ours &&
-        (limits.needs_consumers || !waits_for_owner)) {
-        out.push_back({.code = "QUEUE-NO-CONSUMER",
+    bool const lacks_consumers = waiting > 0 && queue.consumers && *queue.consumers == 0 && needs_consumers &&
+                                 !is_ours && (limits.needs_consumers || !waits_for_owner);
+    auto const sampled = sampled_backlog(queue, snapshot);
+    if (lacks_consumers) {
+        out.push_back({.code = k_no_consumer,
                        .severity = Severity::warning,
                        .object = queue_object(queue),
-                       .evidence = base::counted(waiting, "message") + " waiting, no consumers",
-                       .remedy = unconsumed_remedy(key, wait),
-                       .cause = "QUEUE-NO-CONSUMER"});
+                       .evidence = base::counted(waiting, "message") + " waiting, no consumers" + trend_text(sampled),
+                       .remedy = unconsumed_remedy(key, sampled, snapshot),
+                       .cause = k_no_consumer,
+                       .backlog = sampled,
+                       .remedy_kind = sampled.redelivered > 0 ? "redelivered" : wait.may_delay ? "delay" : ""});
+    }
+    if (auto finding = limits.needs_consumers == true || !queue.delays ? backlog(queue, limits) : std::nullopt) {
+        if (finding->remedy_kind.empty() && (lacks_consumers || wait.may_delay || sampled.role != flow::Role::work)) {
+            finding->remedy = unconsumed_remedy(key, sampled, snapshot);
+        }
+        finding->evidence += trend_text(sampled);
+        finding->backlog = sampled;
+        out.push_back(std::move(*finding));
+    }
+    if (auto finding = dead_letters(queue)) {
+        out.push_back(std::move(*finding));
     }
 }
 

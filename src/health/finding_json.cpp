@@ -54,6 +54,10 @@ Json finding_json(Finding const& finding)
     if (!finding.covers.empty()) {
         json["covers"] = finding.covers;
     }
+    if (finding.backlog) {
+        json["role"] = to_string(finding.backlog->role);
+        json["trend"] = to_string(finding.backlog->trend);
+    }
     if (finding.value) {
         json["value"] = *finding.value;
         json["limit"] = finding.limit ? Json(*finding.limit) : Json(nullptr);

@@ -2,6 +2,7 @@
 
 #include "base/shell.hpp"
 #include "config/settings.hpp"
+#include "flow/backlog.hpp"
 #include "health/client_limits.hpp"
 #include "health/silence.hpp"
 #include "health/snapshot.hpp"
@@ -18,6 +19,8 @@ class Thresholds;
 namespace rmqha::health {
 
 inline constexpr char const* k_mirror_unsynced = "MIRROR-UNSYNCED";
+inline constexpr char const* k_no_consumer = "QUEUE-NO-CONSUMER";
+inline constexpr char const* k_backlog = "QUEUE-BACKLOG";
 inline constexpr char const* k_dead_letters = "QUEUE-DEAD-LETTERS";
 inline constexpr char const* k_stream_one_replica = "STREAM-ONE-REPLICA";
 inline constexpr char const* k_coordinator_missing = "STREAM-COORDINATOR-MISSING";
@@ -44,6 +47,9 @@ struct Finding {
     std::vector<std::string> nodes{};
     std::vector<std::string> covers{}; ///< codes of the findings that it explains, and stands for
     std::optional<codes::Fact> missing{}; ///< UNKNOWN and SKIPPED: what is not known
+    std::optional<flow::Backlog> backlog{}; ///< of QUEUE-NO-CONSUMER and QUEUE-BACKLOG
+    std::string remedy_kind{};              ///< findings of one code and cause share their advice only if this is equal
+    std::string remedy_for_vhost{};         ///< one command for all queues of its vhost that have this finding
 };
 
 /// Which of a figure's two levels it has reached.

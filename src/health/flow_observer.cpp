@@ -15,6 +15,8 @@ namespace rmqha::health {
 
 namespace {
 
+constexpr std::size_t k_most_sampled_on_request = 1000;
+
 /// A shovel may name a node as the context does, by the host in its Erlang name, or as localhost.
 flow::Addresses addresses_of(Snapshot const& snapshot)
 {
@@ -48,9 +50,12 @@ flow::Cluster flow_cluster_of(Snapshot const& snapshot, FlowAnswers const& answe
         if (node.disk_alarm == true || (usage && broken_level(*usage, limits.disk_usage_max))) {
             cluster.short_of_disk.insert(node.name);
         }
+        auto const uptime = node.up() && node.uptime ? std::chrono::floor<std::chrono::seconds>(*node.uptime)
+                                                     : std::chrono::seconds(0);
+        if (node.up() && node.uptime) {
+            cluster.uptime = std::min(cluster.uptime, uptime);
+        }
         if (snapshot.nodes.size() > 1) {
-            auto const uptime = node.up() && node.uptime ? std::chrono::floor<std::chrono::seconds>(*node.uptime)
-                                                         : std::chrono::seconds(0);
             cluster.counted_for = std::min(cluster.counted_for, uptime);
         }
         if (node.counters && node.counters->dropped_at_limit) {
@@ -117,7 +122,8 @@ std::shared_ptr<flow::Report const> FlowObserver::examine(Snapshot const& snapsh
                 clock.sleep_until(clock.now() + time, stop);
             }
             return has_time;
-        }};
+        },
+        .most_backlogs = m_options.samples_more ? k_most_sampled_on_request : flow::k_most_sampled_backlogs};
 
     // Only all of a node's metrics have this counter, and they take long on a large cluster.
     bool const has_quorum_queue = std::ranges::count(*snapshot.queues, "quorum", &Queue::type) > 0;

@@ -17,6 +17,7 @@ struct FlowOptions {
     base::milliseconds observe{}; ///< for take_snapshot(): a first snapshot is taken this long before
     std::function<bool(management::Queue const&)> focus{}; ///< see flow::Request
     bool with_publishers = false;
+    bool samples_more = false; ///< of the queues with a backlog: for commands that do not run every minute
 };
 
 /// What the check of flow needs of the answers, which assemble() uses up.

@@ -9,7 +9,6 @@
 namespace rmqha::health {
 namespace {
 
-constexpr char const* k_backlog = "QUEUE-BACKLOG";
 
 bool lacks_a_lag(Queue const& queue)
 {
