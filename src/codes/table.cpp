@@ -207,6 +207,15 @@ std::string_view unchecked_without(Fact fact)
     }
 }
 
+bool can_last(std::string_view code)
+{
+    static constexpr auto k_codes = std::to_array<std::string_view>(
+        {"DISK-LOW", "CERTIFICATE-EXPIRES", "QUEUE-CRITICAL", "QUEUE-UNDER-REPLICATED", "MIRROR-UNSYNCED",
+         "STREAM-ONE-REPLICA", "STREAM-COORDINATOR-MISSING", "QUEUE-LEAK", "MESSAGE-OLD", "LEADERS-SKEWED",
+         "CLIENT-CONNECTIONS", "CLIENT-CHANNELS", "VERSIONS-MIXED", "FEATURE-FLAGS-OFF"});
+    return std::ranges::count(k_codes, code) > 0;
+}
+
 int points_of(std::string_view code)
 {
     auto const* const row = find(code);

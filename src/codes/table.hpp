@@ -102,6 +102,9 @@ std::set<Source> sources_of(std::set<std::string> const& codes);
 /// What stays unchecked without the fact, for a summary: "logs". Empty where that is not worth a mention.
 std::string_view unchecked_without(Fact fact);
 
+/// Whether clusters live with it for months, so that it is probably not what has just broken.
+bool can_last(std::string_view code);
+
 int points_of(std::string_view code);
 
 } // namespace rmqha::codes

@@ -4,6 +4,7 @@
 #include "base/utf8.hpp"
 #include "health/checks.hpp"
 #include "health/flow_findings.hpp"
+#include "health/urgency.hpp"
 
 #include <fmt/format.h>
 
@@ -91,8 +92,9 @@ public:
         }
         m_state.updated = m_options.now;
         m_result.untold = m_state.untold;
-        std::stable_sort(m_result.counting.begin(), m_result.counting.end(),
-                         [](Finding const& a, Finding const& b) { return a.severity > b.severity; });
+        sort_by_urgency(m_result.counting);
+        sort_by_urgency(m_result.begun);
+        std::ranges::stable_sort(m_result.pending, is_more_urgent, &PendingProblem::finding);
         return std::move(m_result);
     }
 

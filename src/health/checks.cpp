@@ -4,6 +4,7 @@
 #include "base/spelling.hpp"
 #include "base/units.hpp"
 #include "health/out_of_sight.hpp"
+#include "health/urgency.hpp"
 
 #include <fmt/format.h>
 
@@ -206,8 +207,7 @@ std::vector<Finding> findings_for(std::vector<Check> const& chosen, Snapshot con
     if (codes.contains(k_score_low)) {
         add_score(score, score_min, findings);
     }
-    std::stable_sort(findings.begin(), findings.end(),
-                     [](Finding const& a, Finding const& b) { return a.severity > b.severity; });
+    sort_by_urgency(findings);
     make_typed(findings, snapshot.reach);
     return findings;
 }

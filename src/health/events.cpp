@@ -1,5 +1,7 @@
 #include "health/events.hpp"
 
+#include "health/urgency.hpp"
+
 #include <algorithm>
 #include <map>
 #include <tuple>
@@ -70,8 +72,13 @@ std::vector<Event> events_of(std::vector<Finding> const& before, std::vector<Fin
     auto const old = by_key(before);
     auto const current = by_key(now);
     Gatherer events(time);
+    std::vector<Finding const*> urgent_first;
     for (auto const& [key, finding] : current) {
-        auto const known = old.find(key);
+        urgent_first.push_back(finding);
+    }
+    std::ranges::stable_sort(urgent_first, [](auto const* a, auto const* b) { return is_more_urgent(*a, *b); });
+    for (auto const* const finding : urgent_first) {
+        auto const known = old.find({finding->code, finding->object.text()});
         if (known == old.end()) {
             events.add(Event::Kind::appeared, *finding);
         } else if (known->second->severity != finding->severity) {

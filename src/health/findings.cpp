@@ -6,6 +6,7 @@
 #include "health/certificates.hpp"
 #include "health/flow_findings.hpp"
 #include "health/log_findings.hpp"
+#include "health/urgency.hpp"
 #include "usage/causes.hpp"
 
 #include <fmt/format.h>
@@ -356,6 +357,11 @@ private:
 
 } // namespace
 
+bool is_caused_by_node(Finding const& finding)
+{
+    return finding.cause.starts_with("node ");
+}
+
 bool turns_clients_away(Finding const& finding)
 {
     return finding.severity == Severity::critical &&
@@ -406,8 +412,7 @@ std::vector<Finding> findings_of(Snapshot const& snapshot, Rules const& rules)
         findings.back().nodes = gap.nodes;
         findings.back().missing = gap.fact;
     }
-    std::stable_sort(findings.begin(), findings.end(),
-                     [](Finding const& a, Finding const& b) { return a.severity > b.severity; });
+    sort_by_urgency(findings);
     make_typed(findings, snapshot.reach);
     return findings;
 }

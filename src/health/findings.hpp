@@ -74,7 +74,7 @@ struct Rules {
     std::vector<Silence> silences{}; ///< make_report() applies them; findings_of() does not
 };
 
-/// Everything there is to say about the cluster, the worst first; within one severity nodes, then queues. Pure.
+/// Everything there is to say about the cluster, in the order of urgency.hpp. Pure.
 std::vector<Finding> findings_of(Snapshot const& snapshot, Rules const& rules);
 
 /// The part that is about no single node or queue. Appends.
@@ -101,6 +101,9 @@ void add_backlog_findings(Queue const& queue, Snapshot const& snapshot, flow::Th
 
 /// A thousand or more queues with like names and no consumers. Appends.
 void add_leak_findings(std::vector<Queue> const& queues, flow::Thresholds const& thresholds, std::vector<Finding>& out);
+
+/// Whether a node that is not in service explains it.
+bool is_caused_by_node(Finding const& finding);
 
 /// Whether it is about a certificate that clients reject now.
 bool turns_clients_away(Finding const& finding);

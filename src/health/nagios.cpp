@@ -78,18 +78,6 @@ std::string good_news(Report const& report, std::size_t room)
     }
 }
 
-/// The one to name: the first of the worst; of long queues the longest.
-Finding const& foremost(std::vector<Finding const*> const& worst)
-{
-    Finding const* first = worst.front();
-    for (Finding const* finding : worst) {
-        if (finding->code == first->code && finding->unit == "messages" && finding->value > first->value) {
-            first = finding;
-        }
-    }
-    return *first;
-}
-
 /// As short as it is still known by: the line is for pagers.
 std::string short_name(Object const& object)
 {
@@ -119,7 +107,7 @@ std::string bad_news(Report const& report, std::string const& start)
     }
     constexpr std::size_t k_reason = 15; // "49,000 messages"
     constexpr std::size_t k_shortest_name = 8;
-    Finding const& first = foremost(worst);
+    Finding const& first = *worst.front();
     auto const more = worst.size() > 1 ? fmt::format(" (+{})", worst.size() - 1) : std::string();
     auto const others = characters(start) + first.code.size() + more.size() + 3 + // a blank, a colon, a blank
                         std::min(characters(first.evidence), k_reason);

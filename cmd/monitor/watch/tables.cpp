@@ -3,6 +3,7 @@
 #include "cmd/page/parts.hpp"
 
 #include "base/units.hpp"
+#include "health/urgency.hpp"
 #include "output/table.hpp"
 #include "output/text.hpp"
 
@@ -85,6 +86,14 @@ health::Severity worst(WatchQueue const& one)
     return findings.empty() ? health::Severity::ok : findings.front().severity;
 }
 
+std::weak_ordering by_urgency(std::vector<health::Finding> const& a, std::vector<health::Finding> const& b)
+{
+    if (a.empty() || b.empty()) {
+        return std::weak_ordering::equivalent;
+    }
+    return health::is_more_urgent(b.front(), a.front()) <=> health::is_more_urgent(a.front(), b.front());
+}
+
 /// A queue that is not counted comes last.
 constexpr double k_uncounted = -1e300;
 
@@ -94,6 +103,9 @@ std::partial_ordering compare(WatchQueue const& a, WatchQueue const& b, QueueOrd
     auto const& other = b.listed.queue;
     switch (order) {
     case QueueOrder::risk:
+        if (auto const urgency = by_urgency(a.listed.findings, b.listed.findings); urgency != 0) {
+            return urgency;
+        }
         return std::tuple(worst(b), b.listed.at_risk(), other.messages) <=>
                std::tuple(worst(a), a.listed.at_risk(), one.messages);
     case QueueOrder::messages:
