@@ -1,16 +1,18 @@
 #include "cmd/page/parts.hpp"
+#include "base/first_few.hpp"
 #include "queues/listing.hpp"
 
 #include "base/units.hpp"
-#include "health/flow_findings.hpp"
+#include "health/urgency.hpp"
 #include "output/text.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <functional>
 #include <map>
 #include <set>
-#include <tuple>
+#include <utility>
 
 namespace rmqha::cmd {
 namespace {
@@ -22,14 +24,47 @@ using output::Cell;
 using output::Style;
 
 constexpr std::size_t k_most_rows = 20;
+constexpr std::size_t k_most_others = 2; ///< named beside the first queue of an entry
 
 std::map<std::string, std::vector<Finding const*>> by_object(std::vector<Finding> const& findings)
 {
     std::map<std::string, std::vector<Finding const*>> objects;
     for (Finding const& finding : findings) {
-        objects[finding.object.text()].push_back(&finding);
+        if (!health::is_resting(finding)) {
+            objects[finding.object.text()].push_back(&finding);
+        }
     }
     return objects;
+}
+
+std::string entry_lines(Severity severity, std::string const& what, std::string const& remedy,
+                        output::Layout const& layout)
+{
+    constexpr std::size_t k_indent = 10;
+    std::string const label(to_string(severity));
+    auto text = output::styled(label, style_of(severity), layout.color) + std::string(k_indent - label.size(), ' ') +
+                wrapped(output::escaped(what), layout.width, k_indent) + "\n";
+    if (!remedy.empty()) {
+        text += std::string(k_indent, ' ') + wrapped("→ next: " + output::escaped(remedy), layout.width, k_indent + 2) +
+                "\n";
+    }
+    return text;
+}
+
+/// All folded entries as one; empty if there are none.
+std::string resting_lines(std::vector<health::DigestEntry> const& folded, output::Layout const& layout)
+{
+    std::set<std::string> codes;
+    std::vector<std::string> roles;
+    for (auto const& entry : folded) {
+        std::ranges::for_each(entry.findings, [&](Finding const* one) { codes.insert(one->code); });
+        roles.push_back(role_text(entry));
+    }
+    return folded.empty() ? ""
+                          : entry_lines(Severity::warning,
+                                        fmt::format("{} old messages in {} (--explain says what to do)",
+                                                    fmt::join(codes.rbegin(), codes.rend(), ", "), fmt::join(roles, ", ")),
+                                        {}, layout);
 }
 
 } // namespace
@@ -77,11 +112,14 @@ std::string queues_table(Status const& status, PageOptions const& options)
             risky.emplace_back(&queue, &found->second);
         }
     }
-    if (risky.empty()) {
+    auto const is_only_backlog = [](auto const& one) {
+        return std::ranges::all_of(*one.second, [](Finding const* finding) { return finding->backlog.has_value(); });
+    };
+    if (risky.size() <= k_most_others + 1 && std::ranges::all_of(risky, is_only_backlog)) {
         return {};
     }
     std::stable_sort(risky.begin(), risky.end(), [](auto const& a, auto const& b) {
-        return a.second->front()->severity > b.second->front()->severity;
+        return health::is_more_urgent(*a.second->front(), *b.second->front());
     });
     output::Table table({{"QUEUE", Align::left, true},
                          output::Table::shared("TYPE"),
@@ -108,53 +146,44 @@ std::string queues_table(Status const& status, PageOptions const& options)
     return text;
 }
 
-std::vector<LikeFindings> like_findings(std::vector<Finding> const& findings, bool skipped_too)
+std::string finding_text(health::DigestEntry const& entry)
 {
-    std::vector<LikeFindings> groups;
-    std::map<std::tuple<std::string, std::string, Severity>, std::size_t> places;
-    for (Finding const& finding : findings) {
-        if (finding.severity == Severity::skipped && !skipped_too && !health::is_flow_note(finding)) {
-            continue;
-        }
-        auto const [place, fresh] =
-            places.emplace(std::tuple(finding.code, finding.cause, finding.severity), groups.size());
-        if (fresh || finding.object == "cluster") {
-            groups.push_back({&finding, 1});
-        } else {
-            ++groups[place->second].count;
-        }
+    auto const& first = entry.first();
+    std::vector<std::string> names;
+    std::ranges::transform(entry.objects, std::back_inserter(names), health::short_name);
+    if (entry.is_folded) {
+        return fmt::format("{} {} with old messages: {}", entry.codes(), role_text(entry),
+                           base::first_few(names, k_most_others + 1));
     }
-    return groups;
-}
-
-std::string finding_text(LikeFindings const& like)
-{
-    std::string const more =
-        like.count > 1 ? fmt::format(" (and {} more like it)", base::format_count(like.count - 1)) : "";
-    return fmt::format("{} {}{}: {}", like.finding->code, like.finding->object.text(), more, like.finding->evidence);
+    names.erase(names.begin());
+    bool const names_others = first.backlog && names.size() <= k_most_others;
+    auto const more = names.empty()  ? ""
+                      : names_others ? fmt::format(" (also {})", fmt::join(names, ", "))
+                                     : fmt::format(" (and {} more like it)", base::format_count(names.size()));
+    return fmt::format("{} {}{}: {}", entry.codes(), first.object.text(), more, first.evidence);
 }
 
 std::string findings_list(Status const& status, PageOptions const& options)
 {
-    constexpr std::size_t k_indent = 10;
-    auto const groups = like_findings(status.findings, options.explain);
+    auto digest = health::digest_of(status.findings, options.explain);
+    auto const is_shown = [&](auto const& entry) { return options.explain || !entry.is_folded; };
+    std::vector<health::DigestEntry> folded;
+    std::ranges::remove_copy_if(digest, std::back_inserter(folded), is_shown);
+    std::erase_if(digest, std::not_fn(is_shown));
+    auto const left_out = cut_digest(digest, k_most_rows).size();
+    auto resting = resting_lines(folded, options.layout);
     std::string text;
-    for (std::size_t i = 0; i < std::min(groups.size(), k_most_rows); ++i) {
-        auto const* const finding = groups[i].finding;
-        std::string const severity(to_string(finding->severity));
-        std::string const what = finding_text(groups[i]);
-        text += "\n" + output::styled(severity, style_of(finding->severity), options.layout.color) +
-                std::string(k_indent - severity.size(), ' ') +
-                wrapped(output::escaped(what), options.layout.width, k_indent) + "\n";
-        if (!finding->remedy.empty()) {
-            text += std::string(k_indent, ' ') +
-                    wrapped("→ next: " + output::escaped(finding->remedy), options.layout.width, k_indent + 2) + "\n";
+    for (auto const& entry : digest) {
+        if (entry.first().severity < Severity::warning) {
+            text += std::exchange(resting, {});
         }
+        text += entry_lines(entry.first().severity, finding_text(entry), entry.remedy(), options.layout);
     }
-    if (groups.size() > k_most_rows) {
-        text += fmt::format("\n… and {} more (--format json lists all)\n", groups.size() - k_most_rows);
+    text += resting;
+    if (left_out > 0) {
+        text += fmt::format("… and {} more (--format json lists all)\n", left_out);
     }
-    return text;
+    return text.empty() ? text : "\n" + text;
 }
 
 } // namespace rmqha::cmd

@@ -2,6 +2,7 @@
 
 #include "cmd/page/status.hpp"
 
+#include "health/digest.hpp"
 #include "output/table.hpp"
 
 #include <set>
@@ -23,15 +24,8 @@ std::string copies_text(health::Queue const& queue, std::set<std::string> const&
 /// stays on one line, however long, so that it can be pasted.
 std::string wrapped(std::string const& text, int width, std::size_t indent);
 
-/// A finding that stands for all those that differ from it only in their object.
-struct LikeFindings {
-    health::Finding const* finding = nullptr;
-    std::size_t count = 1;
-};
-/// In the order of the first of each; they point into `findings`.
-std::vector<LikeFindings> like_findings(std::vector<health::Finding> const& findings, bool skipped_too);
-/// "NODE-DOWN r3@h3: why", and how many are like it.
-std::string finding_text(LikeFindings const& like);
+/// "NODE-DOWN r3@h3: why", and which others are like it.
+std::string finding_text(health::DigestEntry const& entry);
 
 /// "running", "down": in the colour of good or bad.
 output::Cell state_cell(health::Node const& node);
@@ -42,10 +36,11 @@ output::Cell alarms_cell(health::Node const& node);
 /// "10 %" of its high watermark, or just the size; "-" when it does not tell.
 std::string memory_text(health::Node const& node);
 
-/// Queues with a finding, the worst first, at most twenty; empty when there are none.
+/// Queues with a finding, the most urgent first, at most twenty. Without resting ones, and empty if it would only repeat
+/// the list of findings.
 std::string queues_table(Status const& status, PageOptions const& options);
 
-/// Findings with what to do next, at most twenty. Those that differ only in their object are told once.
+/// Findings with what to do next, at most twenty. Resting queues are one entry, unless --explain is given.
 std::string findings_list(Status const& status, PageOptions const& options);
 
 } // namespace rmqha::cmd

@@ -13,7 +13,6 @@
 #include <algorithm>
 #include <array>
 #include <map>
-#include <set>
 
 namespace rmqha::cmd {
 namespace {
@@ -53,6 +52,25 @@ std::string nodes_table(Status const& status, PageOptions const& options)
     return table.render(options.layout);
 }
 
+/// The most urgent findings, as many as fit into `width` columns.
+std::string worst_text(Status const& status, int width)
+{
+    constexpr std::size_t k_most = 3;
+    std::vector<std::string> parts;
+    for (auto const& entry : health::digest_of(status.findings, false)) {
+        auto const& first = entry.first();
+        auto const more = entry.objects.size() > 1 ? fmt::format(" (+{})", entry.objects.size() - 1) : "";
+        auto const part = entry.is_folded ? fmt::format("{} {}", first.code, role_text(entry))
+                                          : fmt::format("{} {}{}", first.code, health::short_name(first.object), more);
+        width -= output::display_width(part) + (parts.empty() ? 0 : 2);
+        if (first.severity != status.score.state || parts.size() == k_most || (width < 0 && !parts.empty())) {
+            break;
+        }
+        parts.push_back(part);
+    }
+    return fmt::format("{}", fmt::join(parts, "; "));
+}
+
 std::string headline(Status const& status, PageOptions const& options)
 {
     auto const& score = status.score;
@@ -64,6 +82,7 @@ std::string headline(Status const& status, PageOptions const& options)
         fmt::format("{}: {}  score {} of 100{}\n", output::escaped(name),
                     output::styled(std::string(to_string(score.state)), style_of(score.state), options.layout.color),
                     score.value, score.partial ? ", partial: some data is missing" : "");
+    auto const counts = status.silenced > 0 ? fmt::format("; {} silenced", base::counted(status.silenced, "finding")) : "";
     std::string why;
     if (score.state == Severity::ok) {
         auto const& queues = status.snapshot.queues;
@@ -73,19 +92,10 @@ std::string headline(Status const& status, PageOptions const& options)
             why += ", " + work;
         }
     } else {
-        std::vector<std::string> parts;
-        std::set<std::string> seen;
-        for (Finding const& finding : status.findings) {
-            constexpr std::size_t k_most = 3;
-            if (finding.severity == score.state && parts.size() < k_most &&
-                seen.insert(finding.code + finding.cause).second) {
-                parts.push_back(fmt::format("{} {}", finding.code, finding.object.text()));
-            }
-        }
-        why = fmt::format("{}", fmt::join(parts, "; "));
+        why = worst_text(status, options.layout.width - 2 - output::display_width(counts));
     }
-    why += status.silenced > 0 ? fmt::format("; {} silenced", base::counted(status.silenced, "finding")) : "";
-    text += wrapped("  " + output::escaped(why), options.layout.width, 2) + "\n";
+    why += counts;
+    text += "  " + wrapped(output::escaped(why), options.layout.width, 2) + "\n";
     if (auto const unchecked = health::unchecked_in(status.findings);
         !unchecked.empty() && score.state == Severity::ok) {
         auto const logs = std::ranges::find(status.findings, std::optional(codes::Fact::logs), &Finding::missing);
@@ -105,11 +115,11 @@ std::string notes_list(Status const& status, PageOptions const& options)
     std::string text;
     for (std::size_t i = 0; i < std::min(notes.size(), k_most_notes); ++i) {
         text += fmt::format(
-            "\n{:<{}}{}\n", "NOTE", k_indent,
+            "{:<{}}{}\n", "NOTE", k_indent,
             wrapped(output::escaped(notes[i].object.text() + ": " + notes[i].text), options.layout.width, k_indent));
     }
     if (notes.size() > k_most_notes) {
-        text += fmt::format("\n… and {} more (--format json lists all)\n", notes.size() - k_most_notes);
+        text += fmt::format("… and {} more (--format json lists all)\n", notes.size() - k_most_notes);
     }
     return text;
 }
@@ -123,7 +133,7 @@ std::string clients_line(Status const& status)
         return "";
     }
     auto const& totals = clients->totals;
-    auto text = fmt::format("\nclients: {}, {}", base::counted(*totals.connections, "connection"),
+    auto text = fmt::format("clients: {}, {}", base::counted(*totals.connections, "connection"),
                             base::counted(*totals.channels, "channel"));
     auto const add = [&](base::Told<double> const& rate, char const* what) {
         if (rate >= 0.1) { // brokers round to that
@@ -236,8 +246,10 @@ Cell alarms_cell(health::Node const& node)
 
 std::string status_page(Status const& status, PageOptions const& options)
 {
+    auto const findings = findings_list(status, options);
+    auto const notes = notes_list(status, options);
     std::string page = headline(status, options) + "\n" + nodes_table(status, options) + clients_line(status) +
-                       queues_table(status, options) + findings_list(status, options) + notes_list(status, options);
+                       queues_table(status, options) + findings + (findings.empty() && !notes.empty() ? "\n" : "") + notes;
     if (options.explain) {
         page += explanation(status, options);
     }

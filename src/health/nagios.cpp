@@ -1,7 +1,9 @@
 #include "health/nagios.hpp"
 
+#include "base/first_few.hpp"
 #include "base/units.hpp"
 #include "base/utf8.hpp"
+#include "health/digest.hpp"
 #include "health/flow_findings.hpp"
 #include "health/out_of_sight.hpp"
 #include "health/perfdata.hpp"
@@ -78,15 +80,6 @@ std::string good_news(Report const& report, std::size_t room)
     }
 }
 
-/// As short as it is still known by: the line is for pagers.
-std::string short_name(Object const& object)
-{
-    if (object.queue().empty()) {
-        return object.text();
-    }
-    return object.vhost() == "/" ? object.queue() : object.vhost() + "/" + object.queue();
-}
-
 /// The worst finding by code and object, how many more there are, and why: the reason comes last, as it may be cut. A
 /// long name is cut before it.
 std::string bad_news(Report const& report, std::string const& start)
@@ -141,30 +134,55 @@ std::string since(std::chrono::system_clock::time_point time)
     return base::format_time(time);
 }
 
-std::string long_output(Report const& report)
+std::string finding_line(Finding const& finding)
 {
+    return fmt::format("{} {} {}: {}", to_string(finding.severity), finding.code, finding.object.text(),
+                       finding.evidence);
+}
+
+std::string folded_line(DigestEntry const& entry)
+{
+    constexpr std::size_t k_most_named = 3;
+    std::vector<std::string> names;
+    std::ranges::transform(entry.objects, std::back_inserter(names), short_name);
+    return fmt::format("{} {} {} with old messages: {}", to_string(entry.first().severity), entry.codes(),
+                       role_text(entry), base::first_few(names, k_most_named));
+}
+
+/// Each entry gets a line and its remedy. Its other findings get theirs while there is room.
+std::string findings_lines(std::vector<Finding> findings)
+{
+    std::erase_if(findings, [](Finding const& one) { return one.severity == Severity::skipped; });
+    auto digest = digest_of(findings, false);
+    std::map<std::string, std::size_t> left_out;
+    for (auto const& entry : cut_digest(digest, k_most_findings)) {
+        std::ranges::for_each(entry.findings, [&](Finding const* one) { ++left_out[one->code]; });
+    }
+    auto room = k_most_findings - std::min(k_most_findings, digest.size());
     std::string text;
-    std::size_t told = 0;
-    std::map<std::string, std::size_t> untold;
-    for (Finding const& finding : report.findings) {
-        if (finding.severity == Severity::skipped) {
-            continue;
+    for (auto const& entry : digest) {
+        text += plugin_text(entry.is_folded ? folded_line(entry) : finding_line(entry.first())) + "\n";
+        for (std::size_t i = 1; i < entry.findings.size() && !entry.is_folded; ++i) {
+            if (room > 0) {
+                --room;
+                text += plugin_text(finding_line(*entry.findings[i])) + "\n";
+            } else {
+                ++left_out[entry.findings[i]->code];
+            }
         }
-        if (told == k_most_findings) {
-            ++untold[finding.code];
-            continue;
-        }
-        ++told;
-        text += plugin_text(fmt::format("{} {} {}: {}", to_string(finding.severity), finding.code,
-                                        finding.object.text(), finding.evidence)) +
-                "\n";
-        if (!finding.remedy.empty()) {
-            text += "  next: " + plugin_text(finding.remedy) + "\n";
+        if (auto const remedy = entry.remedy(); !remedy.empty()) {
+            text += "  next: " + plugin_text(remedy) + "\n";
         }
     }
-    for (auto const& [code, count] : untold) {
+    for (auto const& [code, count] : left_out) {
         text += fmt::format("and {} more {}\n", count, code);
     }
+    return text;
+}
+
+std::string long_output(Report const& report)
+{
+    auto text = findings_lines(report.findings);
     std::size_t more = 0;
     for (PendingProblem const& pending : report.pending) {
         if (++more <= k_most_findings) {

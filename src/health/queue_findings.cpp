@@ -83,6 +83,12 @@ private:
         return flow::queue_command(verb, {m_queue.vhost, m_queue.name}, options);
     }
 
+    std::string command_for_vhost(std::vector<std::string> command) const
+    {
+        command.insert(command.end(), {"--all", "--vhost", m_queue.vhost});
+        return base::remedy_of({{.text = {}, .command = std::move(command)}}, m_snapshot.reach);
+    }
+
     /// Shows what its members say of themselves.
     std::string show_members() const
     {
@@ -216,7 +222,8 @@ private:
             add("QUEUE-CRITICAL", Severity::warning,
                 fmt::format("no synchronised mirror: {} holds the only replica", m_queue.leader),
                 m_queue.mirrors->empty() ? "add nodes for its mirrors, or bring failed ones back"
-                                         : own_command("sync"));
+                                         : own_command("sync"))
+                .remedy_for_vhost = m_queue.mirrors->empty() ? "" : command_for_vhost({"queue", "sync"});
         }
     }
 
@@ -238,6 +245,9 @@ private:
         measure(add("QUEUE-UNDER-REPLICATED", Severity::warning, fmt::format("{} of {} replicas", have, wanted),
                     std::move(remedy)),
                 have, static_cast<std::size_t>(wanted), "replicas");
+        if (has_members(m_queue) && wanted == m_rules.replicas) { // else each queue may ask for another number
+            m_out.back().remedy_for_vhost = command_for_vhost({"queue", "repair", "--target", std::to_string(wanted)});
+        }
     }
 
     void unsynced()
@@ -249,6 +259,7 @@ private:
         Finding& finding =
             add(k_mirror_unsynced, Severity::warning, fmt::format("not synchronised: {}", fmt::join(behind, ", ")),
                 own_command("sync"));
+        finding.remedy_for_vhost = command_for_vhost({"queue", "sync"});
         auto const since = m_snapshot.unsynced_since.find(base::valid_utf8(finding.object.text()));
         auto const most = m_rules.thresholds.mirror_sync_delay_max;
         if (since != m_snapshot.unsynced_since.end() && m_snapshot.taken - since->second >= most) {

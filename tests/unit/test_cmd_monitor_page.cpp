@@ -54,7 +54,7 @@ TEST_CASE("the page of a cluster in trouble says what is wrong, what it costs an
 {
     CHECK(cmd::status_page(status_of(troubled()), {.layout = {.width = 80, .color = false}, .explain = true}) ==
           R"(prod: CRITICAL  score 13 of 100
-  ALARM-MEMORY r1@h1; NODE-DOWN r3@h3; QUEUE-DOWN queue "jobs" in vhost "/"
+  ALARM-MEMORY r1@h1; NODE-DOWN r3@h3; QUEUE-DOWN jobs
 
 NODE   STATE       AMQP  MEMORY  DISK FREE  ALARMS  VERSION  UPTIME
 r1@h1  running    2.0ms    10 %   48.8 GiB  memory  4.0.5        3h
@@ -68,17 +68,13 @@ orders  quorum  r1@h1      2/3    12,345  no spare replica, backlog
 CRITICAL  ALARM-MEMORY r1@h1: memory alarm: all publishers in the cluster are
           blocked
           → next: rmqha monitor usage
-
 CRITICAL  NODE-DOWN r3@h3: h3:5672 refused; peers report it is not running
           → next: rmqha failover recover r3@h3
-
 CRITICAL  QUEUE-DOWN queue "jobs" in vhost "/": leader r3@h3 is not running
           → next: bring back r3@h3
-
 WARNING   QUEUE-CRITICAL queue "orders" in vhost "/": 2 of 3 members online:
           losing one more stops the queue
           → next: bring back r3@h3
-
 WARNING   QUEUE-BACKLOG queue "orders" in vhost "/": 12,345 messages
           (queue_backlog_max 1,000)
           → next: add consumers, or raise queue_backlog_max if this is

@@ -143,9 +143,9 @@ WatchList watch_findings(WatchData const& data, WatchControls const& controls, W
         unknown += finding.severity == Severity::unknown ? 1 : 0;
     }
     std::vector<std::string> lines;
-    for (auto const& like : like_findings(meant, false)) {
-        std::string const severity(to_string(like.finding->severity));
-        std::string const head = output::styled(severity, style_of(like.finding->severity), options.color) +
+    for (auto const& like : health::digest_of(meant, false)) {
+        std::string const severity(to_string(like.first().severity));
+        std::string const head = output::styled(severity, style_of(like.first().severity), options.color) +
                                  std::string(k_finding_indent - severity.size(), ' ');
         std::string const text = output::escaped(finding_text(like));
         if (!whole) {
@@ -153,8 +153,8 @@ WatchList watch_findings(WatchData const& data, WatchControls const& controls, W
             continue;
         }
         add_lines(lines, head + wrapped(text, options.columns, k_finding_indent));
-        if (!like.finding->remedy.empty()) {
-            add_remedy(lines, like.finding->remedy, options.columns);
+        if (auto const remedy = like.remedy(); !remedy.empty()) {
+            add_remedy(lines, remedy, options.columns);
         }
     }
     std::string title = fmt::format("findings: {} critical, {} warning, {} unknown", base::format_count(critical),
