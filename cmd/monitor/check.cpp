@@ -189,6 +189,7 @@ Memory judge(Context& context, CheckOptions const& options, std::vector<health::
         report.since = std::move(judgement.since);
         report.silenced += judgement.silenced;
         report.notes = file.notes();
+        report.leads_with_changes = options.changes_only;
         if (report.score && report.state() == Severity::critical) {
             health::count_critical(*report.score); // what could not be asked now may have been critical before
         }

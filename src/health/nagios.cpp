@@ -13,6 +13,8 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
+#include <span>
 
 namespace rmqha::health {
 namespace {
@@ -80,6 +82,22 @@ std::string good_news(Report const& report, std::size_t room)
     }
 }
 
+/// Those that the text marks as new, and the others.
+std::pair<std::vector<Finding>, std::vector<Finding>> new_and_old(Report const& report)
+{
+    std::set<std::pair<std::string, Object>> begun;
+    for (auto const& finding : report.leads_with_changes ? report.begun : std::vector<Finding>{}) {
+        begun.emplace(finding.code, finding.object);
+    }
+    std::pair<std::vector<Finding>, std::vector<Finding>> parts;
+    for (auto const& finding : report.findings) {
+        if (finding.severity != Severity::skipped) {
+            (begun.contains({finding.code, finding.object}) ? parts.first : parts.second).push_back(finding);
+        }
+    }
+    return parts;
+}
+
 /// The worst finding by code and object, how many more there are, and why: the reason comes last, as it may be cut. A
 /// long name is cut before it.
 std::string bad_news(Report const& report, std::string const& start)
@@ -89,9 +107,12 @@ std::string bad_news(Report const& report, std::string const& start)
         return report.findings.front().evidence;
     }
     std::vector<Finding const*> worst;
-    for (Finding const& finding : report.findings) {
-        if (finding.severity == state) {
-            worst.push_back(&finding);
+    auto const [begun, older] = new_and_old(report);
+    for (auto const* const findings : {&begun, &older}) {
+        for (Finding const& finding : *findings) {
+            if (finding.severity == state) {
+                worst.push_back(&finding);
+            }
         }
     }
     // What is not known says nothing without the reason.
@@ -150,9 +171,8 @@ std::string folded_line(DigestEntry const& entry)
 }
 
 /// Each entry gets a line and its remedy. Its other findings get theirs while there is room.
-std::string findings_lines(std::vector<Finding> findings)
+std::string findings_lines(std::vector<Finding> const& findings, std::string const& mark)
 {
-    std::erase_if(findings, [](Finding const& one) { return one.severity == Severity::skipped; });
     auto digest = digest_of(findings, false);
     std::map<std::string, std::size_t> left_out;
     for (auto const& entry : cut_digest(digest, k_most_findings)) {
@@ -161,11 +181,11 @@ std::string findings_lines(std::vector<Finding> findings)
     auto room = k_most_findings - std::min(k_most_findings, digest.size());
     std::string text;
     for (auto const& entry : digest) {
-        text += plugin_text(entry.is_folded ? folded_line(entry) : finding_line(entry.first())) + "\n";
+        text += mark + plugin_text(entry.is_folded ? folded_line(entry) : finding_line(entry.first())) + "\n";
         for (std::size_t i = 1; i < entry.findings.size() && !entry.is_folded; ++i) {
             if (room > 0) {
                 --room;
-                text += plugin_text(finding_line(*entry.findings[i])) + "\n";
+                text += mark + plugin_text(finding_line(*entry.findings[i])) + "\n";
             } else {
                 ++left_out[entry.findings[i]->code];
             }
@@ -175,14 +195,26 @@ std::string findings_lines(std::vector<Finding> findings)
         }
     }
     for (auto const& [code, count] : left_out) {
-        text += fmt::format("and {} more {}\n", count, code);
+        text += fmt::format("{}and {} more {}\n", mark, count, code);
     }
     return text;
 }
 
+std::string resolved_lines(Report const& report)
+{
+    std::string text;
+    auto const shown = std::min(report.gone.size(), k_most_findings);
+    for (auto const& gone : std::span(report.gone).first(shown)) {
+        text += plugin_text(fmt::format("resolved: {} {}, first seen {}", gone.code, gone.object.text(), since(gone.since))) + "\n";
+    }
+    return text + (shown < report.gone.size() ? fmt::format("resolved: and {} more\n", report.gone.size() - shown) : "");
+}
+
 std::string long_output(Report const& report)
 {
-    auto text = findings_lines(report.findings);
+    auto const [begun, older] = new_and_old(report);
+    auto text = findings_lines(begun, "new: ") + (report.leads_with_changes ? resolved_lines(report) : "") +
+                findings_lines(older, "");
     std::size_t more = 0;
     for (PendingProblem const& pending : report.pending) {
         if (++more <= k_most_findings) {
@@ -193,14 +225,7 @@ std::string long_output(Report const& report)
                     "\n";
         }
     }
-    more = 0;
-    for (GoneProblem const& gone : report.gone) {
-        if (++more <= k_most_findings) {
-            text += plugin_text(fmt::format("resolved: {} {}, first seen {}", gone.code, gone.object.text(),
-                                            since(gone.since))) +
-                    "\n";
-        }
-    }
+    text += report.leads_with_changes ? "" : resolved_lines(report);
     for (Finding const& finding : report.findings) {
         if (is_flow_note(finding)) {
             text += plugin_text(fmt::format("not checked: {}; {}", finding.evidence, finding.remedy)) + "\n";

@@ -31,6 +31,7 @@ struct Report {
     std::vector<PendingProblem> pending;
     std::vector<GoneProblem> gone;
     std::vector<Notice> untold;     ///< what commands have still to be told, be it of this report or of earlier ones
+    bool leads_with_changes = false; ///< its text begins with what has begun and what is gone
     int runs_wanted = 1;            ///< a problem counts when it was seen so often in a row
     std::vector<std::string> notes; ///< about the check itself
 
