@@ -28,6 +28,12 @@ void add_alert_options(Command command, alerts::Receivers& options)
                         "time limit for all commands of one run together (default 2s)");
 }
 
+void add_alert_per_queue(Command command, alerts::Receivers& options)
+{
+    command.under("Alerts").add_flag("--alert-per-queue", options.per_queue,
+                                     "give each queue its own alert, with the labels vhost and queue");
+}
+
 void withhold_alerts(alerts::Receivers& options, output::Console& console)
 {
     for (auto const& url : std::exchange(options.alertmanagers, {})) {

@@ -69,6 +69,7 @@ constexpr auto k_unused_rules = std::to_array<UnusedRule>({
      "a single run cannot measure a time; add --state-file or --observe"},
     {k_alerting, "--alertmanager-cacert --alertmanager-token-file --alert-lifetime", "!--alertmanager",
      "add --alertmanager"},
+    {"monitor check|monitor serve", "--alert-per-queue", "!--alertmanager", "add --alertmanager"},
     {k_alerting, "--exec-timeout", "!--exec", "it limits the commands of --exec"},
     {"monitor record", "--interval --duration", "--count=1", "--count 1 takes a single snapshot"},
     {"failover can-stop", "--limit", "--format=json|ndjson", "JSON lists all"},

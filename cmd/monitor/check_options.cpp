@@ -58,6 +58,9 @@ std::string purpose_of(CheckOptions const& options)
     if (options.logs) {
         checks.insert("+logs");
     }
+    if (options.alerts.per_queue) {
+        checks.insert("+alert-per-queue");
+    }
     for (auto const& silence : rules.silences) {
         checks.insert("-" + silence);
     }
@@ -103,6 +106,7 @@ void add_check_options(Command command, CheckOptions& options)
     add_silence_option(command, options.rules);
     add_rule_options(command, options.rules);
     add_alert_options(command, options.alerts);
+    add_alert_per_queue(command, options.alerts);
     // Only a check has a memory to judge it by.
     command.under(k_thresholds_heading)
         .add_duration(

@@ -36,6 +36,7 @@ void add_serve_options(Command command, ServeOptions& options)
     add_silence_option(command, options.rules);
     add_rule_options(command, options.rules);
     add_alert_options(command, options.alerts);
+    add_alert_per_queue(command, options.alerts);
 }
 
 void check(ServeOptions const& options)

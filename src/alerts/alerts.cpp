@@ -26,16 +26,24 @@ std::string lower(std::string_view text)
 }
 
 /// Code, severity and object: they say which alert it is. What is sent again, and what ends, must have the same.
-using AlertKey = std::tuple<std::string, health::Severity, std::string>;
+using AlertKey = std::tuple<std::string, health::Severity, health::Object>;
 
 Json labels_of(health::Report const& report, AlertKey const& key)
 {
     auto const& [code, severity, object] = key;
-    return {
-        {"alertname", code}, {"cluster", report.context}, {"object", object}, {"severity", lower(to_string(severity))}};
+    Json labels{{"alertname", code},
+                {"cluster", report.context},
+                {"object", object.text()},
+                {"severity", lower(to_string(severity))}};
+    if (!object.queue().empty()) {
+        labels["vhost"] = object.vhost();
+        labels["queue"] = object.queue();
+    }
+    return labels;
 }
 
 constexpr std::size_t k_most_named = 3;
+constexpr std::string_view k_node_cause = "node "; ///< begins the cause of what a node has taken down
 
 /// Of one finding its evidence, of several who they are.
 Json annotations_of(std::vector<health::Finding const*> const& findings)
@@ -80,18 +88,21 @@ bool counts(health::Finding const& finding)
 
 std::string alert_object(health::Object const& object, std::string const& cause)
 {
-    constexpr std::string_view k_node = "node ";
     if (cause.empty() || object.queue().empty()) {
         return object.text();
     }
-    return cause.starts_with(k_node) ? cause.substr(k_node.size()) : "queues";
+    return cause.starts_with(k_node_cause) ? cause.substr(k_node_cause.size()) : "queues";
 }
 
-std::string alerts_json(health::Report const& report, base::milliseconds lifetime)
+std::string alerts_json(health::Report const& report, base::milliseconds lifetime, QueueAlerts queue_alerts)
 {
+    auto const subject = [&](health::Object const& object, std::string const& cause) {
+        bool const is_own = queue_alerts == QueueAlerts::each && !object.queue().empty() && !cause.starts_with(k_node_cause);
+        return is_own ? object : health::Object::described_as(alert_object(object, cause));
+    };
     std::map<AlertKey, std::vector<health::Finding const*>> firing;
     auto const add = [&](health::Finding const& finding) {
-        firing[{finding.code, finding.severity, alert_object(finding.object, finding.cause)}].push_back(&finding);
+        firing[{finding.code, finding.severity, subject(finding.object, finding.cause)}].push_back(&finding);
     };
     std::ranges::for_each(report.findings | std::views::filter(counts), add);
     std::ranges::for_each(report.held, add);
@@ -113,7 +124,7 @@ std::string alerts_json(health::Report const& report, base::milliseconds lifetim
     }
     std::map<AlertKey, std::chrono::system_clock::time_point> over;
     for (health::GoneProblem const& gone : report.gone) {
-        AlertKey const key{gone.code, gone.severity, alert_object(gone.object, gone.cause)};
+        AlertKey const key{gone.code, gone.severity, subject(gone.object, gone.cause)};
         // A restart is there for one look only, and Alertmanager waits longer before it notifies: its lifetime ends it.
         if (gone.code != "NODE-RESTARTED" && !firing.contains(key)) {
             auto const [known, fresh] = over.emplace(key, gone.since);

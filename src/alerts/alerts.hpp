@@ -8,11 +8,15 @@
 
 namespace rmqha::alerts {
 
+/// With `each`, only the queues that one node has taken down still share an alert.
+enum class QueueAlerts { shared, each };
+
 /// What counts in a report, what is held, and what has gone, as Alertmanager's API takes it (v2, POST /api/v2/alerts):
 /// an alert for each finding, named by its code, with the labels cluster, object and severity; queues with one cause
 /// share an alert, see alert_object(). It starts when the problem did, as far as that is known, and ends `lifetime`
 /// after the report unless it is sent again; what has gone ends at the report. Skipped findings are none. Pure.
-std::string alerts_json(health::Report const& report, base::milliseconds lifetime);
+std::string alerts_json(health::Report const& report, base::milliseconds lifetime,
+                        QueueAlerts queue_alerts = QueueAlerts::shared);
 
 /// What the alert of a finding is about: the finding's own object, but of queues what they have in common, the node
 /// that took them down or just "queues". One dead node would make thousands of alerts otherwise. Pure.

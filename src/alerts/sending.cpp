@@ -62,7 +62,8 @@ std::vector<health::Finding> tell_alertmanagers(session::Session& session, Recei
         auto const base = url.substr(0, url.find_last_not_of('/') + 1);
         requests.push_back({.method = "POST",
                             .url = base + "/api/v2/alerts",
-                            .body = alerts_json(report, receivers.lifetime),
+                            .body = alerts_json(report, receivers.lifetime,
+                                                receivers.per_queue ? QueueAlerts::each : QueueAlerts::shared),
                             .tls = {.cacert = receivers.cacert},
                             .connect_timeout = k_alertmanager_time});
     }

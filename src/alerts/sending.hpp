@@ -15,6 +15,7 @@ struct Receivers {
     std::string cacert;                     ///< for https; empty: the system's authorities
     std::string token_file;                 ///< holds what it wants to see; empty: nothing
     base::milliseconds lifetime = std::chrono::minutes(5);
+    bool per_queue = false;                                     ///< see QueueAlerts
     std::vector<std::string> commands;                          ///< for the shell: see run_hooks()
     base::milliseconds commands_time = std::chrono::seconds(2); ///< for all of them together
 };
