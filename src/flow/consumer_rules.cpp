@@ -35,6 +35,31 @@ public:
     {
     }
 
+    /// Under an alarm, the broker stops reading from a connection that publishes, and so misses its acknowledgements.
+    std::optional<Problem> blocked() const
+    {
+        auto const& facts = m_evidence.facts;
+        Problem problem{.code = k_consumer_stuck,
+                        .queue = m_queue.key,
+                        .remedy = "clear the alarm; then let the application publish on a connection of its own, so "
+                                  "that it can go on consuming during an alarm",
+                        .cause = "blocked consumers",
+                        .symptoms = {"QUEUE-BACKLOG", k_queue_full, k_message_old}};
+        for (auto const& consumer : m_queue.consumers) {
+            if (consumer.active && consumer.acknowledges &&
+                std::ranges::count(facts.blocked, consumer.connection, &Connection::name) > 0) {
+                add_once(problem.connections, consumer.connection);
+            }
+        }
+        if (problem.connections.empty() || m_queue.unacknowledged == 0) {
+            return std::nullopt;
+        }
+        problem.evidence = fmt::format("the alarm has blocked {}, which both publishes and consumes, so its "
+                                       "acknowledgements are not read; {}",
+                                       connections_text(problem.connections, facts), depth_text(true));
+        return problem;
+    }
+
     /// A lost connection has each of its messages redelivered once, and they are then consumed. In a loop the same
     /// ones come back again and again.
     std::optional<Problem> poison() const
@@ -219,11 +244,6 @@ private:
         auto const several = problem.connections.size() > 1;
         problem.evidence = fmt::format("{} {} acknowledged nothing {}", connections_text(problem.connections, facts),
                                        several ? "have" : "has", details);
-        if (known != facts.connections.end() && known->second.state == "blocked") {
-            problem.remedy = "clear the resource alarm: this connection also publishes, so the broker has stopped "
-                             "reading its acknowledgements";
-            return;
-        }
         auto closed = problem.connections;
         closed.resize(std::min(closed.size(), k_most_closed));
         problem.remedy = "restart the consumer, or have its messages redelivered: " + close_command(closed);
@@ -316,7 +336,7 @@ void add_consumer_problems(Evidence const& evidence, std::vector<Problem>& out)
     };
     for (auto const& [key, queue] : evidence.facts.queues) {
         ConsumerRules const rules(queue, evidence);
-        if (!add(rules.poison()) && !add(failing_consumers(queue, evidence)) && !add(rules.inactive()) &&
+        if (!add(rules.blocked()) && !add(rules.poison()) && !add(failing_consumers(queue, evidence)) && !add(rules.inactive()) &&
             !add(rules.hoarding()) && !add(rules.stuck([](Consumer const&) { return false; }))) {
             undecided.push_back(&queue);
         }

@@ -48,7 +48,8 @@ std::optional<Candidate> candidate_of(management::Queue const& listed, Selection
         queue.needs_balance ||
         (may_have_dropped && queue.behavior.delivery_limit && !queue.behavior.dead_letter_exchange) ||
         (queue.behavior.overflow != topology::Overflow::drop_head && !reached_limit(queue).empty()) ||
-        (progress != nullptr && progress->stalled_for() >= limits.stuck_after && consumed) || pins_log;
+        (progress != nullptr && progress->stalled_for() >= limits.stuck_after && consumed) || pins_log ||
+        (basis.cluster.has_alarm && consumed && queue.unacknowledged > 0);
     bool const followed = consumed && listed.messages > 0U &&
                           (basis.request.remembers || (totals != nullptr && totals->redelivered > 0.0));
     bool const aged = limits.message_age_max && queue.type == "classic" && listed.messages > 0U;

@@ -238,7 +238,11 @@ Explanation verdict_of(QueuePath const& path)
     bool const has_timed_out = std::ranges::any_of(path.queue.consumers, [&](flow::Consumer const& one) {
         return flow::has_timed_out(one, path.queue, path.facts);
     });
+    bool const has_stuck_consumer = std::ranges::count(path.findings, flow::k_consumer_stuck, &health::Finding::code) > 0;
     for (auto const& finding : path.findings) {
+        if (has_stuck_consumer && stage_of(finding) == Stage::publishers) {
+            continue; // an alarm keeps no queue from draining by itself
+        }
         if (finding.code == "QUEUE-NO-CONSUMER" && has_timed_out) {
             return {.verdict = Verdict::stopped,
                     .stage = Stage::consumers,
