@@ -1,4 +1,5 @@
 #include "base/broker_tool.hpp"
+#include "base/first_few.hpp"
 #include "base/units.hpp"
 #include "base/utf8.hpp"
 #include "flow/phrases.hpp"
@@ -121,12 +122,29 @@ private:
         return m_missing.empty() ? std::move(otherwise) : fmt::format("bring back {}", fmt::join(m_missing, ", "));
     }
 
+    /// Its missing members are on nodes that have left the cluster, and the others can go on without them.
+    bool has_left_members() const
+    {
+        auto const has_left = [&](std::string const& node) { return !m_snapshot.members->contains(node); };
+        return m_snapshot.members && !m_missing.empty() && std::ranges::all_of(m_missing, has_left) &&
+               online() > m_queue.members.size() / 2;
+    }
+
     /// The same where members are of no use though their nodes run: in maintenance, without a vote, or dead.
     std::string bring_back_members(std::string otherwise) const
     {
         auto const drained = std::ranges::find_if(m_snapshot.nodes, [&](Node const& node) {
             return node.state == NodeState::draining && std::ranges::count(m_useless, node.name) > 0;
         });
+        if (has_left_members()) {
+            return base::remedy_of(
+                {{.text = fmt::format("{} no longer in the cluster, and must not be started with the old data; remove "
+                                      "or replace the member",
+                                      base::first_few(m_missing, m_missing.size()) + (m_missing.size() > 1 ? " are" : " is")),
+                  .command = {"queue", "repair", "--vhost", m_queue.vhost},
+                  .operands = {m_queue.name}}},
+                m_snapshot.reach);
+        }
         if (m_missing.empty() && drained != m_snapshot.nodes.end()) {
             return "when maintenance is finished: rmqha cluster revive " + shell_word(drained->name);
         }
