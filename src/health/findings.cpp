@@ -355,6 +355,25 @@ private:
     std::vector<Finding>& m_out;
 };
 
+/// A backlog follows from whatever is wrong with the queue's consumers, so it gets the same next step.
+void share_next_steps(std::vector<Finding>& findings)
+{
+    std::map<Object, Finding const*> causes;
+    for (auto const& finding : findings) {
+        auto const* const row = codes::find(finding.code);
+        if (finding.severity >= Severity::warning && row != nullptr && row->stage == codes::Stage::consumers) {
+            causes.try_emplace(finding.object, &finding);
+        }
+    }
+    for (auto& finding : findings) {
+        auto const cause = finding.code == k_backlog && finding.remedy_kind.empty() ? causes.find(finding.object) : causes.end();
+        if (cause != causes.end()) {
+            finding.remedy = cause->second->remedy;
+            finding.remedy_kind = cause->second->code + cause->second->remedy_kind;
+        }
+    }
+}
+
 } // namespace
 
 bool is_caused_by_node(Finding const& finding)
@@ -404,6 +423,7 @@ std::vector<Finding> findings_of(Snapshot const& snapshot, Rules const& rules)
     add_client_findings(snapshot, rules, findings);
     add_flow_findings(snapshot, findings);
     add_log_findings(snapshot, findings);
+    share_next_steps(findings);
     for (Gap const& gap : snapshot.gaps) {
         findings.push_back({gap.code, gap.skipped ? Severity::skipped : Severity::unknown, gap.object, gap.reason,
                             gap.remedy, gap.code});

@@ -1,7 +1,7 @@
 #include "health/log_findings.hpp"
 
 #include "base/units.hpp"
-#include "flow/codes.hpp"
+#include "flow/collect.hpp"
 #include "flow/phrases.hpp"
 
 #include <fmt/format.h>
@@ -13,15 +13,39 @@ namespace {
 
 constexpr auto const* k_clients_refused = "CLIENTS-REFUSED";
 
+void blame(Finding& finding, logs::ClientError const& error, logs::Time now, std::string const& client)
+{
+    finding.evidence += "; in its vhost, the broker has logged: " + text_of(error, now);
+    finding.remedy = fmt::format("if that is {}: {}; else {}", client, error.remedy, finding.remedy);
+    finding.remedy_kind = "logged " + error.remedy;
+}
+
 /// The finding advises to start consumers that may well be running.
 void explain_missing_consumer(Finding& finding, logs::RecentLogs const& recent)
 {
+    auto const role = finding.backlog.value_or(flow::Backlog{}).role;
+    bool const may_have_worker = role == flow::Role::work || role == flow::Role::batch || role == flow::Role::abandoned;
     auto const errors = errors_about(recent, finding.object.vhost(), finding.object.queue());
-    auto const cause = std::ranges::find_if(
-        errors, [](logs::ClientError const& one) { return !one.vhost.empty() && !one.may_be_intended; });
+    auto const cause = std::ranges::find_if(errors, [&](logs::ClientError const& one) {
+        return !one.vhost.empty() && !one.may_be_intended && (may_have_worker || !one.queue.empty());
+    });
     if (cause != errors.end()) {
-        finding.evidence += "; in its vhost, the broker has logged: " + text_of(*cause, recent.time);
-        finding.remedy = fmt::format("if that is its consumer: {}; else start its consumers", cause->remedy);
+        finding.remedy = "start its consumers";
+        blame(finding, *cause, recent.time, "its consumer");
+    }
+}
+
+/// A binding may be missing because the application that declares it is refused before it gets that far.
+void explain_missing_binding(Finding& finding, Snapshot const& snapshot)
+{
+    auto const& problems = snapshot.flow->problems;
+    auto const& errors = snapshot.logs->errors;
+    auto const problem = std::ranges::find(problems, finding.object.text(), &flow::Problem::subject);
+    auto const cause = std::ranges::find_if(errors, [&](logs::ClientError const& one) {
+        return problem != problems.end() && one.is_trouble() && one.vhost == problem->vhost;
+    });
+    if (cause != errors.end()) {
+        blame(finding, *cause, snapshot.logs->time, "the application that declares the binding");
     }
 }
 
@@ -63,6 +87,8 @@ void add_log_findings(Snapshot const& snapshot, std::vector<Finding>& findings)
     for (auto& finding : findings) {
         if (finding.code == "QUEUE-NO-CONSUMER" && finding.severity >= Severity::warning) {
             explain_missing_consumer(finding, recent);
+        } else if (finding.code == flow::k_messages_unroutable && finding.severity >= Severity::warning && snapshot.flow) {
+            explain_missing_binding(finding, snapshot);
         }
     }
     std::map<std::pair<std::string, Object>, std::pair<logs::ClientError const*, std::size_t>> groups;

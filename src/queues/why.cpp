@@ -369,8 +369,10 @@ void add_refusals(Explanation& explanation, QueuePath const& path)
     auto const error = std::ranges::find_if(path.logs.errors, [&](logs::ClientError const& one) {
         return one.is_trouble() && (is_idle || !one.vhost.empty());
     });
-    if (error != path.logs.errors.end() && (is_idle || explanation.verdict == Verdict::flowing)) {
-        explanation.is_at_risk = !error->vhost.empty();
+    bool const is_fine = is_idle || explanation.verdict == Verdict::flowing;
+    if (error != path.logs.errors.end() &&
+        (is_fine || (explanation.verdict == Verdict::stopped && explanation.stage == Stage::bindings))) {
+        explanation.is_at_risk = is_fine && !error->vhost.empty();
         explanation.reason += "; the broker keeps logging: " + text_of(*error, path.logs.time);
         explanation.next = "if that is one of its clients: " + error->remedy;
     }
@@ -422,7 +424,8 @@ Explanation explanation_of(QueuePath const& path)
         (explanation.verdict == Verdict::flowing || explanation.verdict == Verdict::idle)) {
         explanation.is_at_risk = true;
         explanation.reason += fmt::format("; but {}: {}", risk->code, risk->evidence);
-        explanation.next = risk->code == "QUEUE-BACKLOG" ? "add consumers, or raise queue_backlog_max" : risk->remedy;
+        bool const leads_here = risk->backlog && risk->backlog->role == flow::Role::work && risk->code == health::k_backlog;
+        explanation.next = leads_here ? "add consumers, or raise queue_backlog_max" : risk->remedy;
     }
     return explanation;
 }
