@@ -134,7 +134,8 @@ Channel channel_of(json const& item)
             .vhost = text(item, "vhost"),
             .consumers = count_in(item, "consumer_count"),
             .unacknowledged = number(item, "messages_unacknowledged"),
-            .traffic = traffic_in(item)};
+            .traffic = traffic_in(item),
+            .uncommitted = count_in(item, "messages_uncommitted")};
 }
 
 } // namespace
@@ -224,7 +225,7 @@ Answer<std::vector<Consumer>> read_channel_consumers(http::Result const& result)
 std::string channels_path(ChannelsQuery const& query)
 {
     return fmt::format("/api/{}channels?columns=name,vhost,connection_details.name,consumer_count,"
-                       "messages_unacknowledged{}",
+                       "messages_unacknowledged,messages_uncommitted{}",
                        query.vhost ? "vhosts/" + base::percent_encoded(*query.vhost) + "/" : "",
                        query.sampled ? fmt::format(",message_stats&{}", k_with_samples) : "");
 }

@@ -354,7 +354,8 @@ private:
                     auto const answer = read_channels(result);
                     auto const* const channels = value(answer, Fact::publishers, "publishers");
                     for (auto const& channel : channels != nullptr ? *channels : std::vector<Channel>{}) {
-                        if (channel.traffic.published.rate > 0 || channel.traffic.unroutable.rate > 0) {
+                        if (channel.traffic.published.rate > 0 || channel.traffic.unroutable.rate > 0 ||
+                            channel.uncommitted > 0) {
                             m_facts.channels[channel.name] = channel;
                         }
                     }

@@ -54,6 +54,7 @@ struct Channel {
     std::uint64_t consumers = 0;
     base::Told<std::uint64_t> unacknowledged{}; ///< of all its queues together
     Traffic traffic{};
+    std::uint64_t uncommitted = 0; ///< messages published in its open transaction
 };
 
 using Connection = management::ClientConnection;

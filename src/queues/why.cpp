@@ -207,6 +207,18 @@ Explanation why_empty(QueuePath const& path)
                     fmt::format("nothing arrives, and a binding to this queue may be missing: {}", lost->evidence),
                 .next = lost->remedy};
     }
+    for (auto const& [name, channel] : path.facts.channels) {
+        // The broker counts a message as published when its transaction is committed.
+        if (channel.vhost == path.queue.key.first && channel.uncommitted > 0 && channel.traffic.published.recent == 0) {
+            return {.verdict = Verdict::unknown,
+                    .stage = Stage::publishers,
+                    .reason = fmt::format("nothing arrives, and {} holds {} in a transaction that it has not committed",
+                                          flow::connections_text({channel.connection}, path.facts),
+                                          base::counted(channel.uncommitted, "message")),
+                    .next = "if they are for this queue, make the application commit (tx.commit); they are lost if "
+                            "it disconnects first"};
+        }
+    }
     return {.verdict = Verdict::idle,
             .stage = Stage::publishers,
             .reason = path.bindings.empty() ? "nothing is published to it; it has no bindings, so only the default "
