@@ -76,6 +76,7 @@ health::Rules rules_of(config::Settings const& settings, RuleOptions const& opti
     auto silences = settings.silences;
     silences.insert(silences.end(), options.silences.begin(), options.silences.end());
     rules.silences = health::parse_silences(silences);
+    rules.baseline = baseline_of(settings, options.baseline);
     return rules;
 }
 

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "cmd/cli/baseline.hpp"
 #include "cmd/cli/flow_options.hpp"
 
 #include "health/checks.hpp"
@@ -23,6 +24,7 @@ struct RuleOptions {
     health::Rules defaults;  ///< for what no context says; options of these are read right into it
     FlowThresholdOptions flow;
     std::vector<std::string> silences;
+    BaselineOptions baseline;
 };
 
 /// The heading of those that are thresholds.
@@ -37,7 +39,7 @@ void add_silence_option(Command command, RuleOptions& options);
 /// Throws Error(usage) when a test message is asked for together with --dry-run.
 void refuse_end_to_end_in_dry_run(Context const& context, bool end_to_end);
 
-/// The options over the context's thresholds over the defaults.
+/// The options over the context's thresholds over the defaults. Reads the baseline's file.
 health::Rules rules_of(config::Settings const& settings, RuleOptions const& options);
 
 /// For commands that take one snapshot after the other; nothing without `queues`.

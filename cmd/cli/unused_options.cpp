@@ -63,6 +63,7 @@ constexpr auto k_unused_rules = std::to_array<UnusedRule>({
     {"monitor status|monitor watch|monitor serve",
      "--queue-backlog-max --stuck-after --message-age-max --replica-lag-max --replicas --leader-skew-max",
      "--no-queues", "it is about queues; omit --no-queues"},
+    {"monitor status|monitor watch|monitor serve", "--baseline", "--no-queues", "it is about queues; omit --no-queues"},
     {"monitor serve", "--top-queues", "--no-queues", "it is about queues; omit --no-queues"},
     {"monitor status|failover detect", "--explain", "--format=json|ndjson|prometheus", "it is for the table"},
     {"monitor check", "--stuck-after", "!--state-file !--observe",

@@ -8,6 +8,7 @@
 #include "alerts/notices.hpp"
 #include "base/file.hpp"
 #include "base/units.hpp"
+#include "health/baseline_file.hpp"
 #include "health/check_state_file.hpp"
 #include "health/nagios.hpp"
 #include "health/prometheus.hpp"
@@ -89,6 +90,23 @@ void count_named(Context& context, CheckOptions const& options, health::Snapshot
     }
 }
 
+/// For --write-baseline. The rest of the run goes by the new baseline.
+void accept_warnings(Context& context, std::string const& path, health::Snapshot const& snapshot,
+                     std::optional<health::Scope> const& scope, Report& report)
+{
+    if (!snapshot.queues || !std::ranges::all_of(snapshot.gaps, [](health::Gap const& gap) {
+            return gap.partial || gap.fact != codes::Fact::lengths;
+        })) {
+        throw Error(ExitCode::unavailable, path + " was not written: the queues and their lengths are not known",
+                    "See why with `rmqha monitor status --explain`.");
+    }
+    auto const update = health::updated_baseline(
+        health::baseline_to_replace(path), health::make_report(snapshot, report.checks, report.rules).findings, snapshot,
+        [&](health::QueueName const& name) { return !scope || scope->has(name.first, name.second); });
+    report.notes = save_baseline(context, path, update);
+    report.rules.baseline = std::make_shared<health::Baseline>(update.baseline);
+}
+
 std::vector<health::Finding> ask(Context& context, CheckOptions const& options, Report& report)
 {
     auto const& settings = context.settings();
@@ -105,7 +123,8 @@ std::vector<health::Finding> ask(Context& context, CheckOptions const& options, 
     health::FlowOptions flow{.thresholds = report.rules.thresholds,
                              .remembers = !options.state_file.empty(),
                              .history = before.flow,
-                             .observe = options.observe};
+                             .observe = options.observe,
+                             .samples_more = !options.rules.baseline.to_write.empty()};
     if (is_by_name) {
         flow.focus = [&scope](management::Queue const& queue) { return scope->has(queue.vhost, queue.name); };
     }
@@ -138,12 +157,16 @@ std::vector<health::Finding> ask(Context& context, CheckOptions const& options, 
     if (is_by_name) {
         count_named(context, options, snapshot);
     }
+    if (auto const& path = options.rules.baseline.to_write; !path.empty()) {
+        accept_warnings(context, path, snapshot, scope, report);
+    }
     auto made = health::make_report(snapshot, report.checks, report.rules);
     if (!scope) {
         warn_of_findings_elsewhere(context, made.findings, "to check one vhost, use --only-vhost");
     }
     report.score = std::move(made.score);
     report.silenced = made.silenced;
+    report.known = made.known;
     report.snapshot = std::move(snapshot);
     return std::move(made.findings);
 }
@@ -174,7 +197,7 @@ Memory judge(Context& context, CheckOptions const& options, std::vector<health::
         judging.out_of_sight = health::OutOfSight(*report.snapshot);
     }
     judging.silences = report.rules.silences;
-    judging.codes.insert({"UNREACHABLE", "NOT-CHECKED"});
+    judging.codes.insert({"UNREACHABLE", "NOT-CHECKED", health::k_baseline_unreadable});
     auto const key = state_key(context.settings().nodes, options, context.settings().vhost);
     try {
         health::CheckStateFile file(options.state_file, context.dry_run() ? health::CheckStateFile::Access::read_only
@@ -188,7 +211,7 @@ Memory judge(Context& context, CheckOptions const& options, std::vector<health::
         report.untold = std::move(judgement.untold);
         report.since = std::move(judgement.since);
         report.silenced += judgement.silenced;
-        report.notes = file.notes();
+        std::ranges::copy(file.notes(), std::back_inserter(report.notes));
         report.leads_with_changes = options.changes_only;
         if (report.score && report.state() == Severity::critical) {
             health::count_critical(*report.score); // what could not be asked now may have been critical before
@@ -206,7 +229,8 @@ Memory judge(Context& context, CheckOptions const& options, std::vector<health::
 bool has_own_trouble(Report const& report, Memory const& memory)
 {
     return std::ranges::any_of(report.findings, [&](health::Finding const& finding) {
-        bool const compared = finding.code == "NOT-CHECKED" && !memory.key.empty();
+        bool const compared =
+            (finding.code == "NOT-CHECKED" || finding.code == health::k_baseline_unreadable) && !memory.key.empty();
         return finding.object == health::k_check_itself && !compared;
     });
 }
@@ -360,6 +384,7 @@ void add_monitor_check(Command monitor)
           "check some topics, with a warning and a critical threshold"},
          {"rmqha monitor check --queue orders --queue-backlog-max 500,5000", "check one queue"},
          {"rmqha monitor check --silence QUEUE-NO-CONSUMER:dead-letters", "leave out a finding that you know of"},
+         {"rmqha monitor check --write-baseline known.toml", "accept old dead letters and forgotten queues"},
          {"rmqha monitor check --textfile /var/lib/node_exporter/rmqha.prom",
           "write metrics for Prometheus, from cron"},
          {"rmqha monitor check --state-file ~/.rmqha.json --for 3 --changes-only",

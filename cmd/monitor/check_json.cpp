@@ -73,6 +73,7 @@ std::string check_json(health::Report const& report)
                           {"observations", observations_json(report.observations())},
                           {"not_checked", report.unchecked()},
                           {"silenced", report.silenced},
+                          {"known", report.known},
                           {"pending", pending},
                           {"runs_wanted", report.runs_wanted},
                           {"gone", gone},

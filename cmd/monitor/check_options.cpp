@@ -58,6 +58,9 @@ std::string purpose_of(CheckOptions const& options)
     if (options.logs) {
         checks.insert("+logs");
     }
+    if (!rules.baseline.path.empty() || rules.baseline.is_off) {
+        checks.insert("+baseline " + rules.baseline.path);
+    }
     if (options.alerts.per_queue) {
         checks.insert("+alert-per-queue");
     }
@@ -104,6 +107,7 @@ void add_check_options(Command command, CheckOptions& options)
                      "also read the last minutes of the nodes' logs, for clients that are refused");
     add_observe(command, options.observe);
     add_silence_option(command, options.rules);
+    add_baseline_options(command, options.rules.baseline, "today's warnings about queues");
     add_rule_options(command, options.rules);
     add_alert_options(command, options.alerts);
     add_alert_per_queue(command, options.alerts);
@@ -122,6 +126,10 @@ void check(CheckOptions const& options)
                     "Add --state-file, to remember what earlier runs have seen.");
     }
     auto const& names = options.checks;
+    if (!options.rules.baseline.to_write.empty() && !names.empty()) {
+        throw Error(ExitCode::usage, "--write-baseline: a baseline needs all checks",
+                    "Name no checks. For a part of the cluster, use --only-vhost, --queue or --pattern.");
+    }
     if (options.state_file.empty() && std::find(names.begin(), names.end(), "NODE-RESTARTED") != names.end()) {
         throw Error(ExitCode::usage, "NODE-RESTARTED: no earlier runs to compare with",
                     "Add --state-file, to remember how long the nodes had been up.");

@@ -87,6 +87,7 @@ Status status_of(Context& context, StatusOptions const& options)
     status.findings = health::findings_of(status.snapshot, rules);
     health::explain(status.findings, orchestrated, status.snapshot.reach);
     status.silenced = options.applies_silences ? health::silence(status.findings, rules.silences) : 0;
+    status.known = health::apply_baseline(status.findings, status.snapshot, rules);
     status.score = health::score_of(status.snapshot, status.findings);
 
     return status;
@@ -110,6 +111,7 @@ Status collect_status(Context& context)
 {
     StatusOptions options;
     options.applies_silences = false;
+    options.rules.baseline.is_off = true;
     options.no_logs = true;
     return status_of(context, options);
 }
@@ -130,6 +132,7 @@ void add_monitor_status(Command monitor)
     add_no_logs(command, options->no_logs);
     add_observe(command, options->observe);
     add_silence_option(command, options->rules);
+    add_baseline_options(command, options->rules.baseline);
     add_rule_options(command, options->rules);
     command.set_examples(
         {{"rmqha monitor status", "exits 0 if healthy, 1 if not, 3 if some data is missing"},

@@ -82,7 +82,9 @@ std::string headline(Status const& status, PageOptions const& options)
         fmt::format("{}: {}  score {} of 100{}\n", output::escaped(name),
                     output::styled(std::string(to_string(score.state)), style_of(score.state), options.layout.color),
                     score.value, score.partial ? ", partial: some data is missing" : "");
-    auto const counts = status.silenced > 0 ? fmt::format("; {} silenced", base::counted(status.silenced, "finding")) : "";
+    auto const counts =
+        (status.silenced > 0 ? fmt::format("; {} silenced", base::counted(status.silenced, "finding")) : "") +
+        (status.known > 0 ? fmt::format("; {} known", base::counted(status.known, "finding")) : "");
     std::string why;
     if (score.state == Severity::ok) {
         auto const& queues = status.snapshot.queues;

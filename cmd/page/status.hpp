@@ -17,6 +17,7 @@ struct Status {
     health::Score score;
     int score_min = 80;       ///< cluster_health_min
     std::size_t silenced = 0; ///< findings
+    std::size_t known = 0;    ///< findings that the baseline accepts
 };
 
 struct PageOptions {

@@ -131,7 +131,8 @@ std::string status_json(Status const& status, output::Format format)
                                              {"findings", findings},
                                              {"observations", observations_json(health::notes_of(snapshot))},
                                              {"not_checked", health::unchecked_in(status.findings)},
-                                             {"silenced", status.silenced}}),
+                                             {"silenced", status.silenced},
+                                             {"known", status.known}}),
                            format == output::Format::json);
 }
 

@@ -78,12 +78,12 @@ public:
                 read_command(*node.as_table(), std::string(key.str()), entry.commands);
             } else {
                 auto known = next_words("");
-                known.insert(known.end(), {"nodes", "thresholds", "silence", "queues", "runner"});
+                known.insert(known.end(), {"nodes", "thresholds", "silence", "baseline", "queues", "runner"});
                 std::ranges::transform(options(), std::back_inserter(known), &Option::name);
                 refuse_key(
                     node, key.str(),
-                    "Allowed in a context: the connection options, nodes, thresholds, silence, queues, runner and "
-                    "tables for commands.",
+                    "Allowed in a context: the connection options, nodes, thresholds, silence, baseline, queues, "
+                    "runner and tables for commands.",
                     known);
             }
         }

@@ -88,6 +88,7 @@ std::vector<Option> const& threshold_options()
         {"thresholds.message_age_max", "DURATION",
          "maximum age of the message at the head of a classic queue (default: not checked)", group, duration},
         {"silence", "CODE[:OBJECT]", "findings that monitor check, status and serve do not report", group, text, true},
+        {"baseline", "FILE", "warnings that monitor check, status, watch, serve and audit count as known", group, text},
     };
     return table;
 }

@@ -284,6 +284,9 @@ Settings resolve(std::vector<Source> const& sources)
     if (auto const* const silences = merged.find("silence")) {
         settings.silences = silences->texts;
     }
+    if (auto const* const baseline = merged.find("baseline")) {
+        settings.baseline = with_home(baseline->text());
+    }
     for (auto const& source : sources) {
         settings.thresholds.queues.insert(settings.thresholds.queues.end(), source.queues.begin(), source.queues.end());
     }

@@ -74,6 +74,7 @@ struct Settings {
     std::string context;                        ///< name of the context in force; empty when none
     Thresholds thresholds;
     std::vector<std::string> silences{}; ///< see health::parse_silences()
+    std::string baseline{};              ///< a path; empty: none
     bool login_given = false; ///< some source named a user or a password: no SASL EXTERNAL by mere certificate
     RunnerSettings runner;
     std::vector<std::string> notes; ///< what was taken another way than written

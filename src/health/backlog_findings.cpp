@@ -3,6 +3,7 @@
 #include "flow/collect.hpp"
 #include "flow/phrases.hpp"
 #include "flow/thresholds.hpp"
+#include "health/baseline.hpp"
 #include "health/findings.hpp"
 #include "management/own_queues.hpp"
 #include "management/site_objects.hpp"
@@ -162,7 +163,7 @@ std::vector<base::Advice> unconsumed_advice(flow::QueueKey const& queue, flow::B
 std::string unconsumed_remedy(flow::QueueKey const& queue, flow::Backlog const& backlog, Snapshot const& snapshot)
 {
     auto const wait = snapshot.flow ? snapshot.flow->facts.wait_of(queue) : flow::Wait{};
-    if (wait.may_delay) {
+    if (wait.may_delay && backlog.trend != flow::Trend::deserted) {
         return (wait.delays ? "" : "start its consumers, unless it is a delay queue: ") + flow::head_remedy(queue);
     }
     return base::remedy_of(unconsumed_advice(queue, backlog, wait.dead_letters_of), snapshot.reach);
@@ -201,7 +202,7 @@ void add_leak_findings(std::vector<Queue> const& queues, flow::Thresholds const&
 }
 
 void add_backlog_findings(Queue const& queue, Snapshot const& snapshot, flow::Thresholds const& thresholds,
-                          std::vector<Finding>& out)
+                          Baseline const* baseline, std::vector<Finding>& out)
 {
     if (queue.type == "stream" || !queue.messages) {
         return; // a stream keeps what was consumed: its length is no backlog
@@ -218,14 +219,23 @@ void add_backlog_findings(Queue const& queue, Snapshot const& snapshot, flow::Th
         queue.name == management::k_failover_queue; // keeps what controllers have done, while none runs, too
     bool const waits_for_owner = flow::is_session_queue(queue.name) ||
                                  (flow::has_uuid_name(queue.name) && queue.arguments.contains("x-expires"));
-    bool const lacks_consumers = waiting > 0 && queue.consumers && *queue.consumers == 0 && needs_consumers &&
-                                 !is_ours && (limits.needs_consumers || !waits_for_owner);
-    auto const sampled = sampled_backlog(queue, snapshot);
+    bool const had_consumers = baseline != nullptr && queue.consumers == 0U && !wait.is_polled &&
+                               limits.needs_consumers != false && (waiting > 0 || queue.messages == 0U) &&
+                               baseline->expects_consumers(queue);
+    bool const lacks_consumers = had_consumers || (waiting > 0 && queue.consumers == 0U && needs_consumers && !is_ours &&
+                                                   (limits.needs_consumers || !waits_for_owner));
+    auto sampled = sampled_backlog(queue, snapshot);
+    auto trend = trend_text(sampled);
+    if (had_consumers && sampled.trend != flow::Trend::deserted) {
+        trend = ", though it has some in the baseline" + trend;
+        sampled.role = flow::Role::work;
+        sampled.trend = flow::Trend::deserted;
+    }
     if (lacks_consumers) {
         out.push_back({.code = k_no_consumer,
                        .severity = Severity::warning,
                        .object = queue_object(queue),
-                       .evidence = base::counted(waiting, "message") + " waiting, no consumers" + trend_text(sampled),
+                       .evidence = base::counted(waiting, "message") + " waiting, no consumers" + trend,
                        .remedy = unconsumed_remedy(key, sampled, snapshot),
                        .cause = k_no_consumer,
                        .backlog = sampled,
@@ -235,7 +245,7 @@ void add_backlog_findings(Queue const& queue, Snapshot const& snapshot, flow::Th
         if (finding->remedy_kind.empty() && (lacks_consumers || wait.may_delay || sampled.role != flow::Role::work)) {
             finding->remedy = unconsumed_remedy(key, sampled, snapshot);
         }
-        finding->evidence += trend_text(sampled);
+        finding->evidence += had_consumers ? "" : trend;
         finding->backlog = sampled;
         out.push_back(std::move(*finding));
     }

@@ -2,6 +2,7 @@
 
 #include "base/units.hpp"
 #include "base/utf8.hpp"
+#include "health/baseline.hpp"
 #include "health/checks.hpp"
 #include "health/flow_findings.hpp"
 #include "health/urgency.hpp"
@@ -116,7 +117,7 @@ private:
 
         bool const never_asked = could_not_ask(worst) && (m_first || seen.severity == Severity::unknown);
         auto counts_as = never_asked ? Severity::unknown : Severity::ok;
-        if (worst.code == k_node_restarted || worst.code == k_not_checked) {
+        if (worst.code == k_node_restarted || worst.code == k_not_checked || worst.code == k_baseline_unreadable) {
             counts_as = worst.severity;
         } else if (seen.critical_runs >= m_options.runs) {
             counts_as = Severity::critical;

@@ -7,6 +7,7 @@
 #include "health/silence.hpp"
 #include "health/snapshot.hpp"
 
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -60,6 +61,8 @@ struct BrokenLevel {
 /// Nothing below the lower one.
 std::optional<BrokenLevel> broken_level(double value, config::Levels const& levels);
 
+struct Baseline;
+
 struct Rules {
     config::Thresholds thresholds;
     base::milliseconds end_to_end_max = std::chrono::seconds(1); ///< for a message through a node and back
@@ -72,6 +75,7 @@ struct Rules {
     int leaders_skew_queues = 10; ///< and by how many queues at least, so that small clusters do not nag
     ClientLimits clients;
     std::vector<Silence> silences{}; ///< make_report() applies them; findings_of() does not
+    std::shared_ptr<Baseline const> baseline{}; ///< the same, but findings_of() expects its consumers; may be null
 };
 
 /// Everything there is to say about the cluster, in the order of urgency.hpp. Pure.
@@ -97,7 +101,7 @@ std::string if_lost_for_good(Snapshot const& snapshot);
 
 /// Messages that pile up in a queue, or that nobody consumes. Appends.
 void add_backlog_findings(Queue const& queue, Snapshot const& snapshot, flow::Thresholds const& thresholds,
-                          std::vector<Finding>& out);
+                          Baseline const* baseline, std::vector<Finding>& out);
 
 /// A thousand or more queues with like names and no consumers. Appends.
 void add_leak_findings(std::vector<Queue> const& queues, flow::Thresholds const& thresholds, std::vector<Finding>& out);

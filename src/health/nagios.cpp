@@ -61,6 +61,9 @@ std::string good_news(Report const& report, std::size_t room)
     if (report.silenced > 0) {
         rest.push_back(fmt::format("{} silenced", report.silenced));
     }
+    if (report.known > 0) {
+        rest.push_back(fmt::format("{} known", report.known));
+    }
     if (!report.pending.empty()) {
         rest.push_back(base::counted(report.pending.size(), "problem") + " pending");
     }
@@ -237,6 +240,9 @@ std::string long_output(Report const& report)
     }
     if (report.silenced > 0 && report.state() != Severity::ok) {
         text += base::counted(report.silenced, "finding") + " silenced\n";
+    }
+    if (report.known > 0 && report.state() != Severity::ok) {
+        text += base::counted(report.known, "finding") + " known from the baseline\n";
     }
     for (std::string const& note : report.notes) {
         text += "note: " + plugin_text(note) + "\n";

@@ -63,6 +63,10 @@ void add_run(Exposition& out, Report const& report, bool up)
         out.family("findings_silenced", "gauge", "Findings that were silenced, and count nowhere else.");
         out.sample(report.silenced);
     }
+    if (report.rules.baseline) {
+        out.family("findings_known", "gauge", "Findings that the baseline accepts, and that count nowhere else.");
+        out.sample(report.known);
+    }
     add_flow_problems(out, findings);
     if (report.score) {
         out.family("score", "gauge", "Health of the cluster from 0 to 100.");

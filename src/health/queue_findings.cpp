@@ -340,7 +340,7 @@ std::vector<Finding> queue_findings_of(Snapshot const& snapshot, Rules const& ru
         flow::Thresholds const thresholds(rules.thresholds);
         for (Queue const& queue : *snapshot.queues) {
             QueueRules(queue, snapshot, rules, findings).apply();
-            add_backlog_findings(queue, snapshot, thresholds, findings);
+            add_backlog_findings(queue, snapshot, thresholds, rules.baseline.get(), findings);
             add_stream_findings(queue, snapshot, findings);
         }
         add_leak_findings(*snapshot.queues, thresholds, findings);

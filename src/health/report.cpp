@@ -1,5 +1,7 @@
 #include "health/report.hpp"
 
+#include "health/baseline.hpp"
+
 #include <algorithm>
 
 namespace rmqha::health {
@@ -31,13 +33,18 @@ Report make_report(Snapshot const& snapshot, std::vector<Check> checks, Rules co
     auto const is_chosen = [&](Finding const& one) { return codes.contains(k_score_low) || concerns(one, codes); };
     auto const chosen = std::ranges::count_if(all, is_chosen);
     silence(all, rules.silences);
+    auto const is_warning = [&](Finding const& one) { return is_chosen(one) && one.severity >= Severity::warning; };
+    report.silenced = static_cast<std::size_t>(chosen - std::ranges::count_if(all, is_chosen));
+    auto const warnings = std::ranges::count_if(all, is_warning);
+    if (apply_baseline(all, snapshot, rules) > 0) {
+        report.known = static_cast<std::size_t>(warnings - std::ranges::count_if(all, is_warning));
+    }
     auto const score = score_of(snapshot, all);
     if (codes.contains(k_score_low)) {
         report.score = score;
     }
     report.findings = findings_for(report.checks, snapshot, score, all, rules.thresholds.cluster_health_min);
-    report.silenced = static_cast<std::size_t>(chosen - std::ranges::count_if(all, is_chosen)) +
-                      silence(report.findings, rules.silences);
+    report.silenced += silence(report.findings, rules.silences);
     return report;
 }
 

@@ -28,6 +28,7 @@ struct Report {
     std::vector<Finding> held;  ///< of compare(): what counted before and nobody could look for this time
     Since since;                ///< of findings and what is held, as far as earlier reports are remembered
     std::size_t silenced = 0;   ///< findings that the chosen checks would have reported
+    std::size_t known = 0;      ///< the same, of those that the baseline accepts
     std::vector<PendingProblem> pending;
     std::vector<GoneProblem> gone;
     std::vector<Notice> untold;     ///< what commands have still to be told, be it of this report or of earlier ones

@@ -98,6 +98,7 @@ std::vector<Row> const& rows()
                   (Levels{100, 100})),
         RMQHA_ROW("thresholds.mirror_sync_delay_max", "0s", "10s", thresholds.mirror_sync_delay_max, 0s, 10s),
         RMQHA_ROW("thresholds.stuck_after", "20s", "1h", thresholds.stuck_after, 20s, 1h),
+        RMQHA_ROW("baseline", "x", "y", baseline, "x", "y"),
         RMQHA_ROW("thresholds.message_age_max", "1m", "2h", thresholds.message_age_max, 1min, 2h),
     };
     return table;

@@ -1,5 +1,6 @@
 #include "cmd/monitor/watch/data.hpp"
 
+#include "health/baseline.hpp"
 #include "health/unreached.hpp"
 
 #include <algorithm>
@@ -29,7 +30,8 @@ std::vector<Finding> WatchHistory::judged(WatchCollection const& collection)
     if (auto const& why = collection.why_not_reached) {
         findings = {unreached(*why, collection.snapshot, Severity::critical, m_checks)};
     } else {
-        auto const all = health::findings_of(collection.snapshot, m_rules);
+        auto all = health::findings_of(collection.snapshot, m_rules);
+        m_known = health::apply_baseline(all, collection.snapshot, m_rules);
         findings = health::findings_for(m_checks, collection.snapshot, health::score_of(collection.snapshot, all), all,
                                         m_rules.thresholds.cluster_health_min);
         // The score stands above everything anyway.
@@ -38,7 +40,7 @@ std::vector<Finding> WatchHistory::judged(WatchCollection const& collection)
     health::JudgeOptions options{.codes = health::codes_of(m_checks),
                                  .now = collection.snapshot.taken,
                                  .out_of_sight = health::OutOfSight(collection.snapshot)};
-    options.codes.insert({"UNREACHABLE", "NOT-CHECKED"});
+    options.codes.insert({"UNREACHABLE", "NOT-CHECKED", health::k_baseline_unreadable});
     return health::judge(m_state, findings, options).counting;
 }
 
@@ -73,6 +75,7 @@ WatchData WatchHistory::add(WatchCollection collection)
 
     WatchData data;
     data.status.context = m_context;
+    data.status.known = m_known;
     data.status.score_min = m_rules.thresholds.cluster_health_min;
     data.status.score = health::score_of(collection.snapshot, findings);
     data.problem = reached ? std::string() : collection.why_not_reached->what();

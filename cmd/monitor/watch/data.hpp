@@ -71,6 +71,7 @@ private:
     std::vector<WatchQueue> m_queues; ///< the last that were listed
     std::optional<base::TimePoint> m_queues_at;
     std::optional<std::vector<health::Finding>> m_findings; ///< of the collection before; nothing: there was none
+    std::size_t m_known = 0;                                ///< findings that the baseline accepts
     health::Trend m_trend;
     std::deque<health::Event> m_events;
 };

@@ -159,6 +159,9 @@ WatchList watch_findings(WatchData const& data, WatchControls const& controls, W
     }
     std::string title = fmt::format("findings: {} critical, {} warning, {} unknown", base::format_count(critical),
                                     base::format_count(warning), base::format_count(unknown));
+    if (data.status.known > 0) {
+        title += fmt::format(", {} in the baseline", base::format_count(data.status.known));
+    }
     if (!controls.filter.empty()) {
         title += fmt::format(", filter \"{}\"", controls.filter);
     }

@@ -203,6 +203,7 @@ void add_monitor_watch(Command monitor)
     auto const command = monitor.add_command("watch", "Show the status live, with rates and recent events");
     command.add_duration("--interval", options->interval, "time between checks (default 2s, at least 1s)");
     command.add_flag("--no-queues", options->no_queues, "do not check queues");
+    add_baseline_options(command, options->rules.baseline);
     add_rule_options(command, options->rules);
     command.set_examples({{"rmqha monitor watch", "press q to quit, ? for all keys"},
                           {"rmqha monitor watch --interval 10s --no-queues", "reduce the load on a busy cluster"}});
