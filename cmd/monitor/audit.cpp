@@ -1,5 +1,6 @@
 #include "cmd/page/audit.hpp"
 
+#include "cmd/cli/baseline.hpp"
 #include "cmd/cli/environment_files.hpp"
 #include "cmd/cli/options.hpp"
 #include "cmd/cli/orchestrator.hpp"
@@ -8,7 +9,10 @@
 #include "cmd/monitor/commands.hpp"
 #include "cmd/monitor/reports.hpp"
 
+#include "audit/baseline.hpp"
 #include "audit/collect.hpp"
+#include "health/baseline_file.hpp"
+#include "health/report.hpp"
 #include "health/snapshots.hpp"
 #include "health/unreached.hpp"
 #include "maintenance/brokers.hpp"
@@ -34,6 +38,7 @@ constexpr base::milliseconds k_zone_audit_time = std::chrono::minutes(1); ///< f
 struct AuditOptions {
     std::vector<std::string> skipped;
     std::vector<std::string> environments;
+    BaselineOptions baseline;
 };
 
 ExitCode code_of(std::vector<audit::Finding> const& findings)
@@ -75,6 +80,36 @@ zones::Report zone_report(Context& context, audit::Facts const& facts, AuditOpti
     return report;
 }
 
+/// Fills in the findings, without those that the baseline accepts.
+void add_findings(Context& context, audit::Facts const& facts, BaselineOptions const& options, Audit& audit)
+{
+    auto baseline = baseline_of(context.settings(), options);
+    if (!options.to_write.empty()) {
+        auto const update = audit::updated_baseline(health::baseline_to_replace(options.to_write), facts, audit.rules);
+        for (auto const& note : save_baseline(context, options.to_write, update)) {
+            context.console.note(note);
+        }
+        baseline = std::make_shared<health::Baseline>(update.baseline);
+    }
+    bool const is_unreadable = baseline && !baseline->problem.empty();
+    audit.findings = audit::findings_of(facts, audit.rules, [&](std::vector<audit::Finding>& findings) {
+        for (auto& finding : findings) {
+            if (is_unreadable && finding.severity == Severity::warning) { // it may be known
+                finding.severity = Severity::unknown;
+            }
+        }
+        audit.known += baseline ? audit::remove_known(findings, *baseline) : 0;
+    });
+    if (is_unreadable) {
+        auto const place = std::ranges::find_if(audit.findings, [](auto const& one) { return one.severity < Severity::critical; });
+        audit.findings.insert(place, {.code = health::k_baseline_unreadable,
+                                      .severity = Severity::unknown,
+                                      .objects = {health::k_check_itself},
+                                      .evidence = baseline->problem,
+                                      .remedy = "correct the baseline, or restore it; until then, warnings are UNKNOWN"});
+    }
+}
+
 Audit audit_of(Context& context, AuditOptions const& options)
 {
     auto const start = context.clock.now();
@@ -104,7 +139,7 @@ Audit audit_of(Context& context, AuditOptions const& options)
     audit.context = settings.context;
     audit.cluster = facts.snapshot.cluster_name;
     audit.rules = audit::applicable_rules(audit.rules, facts);
-    audit.findings = audit::findings_of(facts, audit.rules);
+    add_findings(context, facts, options.baseline, audit);
     audit.zones = std::move(facts.zones);
     audit.took = context.clock.now() - start;
     return audit;
@@ -132,7 +167,7 @@ ExitCode run(Context& context, AuditOptions const& options)
 
 Audit collect_audit(Context& context)
 {
-    return audit_of(context, {});
+    return audit_of(context, {.baseline = {.is_off = true}});
 }
 
 void add_monitor_audit(Command monitor)
@@ -141,12 +176,13 @@ void add_monitor_audit(Command monitor)
     auto const command = monitor.add_command("audit", "Check the configuration for availability risks");
     command.add_text("--skip", options->skipped, "CODE", "skip the rule with this code; repeat for more");
     add_environment_option(command, options->environments);
+    add_baseline_options(command, options->baseline, "today's warnings");
     command.set_examples(
         {{"rmqha monitor audit", "exits 0 if all rules pass, 1 if not, 3 if some could not be checked"},
          {"rmqha monitor audit --skip AUDIT-NODES-EVEN --skip AUDIT-LENGTH-LIMIT", "skip two rules"},
          {"rabbitmqctl environment --formatter json | rmqha monitor audit --environment -",
           "include settings that only rabbitmqctl reports"}});
-    command.set_action(Effect::reads, run, options);
+    command.set_action(Effect::plans, run, options);
 }
 
 } // namespace rmqha::cmd

@@ -64,6 +64,9 @@ std::string summary(Audit const& audit, int width)
     if (count[Severity::skipped] > 0) {
         text += fmt::format(", {} not reported by this broker", count[Severity::skipped]);
     }
+    if (audit.known > 0) {
+        text += fmt::format("; {} known from the baseline", base::counted(audit.known, "warning"));
+    }
     if (!audit.left_out.empty()) {
         text += fmt::format("; skipped: {}", fmt::join(audit.left_out, ", "));
     }
@@ -115,6 +118,7 @@ std::string audit_json(Audit const& audit)
                                   {"context", audit.context},
                                   {"rules", rules},
                                   {"left_out", audit.left_out},
+                                  {"known", audit.known},
                                   {"findings", findings}});
     if (audit.zones.layout.in_use()) {
         json.update(zones_json(audit.zones));

@@ -19,6 +19,7 @@ struct Audit {
     std::vector<audit::Finding> findings;
     std::vector<std::string> left_out; ///< codes given with --skip
     zones::Report zones{};
+    std::size_t known = 0; ///< objects whose warnings the baseline accepts
 };
 
 /// Findings with what to do next, then how many rules came out how. Pure.

@@ -12,25 +12,18 @@ using Findings = std::vector<Finding>;
 /// Objects with the same fault, seen one after the other.
 class Seen {
 public:
-    void add(std::string object)
-    {
-        if (m_named.size() < k_most_named) {
-            m_named.push_back(std::move(object));
-        }
-        ++m_count;
-    }
-    bool empty() const noexcept { return m_count == 0; }
-    std::size_t count() const noexcept { return m_count; }
+    void add(std::string object) { m_objects.push_back(std::move(object)); }
+    bool empty() const noexcept { return m_objects.empty(); }
+    std::size_t count() const noexcept { return m_objects.size(); }
 
     /// A finding about them all.
     Finding finding(std::string code, Severity severity, std::string evidence, std::string remedy) const
     {
-        return {std::move(code), severity, m_named, m_count, std::move(evidence), std::move(remedy)};
+        return {std::move(code), severity, m_objects, count(), std::move(evidence), std::move(remedy)};
     }
 
 private:
-    std::vector<std::string> m_named;
-    std::size_t m_count = 0;
+    std::vector<std::string> m_objects;
 };
 
 /// Each lost connection of a consumer is a delivery too; fewer than these a bad day takes.

@@ -175,11 +175,22 @@ std::vector<Rule> rules_without(std::vector<std::string> const& skipped_codes)
     return chosen;
 }
 
-std::vector<Finding> findings_of(Facts const& facts, std::vector<Rule> const& chosen)
+void name_first_objects(std::vector<Finding>& findings)
+{
+    for (auto& finding : findings) {
+        finding.objects.resize(std::min(finding.objects.size(), k_most_named));
+    }
+}
+
+std::vector<Finding> findings_of(Facts const& facts, std::vector<Rule> const& chosen,
+                                 std::function<void(std::vector<Finding>&)> const& filter)
 {
     std::vector<Finding> all;
     for (auto const& rule : chosen) {
         auto findings = rule.judge(facts);
+        if (filter) {
+            filter(findings);
+        }
         bound(findings);
         bool const looked = std::none_of(findings.begin(), findings.end(), [](Finding const& finding) {
             return finding.severity == Severity::unknown || finding.severity == Severity::skipped;
@@ -190,6 +201,7 @@ std::vector<Finding> findings_of(Facts const& facts, std::vector<Rule> const& ch
         }
         std::move(findings.begin(), findings.end(), std::back_inserter(all));
     }
+    name_first_objects(all);
     std::stable_sort(all.begin(), all.end(),
                      [](Finding const& a, Finding const& b) { return a.severity > b.severity; });
     health::make_typed(all, facts.snapshot.reach);

@@ -4,6 +4,7 @@
 
 #include "health/findings.hpp"
 
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -15,7 +16,7 @@ using health::Severity;
 struct Finding {
     std::string code; ///< stable: AUDIT-NODES-EVEN, ...
     Severity severity = Severity::warning;
-    std::vector<std::string> objects; ///< at most k_most_named, in order
+    std::vector<std::string> objects; ///< in order; findings_of() keeps at most k_most_named
     std::size_t count = 1;            ///< of all objects
     std::string evidence;
     std::string remedy; ///< a command where there is one
@@ -45,9 +46,14 @@ std::vector<Rule> applicable_rules(std::vector<Rule> chosen, zones::Layout const
 /// The same, and without the rules on containers if the nodes run on hosts.
 std::vector<Rule> applicable_rules(std::vector<Rule> chosen, Facts const& facts);
 
+/// Cuts the objects of each to k_most_named; their count stays.
+void name_first_objects(std::vector<Finding>& findings);
+
 /// What these rules find, the worst first. What could not be asked is UNKNOWN, what this broker does not tell is
-/// SKIPPED; a rule that says nothing has looked and found nothing. Pure.
-std::vector<Finding> findings_of(Facts const& facts, std::vector<Rule> const& chosen);
+/// SKIPPED; a rule that says nothing has looked and found nothing. `filter` gets the findings of each rule with
+/// all their objects, and may remove some. Pure.
+std::vector<Finding> findings_of(Facts const& facts, std::vector<Rule> const& chosen,
+                                 std::function<void(std::vector<Finding>&)> const& filter = {});
 
 /// How one rule came out: its worst finding, OK when it has none.
 Severity state_of(Rule const& rule, std::vector<Finding> const& findings);

@@ -231,6 +231,10 @@ Upgrade upgrade_of(UpgradeFacts const& facts, release::Version const& to, Accept
             is_tested ? "after the upgrade, check the copies with rmqha site status"
                       : "switch it off first: rmqha site setup --extra-bcc ''"));
     }
+    audit::name_first_objects(upgrade.findings);
+    for (auto& step : upgrade.steps) {
+        audit::name_first_objects(step.findings);
+    }
     upgrade.verdict = verdict_on(upgrade);
     return upgrade;
 }

@@ -473,3 +473,14 @@ TEST_CASE("a change of behaviour is named with the queues that meet it", "[maint
     }
     CHECK(std::ranges::count(upgrade.steps.at(0).findings, "UPGRADE-X-DEATH", &audit::Finding::code) == 0);
 }
+
+TEST_CASE("a finding of the upgrade check names five objects, and counts all", "[maintenance]")
+{
+    auto facts = upgrade_facts("3.13.7", {4, 0});
+    auto queue = test::audited_queue("q", "classic");
+    queue.arguments["x-dead-letter-exchange"] = R"("dlx")";
+    facts.queues = std::vector(9, queue);
+    auto const upgrade = upgrade_of(facts, version("4.2"));
+    CHECK(finding(upgrade.steps.at(0).findings, "UPGRADE-X-DEATH").objects.size() == 5);
+    CHECK(finding(upgrade.steps.at(0).findings, "UPGRADE-X-DEATH").count == 9);
+}
