@@ -70,7 +70,7 @@ std::string summary(Audit const& audit, int width)
     if (!audit.left_out.empty()) {
         text += fmt::format("; skipped: {}", fmt::join(audit.left_out, ", "));
     }
-    return (audit.findings.empty() ? "" : "\n") + wrapped(text, width, 2) + "\n";
+    return wrapped(text, width, 2) + "\n";
 }
 
 Json finding_json(audit::Finding const& finding)
@@ -98,7 +98,7 @@ std::string audit_page(Audit const& audit, output::Layout const& options)
                     wrapped("→ next: " + output::escaped(finding.remedy), options.width, k_indent + 2) + "\n";
         }
     }
-    return text + summary(audit, options.width);
+    return summary(audit, options.width) + (text.empty() ? "" : "\n") + text;
 }
 
 std::string audit_json(Audit const& audit)

@@ -22,7 +22,7 @@ struct Audit {
     std::size_t known = 0; ///< objects whose warnings the baseline accepts
 };
 
-/// Findings with what to do next, then how many rules came out how. Pure.
+/// How many rules came out how, then the findings with what to do next. Pure.
 std::string audit_page(Audit const& audit, output::Layout const& options);
 
 /// The same as JSON text, schema_version 1. Pure.

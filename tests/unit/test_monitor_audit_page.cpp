@@ -37,6 +37,9 @@ TEST_CASE("an audit tells findings with their remedy, and what could not be aske
     facts.users = test::not_permitted();
     facts.environments.clear();
     CHECK(cmd::audit_page(audit_of(facts), {.width = 100}) ==
+          "big: 31 rules: 1 failed, 25 passed, 3 not known, 2 not reported by this broker; skipped:\n"
+          "  AUDIT-PREFETCH\n"
+          "\n"
           "WARNING   AUDIT-NODES-EVEN cluster: 4 nodes survive 1 failure, the same as 3, and an even split\n"
           "          leaves no majority\n"
           "          → next: add a node (rmqha cluster join NODE --to NODE) or remove one (rmqha cluster\n"
@@ -48,10 +51,7 @@ TEST_CASE("an audit tells findings with their remedy, and what could not be aske
           "          → next: rabbitmqctl environment --formatter json | rmqha monitor audit --environment -\n"
           "SKIPPED   AUDIT-MEMORY-LIMIT cluster: HTTP reports the limit, but not the machine's memory; read the\n"
           "          setting with rabbitmqctl on a node\n"
-          "          → next: rabbitmqctl environment --formatter json | rmqha monitor audit --environment -\n"
-          "\n"
-          "big: 31 rules: 1 failed, 25 passed, 3 not known, 2 not reported by this broker; skipped:\n"
-          "  AUDIT-PREFETCH\n");
+          "          → next: rabbitmqctl environment --formatter json | rmqha monitor audit --environment -\n");
 }
 
 TEST_CASE("an audit names the first few of many")
