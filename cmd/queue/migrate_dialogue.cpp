@@ -25,8 +25,9 @@ namespace {
 
 using migration::Verdict;
 
-void answer_outcome(Context& context, std::string const& queue, char const* outcome)
+void answer_outcome(Context& context, MigrationTotals& totals, std::string const& queue, char const* outcome)
 {
+    ++totals.outcomes[outcome];
     if (context.wants_table()) {
         context.console.answer_line(fmt::format("{}: {}", queue, outcome));
     } else {
@@ -151,13 +152,14 @@ std::string migration_question(std::vector<std::string> const& queues, Migration
                           : fmt::format("migrate {}", what);
 }
 
-migration::Mover mover_for(output::Console& console, PlannedMigration const& planned)
+migration::Mover mover_for(output::Console& console, PlannedMigration const& planned, MigrationTotals& totals)
 {
     return {.verify = planned.way.verify,
             .accepted = planned.accepted,
             .progress = [&console] { return progress_line(console, transfer::MoveOrder{}.window); },
             .report =
-                [&console](transfer::MoveReport const& report) {
+                [&console, &totals](transfer::MoveReport const& report) {
+                    totals.moved += report.tally.done;
                     auto text = report_text(report, output::Format::table);
                     text.pop_back();
                     console.note(text);
@@ -185,7 +187,7 @@ bool leaves_messages(PlannedMigration const& planned)
 
 /// Returns whether no message has stayed behind.
 bool execute(Context& context, PlannedMigration const& planned, migration::Run& run,
-             std::vector<std::string> const& queues)
+             std::vector<std::string> const& queues, MigrationTotals& totals)
 {
     auto const& way = planned.way;
     if (way.in_place) {
@@ -206,7 +208,7 @@ bool execute(Context& context, PlannedMigration const& planned, migration::Run& 
     run.prepare(*planned.target, planned.plan);
     if (way.prepare) {
         for (auto const& queue : queues) {
-            answer_outcome(context, queue, "prepared");
+            answer_outcome(context, totals, queue, "prepared");
         }
         context.console.note(
             "next: switch the consumers, then the publishers; then run the same command without --prepare");
@@ -261,8 +263,10 @@ base::ExitCode run_migration(Context& context, PlannedMigration const& planned)
     }
     auto const backup = backup_of(planned, queues, journal);
     bool const saves = backup && dump::check_backup(context, *backup);
-    migration::Run run(context, std::move(journal), mover_for(console, planned),
-                       [&](std::string const& queue, char const* outcome) { answer_outcome(context, queue, outcome); });
+    MigrationTotals totals{.queues = queues.size(), .counts_messages = way.elsewhere() && !way.prepare};
+    migration::Run run(
+        context, std::move(journal), mover_for(console, planned, totals),
+        [&](std::string const& queue, char const* outcome) { answer_outcome(context, totals, queue, outcome); });
     if (!context.dry_run()) {
         run.lock();
     }
@@ -289,7 +293,20 @@ base::ExitCode run_migration(Context& context, PlannedMigration const& planned)
     if (backup) {
         dump::save_before_migration(context, *backup);
     }
-    if (!execute(context, planned, run, queues) || skipped) {
+    auto const note_totals = [&] {
+        if (queues.size() > 1) {
+            console.note(totals_text(totals));
+        }
+    };
+    bool complete = false;
+    try {
+        complete = execute(context, planned, run, queues, totals);
+    } catch (...) {
+        note_totals();
+        throw;
+    }
+    note_totals();
+    if (!complete || skipped) {
         return base::ExitCode::partial;
     }
     run.finish();

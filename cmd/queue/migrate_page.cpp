@@ -234,4 +234,19 @@ std::string migration_json(MigrationReport const& report, bool indented)
                            indented);
 }
 
+std::string totals_text(MigrationTotals const& totals)
+{
+    std::vector<std::string> parts;
+    auto unfinished = totals.queues;
+    for (auto const& [outcome, count] : totals.outcomes) {
+        parts.push_back(fmt::format("{} ({})", outcome, base::format_count(count)));
+        unfinished -= std::min(count, unfinished);
+    }
+    if (unfinished > 0) {
+        parts.push_back(fmt::format("not finished ({})", base::format_count(unfinished)));
+    }
+    return fmt::format("totals for {}: {}{}", base::counted(totals.queues, "queue"), fmt::join(parts, ", "),
+                       totals.counts_messages ? "; " + base::counted(totals.moved, "message") + " moved" : "");
+}
+
 } // namespace rmqha::cmd

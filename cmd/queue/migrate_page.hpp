@@ -3,6 +3,8 @@
 #include "migration/plan.hpp"
 #include "output/layout.hpp"
 
+#include <cstdint>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -21,5 +23,16 @@ std::string migration_page(MigrationReport const& report, output::Layout layout)
 
 /// The same as JSON text, schema_version 1. Pure.
 std::string migration_json(MigrationReport const& report, bool indented);
+
+/// What a run has done so far.
+struct MigrationTotals {
+    std::size_t queues = 0;                        ///< that it is to migrate
+    bool counts_messages = false;                  ///< not in place, where a message is moved twice
+    std::map<std::string, std::size_t> outcomes{}; ///< how many queues have had each
+    std::uint64_t moved = 0;
+};
+
+/// "totals for 57 queues: messages moved (55), some messages remain (2); 8,683 messages". Pure.
+std::string totals_text(MigrationTotals const& totals);
 
 } // namespace rmqha::cmd
