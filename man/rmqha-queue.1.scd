@@ -745,7 +745,8 @@ exchange type. Messages are moved as by *move*; see there for what changes for c
 	@help. Queues that have to stay classic are skipped.
 
 *--plan*
-	@help. Give the same options as for the migration itself. The exit code is 0 if the migration can start. Verdicts:
+	@help. Give the same options as for the migration itself. The exit code is 0 if the migration can start. The plan
+	begins with the totals and the decisions to take, and ends with the queues, grouped by verdict:
 
 	*ready*: can be migrated now.++
 *ready after a setting*: the brokers need a setting, or the vhost needs a policy; the plan shows which.++
@@ -762,6 +763,11 @@ exchange type. Messages are moved as by *move*; see there for what changes for c
 	The plan estimates how long the migration takes, which in place is how long the consumers are stopped. It goes by
 	the numbers of queues, bindings, messages and nodes, and by the round trip to the cluster. It assumes messages of a few
 	kilobytes, and brokers that are not overloaded.
+
+*--all-vhosts*
+	@help. It plans for all their classic queues, or for those of *--pattern*. With *--to-context*, each vhost goes to
+	the vhost of the same name there. If a vhost cannot be read, the others are planned, and the exit code is 3. The
+	migration itself takes one vhost at a time.
 
 *--to-version* _VERSION_
 	With *--plan*: plan for a cluster with this RabbitMQ version. Without *--in-place*, *--to-vhost* or
@@ -966,7 +972,7 @@ Z:
 
 *3*
 	Some queues failed or are incomplete; each is reported. *rebalance*: the leaders are still not balanced.
-	*migrate*: some messages remain, or a queue was skipped. *why*: it is not known whether messages flow.
+	*migrate*: some messages remain, or a queue or vhost was skipped. *why*: it is not known whether messages flow.
 	*move*, *copy*: some messages could not be delivered, or the source queue is not empty at the end.
 	*retry*, *load*: some messages could not be delivered. *dump*: some could not be read.
 

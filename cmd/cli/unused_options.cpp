@@ -51,7 +51,7 @@ constexpr auto k_unused_rules = std::to_array<UnusedRule>({
     {"queue migrate", "--to-version", "!--plan", "it is for --plan"},
     {"queue migrate", "--delivery-limit", "--rollback", "a rollback makes classic queues, which have no such limit"},
     {"queue migrate", "--relaxed", "--rollback --in-place", "it is for the migration, not for its rollback"},
-    {"queue list|policy list|policy lint|policy export", "--vhost", "--all-vhosts",
+    {"queue list|queue migrate|policy list|policy lint|policy export", "--vhost", "--all-vhosts",
      "--all-vhosts includes every vhost; omit one of them"},
     {"setup plan|setup apply", "--prune", "--prune-cluster",
      "--prune-cluster deletes more, in all vhosts; omit that to prune only the files' vhosts"},

@@ -8,7 +8,9 @@
 #include "base/units.hpp"
 #include "migration/collect.hpp"
 #include "migration/in_place.hpp"
+#include "policy/requests.hpp"
 #include "session/identity.hpp"
+#include "session/management.hpp"
 
 #include <fmt/format.h>
 
@@ -20,9 +22,12 @@ namespace rmqha::cmd {
 
 namespace {
 
+constexpr auto k_nothing_to_migrate = "no classic queue matches: nothing to migrate";
+
 struct MigrateOptions {
     queues::Choice choice;
     bool plan = false;
+    bool all_vhosts = false;
     bool relaxed = false;
     MigrationWay way;
     std::string version;
@@ -33,6 +38,14 @@ struct MigrateOptions {
 void check(MigrateOptions const& options)
 {
     check_queue_choice(options.choice);
+    if (options.all_vhosts && !options.choice.names.empty()) {
+        throw base::Error(base::ExitCode::usage, "--all-vhosts: a queue's name belongs to one vhost",
+                          "Omit the names, or use --pattern.");
+    }
+    if (options.all_vhosts && !options.plan) {
+        throw base::Error(base::ExitCode::usage, "--all-vhosts: it is for --plan",
+                          "Migrate one vhost at a time, with --vhost: its clients have to be stopped or switched.");
+    }
     if (!options.plan && !options.way.in_place && !options.way.elsewhere()) {
         throw base::Error(base::ExitCode::usage, "queue migrate: no action given",
                           "Start with --plan; then choose --in-place, --to-vhost or --to-context.");
@@ -58,14 +71,14 @@ std::optional<std::int64_t> delivery_limit_of(std::string const& text)
 }
 
 /// `target` is null unless the quorum queues will be in another vhost or cluster.
-migration::Facts facts_for(Context& context, session::Session* target, MigrateOptions const& options)
+migration::Facts facts_for(session::Session& source, session::Session* target, MigrateOptions const& options)
 {
     using migration::Mode;
     auto const delivery_limit = delivery_limit_of(options.delivery_limit);
     bool const unnamed_cluster = !options.way.in_place && target == nullptr && !options.version.empty();
-    auto facts = migration::get_facts(context, options.way.in_place                   ? Mode::in_place
-                                               : target != nullptr || unnamed_cluster ? Mode::elsewhere
-                                                                                      : Mode::undecided);
+    auto facts = migration::get_facts(source, options.way.in_place                   ? Mode::in_place
+                                              : target != nullptr || unnamed_cluster ? Mode::elsewhere
+                                                                                     : Mode::undecided);
     if (unnamed_cluster) {
         facts.target = {.version = {}, .vhost = facts.source.vhost};
         facts.default_queue_type.clear();
@@ -82,9 +95,9 @@ migration::Facts facts_for(Context& context, session::Session* target, MigrateOp
 }
 
 /// Fills in Facts::queues, and returns the queues among those meant whose replacement in place was interrupted.
-std::vector<std::string> choose(Context& context, queues::Choice const& choice, migration::Facts& facts)
+std::vector<std::string> choose(session::Session& source, queues::Choice const& choice, migration::Facts& facts)
 {
-    auto const test = meant_by(context, choice);
+    auto const test = meant_by(source, choice);
     auto const meant = [&](std::string const& name) { return test({.vhost = facts.source.vhost, .name = name}); };
     auto begun =
         facts.mode == migration::Mode::in_place ? migration::begun_queues(facts.source) : std::vector<std::string>{};
@@ -109,35 +122,83 @@ std::vector<std::string> choose(Context& context, queues::Choice const& choice, 
     return begun;
 }
 
-base::ExitCode migrate(Context& context, MigrateOptions const& options)
+/// Throws Error(usage) if `target` is the vhost of `source`.
+void check_target(Context& context, session::Session& source, session::Session& target)
 {
+    if (session::same_vhost(source, target, context.dry_run() ? session::Probe::forbidden : session::Probe::allowed) ==
+        true) {
+        throw base::Error(base::ExitCode::usage, "queue migrate: the target is the vhost where the queues are",
+                          "Name another vhost or cluster, or use --in-place.");
+    }
+}
+
+migration::Plan plan_for(migration::Facts const& facts, MigrateOptions const& options)
+{
+    return plan_of(facts, {.accepted = options.accepted.keys(), .named = !options.choice.names.empty()});
+}
+
+/// With --to-context, each vhost goes to the vhost of its name there.
+base::ExitCode plan_all_vhosts(Context& context, MigrateOptions const& options)
+{
+    MigrationReport report;
+    session::Management api(context, policy::k_policy_time);
+    for (auto const& vhost : api.get(management::path::k_vhosts, management::read_vhosts, "vhosts")) {
+        session::OtherSession source(context, {.vhost = vhost.name, .context = ""}, context.stop);
+        std::optional<session::OtherSession> target;
+        if (options.way.elsewhere()) {
+            target.emplace(context, session::Elsewhere{vhost.name, options.way.target.context}, context.stop);
+        }
+        try {
+            if (target) {
+                check_target(context, source, *target);
+            }
+            auto facts = facts_for(source, target ? &*target : nullptr, options);
+            choose(source, options.choice, facts);
+            add_plan(context, report, facts, plan_for(facts, options));
+        } catch (base::Error const& error) {
+            if (error.code() == base::ExitCode::usage) {
+                throw;
+            }
+            context.console.error(fmt::format("vhost \"{}\" is not in the plan: {}", vhost.name, error.what()),
+                                  error.hint());
+            report.unread_vhosts.push_back(vhost.name);
+        }
+    }
+    if (report.unread_vhosts.empty() &&
+        std::ranges::all_of(report.plans, [](auto const& plan) { return plan.queues.empty(); })) {
+        context.console.note(k_nothing_to_migrate);
+    }
+    return show_migration_plan(context, report);
+}
+
+base::ExitCode migrate(Context& context, MigrateOptions options)
+{
+    options.choice.all = options.choice.all || (options.all_vhosts && options.choice.pattern.empty());
     check(options);
+    if (options.all_vhosts) {
+        return plan_all_vhosts(context, options);
+    }
     std::optional<session::OtherSession> other;
     if (options.way.elsewhere()) {
-        other.emplace(context, options.way.target, context.stop);
-        if (session::same_vhost(context, *other,
-                                context.dry_run() ? session::Probe::forbidden : session::Probe::allowed) == true) {
-            throw base::Error(base::ExitCode::usage, "queue migrate: the target is the vhost where the queues are",
-                              "Name another vhost or cluster, or use --in-place.");
-        }
+        check_target(context, context, other.emplace(context, options.way.target, context.stop));
     }
     auto* const target = other ? &*other : nullptr;
     auto facts = facts_for(context, target, options);
     auto const begun = choose(context, options.choice, facts);
     if (facts.queues.empty() && begun.empty() && !options.way.rollback) {
-        context.console.note("no classic queue matches: nothing to migrate");
+        context.console.note(k_nothing_to_migrate);
     }
-    auto const plan =
-        options.way.rollback && options.way.in_place
-            ? plan_of_undoing(facts, begun, options.accepted.keys())
-            : plan_of(facts, {.accepted = options.accepted.keys(), .named = !options.choice.names.empty()});
+    auto const plan = options.way.rollback && options.way.in_place
+                          ? plan_of_undoing(facts, begun, options.accepted.keys())
+                          : plan_for(facts, options);
     if (!options.plan) {
         return run_migration(
             context,
             {.plan = plan, .way = options.way, .target = target, .begun = begun, .accepted = options.accepted.keys()});
     }
-    show_migration_plan(context, facts, plan);
-    return plan.ready ? base::ExitCode::ok : base::ExitCode::no;
+    MigrationReport report;
+    add_plan(context, report, facts, plan);
+    return show_migration_plan(context, report);
 }
 
 } // namespace
@@ -152,9 +213,12 @@ void add_queue_migrate(Command queue)
     auto const plan = sub.add_flag("--plan", options->plan, "show what each queue needs, and change nothing");
     auto const in_place =
         sub.add_flag("--in-place", way.in_place, "replace each queue under its name; its consumers must be stopped");
+    auto const all_vhosts =
+        sub.add_flag("--all-vhosts", options->all_vhosts, "with --plan: include all vhosts that the user may see");
     sub.add_text("--to-vhost", way.target.vhost, "VHOST",
                  "declare the quorum queues in this vhost, and move the messages there")
-        .excludes(in_place);
+        .excludes(in_place)
+        .excludes(all_vhosts);
     sub.add_text("--to-context", way.target.context, "CONTEXT",
                  "declare the quorum queues in this cluster, and move the messages there")
         .excludes(in_place);
@@ -182,7 +246,7 @@ void add_queue_migrate(Command queue)
                  "all nodes already accept declares with other arguments (relaxed_checks_on_redeclaration)");
     add_accept(sub, options->accepted);
     sub.set_examples({{"rmqha queue migrate --all --plan", "exits 0 if all classic queues of the vhost are ready"},
-                      {"rmqha queue migrate --all --plan --to-version 4.3", "plan the move to a new cluster"},
+                      {"rmqha queue migrate --all-vhosts --plan --to-version 4.3", "plan the move to a new cluster"},
                       {"rmqha queue migrate jobs --in-place --dry-run", "show the steps"},
                       {"rmqha queue migrate --all --to-context new --prepare",
                        "declare the queues in the cluster new; then switch the clients"},

@@ -2,7 +2,6 @@
 
 #include "cmd/cli/procedures.hpp"
 #include "cmd/page/policy.hpp"
-#include "cmd/queue/migrate_page.hpp"
 #include "cmd/queue/move_page.hpp"
 
 #include "base/shell.hpp"
@@ -223,24 +222,27 @@ bool execute(Context& context, PlannedMigration const& planned, migration::Run& 
 
 } // namespace
 
-void show_migration_plan(Context& context, migration::Facts const& facts, migration::Plan const& plan)
+void add_plan(Context& context, MigrationReport& report, migration::Facts const& facts, migration::Plan plan)
 {
-    MigrationReport report{.version = facts.target.version,
-                           .plan = plan,
-                           .policy_commands = {},
-                           .sets_policies = facts.mode == migration::Mode::elsewhere};
+    report.version = facts.target.version;
+    report.sets_policies = facts.mode == migration::Mode::elsewhere;
     auto const cluster = report.sets_policies ? std::vector<std::string>{} : context.configuration().cluster_flags();
     for (auto const& split : plan.policies) {
         auto words = set_command(split.after);
         words.insert(words.end(), cluster.begin(), cluster.end());
         report.policy_commands.push_back(base::shell_line(words));
     }
+    report.plans.push_back(std::move(plan));
+}
+
+base::ExitCode show_migration_plan(Context& context, MigrationReport const& report)
+{
     auto& console = context.console;
-    if (!context.wants_table()) {
-        console.answer(migration_json(report, context.format() == output::Format::json));
-    } else if (!plan.queues.empty() || !plan.differences.empty()) {
-        console.answer(migration_page(report, console.layout()));
-    }
+    console.answer(context.wants_table() ? migration_page(report, console.layout())
+                                         : migration_json(report, context.format() == output::Format::json));
+    return !report.unread_vhosts.empty() ? base::ExitCode::partial
+           : report.is_ready()           ? base::ExitCode::ok
+                                         : base::ExitCode::no;
 }
 
 base::ExitCode run_migration(Context& context, PlannedMigration const& planned)

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "cmd/cli/command.hpp"
+#include "cmd/queue/migrate_page.hpp"
 
 #include "migration/plan.hpp"
 #include "session/other_session.hpp"
@@ -33,8 +34,11 @@ struct PlannedMigration {
     std::set<std::string> accepted;
 };
 
+/// Adds the plan of one vhost.
+void add_plan(Context& context, MigrationReport& report, migration::Facts const& facts, migration::Plan plan);
+
 /// Answers --plan.
-void show_migration_plan(Context& context, migration::Facts const& facts, migration::Plan const& plan);
+base::ExitCode show_migration_plan(Context& context, MigrationReport const& report);
 
 /// Migrates the queues of the plan after a question, those begun first, or shows the steps. Throws Error, before
 /// anything is changed, when one is not ready.

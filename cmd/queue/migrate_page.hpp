@@ -12,13 +12,16 @@ namespace rmqha::cmd {
 
 /// Everything `queue migrate --plan` reports; text and JSON are made of the same value.
 struct MigrationReport {
-    std::string version; ///< of the cluster where the quorum queues will be
-    migration::Plan const& plan;
-    std::vector<std::string> policy_commands; ///< one for each policy to be set
-    bool sets_policies = false;               ///< the migration itself does it
+    std::string version{};                      ///< of the cluster where the quorum queues will be
+    std::vector<migration::Plan> plans{};       ///< one for each vhost
+    std::vector<std::string> policy_commands{}; ///< one for each policy to be set
+    bool sets_policies = false;                 ///< the migration itself does it
+    std::vector<std::string> unread_vhosts{};   ///< for which no plan could be made
+
+    bool is_ready() const;
 };
 
-/// Verdicts, what has to be done before, and what clients notice. Pure.
+/// The totals, the decisions to take and their reasons, what clients notice, and the queues by verdict. Pure.
 std::string migration_page(MigrationReport const& report, output::Layout layout);
 
 /// The same as JSON text, schema_version 1. Pure.
