@@ -10,6 +10,7 @@
 #include <algorithm>
 #include <array>
 #include <map>
+#include <set>
 
 namespace rmqha::maintenance {
 namespace {
@@ -65,14 +66,14 @@ std::string command_without(Policy const& policy, std::vector<std::string> const
 struct RefusedPolicies {
     Seen policies;
     std::string command;
-    std::string vhost;
+    std::set<std::string> vhosts;
 
     void add(Policy const& policy, std::vector<std::string> const& keys)
     {
         if (policies.empty()) {
             command = command_without(policy, keys);
-            vhost = policy.vhost;
         }
+        vhosts.insert(policy.vhost);
         policies.add(audit::policy_label(policy));
     }
     std::string remedy(std::string_view advice) const
@@ -113,9 +114,11 @@ void add_policies(Crossing const& step, std::vector<Policy> const& policies, Fin
         out.push_back(mirroring.policies.finding(
             "UPGRADE-MIRRORS", Severity::critical,
             "classic queues are no longer mirrored: each would be left with one replica",
-            mirroring.remedy(fmt::format("move these queues to quorum queues (rmqha queue migrate --plan --all --vhost "
-                                         "{}), then end mirroring",
-                                         base::shell_word(mirroring.vhost)))));
+            mirroring.remedy(fmt::format("move these queues to quorum queues (rmqha queue migrate --plan {}), then end "
+                                         "mirroring",
+                                         mirroring.vhosts.size() > 1
+                                             ? "--all-vhosts"
+                                             : "--all --vhost " + base::shell_word(*mirroring.vhosts.begin())))));
     }
     if (!idle.policies.empty()) {
         out.push_back(idle.policies.finding(

@@ -484,3 +484,15 @@ TEST_CASE("a finding of the upgrade check names five objects, and counts all", "
     CHECK(finding(upgrade.steps.at(0).findings, "UPGRADE-X-DEATH").objects.size() == 5);
     CHECK(finding(upgrade.steps.at(0).findings, "UPGRADE-X-DEATH").count == 9);
 }
+
+TEST_CASE("mirrors in several vhosts lead to one plan for all of them", "[maintenance]")
+{
+    auto facts = upgrade_facts("3.13.7", {4, 0});
+    std::vector policies(2, test::audited_policy("mirrors", {{"ha-mode", "\"all\""}}));
+    std::vector queues(2, test::audited_queue("q", "classic"));
+    policies[1].vhost = queues[1].vhost = "shop";
+    facts.policies = policies;
+    facts.queues = queues;
+    CHECK_THAT(finding(upgrade_of(facts, version("4.2")).steps.at(0).findings, "UPGRADE-MIRRORS").remedy,
+               Contains("--plan --all-vhosts"));
+}
