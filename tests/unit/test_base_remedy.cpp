@@ -48,3 +48,9 @@ TEST_CASE("commands of rmqha in a hint get the nodes and the vhost that were giv
     CHECK(as_typed(typed, given) == typed);
     CHECK(as_typed("rmqha queue why --vhost / jobs", given) == "rmqha queue why --node a --user ops --vhost / jobs");
 }
+
+TEST_CASE("advice gets its command from words, so that no name becomes an option")
+{
+    CHECK(base::remedy_of({{"look"}, {"then", {"queue", "retry", "--vhost", "a b"}, {"-x"}}}, {.context = "prod"}) ==
+          "look; then: rmqha queue retry --context prod --vhost 'a b' -- -x");
+}

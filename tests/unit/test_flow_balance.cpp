@@ -295,3 +295,12 @@ TEST_CASE("a single run waits for the next failed login only while connections a
         CHECK(pauses == 0);
     }
 }
+
+TEST_CASE("an empty queue is not idle beside a transaction that is never committed")
+{
+    SampledQueue sampled;
+    sampled.facts.channels["b"] = {.name = "b", .connection = "b:1 -> broker", .vhost = "other", .uncommitted = 40};
+    CHECK(sampled.why().verdict == queues::Explanation::Verdict::idle);
+    sampled.facts.channels["b"].vhost = "/";
+    CHECK_THAT(sampled.why().reason, Catch::Contains("40 messages in a transaction that it has not committed"));
+}

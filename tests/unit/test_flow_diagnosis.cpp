@@ -293,3 +293,14 @@ TEST_CASE("one consumer without a prefetch limit holds the backlog while another
     }
     CHECK_FALSE(is_found());
 }
+
+TEST_CASE("a consumer that an alarm has blocked is named at once, and is not to be closed")
+{
+    WatchedQueue watched;
+    watched.facts.blocked.push_back({.name = "other:1 -> broker"});
+    CHECK(watched.after(0s).empty());
+    watched.facts.blocked.push_back({.name = "a:1 -> broker"});
+    auto const problem = watched.after(0s).at(0);
+    CHECK(problem.code == "CONSUMER-STUCK");
+    CHECK_THAT(problem.remedy, Catch::StartsWith("clear the alarm"));
+}

@@ -1,3 +1,4 @@
+#include "flow/collect.hpp"
 #include "health/checks.hpp"
 #include "health/log_findings.hpp"
 #include "health/summary.hpp"
@@ -107,4 +108,16 @@ TEST_CASE("logs that cannot be read are named as not checked, and UNKNOWN if the
     CHECK(health::state_of(findings) == (is_required ? health::Severity::unknown : health::Severity::ok));
     CHECK_THAT(findings.at(0).remedy, Catch::Contains("failover diagnose"));
     CHECK(health::unchecked_in(findings).size() == (is_required ? 0 : 1));
+}
+
+TEST_CASE("messages that reach no queue get the error of the client that may have to bind one", "[health]")
+{
+    auto snapshot = with_log(channel_errors(k_double_ack, 10));
+    snapshot.flow = std::make_shared<flow::Report>(flow::Report{
+        .problems = {{.code = "MESSAGES-UNROUTABLE", .subject = "exchange", .remedy = "add a binding", .vhost = "/"}}});
+    auto const findings = health::findings_of(snapshot, {});
+    REQUIRE(test::only(findings, "MESSAGES-UNROUTABLE") != nullptr);
+    CHECK_THAT(test::only(findings, "MESSAGES-UNROUTABLE")->remedy,
+               Catch::StartsWith("if that is the application that declares the binding: ") &&
+                   Catch::EndsWith("else add a binding"));
 }
