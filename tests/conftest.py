@@ -32,7 +32,7 @@ def pytest_addoption(parser):
     add("--scenario", help='twin: this one for every seed ("nothing" must find nothing); containers: as -k for them')
     add("--keep", action="store_true", help="twin: leave the clusters running, with the vhosts of the seeds")
     add("--standby-nodes", type=int, default=1, help="of the standby in oracles/sites/test_work.py; one of several is killed")
-    add("--minutes", type=float, default=1, help="causes: how long the healthy applications run")
+    add("--minutes", type=float, default=1, help="causes, lived-in: how long the healthy applications run")
     add("--earlier", type=os.path.abspath, default=os.environ.get("RMQHA_EARLIER") or None,
         help="the program of an earlier release (default: RMQHA_EARLIER)")
     add("--line", action="store_true", help="sites: 50 ms round trips and 1 %% loss between them")
