@@ -57,6 +57,9 @@ become critical at the second level.
 *STATE-FILE*
 	Unknown: the file of *--state-file* cannot be read or written.
 
+*BASELINE*
+	Unknown: the baseline is missing or damaged. The finding names the line.
+
 *METADATA-NO-MAJORITY* (nodes)
 	Critical: the metadata store is Khepri, and no majority of the nodes is connected. Queues cannot be declared, and
 	users, permissions and policies cannot be changed.
@@ -162,6 +165,7 @@ become critical at the second level.
 
 *QUEUE-NO-CONSUMER* (consumers)
 	Messages are waiting and there is no consumer. Workers that poll, delay queues and MQTT sessions are exempt: see *MESSAGE FLOW*.
+	A queue that has consumers in the baseline is reported even while it is empty.
 
 *QUEUE-LEAK* (consumers)
 	A thousand or more queues whose names differ only from a number or random word on have no consumers.
@@ -169,7 +173,7 @@ become critical at the second level.
 
 *CONSUMER-STUCK* (flow)
 	A consumer has held messages for _stuck\_after_ without acknowledging or rejecting any. Critical: messages are
-	waiting, and no other consumer takes them.
+	waiting, and no other consumer takes them. A consumer whose connection an alarm has blocked is reported at once.
 
 *CONSUMER-FAILING* (flow)
 	For 25 seconds or more, messages have been delivered and none acknowledged: the consumers reject them, give them back,
@@ -244,6 +248,81 @@ For example, to check only for queues that are unavailable, or close to it:
 
 	*rmqha monitor check queues*
 
+# WHAT COMES FIRST
+
+All commands list findings in one order, which needs no state file. The most severe come first. Within one severity, trouble
+of nodes comes first, then queues that have lost their consumers in the last five minutes, other trouble that is going on,
+backlogs that grow (the newest first), conditions that can last for months, and resting queues. Findings with the same
+next step share it, and a list that is cut keeps a line for each code. JSON has all findings.
+
+A queue with waiting messages has a _role_ and a _trend_, which decide its place and its advice:
+
+*work*
+	It has been consumed since its node started, or nothing else is known.
+
+*batch*
+	Its messages waited, and were then taken within two minutes.
+
+*dead_letters*, *errors*
+	It gets the dead letters of a queue that has consumers, or its name has a word such as dlq, dead, parking, error,
+	failed or skipped.
+
+*buffer*
+	It is not consumed, and a length limit or a TTL drops its oldest messages.
+
+*abandoned*
+	Nobody has consumed it since its node started.
+
+The trend is _deserted_ (it has just lost its consumers), _growing_, _steady_ or _resting_ (it does not grow, and nobody is expected
+to read it). More than three resting queues fold into a count for each role; *status --explain* shows their advice, and JSON their names. The trend comes from the
+broker's samples of the last ten minutes, for up to 150 queues, or 1,000 in *status*: the longest first, and dead-letter and error queues last.
+It is _unknown_ for the other queues, without management statistics, and for up to 150 seconds after a node has started.
+
+# BASELINE
+
+Old dead letters and forgotten queues keep *check* at WARNING for ever. *check --write-baseline* _FILE_ accepts today's warnings about
+queues, and says which. With *--baseline* _FILE_, or _baseline_ in the context, *status*, *check*, *watch* and *serve* count them as
+known: they cost no points, change no exit code and send no alert. The output says how many there are; so does the metric
+_rmqha\_findings\_known_. A warning is reported again when it is worse than its entry allows.
+
+A baseline never accepts a critical finding, the trouble of a node, or a queue that has only just lost its consumers. It also records
+which durable queues have consumers, so that a dead worker shows while its queue is still empty. Use *--for 3* to let deploys pass.
+
+The file is TOML, to be edited and kept in version control:
+
+```
+version = 1
+
+[[queues]]
+vhost = "shop"
+name = "order.paid.dlq"
+codes = ["QUEUE-NO-CONSUMER"]
+messages = 212          # one more is a warning
+
+[[queues]]
+vhost = "shop"
+name = "dwh.nightly"
+codes = ["QUEUE-NO-CONSUMER"]
+messages_max = 50000    # yours; it also covers QUEUE-BACKLOG
+reason = "emptied each night"
+
+[[consumed]]
+vhost = "shop"
+names = ["order.created", "order.paid"]
+
+[[audit]]
+code = "AUDIT-NODES-EVEN"   # without objects: all of them
+```
+
+A queue that has become shorter than its _messages_ is also reported while it grows again. An entry about replicas has their number, _replicas_;
+fewer are reported. Writing the file again replaces the entries, but keeps _messages\_max_, _reason_, and the entries of queues that
+were not checked. Comments are lost. A file that is damaged, or is no baseline, is never replaced.
+
+*audit --write-baseline* does the same for the warnings of the audit, object by object. Both can use one file.
+
+If the file is missing or damaged, the result is at least UNKNOWN, and the warnings that it might have accepted are withheld. *serve*
+reads the file for each query, *watch* only when it starts.
+
 # MESSAGE FLOW
 
 The topics _flow_ and _links_ find the places where messages stop while all nodes are up. *rmqha queue why* explains one
@@ -277,7 +356,7 @@ A queue with a message TTL, a dead-letter exchange and no consumers is a delay q
 nor QUEUE-BACKLOG. If only its messages have a TTL, it looks like a queue whose consumers have not started. It then
 counts as a delay queue if nobody has acknowledged a message of it since its node started, and either more have left
 it than were delivered, or it forms a retry loop with a queue that has consumers. It can still have QUEUE-BACKLOG, because one long TTL at the
-head holds back all others. rmqha asks this of up to 100 queues, and follows dead letters in up to 20 vhosts of at most
+head holds back all others. rmqha asks this of the queues whose trend it samples, and follows dead letters in up to 20 vhosts of at most
 5,000 queues each.
 
 A queue that drops its oldest messages is QUEUE-FULL only
@@ -400,10 +479,14 @@ needs them. After an OK, the last line names what was skipped, if anything.
 	down. The very first run reports at once anything that it could not check.
 
 *--changes-only*
-	@help. The exit code is not affected.
+	@help. The lines "new:" and "resolved:" come first, and then the older problems. The exit code is not affected.
 
 *--logs*
 	@help: see *LOGS*.
+
+*--write-baseline* _FILE_
+	@help: see *BASELINE*. The check then runs with the new baseline. It takes no _CHECK_; with *--only-vhost*, *--queue* or
+	*--pattern*, the entries of other queues stay.
 
 ## watch
 
@@ -620,6 +703,12 @@ worse when lower, the second number is the lower one.
 
 ## Known findings in status, check and serve
 
+*--baseline* _FILE_
+	@help: see *BASELINE*. Default: _baseline_ of the context. *watch* and *audit* take it too.
+
+*--no-baseline*
+	@help.
+
 *--silence* _CODE[:OBJECT]_
 	@help. _OBJECT_ is a queue, also as _VHOST/QUEUE_, a node, its host, or the object as the finding names it.
 	It may have the wildcards of a shell: _QUEUE-BACKLOG:shop/\*_ means all queues of the vhost shop. Codes that are joined
@@ -643,6 +732,10 @@ those along. *watch*, *bundle* and the commands outside *monitor* show all findi
 	A response from a proxy or a login page does not count as acceptance. If an Alertmanager does not accept the
 	alerts, *check* is at least UNKNOWN, and *serve* reports it in its log and metrics. One second of the deadline is
 	reserved for sending alerts.
+
+*--alert-per-queue*
+	@help. Without it, a queue that joins an alert which is already firing causes no new notification. Queues that one node has taken
+	down still share an alert.
 
 *--alertmanager-cacert* _FILE_
 	@help. Default: the system's.
@@ -683,7 +776,7 @@ compared with each other. If no two nodes give the same kind of answer, _agree_ 
 
 ## audit
 
-Checks the configuration for availability risks, by the rules below. Each finding has its evidence, and a
+Checks the configuration for availability risks, by the rules below. The totals come first. Each finding has its evidence, and a
 remedy, as a command if there is one. If many queues, connections or users have the same problem, five are
 named and all are counted.
 
@@ -692,7 +785,7 @@ The rules about clients are also UNKNOWN or SKIPPED when management statistics a
 need the tag _administrator_; for all others, the tag _monitoring_ and a permission in each vhost are enough. The
 deadline is 20s, or 1m with zones (*--deadline*).
 
-If the nodes have zones (see *ZONES* in *rmqha*(1)), the output begins with what would keep serving if each zone were
+If the nodes have zones (see *ZONES* in *rmqha*(1)), the output shows what would keep serving if each zone were
 lost now, by the rules of *rmqha failover can-stop --strict*. It lists up to 20 queues and streams that may not survive
 every zone. JSON has all, under _zones_, _zone\_queues_ and _round\_trips_; _survives_ is "yes", "no" or "unknown".
 Exclusive queues are left out. Without zones, the rules AUDIT-ZONE-\* are not applied.
@@ -702,6 +795,9 @@ Exclusive queues are left out. Without zones, the rules AUDIT-ZONE-\* are not ap
 
 *--environment* _FILE_
 	@help. Some rules need this file. It contains the configured values, not those set at run time.
+
+*--baseline* _FILE_, *--no-baseline*, *--write-baseline* _FILE_
+	Accept today's warnings, and report only new ones: see *BASELINE*.
 
 Rules:
 

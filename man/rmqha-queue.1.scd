@@ -237,7 +237,7 @@ local shovels, so the answer is then "Not known". If messages flow while others 
 numbers, the answer begins with "Loses messages", "Does not add up", "Repeats messages" or "Holds messages". That may be intended, so
 the exit code is 0.
 
-An empty queue that nothing is sent to is idle, which is no fault. A consumer that holds messages may be stuck, or at a long job. Without *--observe*, the answer is then "may stop". JSON
+An empty queue that nothing is sent to is idle, which is no fault, unless a publisher in its vhost never commits its transaction. A consumer that holds messages may be stuck, or at a long job. Without *--observe*, the answer is then "may stop". JSON
 has _verdict_ (flowing, idle, stopped, unknown), _stops\_at_, _reason_, _next_, _balance_ and _log_.
 
 *--no-logs*

@@ -755,6 +755,7 @@ user = "ops"
 password_file = "/etc/rmqha/prod.password"
 strategy = "weighted_round_robin"
 silence = ["QUEUE-NO-CONSUMER:dead"]    # see --silence in rmqha-monitor(1)
+baseline = "/etc/rmqha/prod.toml"       # see BASELINE in rmqha-monitor(1)
 [[contexts.prod.nodes]]
 host = "rabbit1"                        # also port, name, ssh, management_port and more: see NODES
 weight = 10

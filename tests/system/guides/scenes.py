@@ -33,6 +33,9 @@ class Monitoring(Datacenter):
     def mail_piles_up(self):
         self.publish("rabbit1", "mail", 5000)
 
+    def orders_arrive(self):
+        self.publish("rabbit1", "orders", 30)
+
 
 class MessagesDoNotFlow(Monitoring):
     WORKER = """
