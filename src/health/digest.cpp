@@ -103,11 +103,12 @@ std::vector<DigestEntry> cut_digest(std::vector<DigestEntry>& digest, std::size_
 
 std::string role_text(DigestEntry const& entry)
 {
-    auto const role = entry.first().backlog.value_or(flow::Backlog{}).role;
-    return base::counted(entry.objects.size(), role == flow::Role::dead_letters ? "dead-letter queue"
-                                               : role == flow::Role::errors     ? "error queue"
-                                               : role == flow::Role::buffer     ? "bounded buffer"
-                                                                                : "abandoned queue");
+    auto const backlog = entry.first().backlog.value_or(flow::Backlog{});
+    auto const* const noun = backlog.role == flow::Role::dead_letters ? "dead-letter queue"
+                             : backlog.role == flow::Role::errors     ? "error queue"
+                             : backlog.role == flow::Role::buffer     ? "bounded buffer"
+                                                                      : "abandoned queue";
+    return base::counted(entry.objects.size(), noun) + (backlog.trend == flow::Trend::unknown ? " (may be growing)" : "");
 }
 
 std::string short_name(Object const& object)

@@ -14,7 +14,7 @@ bool is_more_urgent(Finding const& a, Finding const& b);
 /// Findings of equal urgency keep their order.
 void sort_by_urgency(std::vector<Finding>& findings);
 
-/// Whether it is a warning about old messages in a queue that nobody is expected to read.
+/// Whether it is a warning about a queue that nobody is expected to read, and that was not seen to grow.
 bool is_resting(Finding const& finding);
 
 } // namespace rmqha::health

@@ -130,3 +130,13 @@ TEST_CASE("a mail of changes begins with what has begun and what has ended")
     CHECK(text.find("\nnew: WARNING QUEUE-NO-CONSUMER queue \"zebra\"") == text.find('\n'));
     CHECK(text.find("\nresolved: QUEUE-FULL") < text.find("\"orders\""));
 }
+
+TEST_CASE("dead-letter queues that were not sampled fold too, apart from those that are known to rest")
+{
+    test::LivedIn cluster;
+    for (auto const* const name : {"a.dlq", "b.dlq"}) {
+        cluster.leave(name, {flow::Role::dead_letters, flow::Trend::unknown, 5});
+    }
+    CHECK_THAT(health::nagios_text(cluster.report()),
+               Contains(" 2 dead-letter queues (may be growing) ") && Contains(" 30 dead-letter queues with "));
+}
