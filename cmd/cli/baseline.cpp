@@ -11,10 +11,12 @@ namespace {
 
 auto add_reading_options(Command command, BaselineOptions& options)
 {
-    auto const path = command.add_text("--baseline", options.path, "FILE",
-                                       "count the warnings in this file as known, until they get worse")
+    auto const path = command
+                          .add_text("--baseline", options.path, "FILE",
+                                    "count the warnings in this file as known, until they get worse")
                           .refuse_empty();
-    auto const off = command.add_flag("--no-baseline", options.is_off, "ignore the baseline of the context").excludes(path);
+    auto const off =
+        command.add_flag("--no-baseline", options.is_off, "ignore the baseline of the context").excludes(path);
     return std::pair(path, off);
 }
 

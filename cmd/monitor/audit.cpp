@@ -101,12 +101,14 @@ void add_findings(Context& context, audit::Facts const& facts, BaselineOptions c
         audit.known += baseline ? audit::remove_known(findings, *baseline) : 0;
     });
     if (is_unreadable) {
-        auto const place = std::ranges::find_if(audit.findings, [](auto const& one) { return one.severity < Severity::critical; });
-        audit.findings.insert(place, {.code = health::k_baseline_unreadable,
-                                      .severity = Severity::unknown,
-                                      .objects = {health::k_check_itself},
-                                      .evidence = baseline->problem,
-                                      .remedy = "correct the baseline, or restore it; until then, warnings are UNKNOWN"});
+        auto const place =
+            std::ranges::find_if(audit.findings, [](auto const& one) { return one.severity < Severity::critical; });
+        audit.findings.insert(place,
+                              {.code = health::k_baseline_unreadable,
+                               .severity = Severity::unknown,
+                               .objects = {health::k_check_itself},
+                               .evidence = baseline->problem,
+                               .remedy = "correct the baseline, or restore it; until then, warnings are UNKNOWN"});
     }
 }
 

@@ -101,8 +101,8 @@ void accept_warnings(Context& context, std::string const& path, health::Snapshot
                     "See why with `rmqha monitor status --explain`.");
     }
     auto const update = health::updated_baseline(
-        health::baseline_to_replace(path), health::make_report(snapshot, report.checks, report.rules).findings, snapshot,
-        [&](health::QueueName const& name) { return !scope || scope->has(name.first, name.second); });
+        health::baseline_to_replace(path), health::make_report(snapshot, report.checks, report.rules).findings,
+        snapshot, [&](health::QueueName const& name) { return !scope || scope->has(name.first, name.second); });
     report.notes = save_baseline(context, path, update);
     report.rules.baseline = std::make_shared<health::Baseline>(update.baseline);
 }

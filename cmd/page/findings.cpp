@@ -60,11 +60,12 @@ std::string resting_lines(std::vector<health::DigestEntry> const& folded, output
         std::ranges::for_each(entry.findings, [&](Finding const* one) { codes.insert(one->code); });
         roles.push_back(role_text(entry));
     }
-    return folded.empty() ? ""
-                          : entry_lines(Severity::warning,
-                                        fmt::format("{} old messages in {} (--explain says what to do)",
-                                                    fmt::join(codes.rbegin(), codes.rend(), ", "), fmt::join(roles, ", ")),
-                                        {}, layout);
+    return folded.empty()
+               ? ""
+               : entry_lines(Severity::warning,
+                             fmt::format("{} old messages in {} (--explain says what to do)",
+                                         fmt::join(codes.rbegin(), codes.rend(), ", "), fmt::join(roles, ", ")),
+                             {}, layout);
 }
 
 } // namespace

@@ -36,8 +36,8 @@ output::Cell alarms_cell(health::Node const& node);
 /// "10 %" of its high watermark, or just the size; "-" when it does not tell.
 std::string memory_text(health::Node const& node);
 
-/// Queues with a finding, the most urgent first, at most twenty. Without resting ones, and empty if it would only repeat
-/// the list of findings.
+/// Queues with a finding, the most urgent first, at most twenty. Without resting ones, and empty if it would only
+/// repeat the list of findings.
 std::string queues_table(Status const& status, PageOptions const& options);
 
 /// Findings with what to do next, at most twenty. Resting queues are one entry, unless --explain is given.

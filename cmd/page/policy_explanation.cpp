@@ -150,7 +150,8 @@ nlohmann::ordered_json explanation_json(policy::Explanation const& explanation)
 std::string lint_page(std::vector<policy::LintFinding> const& findings, std::optional<std::string> const& only_vhost)
 {
     auto page = findings.empty() ? std::string("no findings") : base::counted(findings.size(), "finding");
-    page += only_vhost ? fmt::format(" in vhost \"{}\"; --all-vhosts checks all\n", output::escaped(*only_vhost)) : "\n";
+    page +=
+        only_vhost ? fmt::format(" in vhost \"{}\"; --all-vhosts checks all\n", output::escaped(*only_vhost)) : "\n";
     for (auto const& finding : findings) {
         bool const of_queue = finding.policy.empty(); // its own arguments are to blame
         page += fmt::format("{}  {} \"{}\" in vhost \"{}\"\n  {}\n  {}\n", finding.code,

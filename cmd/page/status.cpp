@@ -251,7 +251,8 @@ std::string status_page(Status const& status, PageOptions const& options)
     auto const findings = findings_list(status, options);
     auto const notes = notes_list(status, options);
     std::string page = headline(status, options) + "\n" + nodes_table(status, options) + clients_line(status) +
-                       queues_table(status, options) + findings + (findings.empty() && !notes.empty() ? "\n" : "") + notes;
+                       queues_table(status, options) + findings + (findings.empty() && !notes.empty() ? "\n" : "") +
+                       notes;
     if (options.explain) {
         page += explanation(status, options);
     }

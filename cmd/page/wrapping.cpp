@@ -17,7 +17,8 @@ std::string wrapped(std::string const& text, int width, std::size_t indent)
         std::size_t const end = std::min(text.find(' ', at + command), text.size());
         std::string const word = text.substr(at, end - at);
         int const length = output::display_width(word);
-        bool const stays_with_label = command > 0 && std::string_view(text).substr(0, at) == "→ next: " && margin + length > width;
+        bool const stays_with_label =
+            command > 0 && std::string_view(text).substr(0, at) == "→ next: " && margin + length > width;
         if (at > 0 && column + 1 + length > width && !stays_with_label) {
             result += "\n" + std::string(indent, ' ');
             column = margin;

@@ -1,10 +1,10 @@
 #include "cmd/queue/migrate_page.hpp"
 
 #include "cmd/cli/differences.hpp"
+#include "cmd/page/parts.hpp"
 
 #include "base/json.hpp"
 #include "base/units.hpp"
-#include "cmd/page/parts.hpp"
 #include "output/json.hpp"
 #include "output/or_null.hpp"
 #include "output/table.hpp"
@@ -74,7 +74,8 @@ WholePlan whole_plan(MigrationReport const& report)
     for (auto const& plan : report.plans) {
         for (auto const& queue : plan.queues) {
             whole.queues.push_back(
-                {plan.vhost, queue, whole.has_several_vhosts && plan.vhost != "/" ? plan.vhost + "/" + queue.name : queue.name});
+                {plan.vhost, queue,
+                 whole.has_several_vhosts && plan.vhost != "/" ? plan.vhost + "/" + queue.name : queue.name});
         }
         whole.differences.insert(whole.differences.end(), plan.differences.begin(), plan.differences.end());
         whole.obstacles.insert(whole.obstacles.end(), plan.obstacles.begin(), plan.obstacles.end());
@@ -237,7 +238,8 @@ std::string queue_table(ByVerdict const& groups, WholePlan const& plan, output::
         for (auto const* const one : queues) {
             auto const& messages = one->queue.messages;
             if (layout.verbose || messages != 0U || ++empty <= k_most_empty) {
-                add(one->vhost, {one->queue.name, messages ? base::format_count(*messages) : "-", verdict_cell(verdict)});
+                add(one->vhost,
+                    {one->queue.name, messages ? base::format_count(*messages) : "-", verdict_cell(verdict)});
             }
         }
         if (empty > k_most_empty) {

@@ -97,7 +97,8 @@ std::string alert_object(health::Object const& object, std::string const& cause)
 std::string alerts_json(health::Report const& report, base::milliseconds lifetime, QueueAlerts queue_alerts)
 {
     auto const subject = [&](health::Object const& object, std::string const& cause) {
-        bool const is_own = queue_alerts == QueueAlerts::each && !object.queue().empty() && !cause.starts_with(k_node_cause);
+        bool const is_own =
+            queue_alerts == QueueAlerts::each && !object.queue().empty() && !cause.starts_with(k_node_cause);
         return is_own ? object : health::Object::described_as(alert_object(object, cause));
     };
     std::map<AlertKey, std::vector<health::Finding const*>> firing;

@@ -29,7 +29,8 @@ std::size_t remove_known(std::vector<Finding>& findings, health::Baseline const&
     return known;
 }
 
-health::BaselineUpdate updated_baseline(health::Baseline const& old, Facts const& facts, std::vector<Rule> const& chosen)
+health::BaselineUpdate updated_baseline(health::Baseline const& old, Facts const& facts,
+                                        std::vector<Rule> const& chosen)
 {
     std::map<std::string, std::set<std::string>> warned;
     std::set<std::string> unchecked;
@@ -52,7 +53,8 @@ health::BaselineUpdate updated_baseline(health::Baseline const& old, Facts const
     auto& entries = update.baseline.audit;
     std::vector<std::string> accepted;
     for (auto const& rule : chosen) {
-        auto& entry = entries.try_emplace(rule.code, health::KnownRisk{.objects = std::set<std::string>{}}).first->second;
+        auto& entry =
+            entries.try_emplace(rule.code, health::KnownRisk{.objects = std::set<std::string>{}}).first->second;
         auto const& objects = warned[rule.code];
         if (entry.objects && unchecked.contains(rule.code)) {
             entry.objects->insert(objects.begin(), objects.end());

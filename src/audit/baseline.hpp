@@ -10,6 +10,7 @@ namespace rmqha::audit {
 std::size_t remove_known(std::vector<Finding>& findings, health::Baseline const& baseline);
 
 /// `old` with today's warnings. The entries of rules that were not chosen, or could not be checked, keep their objects.
-health::BaselineUpdate updated_baseline(health::Baseline const& old, Facts const& facts, std::vector<Rule> const& chosen);
+health::BaselineUpdate updated_baseline(health::Baseline const& old, Facts const& facts,
+                                        std::vector<Rule> const& chosen);
 
 } // namespace rmqha::audit

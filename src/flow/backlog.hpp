@@ -37,9 +37,9 @@ struct Backlog {
     Trend trend = Trend::unknown;
     std::uint64_t messages = 0;
     std::uint64_t growth = 0;
-    std::chrono::minutes age{};       ///< the growth began, or the consumers left, at most this long ago
-    bool was_brief = false;           ///< it was last consumed for only a minute or two
-    std::uint64_t redelivered = 0;    ///< within the window; 0 unless that went on, and little was acknowledged
+    std::chrono::minutes age{};    ///< the growth began, or the consumers left, at most this long ago
+    bool was_brief = false;        ///< it was last consumed for only a minute or two
+    std::uint64_t redelivered = 0; ///< within the window; 0 unless that went on, and little was acknowledged
 };
 
 /// The length and the counters of a queue at one moment.

@@ -336,8 +336,9 @@ void add_consumer_problems(Evidence const& evidence, std::vector<Problem>& out)
     };
     for (auto const& [key, queue] : evidence.facts.queues) {
         ConsumerRules const rules(queue, evidence);
-        if (!add(rules.blocked()) && !add(rules.poison()) && !add(failing_consumers(queue, evidence)) && !add(rules.inactive()) &&
-            !add(rules.hoarding()) && !add(rules.stuck([](Consumer const&) { return false; }))) {
+        if (!add(rules.blocked()) && !add(rules.poison()) && !add(failing_consumers(queue, evidence)) &&
+            !add(rules.inactive()) && !add(rules.hoarding()) &&
+            !add(rules.stuck([](Consumer const&) { return false; }))) {
             undecided.push_back(&queue);
         }
     }

@@ -114,9 +114,10 @@ std::vector<Backlogged> backlogged_queues(BacklogSources const& sources)
         if (is_unconsumed || is_long) {
             auto queue = sources.behaviors.queue_of(*listed);
             bool const is_judged = is_long || limits.needs_consumers.value_or(!is_delay_queue(queue.behavior));
-            queues.push_back({.queue = std::move(queue),
-                              .needs_samples = (is_judged || sources.request.focus) && management::has_address(listed->name),
-                              .is_named = role_by_name(listed->name) != Role::work});
+            queues.push_back(
+                {.queue = std::move(queue),
+                 .needs_samples = (is_judged || sources.request.focus) && management::has_address(listed->name),
+                 .is_named = role_by_name(listed->name) != Role::work});
         }
     }
     std::ranges::stable_sort(queues, [](Backlogged const& a, Backlogged const& b) {
@@ -139,7 +140,8 @@ void add_statistics(BacklogSources const& sources, std::vector<Backlogged>& queu
 {
     constexpr std::size_t k_batch_size = 50;
     std::vector<std::string> paths;
-    for (std::size_t i = 0; i < std::min(queues.size(), sources.request.most_backlogs) && queues[i].needs_samples; ++i) {
+    for (std::size_t i = 0; i < std::min(queues.size(), sources.request.most_backlogs) && queues[i].needs_samples;
+         ++i) {
         paths.push_back(queue_history_path(queues[i].queue.key));
     }
     std::vector<Queue const*> moving;
@@ -188,7 +190,8 @@ bool drops_oldest(Queue const& queue)
 {
     auto const& behavior = queue.behavior;
     return !behavior.dead_letter_exchange &&
-           (behavior.message_ttl || (behavior.overflow == topology::Overflow::drop_head && !reached_limit(queue).empty()));
+           (behavior.message_ttl ||
+            (behavior.overflow == topology::Overflow::drop_head && !reached_limit(queue).empty()));
 }
 
 } // namespace
@@ -208,15 +211,16 @@ void examine_backlogs(BacklogSources const& sources, Facts& facts)
     for (auto& one : queues) {
         auto const& queue = one.queue;
         auto const wait = facts.wait_of(queue.key);
-        facts.backlogs[queue.key] = backlog_of(
-            {.name = queue.key.second,
-             .messages = queue.length(),
-             .has_consumers = queue.has_consumers || wait.is_polled,
-             .gets_dead_letters = !wait.dead_letters_of.empty(),
-             .is_bounded = drops_oldest(queue),
-             .may_lose = queue.behavior.message_ttl || queue.behavior.has_length_limit() || queue.behavior.dead_letter_exchange,
-             .samples = std::move(one.samples),
-             .uptime = sources.cluster.uptime});
+        facts.backlogs[queue.key] =
+            backlog_of({.name = queue.key.second,
+                        .messages = queue.length(),
+                        .has_consumers = queue.has_consumers || wait.is_polled,
+                        .gets_dead_letters = !wait.dead_letters_of.empty(),
+                        .is_bounded = drops_oldest(queue),
+                        .may_lose = queue.behavior.message_ttl || queue.behavior.has_length_limit() ||
+                                    queue.behavior.dead_letter_exchange,
+                        .samples = std::move(one.samples),
+                        .uptime = sources.cluster.uptime});
     }
 }
 

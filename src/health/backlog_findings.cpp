@@ -111,14 +111,16 @@ std::string minutes_text(std::chrono::minutes span)
 /// The end of the evidence.
 std::string trend_text(flow::Backlog const& backlog)
 {
-    auto const redelivered = backlog.redelivered == 0 ? ""
-                                                      : fmt::format("; {} redelivered {}", base::format_count(backlog.redelivered),
-                                                                    minutes_text(flow::k_backlog_window));
+    auto const redelivered = backlog.redelivered == 0
+                                 ? ""
+                                 : fmt::format("; {} redelivered {}", base::format_count(backlog.redelivered),
+                                               minutes_text(flow::k_backlog_window));
     switch (backlog.trend) {
     case flow::Trend::deserted:
         return "; it was still consumed " + minutes_text(backlog.age) + redelivered;
     case flow::Trend::growing:
-        return fmt::format("; {} more {}{}", base::format_count(backlog.growth), minutes_text(backlog.age), redelivered);
+        return fmt::format("; {} more {}{}", base::format_count(backlog.growth), minutes_text(backlog.age),
+                           redelivered);
     default:
         return redelivered;
     }
@@ -140,11 +142,12 @@ std::vector<base::Advice> unconsumed_advice(flow::QueueKey const& queue, flow::B
     switch (backlog.role) {
     case flow::Role::dead_letters:
     case flow::Role::errors:
-        return {with_queue(dead_letters_of.empty()
-                               ? "see why these messages failed"
-                               : fmt::format(R"(it gets the dead letters of "{}"; see why they failed)", dead_letters_of),
-                           {"queue", "inspect"}),
-                with_queue("then send them back", {"queue", "retry"})};
+        return {
+            with_queue(dead_letters_of.empty()
+                           ? "see why these messages failed"
+                           : fmt::format(R"(it gets the dead letters of "{}"; see why they failed)", dead_letters_of),
+                       {"queue", "inspect"}),
+            with_queue("then send them back", {"queue", "retry"})};
     case flow::Role::buffer:
         return {{"its length limit or TTL bounds it; if it needs no consumer, set needs_consumers = false for it"}};
     case flow::Role::batch:
@@ -222,8 +225,8 @@ void add_backlog_findings(Queue const& queue, Snapshot const& snapshot, flow::Th
     bool const had_consumers = baseline != nullptr && queue.consumers == 0U && !wait.is_polled &&
                                limits.needs_consumers != false && (waiting > 0 || queue.messages == 0U) &&
                                baseline->expects_consumers(queue);
-    bool const lacks_consumers = had_consumers || (waiting > 0 && queue.consumers == 0U && needs_consumers && !is_ours &&
-                                                   (limits.needs_consumers || !waits_for_owner));
+    bool const lacks_consumers = had_consumers || (waiting > 0 && queue.consumers == 0U && needs_consumers &&
+                                                   !is_ours && (limits.needs_consumers || !waits_for_owner));
     auto sampled = sampled_backlog(queue, snapshot);
     auto trend = trend_text(sampled);
     if (had_consumers && sampled.trend != flow::Trend::deserted) {
@@ -239,7 +242,9 @@ void add_backlog_findings(Queue const& queue, Snapshot const& snapshot, flow::Th
                        .remedy = unconsumed_remedy(key, sampled, snapshot),
                        .cause = k_no_consumer,
                        .backlog = sampled,
-                       .remedy_kind = sampled.redelivered > 0 ? "redelivered" : wait.may_delay ? "delay" : ""});
+                       .remedy_kind = sampled.redelivered > 0 ? "redelivered"
+                                      : wait.may_delay        ? "delay"
+                                                              : ""});
     }
     if (auto finding = limits.needs_consumers == true || !queue.delays ? backlog(queue, limits) : std::nullopt) {
         if (finding->remedy_kind.empty() && (lacks_consumers || wait.may_delay || sampled.role != flow::Role::work)) {

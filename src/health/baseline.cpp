@@ -187,7 +187,8 @@ public:
                 released.push_back(short_name(Object::of_queue(name.first, name.second)));
             }
         }
-        std::vector notes{accepted.empty() ? "no warning to accept" : fmt::format("accepted {}", fmt::join(accepted, ", ")),
+        std::vector notes{accepted.empty() ? "no warning to accept"
+                                           : fmt::format("accepted {}", fmt::join(accepted, ", ")),
                           "expects consumers on " + base::counted(m_new.consumed.size(), "queue")};
         auto const note = [&](char const* text, std::vector<std::string> const& names) {
             constexpr std::size_t k_most_listed_names = 10;

@@ -141,18 +141,21 @@ std::string known_queue_text(QueueName const& name, KnownQueue const& entry)
 {
     auto text = fmt::format("\n[[queues]]\nvhost = {}\nname = {}\ncodes = {}\n", policy::toml_value(name.first),
                             policy::toml_value(name.second), policy::toml_value(entry.codes));
-    for (auto const& [key, count] : {std::pair("messages", entry.messages), std::pair("messages_max", entry.messages_max),
-                                     std::pair("replicas", entry.replicas)}) {
+    for (auto const& [key, count] :
+         {std::pair("messages", entry.messages), std::pair("messages_max", entry.messages_max),
+          std::pair("replicas", entry.replicas)}) {
         text += count ? fmt::format("{} = {}\n", key, *count) : "";
     }
-    return text + (entry.grows ? "# It grows. To allow that, add: messages_max = NUMBER\n" : "") + reason_line(entry.reason);
+    return text + (entry.grows ? "# It grows. To allow that, add: messages_max = NUMBER\n" : "") +
+           reason_line(entry.reason);
 }
 
 } // namespace
 
 Baseline parse_baseline(std::string const& text, std::string const& path)
 {
-    auto const root = config::object_in_file(text, path, {.made_by = "rmqha monitor check --write-baseline", .example = "version = 1"});
+    auto const root = config::object_in_file(
+        text, path, {.made_by = "rmqha monitor check --write-baseline", .example = "version = 1"});
     BaselineTable const top(root, path + ":1", {"version", "queues", "consumed", "audit"});
     if (top.count("version") != 1U) {
         top.refuse(top.has("version") ? "this rmqha reads only version = 1" : "not a baseline: version = 1 is missing");

@@ -41,7 +41,8 @@ std::string DigestEntry::codes() const
 std::string DigestEntry::remedy() const
 {
     auto const& own = first();
-    if (std::ranges::all_of(findings, [&](auto const* one) { return one->remedy == own.remedy; }) || own.remedy.empty()) {
+    if (std::ranges::all_of(findings, [&](auto const* one) { return one->remedy == own.remedy; }) ||
+        own.remedy.empty()) {
         return own.remedy;
     }
     if (own.remedy_for_vhost.empty()) {
@@ -108,7 +109,8 @@ std::string role_text(DigestEntry const& entry)
                              : backlog.role == flow::Role::errors     ? "error queue"
                              : backlog.role == flow::Role::buffer     ? "bounded buffer"
                                                                       : "abandoned queue";
-    return base::counted(entry.objects.size(), noun) + (backlog.trend == flow::Trend::unknown ? " (may be growing)" : "");
+    return base::counted(entry.objects.size(), noun) +
+           (backlog.trend == flow::Trend::unknown ? " (may be growing)" : "");
 }
 
 std::string short_name(Object const& object)

@@ -366,7 +366,8 @@ void share_next_steps(std::vector<Finding>& findings)
         }
     }
     for (auto& finding : findings) {
-        auto const cause = finding.code == k_backlog && finding.remedy_kind.empty() ? causes.find(finding.object) : causes.end();
+        auto const cause =
+            finding.code == k_backlog && finding.remedy_kind.empty() ? causes.find(finding.object) : causes.end();
         if (cause != causes.end()) {
             finding.remedy = cause->second->remedy;
             finding.remedy_kind = cause->second->code + cause->second->remedy_kind;

@@ -50,8 +50,8 @@ flow::Cluster flow_cluster_of(Snapshot const& snapshot, FlowAnswers const& answe
         if (node.disk_alarm == true || (usage && broken_level(*usage, limits.disk_usage_max))) {
             cluster.short_of_disk.insert(node.name);
         }
-        auto const uptime = node.up() && node.uptime ? std::chrono::floor<std::chrono::seconds>(*node.uptime)
-                                                     : std::chrono::seconds(0);
+        auto const uptime =
+            node.up() && node.uptime ? std::chrono::floor<std::chrono::seconds>(*node.uptime) : std::chrono::seconds(0);
         if (node.up() && node.uptime) {
             cluster.uptime = std::min(cluster.uptime, uptime);
         }
@@ -114,15 +114,16 @@ std::shared_ptr<flow::Report const> FlowObserver::examine(Snapshot const& snapsh
         .focus = m_options.focus,
         .with_publishers = m_options.with_publishers,
         .unroutable_max = static_cast<double>(collecting.clients.value_or(ClientLimits{}).unroutable.value_or(0)),
-        .pause = [&](base::milliseconds time) {
-            constexpr auto k_rest = std::chrono::seconds(2); // for the requests that follow
-            auto& clock = base::system_clock();
-            bool const has_time = clock.now() + time + k_rest < collecting.deadline;
-            if (has_time) {
-                clock.sleep_until(clock.now() + time, stop);
-            }
-            return has_time;
-        },
+        .pause =
+            [&](base::milliseconds time) {
+                constexpr auto k_rest = std::chrono::seconds(2); // for the requests that follow
+                auto& clock = base::system_clock();
+                bool const has_time = clock.now() + time + k_rest < collecting.deadline;
+                if (has_time) {
+                    clock.sleep_until(clock.now() + time, stop);
+                }
+                return has_time;
+            },
         .most_backlogs = m_options.samples_more ? k_most_sampled_on_request : flow::k_most_sampled_backlogs};
 
     // Only all of a node's metrics have this counter, and they take long on a large cluster.

@@ -87,7 +87,8 @@ void add_log_findings(Snapshot const& snapshot, std::vector<Finding>& findings)
     for (auto& finding : findings) {
         if (finding.code == "QUEUE-NO-CONSUMER" && finding.severity >= Severity::warning) {
             explain_missing_consumer(finding, recent);
-        } else if (finding.code == flow::k_messages_unroutable && finding.severity >= Severity::warning && snapshot.flow) {
+        } else if (finding.code == flow::k_messages_unroutable && finding.severity >= Severity::warning &&
+                   snapshot.flow) {
             explain_missing_binding(finding, snapshot);
         }
     }

@@ -208,9 +208,12 @@ std::string resolved_lines(Report const& report)
     std::string text;
     auto const shown = std::min(report.gone.size(), k_most_findings);
     for (auto const& gone : std::span(report.gone).first(shown)) {
-        text += plugin_text(fmt::format("resolved: {} {}, first seen {}", gone.code, gone.object.text(), since(gone.since))) + "\n";
+        text += plugin_text(
+                    fmt::format("resolved: {} {}, first seen {}", gone.code, gone.object.text(), since(gone.since))) +
+                "\n";
     }
-    return text + (shown < report.gone.size() ? fmt::format("resolved: and {} more\n", report.gone.size() - shown) : "");
+    return text +
+           (shown < report.gone.size() ? fmt::format("resolved: and {} more\n", report.gone.size() - shown) : "");
 }
 
 std::string long_output(Report const& report)

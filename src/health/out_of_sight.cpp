@@ -9,7 +9,6 @@
 namespace rmqha::health {
 namespace {
 
-
 bool lacks_a_lag(Queue const& queue)
 {
     return queue.type == "quorum" && std::ranges::any_of(queue.members, [&](std::string const& member) {

@@ -140,7 +140,8 @@ private:
             return base::remedy_of(
                 {{.text = fmt::format("{} no longer in the cluster, and must not be started with the old data; remove "
                                       "or replace the member",
-                                      base::first_few(m_missing, m_missing.size()) + (m_missing.size() > 1 ? " are" : " is")),
+                                      base::first_few(m_missing, m_missing.size()) +
+                                          (m_missing.size() > 1 ? " are" : " is")),
                   .command = {"queue", "repair", "--vhost", m_queue.vhost},
                   .operands = {m_queue.name}}},
                 m_snapshot.reach);

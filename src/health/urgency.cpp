@@ -17,8 +17,8 @@ Tier tier_of(Finding const& finding)
     }
     if (finding.backlog) {
         auto const trend = finding.backlog->trend;
-        bool const may_rest = trend == flow::Trend::unknown && 
-                              (finding.backlog->role == flow::Role::dead_letters || finding.backlog->role == flow::Role::errors);
+        bool const may_rest = trend == flow::Trend::unknown && (finding.backlog->role == flow::Role::dead_letters ||
+                                                                finding.backlog->role == flow::Role::errors);
         return trend == flow::Trend::deserted              ? Tier::deserted
                : trend == flow::Trend::growing             ? Tier::growing
                : trend == flow::Trend::resting || may_rest ? Tier::resting

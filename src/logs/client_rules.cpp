@@ -120,7 +120,8 @@ Causes clients_do_not_read(Case const& the_case)
     cause.summary = fmt::format("{} stopped reading from a connection, {}: the broker closed it, and redelivers its "
                                 "unacknowledged messages",
                                 distinct_text(episodes, "client host"), times_text(total(episodes)));
-    cause.remedy = std::string(k_limit_the_prefetch) + "; if they have one, check the network between them and the node";
+    cause.remedy =
+        std::string(k_limit_the_prefetch) + "; if they have one, check the network between them and the node";
     return {cause};
 }
 

@@ -23,7 +23,8 @@ void ConnectionNames::update(std::string_view head)
     constexpr std::string_view k_named = " has a client-provided name: ";
     if (head.starts_with("connection ")) {
         if (auto const at = head.find(k_named); at != std::string_view::npos && m_names.size() < k_most_names) {
-            m_names.insert_or_assign(std::string(client_endpoint(head)), head.substr(at + k_named.size(), k_longest_name));
+            m_names.insert_or_assign(std::string(client_endpoint(head)),
+                                     head.substr(at + k_named.size(), k_longest_name));
         }
     } else if (!m_names.empty() && head.starts_with("closing AMQP connection ")) {
         if (auto const known = m_names.find(client_endpoint(head)); known != m_names.end()) {

@@ -19,7 +19,7 @@ struct Repeat {
     Time first{};
     Time last{};
     std::set<std::size_t> nodes{};
-    std::map<Client, std::uint64_t> clients{}; ///< the first twenty
+    std::map<Client, std::uint64_t> clients{};   ///< the first twenty
     std::map<Client, std::string> connections{}; ///< of these, the name of the last connection that had one
 };
 

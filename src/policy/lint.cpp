@@ -111,10 +111,10 @@ public:
             finding.code = "POLICY-NO-MIRRORS";
             finding.vhost = vhost;
             finding.policy = winner;
-            finding.text = fmt::format(R"(outranks the mirroring policy "{}", and leaves {} without mirrors)", mirroring,
-                                       finding.queues == 1 ? fmt::format(R"(queue "{}")", finding.queue)
-                                                           : fmt::format(R"({}, such as "{}",)",
-                                                                         queues_text(finding.queues), finding.queue));
+            finding.text = fmt::format(
+                R"(outranks the mirroring policy "{}", and leaves {} without mirrors)", mirroring,
+                finding.queues == 1 ? fmt::format(R"(queue "{}")", finding.queue)
+                                    : fmt::format(R"({}, such as "{}",)", queues_text(finding.queues), finding.queue));
             finding.remedy = "Add the ha-* keys to this policy: only one policy applies to a queue.";
             findings.push_back(std::move(finding));
         }

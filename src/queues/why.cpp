@@ -250,7 +250,8 @@ Explanation verdict_of(QueuePath const& path)
     bool const has_timed_out = std::ranges::any_of(path.queue.consumers, [&](flow::Consumer const& one) {
         return flow::has_timed_out(one, path.queue, path.facts);
     });
-    bool const has_stuck_consumer = std::ranges::count(path.findings, flow::k_consumer_stuck, &health::Finding::code) > 0;
+    bool const has_stuck_consumer =
+        std::ranges::count(path.findings, flow::k_consumer_stuck, &health::Finding::code) > 0;
     for (auto const& finding : path.findings) {
         if (has_stuck_consumer && stage_of(finding) == Stage::publishers) {
             continue; // an alarm keeps no queue from draining by itself
@@ -436,7 +437,8 @@ Explanation explanation_of(QueuePath const& path)
         (explanation.verdict == Verdict::flowing || explanation.verdict == Verdict::idle)) {
         explanation.is_at_risk = true;
         explanation.reason += fmt::format("; but {}: {}", risk->code, risk->evidence);
-        bool const leads_here = risk->backlog && risk->backlog->role == flow::Role::work && risk->code == health::k_backlog;
+        bool const leads_here =
+            risk->backlog && risk->backlog->role == flow::Role::work && risk->code == health::k_backlog;
         explanation.next = leads_here ? "add consumers, or raise queue_backlog_max" : risk->remedy;
     }
     return explanation;

@@ -319,7 +319,8 @@ TEST_CASE("each queue can have its own alert, unless a node has taken it down")
     auto report = report_at(std::chrono::system_clock::from_time_t(1'700'000'000));
     for (auto const* const name : {"a", "b"}) {
         report.findings.push_back({"QUEUE-BACKLOG", Severity::warning, Object::of_queue("v", name), "", "", "backlog"});
-        report.findings.push_back({"QUEUE-DOWN", Severity::critical, Object::of_queue("v", name), "", "", "node r2@h2"});
+        report.findings.push_back(
+            {"QUEUE-DOWN", Severity::critical, Object::of_queue("v", name), "", "", "node r2@h2"});
     }
     CHECK(json::parse(alerts_json(report, 5min)).size() == 2);
     auto const alerts = json::parse(alerts_json(report, 5min, QueueAlerts::each));

@@ -21,8 +21,8 @@ TEST_CASE("a baseline accepts the audit's warnings object by object, and nothing
     baseline.audit["AUDIT-PARTITION-IGNORE"] = {};
     add_unlimited("new");
     std::size_t known = 0;
-    auto const findings = audit::findings_of(facts, audit::rules(),
-                                             [&](auto& found) { known += audit::remove_known(found, baseline); });
+    auto const findings =
+        audit::findings_of(facts, audit::rules(), [&](auto& found) { known += audit::remove_known(found, baseline); });
     CHECK(known == 7);
     REQUIRE(findings.size() == 2);
     CHECK(findings[0].code == "AUDIT-PARTITION-IGNORE");

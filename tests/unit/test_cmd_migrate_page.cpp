@@ -1,4 +1,5 @@
 #include "cmd/queue/migrate_page.hpp"
+
 #include "support/catch.hpp"
 
 using namespace rmqha;
@@ -6,7 +7,8 @@ using Catch::Contains;
 
 TEST_CASE("a migration's plan begins with its totals and decisions, and ends with its queues by verdict")
 {
-    migration::Reason const priority{.verdict = migration::Verdict::meaning, .key = "x-max-priority", .text = "fewer priorities"};
+    migration::Reason const priority{
+        .verdict = migration::Verdict::meaning, .key = "x-max-priority", .text = "fewer priorities"};
     cmd::MigrationReport report;
     report.plans.push_back({.vhost = "a", .messages = 7, .ready = false});
     report.plans.back().queues = {{"mail", 5U}, {"jobs", 2U, migration::Verdict::meaning, {priority}}};

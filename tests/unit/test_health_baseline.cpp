@@ -49,7 +49,8 @@ TEST_CASE("a warning in the baseline is known until it gets worse")
     SECTION("by one message")
     {
         cluster.leave("job10.dlq", {flow::Role::dead_letters, flow::Trend::resting, 6});
-        CHECK(cluster.news() == "QUEUE-NO-CONSUMER job10.dlq: 6 messages waiting, no consumers; the baseline allows 5\n");
+        CHECK(cluster.news() ==
+              "QUEUE-NO-CONSUMER job10.dlq: 6 messages waiting, no consumers; the baseline allows 5\n");
     }
     SECTION("or grows again after it was emptied")
     {

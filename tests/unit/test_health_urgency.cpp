@@ -54,10 +54,11 @@ TEST_CASE("the check names a dead consumer first, and folds resting queues with 
 
 TEST_CASE("the advice for a queue without consumers fits its role")
 {
-    auto const [role, advice] = GENERATE(table<flow::Role, std::string>({{flow::Role::errors, "rmqha queue inspect --vhost / q"},
-                                                                   {flow::Role::buffer, "needs_consumers = false"},
-                                                                   {flow::Role::batch, "this job still runs"},
-                                                                   {flow::Role::abandoned, "queue delete --save"}}));
+    auto const [role, advice] =
+        GENERATE(table<flow::Role, std::string>({{flow::Role::errors, "rmqha queue inspect --vhost / q"},
+                                                 {flow::Role::buffer, "needs_consumers = false"},
+                                                 {flow::Role::batch, "this job still runs"},
+                                                 {flow::Role::abandoned, "queue delete --save"}}));
     test::LivedIn cluster;
     cluster.leave("q", {role, flow::Trend::resting, 50});
     CHECK_THAT(cluster.report().findings.at(0).remedy, Contains(advice) && !Contains("start its consumers"));
@@ -102,7 +103,8 @@ TEST_CASE("a finding about several queues has one command for all of them")
     for (auto const* const name : {"a", "b"}) {
         cluster.queue(name).online = cluster.queue(name).members = {"r1@h1"};
     }
-    CHECK_THAT(health::nagios_text(cluster.report()), Contains("next: rmqha queue repair --target 3 --all --vhost /\n"));
+    CHECK_THAT(health::nagios_text(cluster.report()),
+               Contains("next: rmqha queue repair --target 3 --all --vhost /\n"));
 }
 
 TEST_CASE("a member that has left the cluster is not to be brought back")

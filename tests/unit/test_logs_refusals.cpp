@@ -128,10 +128,11 @@ TEST_CASE("a refusal names the connection as its client has, until the address i
     test::Logs logs;
     logs.add("a@h", 1, "connection " + connection + " has a client-provided name: new - worker");
     if (is_closed) {
-        logs.add("a@h", 2, "closing AMQP connection <0.9.0> (" + address + " - new - worker, vhost: '/', user: 'shop')");
+        logs.add("a@h", 2,
+                 "closing AMQP connection <0.9.0> (" + address + " - new - worker, vhost: '/', user: 'shop')");
     }
-    logs.add("a@h", 3, "Channel error on connection <0.9.0> (" + address + ", vhost: '/', user: 'shop'), channel 1:",
-             "error");
+    logs.add("a@h", 3,
+             "Channel error on connection <0.9.0> (" + address + ", vhost: '/', user: 'shop'), channel 1:", "error");
     logs.add("a@h", 3, "operation basic.ack caused a channel exception precondition_failed: unknown delivery tag 5",
              "error");
     CHECK_THAT(logs.diagnose().causes.at(0).evidence.at(0),

@@ -59,9 +59,9 @@ TEST_CASE("each way to miss has its code")
 TEST_CASE("a policy that outranks the mirroring one must mirror too")
 {
     auto const found = [](policy::PolicyDefinition definition, char const* version) {
-        policy::Evaluator const evaluator(
-            {linted_policy("ha", "", 0, {{"ha-mode", R"("all")"}}), linted_policy("own", "^pay", 5, std::move(definition))},
-            policy::rules_of(version));
+        policy::Evaluator const evaluator({linted_policy("ha", "", 0, {{"ha-mode", R"("all")"}}),
+                                           linted_policy("own", "^pay", 5, std::move(definition))},
+                                          policy::rules_of(version));
         auto const findings = policy::lint(evaluator, {{.vhost = "/", .name = "orders", .type = "classic"},
                                                        {.vhost = "/", .name = "payments", .type = "classic"}});
         auto const lost = std::ranges::find(findings, "POLICY-NO-MIRRORS", &policy::LintFinding::code);
