@@ -111,15 +111,15 @@ std::string minutes_text(std::chrono::minutes span)
 /// The end of the evidence.
 std::string trend_text(flow::Backlog const& backlog)
 {
-    auto const redelivered = backlog.redelivered == 0
-                                 ? ""
-                                 : fmt::format("; {} redelivered {}", base::format_count(backlog.redelivered),
-                                               minutes_text(flow::k_backlog_window));
+    auto redelivered = backlog.redelivered == 0
+                           ? ""
+                           : fmt::format("; {} redelivered {}", base::format_count(backlog.redelivered),
+                                         minutes_text(flow::k_backlog_window));
     switch (backlog.trend) {
     case flow::Trend::deserted:
         return "; it was still consumed " + minutes_text(backlog.age) + redelivered;
     case flow::Trend::growing:
-        return fmt::format("; {} more {}{}", base::format_count(backlog.growth), minutes_text(backlog.age),
+        return fmt::format("; at least {} more {}{}", base::format_count(backlog.growth), minutes_text(backlog.age),
                            redelivered);
     default:
         return redelivered;
@@ -149,13 +149,13 @@ std::vector<base::Advice> unconsumed_advice(flow::QueueKey const& queue, flow::B
                        {"queue", "inspect"}),
             with_queue("then send them back", {"queue", "retry"})};
     case flow::Role::buffer:
-        return {{"its length limit or TTL bounds it; if it needs no consumer, set needs_consumers = false for it"}};
+        return {{"nobody has consumed it since its node started, and it drops its oldest messages; start its "
+                 "consumers, or if it needs none, set needs_consumers = false for it"}};
     case flow::Role::batch:
         return {{"it is emptied in batches; check that this job still runs"}};
     case flow::Role::abandoned:
-        return {with_queue(backlog.trend == flow::Trend::resting
-                               ? "nobody has consumed it since its node started; if it is no longer needed"
-                               : "start its consumers, or if it is no longer needed",
+        return {with_queue("nobody has consumed it since its node started; start its consumers, or if it is no longer "
+                           "needed",
                            {"queue", "delete", "--save", "FILE"})};
     case flow::Role::work:
         break;
@@ -230,7 +230,7 @@ void add_backlog_findings(Queue const& queue, Snapshot const& snapshot, flow::Th
     auto sampled = sampled_backlog(queue, snapshot);
     auto trend = trend_text(sampled);
     if (had_consumers && sampled.trend != flow::Trend::deserted) {
-        trend = ", though it has some in the baseline" + trend;
+        trend = ", though the baseline expects them" + trend;
         sampled.role = flow::Role::work;
         sampled.trend = flow::Trend::deserted;
     }

@@ -83,7 +83,7 @@ std::string excess_over(KnownQueue const& entry, Finding const& finding, Queue c
     // It has been emptied since, and the old count would hide as many new messages.
     bool const grows_again = !entry.messages_max && length < allowed && queue.consumers == 0U && finding.backlog &&
                              finding.backlog->trend == flow::Trend::growing;
-    return grows_again ? "; it was at rest in the baseline" : "";
+    return grows_again ? "; it is filling again since it was emptied" : "";
 }
 
 Finding unreadable_baseline(std::string const& problem)

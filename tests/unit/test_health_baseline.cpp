@@ -55,7 +55,7 @@ TEST_CASE("a warning in the baseline is known until it gets worse")
     SECTION("or grows again after it was emptied")
     {
         cluster.leave("job10.dlq", {flow::Role::dead_letters, flow::Trend::growing, 2, 2});
-        CHECK_THAT(cluster.news(), Contains("it was at rest in the baseline"));
+        CHECK_THAT(cluster.news(), Contains("it is filling again"));
     }
     SECTION("but not by a restart, which resets the samples")
     {
@@ -89,7 +89,7 @@ TEST_CASE("a dead worker shows while its queue is still empty")
     cluster.write();
     cluster.queue("orders").consumers = cluster.queue("reply").consumers = 0U;
     CHECK(cluster.news() ==
-          "QUEUE-NO-CONSUMER orders: 0 messages waiting, no consumers, though it has some in the baseline\n");
+          "QUEUE-NO-CONSUMER orders: 0 messages waiting, no consumers, though the baseline expects them\n");
 }
 
 TEST_CASE("a baseline accepts nothing critical, nothing of a node, and no queue that has just lost its consumers")
