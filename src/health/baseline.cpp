@@ -35,6 +35,11 @@ QueueName name_in_baseline_of(Finding const& finding)
     return name_in_baseline(finding.object.vhost(), finding.object.queue());
 }
 
+std::string short_name_of(QueueName const& name)
+{
+    return short_name(Object::of_queue(name.first, name.second));
+}
+
 bool is_queue_warning(Finding const& finding)
 {
     return finding.severity == Severity::warning && !finding.object.queue().empty() && !is_caused_by_node(finding);
@@ -134,9 +139,23 @@ public:
         }
     }
 
+    /// A worker that is down for now must not drop out of the baseline.
+    void keep_missing_consumers()
+    {
+        for (auto const& [name, queue] : m_queues) {
+            if (queue->consumers == 0U && m_old.expects_consumers(*queue)) {
+                m_new.consumed.insert(name);
+                m_missed.insert(name);
+            }
+        }
+    }
+
     void add(Finding const& finding)
     {
         auto const name = name_in_baseline_of(finding);
+        if (m_missed.contains(name) && is_about_length(finding)) {
+            return;
+        }
         auto const queue = m_queues.find(name);
         bool const all_serve = std::ranges::all_of(m_snapshot.nodes, [](Node const& one) {
             return one.state == NodeState::running || one.state == NodeState::unreachable;
@@ -178,13 +197,13 @@ public:
         std::vector<std::string> growing;
         for (auto const& [name, entry] : m_new.queues) {
             if (entry.grows) {
-                growing.push_back(short_name(Object::of_queue(name.first, name.second)));
+                growing.push_back(short_name_of(name));
             }
         }
         std::vector<std::string> released;
         for (auto const& name : m_old.consumed) {
             if (!m_new.consumed.contains(name)) {
-                released.push_back(short_name(Object::of_queue(name.first, name.second)));
+                released.push_back(short_name_of(name));
             }
         }
         std::vector notes{accepted.empty() ? "no warning to accept"
@@ -196,7 +215,10 @@ public:
                 notes.push_back(text + base::first_few(names, k_most_listed_names));
             }
         };
+        std::vector<std::string> missed;
+        std::ranges::transform(m_missed, std::back_inserter(missed), short_name_of);
         note("no longer expects consumers on ", released);
+        note("their consumers are missing; if that is intended, remove them from [[consumed]]: ", missed);
         note("still growing, so they will be reported again unless you set their messages_max: ", growing);
         note("not accepted, because they are critical, not about one queue, or caused by a node or by consumers that "
              "have just left: ",
@@ -217,6 +239,7 @@ private:
     std::map<std::string, std::size_t> m_accepted; ///< by code
     std::vector<std::string> m_refused;
     std::set<QueueName> m_unsampled;
+    std::set<QueueName> m_missed; ///< they had consumers in the old baseline, and have none
 };
 
 } // namespace
@@ -269,6 +292,7 @@ BaselineUpdate updated_baseline(Baseline const& old, std::vector<Finding> const&
     BaselineWriter writer(old, snapshot);
     writer.keep(is_in_scope);
     writer.add_consumers();
+    writer.keep_missing_consumers();
     for (auto const& finding : findings) {
         if (finding.severity >= Severity::warning && finding.code != k_score_low) {
             writer.add(finding);

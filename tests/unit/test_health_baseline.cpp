@@ -144,3 +144,16 @@ TEST_CASE("a damaged baseline is refused with its line")
     CHECK_THAT(test::error_of([&] { health::parse_baseline(text, "b.toml"); }).what(), Catch::StartsWith(message));
     CHECK_THAT(test::error_of([] { health::parse_baseline("version = 2", "b.toml"); }).what(), Contains("version = 1"));
 }
+
+TEST_CASE("writing a baseline again does not give up a worker that is down")
+{
+    Baselined cluster;
+    cluster.write();
+    cluster.leave("orders", {flow::Role::abandoned, flow::Trend::unknown, 5}); // as after a restart
+    cluster.write();
+    CHECK_THAT(cluster.notes, Contains("remove them from [[consumed]]: orders"));
+    CHECK_THAT(cluster.news(), Catch::StartsWith("QUEUE-NO-CONSUMER orders"));
+    cluster.baseline.consumed.clear();
+    cluster.write();
+    CHECK(cluster.news().empty());
+}
