@@ -63,11 +63,8 @@ bool counts_replicas(Finding const& finding)
 /// Whether the entry is about this finding, however bad it is now.
 bool lists(KnownQueue const& entry, Finding const& finding)
 {
-    if (!entry.messages_max) {
-        return entry.codes.contains(finding.code) && !is_deserted(finding);
-    }
-    // Just after a node has restarted, the end of a batch job looks like a worker that has died.
-    return (entry.codes.contains(finding.code) || finding.code == k_backlog) &&
+    // The end of a batch job, or of a move by an operator, can look like a worker that has died.
+    return (entry.codes.contains(finding.code) || (entry.messages_max && finding.code == k_backlog)) &&
            (!is_deserted(finding) || finding.backlog->was_brief);
 }
 
@@ -161,10 +158,11 @@ public:
             return one.state == NodeState::running || one.state == NodeState::unreachable;
         });
         bool const is_about_copies = finding.code == "QUEUE-CRITICAL" || counts_replicas(finding);
-        if (!is_queue_warning(finding) || is_deserted(finding) || queue == m_queues.end() ||
+        bool const was_listed = m_old.queues.contains(name) && lists(m_old.queues.at(name), finding);
+        if (!is_queue_warning(finding) || (is_deserted(finding) && !was_listed) || queue == m_queues.end() ||
             (is_about_copies && !all_serve)) {
             m_refused.push_back(finding.code + " " + short_name(finding.object));
-            if (is_deserted(finding) && !m_new.queues.contains(name)) {
+            if (is_deserted(finding) && !finding.backlog->was_brief && !m_new.queues.contains(name)) {
                 m_new.consumed.insert(name);
             }
             return;

@@ -157,3 +157,14 @@ TEST_CASE("writing a baseline again does not give up a worker that is down")
     cluster.write();
     CHECK(cluster.news().empty());
 }
+
+TEST_CASE("a known queue stays known when somebody has consumed from it for a moment")
+{
+    Baselined cluster;
+    cluster.write();
+    cluster.leave("job10.dlq", {.trend = flow::Trend::deserted, .messages = 5, .was_brief = true});
+    CHECK(cluster.news().empty());
+    cluster.write();
+    CHECK(cluster.news().empty());
+    CHECK_FALSE(cluster.baseline.consumed.contains({"/", "job10.dlq"}));
+}
