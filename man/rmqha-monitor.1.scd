@@ -314,7 +314,8 @@ names = ["order.created", "order.paid"]
 code = "AUDIT-NODES-EVEN"   # without objects: all of them
 ```
 
-A queue that has become shorter than its _messages_ is also reported while it grows again. An entry about replicas has their number, _replicas_;
+A queue that has become shorter than its _messages_ is also reported while it grows again, and a full dead-letter queue while it
+drops new dead letters. An entry about replicas has their number, _replicas_;
 fewer are reported. Writing the file again replaces the entries, but keeps _messages\_max_, _reason_, the entries of queues that
 were not checked, and the queues under _consumed_ that still exist: remove one yourself when you retire its workers. Comments are lost. A file that is damaged, or is no baseline, is never replaced.
 

@@ -3,7 +3,9 @@
 #include "base/first_few.hpp"
 #include "base/units.hpp"
 #include "base/utf8.hpp"
+#include "flow/balance.hpp"
 #include "flow/behaviors.hpp"
+#include "flow/collect.hpp"
 #include "health/checks.hpp"
 #include "health/digest.hpp"
 #include "health/report.hpp"
@@ -86,6 +88,24 @@ std::string excess_over(KnownQueue const& entry, Finding const& finding, Queue c
     bool const grows_again = !entry.messages_max && length < allowed && queue.consumers == 0U && finding.backlog &&
                              finding.backlog->trend == flow::Trend::growing;
     return grows_again ? "; it is filling again since it was emptied" : "";
+}
+
+/// By the name of a bounded queue: one whose dead letters it has lately dropped or refused. Its length cannot show
+/// that.
+std::map<QueueName, std::string> overflowing_queues(Snapshot const& snapshot)
+{
+    std::map<QueueName, std::string> sources;
+    if (!snapshot.flow) {
+        return sources;
+    }
+    for (auto const& [key, queue] : snapshot.flow->facts.queues) {
+        auto const& bounded = queue.dead_letter_route.bounded;
+        auto const balance = bounded.empty() ? std::nullopt : flow::balance_of(queue, snapshot.flow->facts);
+        if (balance && balance->unaccounted > 0) {
+            sources[name_in_baseline(key.first, bounded)] = key.second;
+        }
+    }
+    return sources;
 }
 
 Finding unreadable_baseline(std::string const& problem)
@@ -266,12 +286,16 @@ std::size_t apply_baseline(std::vector<Finding>& findings, Snapshot const& snaps
         return 0;
     }
     auto const queues = queues_by_name(snapshot);
+    auto const overflowing = overflowing_queues(snapshot);
     std::vector<Finding> news;
     for (auto& finding : findings) {
         auto const name = name_in_baseline_of(finding);
         auto const entry = is_queue_warning(finding) ? baseline.queues.find(name) : baseline.queues.end();
         if (entry != baseline.queues.end() && queues.contains(name) && lists(entry->second, finding)) {
-            auto const excess = excess_over(entry->second, finding, *queues.at(name));
+            auto excess = excess_over(entry->second, finding, *queues.at(name));
+            if (excess.empty() && is_about_length(finding) && overflowing.contains(name)) {
+                excess = fmt::format(R"(; it has no room for the new dead letters of "{}")", overflowing.at(name));
+            }
             if (excess.empty()) {
                 continue;
             }

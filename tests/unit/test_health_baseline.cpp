@@ -168,3 +168,23 @@ TEST_CASE("a known queue stays known when somebody has consumed from it for a mo
     CHECK(cluster.news().empty());
     CHECK_FALSE(cluster.baseline.consumed.contains({"/", "job10.dlq"}));
 }
+
+TEST_CASE("a full dead-letter queue is not known while it drops new dead letters")
+{
+    Baselined cluster;
+    cluster.write();
+    auto& source = cluster.flow->facts.queues[{"/", "orders"}] = {.key = {"/", "orders"}, .has_consumers = true};
+    source.consumers.push_back({.queue = source.key, .channel = "a"});
+    source.behavior.dead_letter_exchange = "";
+    source.dead_letter_route = {.targets = {"job10.dlq"}, .bounded = "job10.dlq", .samples = flow::Samples(61)};
+    auto const reject_each_interval = [&](std::int64_t count) {
+        source.samples.clear();
+        for (std::int64_t i = 0; i <= 60; ++i) {
+            source.samples.push_back({.published = 20 * i, .delivered = 20 * i, .acknowledged = (20 - count) * i});
+        }
+    };
+    reject_each_interval(0);
+    CHECK(cluster.news().empty());
+    reject_each_interval(10);
+    CHECK_THAT(cluster.news(), Contains(R"(no room for the new dead letters of "orders")"));
+}
