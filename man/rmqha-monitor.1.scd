@@ -319,9 +319,13 @@ drops new dead letters. An entry about replicas has their number, _replicas_;
 fewer are reported. Writing the file again replaces the entries, but keeps _messages\_max_, _reason_, the entries of queues that
 were not checked, and the queues under _consumed_ that still exist: remove one yourself when you retire its workers. Comments are lost. A file that is damaged, or is no baseline, is never replaced.
 
+Write the baseline again after you have emptied a queue: a burst of new messages can hide below its old length. *check* has a note
+on such queues, and on those under _consumed_ that do not exist.
+
 *audit --write-baseline* does the same for the warnings of the audit, object by object. Both can use one file.
 
-If the file is missing or damaged, the result is at least UNKNOWN, and the warnings that it might have accepted are withheld. *serve*
+If the file is missing or damaged, the finding BASELINE takes the place of the warnings that it might have accepted. The result is
+UNKNOWN, unless there is other trouble. *serve*
 reads the file for each query, *watch* only when it starts.
 
 # MESSAGE FLOW

@@ -90,6 +90,11 @@ void count_named(Context& context, CheckOptions const& options, health::Snapshot
     }
 }
 
+auto is_in(std::optional<health::Scope> const& scope)
+{
+    return [&scope](health::QueueName const& name) { return !scope || scope->has(name.first, name.second); };
+}
+
 /// For --write-baseline. The rest of the run goes by the new baseline.
 void accept_warnings(Context& context, std::string const& path, health::Snapshot const& snapshot,
                      std::optional<health::Scope> const& scope, Report& report)
@@ -102,7 +107,7 @@ void accept_warnings(Context& context, std::string const& path, health::Snapshot
     }
     auto const update = health::updated_baseline(
         health::baseline_to_replace(path), health::make_report(snapshot, report.checks, report.rules).findings,
-        snapshot, [&](health::QueueName const& name) { return !scope || scope->has(name.first, name.second); });
+        snapshot, is_in(scope));
     report.notes = save_baseline(context, path, update);
     report.rules.baseline = std::make_shared<health::Baseline>(update.baseline);
 }
@@ -167,6 +172,9 @@ std::vector<health::Finding> ask(Context& context, CheckOptions const& options, 
     report.score = std::move(made.score);
     report.silenced = made.silenced;
     report.known = made.known;
+    if (report.rules.baseline) {
+        report.stale = health::stale_entries(*report.rules.baseline, snapshot, is_in(scope));
+    }
     report.snapshot = std::move(snapshot);
     return std::move(made.findings);
 }
@@ -346,6 +354,7 @@ ExitStatus check(Context& context, CheckOptions const& options)
         write_textfile(options, report);
     }
     if (!options.changes_only || memory.changed || has_own_trouble(report, memory) || !report.notes.empty()) {
+        std::ranges::copy(report.stale, std::back_inserter(report.notes));
         context.console.answer(text_of(report, options.format));
     }
     return ExitStatus(health::nagios_code(report.state()));

@@ -121,6 +121,14 @@ Finding unreadable_baseline(std::string const& problem)
     return finding;
 }
 
+void add_note(std::vector<std::string>& notes, char const* text, std::vector<std::string> const& names)
+{
+    constexpr std::size_t k_most_listed_names = 10;
+    if (!names.empty()) {
+        notes.push_back(text + base::first_few(names, k_most_listed_names));
+    }
+}
+
 /// Gathers the entries of one run.
 class BaselineWriter {
 public:
@@ -227,20 +235,16 @@ public:
         std::vector notes{accepted.empty() ? "no warning to accept"
                                            : fmt::format("accepted {}", fmt::join(accepted, ", ")),
                           "expects consumers on " + base::counted(m_new.consumed.size(), "queue")};
-        auto const note = [&](char const* text, std::vector<std::string> const& names) {
-            constexpr std::size_t k_most_listed_names = 10;
-            if (!names.empty()) {
-                notes.push_back(text + base::first_few(names, k_most_listed_names));
-            }
-        };
         std::vector<std::string> missed;
         std::ranges::transform(m_missed, std::back_inserter(missed), short_name_of);
-        note("no longer expects consumers on ", released);
-        note("their consumers are missing; if that is intended, remove them from [[consumed]]: ", missed);
-        note("still growing, so they will be reported again unless you set their messages_max: ", growing);
-        note("not accepted, because they are critical, not about one queue, or caused by a node or by consumers that "
-             "have just left: ",
-             m_refused);
+        add_note(notes, "no longer expects consumers on ", released);
+        add_note(notes, "their consumers are missing; if that is intended, remove them from [[consumed]]: ", missed);
+        add_note(notes, "still growing, so they will be reported again unless you set their messages_max: ", growing);
+        add_note(
+            notes,
+            "not accepted, because they are critical, not about one queue, or caused by a node or by consumers that "
+            "have just left: ",
+            m_refused);
         if (!m_unsampled.empty()) {
             notes.push_back(fmt::format("accepted {} whose last minutes are not known; check that none of them has "
                                         "just lost its consumers",
@@ -306,6 +310,32 @@ std::size_t apply_baseline(std::vector<Finding>& findings, Snapshot const& snaps
     auto const known = findings.size() - news.size();
     findings = std::move(news);
     return known;
+}
+
+std::vector<std::string> stale_entries(Baseline const& baseline, Snapshot const& snapshot,
+                                       std::function<bool(QueueName const&)> const& is_in_scope)
+{
+    if (!snapshot.queues) {
+        return {};
+    }
+    auto const queues = queues_by_name(snapshot);
+    std::vector<std::string> shorter;
+    for (auto const& [name, entry] : baseline.queues) {
+        if (queues.contains(name) && entry.messages && !entry.messages_max &&
+            queues.at(name)->messages < *entry.messages) {
+            shorter.push_back(short_name_of(name));
+        }
+    }
+    std::vector<std::string> missing;
+    for (auto const& name : baseline.consumed) {
+        if (!queues.contains(name) && is_in_scope(name) && !snapshot.hidden_vhosts.contains(name.first)) {
+            missing.push_back(short_name_of(name));
+        }
+    }
+    std::vector<std::string> notes;
+    add_note(notes, "shorter than in the baseline, which can hide new messages until you write it again: ", shorter);
+    add_note(notes, "the baseline expects consumers on queues that do not exist: ", missing);
+    return notes;
 }
 
 BaselineUpdate updated_baseline(Baseline const& old, std::vector<Finding> const& findings, Snapshot const& snapshot,

@@ -46,6 +46,10 @@ struct Baseline {
 /// UNKNOWN finding stands for all that it might have accepted.
 std::size_t apply_baseline(std::vector<Finding>& findings, Snapshot const& snapshot, Rules const& rules);
 
+/// Notes on entries that can hide trouble: queues that have become shorter, and consumed ones that do not exist.
+std::vector<std::string> stale_entries(Baseline const& baseline, Snapshot const& snapshot,
+                                       std::function<bool(QueueName const&)> const& is_in_scope);
+
 struct BaselineUpdate {
     Baseline baseline;
     std::vector<std::string> notes{}; ///< what it accepts, and what it does not

@@ -35,6 +35,7 @@ struct Report {
     bool leads_with_changes = false; ///< its text begins with what has begun and what is gone
     int runs_wanted = 1;            ///< a problem counts when it was seen so often in a row
     std::vector<std::string> notes; ///< about the check itself
+    std::vector<std::string> stale; ///< the same about its baseline; they alone are no reason for a mail
 
     Severity state() const { return state_of(findings); }
     /// Those that concern its checks.

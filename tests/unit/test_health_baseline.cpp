@@ -188,3 +188,19 @@ TEST_CASE("a full dead-letter queue is not known while it drops new dead letters
     reject_each_interval(10);
     CHECK_THAT(cluster.news(), Contains(R"(no room for the new dead letters of "orders")"));
 }
+
+TEST_CASE("entries that can hide trouble are named")
+{
+    Baselined cluster;
+    cluster.write();
+    auto const stale = [&](bool is_in_scope) {
+        return health::stale_entries(cluster.baseline, cluster.snapshot, [&](auto const&) { return is_in_scope; });
+    };
+    CHECK(stale(true).empty());
+    cluster.baseline.consumed.emplace("/", "celry");
+    CHECK(stale(false).empty());
+    cluster.leave("job10.dlq", {flow::Role::dead_letters, flow::Trend::resting, 0});
+    REQUIRE(stale(true).size() == 2);
+    CHECK_THAT(stale(true)[0], Catch::EndsWith("write it again: job10.dlq"));
+    CHECK_THAT(stale(true)[1], Catch::EndsWith("do not exist: celry"));
+}
