@@ -275,7 +275,7 @@ A queue with waiting messages has a _role_ and a _trend_, which decide its place
 
 The trend is _deserted_ (it has just lost its consumers), _growing_, _steady_ or _resting_ (it does not grow, and nobody is expected
 to read it). More than three resting queues fold into a count for each role; *status --explain* shows their advice, and JSON their names. The trend comes from the
-broker's samples of the last ten minutes, for up to 150 queues, or 1,000 in *status*: the longest first, and dead-letter and error queues last.
+broker's samples of the last ten minutes, for up to 150 queues, or 1,000 in *status*: the longest first, and dead-letter, error and delay queues last.
 It is _unknown_ for the other queues, without management statistics, and for up to 150 seconds after a node has started.
 
 # BASELINE
@@ -358,7 +358,7 @@ tasks until their ETA, as does a Dramatiq worker in _NAME.DQ_, so it is stuck on
 polls with basic.get counts as a consumer if it has taken a message in the last minute.
 
 A queue with a message TTL, a dead-letter exchange and no consumers is a delay queue, and has neither QUEUE-NO-CONSUMER
-nor QUEUE-BACKLOG. If only its messages have a TTL, it looks like a queue whose consumers have not started. It then
+nor QUEUE-BACKLOG, unless most of its messages were consumed. If only its messages have a TTL, it looks like a queue whose consumers have not started. It then
 counts as a delay queue if nobody has acknowledged a message of it since its node started, and either more have left
 it than were delivered, or it forms a retry loop with a queue that has consumers. It can still have QUEUE-BACKLOG, because one long TTL at the
 head holds back all others. rmqha asks this of the queues whose trend it samples, and follows dead letters in up to 20 vhosts of at most

@@ -153,6 +153,7 @@ struct Wait {
     bool is_polled = false;        ///< a worker takes them with basic.get
     bool may_delay = false;        ///< nobody reads it, and it dead-letters messages that have a TTL of their own
     bool delays = false;           ///< it is known to be used for that
+    bool is_worked = false;        ///< most of its messages were consumed, so that its TTL is no delay
     std::string dead_letters_of{}; ///< a queue with consumers that dead-letters into it
     std::string dead_end{};        ///< of a delay queue: see policy::DeadEnd::target
     bool expires_too_soon = false; ///< see the function of that name

@@ -63,6 +63,7 @@ Wait wait_by_statistics(Queue const& queue)
                      traffic.consumed().total == 0 &&
                      (expire || (traffic.delivered.total == traffic.polled.total && queue.unacknowledged == 0));
     wait.delays = wait.may_delay && expire;
+    wait.is_worked = traffic.published.total > 0 && 2 * traffic.consumed().total > traffic.published.total;
     return wait;
 }
 
@@ -95,7 +96,7 @@ void add_routes(std::string const& vhost, Routes::Vhost const& routes, std::map<
 struct Backlogged {
     Queue queue;
     bool needs_samples = false;
-    bool is_named = false; ///< as a queue for dead letters or errors
+    bool may_be_unread = false; ///< by design, as its name or its TTL suggests
     std::vector<MinuteSample> samples{};
 };
 
@@ -113,16 +114,17 @@ std::vector<Backlogged> backlogged_queues(BacklogSources const& sources)
         bool const is_long = *listed->messages > static_cast<std::uint64_t>(limits.backlog_max.warning);
         if (is_unconsumed || is_long) {
             auto queue = sources.behaviors.queue_of(*listed);
-            bool const is_judged = is_long || limits.needs_consumers.value_or(!is_delay_queue(queue.behavior));
+            bool const is_judged = is_long || limits.needs_consumers != false;
+            bool const may_be_unread = role_by_name(listed->name) != Role::work || is_delay_queue(queue.behavior);
             queues.push_back(
                 {.queue = std::move(queue),
                  .needs_samples = (is_judged || sources.request.focus) && management::has_address(listed->name),
-                 .is_named = role_by_name(listed->name) != Role::work});
+                 .may_be_unread = may_be_unread});
         }
     }
     std::ranges::stable_sort(queues, [](Backlogged const& a, Backlogged const& b) {
-        return std::tuple(!a.needs_samples, a.is_named, b.queue.length()) <
-               std::tuple(!b.needs_samples, b.is_named, a.queue.length());
+        return std::tuple(!a.needs_samples, a.may_be_unread, b.queue.length()) <
+               std::tuple(!b.needs_samples, b.may_be_unread, a.queue.length());
     });
     return queues;
 }

@@ -216,7 +216,8 @@ void add_backlog_findings(Queue const& queue, Snapshot const& snapshot, flow::Th
     auto const limits = thresholds.of(queue.vhost, queue.name);
     flow::QueueKey const key{queue.vhost, queue.name};
     auto const wait = snapshot.flow ? snapshot.flow->facts.wait_of(key) : flow::Wait{};
-    bool const needs_consumers = limits.needs_consumers.value_or(!queue.delays && !wait.delays) && !wait.is_polled;
+    bool const is_delay_queue = queue.delays && !wait.is_worked;
+    bool const needs_consumers = limits.needs_consumers.value_or(!is_delay_queue && !wait.delays) && !wait.is_polled;
     auto const waiting = queue.messages_ready ? *queue.messages_ready : *queue.messages;
     bool const is_ours =
         queue.name == management::k_failover_queue; // keeps what controllers have done, while none runs, too
@@ -246,7 +247,7 @@ void add_backlog_findings(Queue const& queue, Snapshot const& snapshot, flow::Th
                                       : wait.may_delay        ? "delay"
                                                               : ""});
     }
-    if (auto finding = limits.needs_consumers == true || !queue.delays ? backlog(queue, limits) : std::nullopt) {
+    if (auto finding = limits.needs_consumers == true || !is_delay_queue ? backlog(queue, limits) : std::nullopt) {
         if (finding->remedy_kind.empty() && (lacks_consumers || wait.may_delay || sampled.role != flow::Role::work)) {
             finding->remedy = unconsumed_remedy(key, sampled, snapshot);
         }

@@ -142,3 +142,13 @@ TEST_CASE("dead-letter queues that were not sampled fold too, apart from those t
     CHECK_THAT(health::nagios_text(cluster.report()),
                Contains(" 2 dead-letter queues (may be growing) ") && Contains(" 30 dead-letter queues with "));
 }
+
+TEST_CASE("a queue with a TTL and a dead-letter exchange is no delay queue if its messages were being consumed")
+{
+    test::LivedIn cluster;
+    cluster.leave("orders", {flow::Role::work, flow::Trend::deserted, 28});
+    cluster.queue("orders").delays = true;
+    CHECK(cluster.report().findings.size() == 30);
+    cluster.flow->facts.waits[{"/", "orders"}].is_worked = true;
+    CHECK(cluster.report().findings.at(0).object.queue() == "orders");
+}

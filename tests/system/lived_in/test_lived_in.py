@@ -12,7 +12,7 @@ from lab.cluster import Cluster
 from lab.program import ANY
 from lab.wait import wait_until
 from lab.witness import Vhost
-from system.flow.clients import Publisher
+from system.flow.clients import Consumer, Publisher
 from system.symptoms import scenes
 
 TROUBLES = [scenes.DeadLettersMissTheirKey, scenes.DeadLettersAreHeld, scenes.ExpiryCycle, scenes.DeliveryLimit,
@@ -126,6 +126,17 @@ def test_a_dead_consumer_comes_first(cluster, life, cron):
         cron.mails("QUEUE-NO-CONSUMER", lived_in.BUSIEST)
     finally:
         worker.is_down.clear()
+
+
+def test_a_work_queue_with_a_ttl_is_not_taken_for_a_delay_queue(cluster, cron):
+    with Vhost(cluster, "new") as vhost:
+        scene = scenes.Scene(vhost, random.Random(1))
+        scene.queue("dead")
+        scene.queue(messages=200, message_ttl=3_600_000, dead_letter_exchange="", dead_letter_routing_key="dead")
+        with Consumer(vhost, "worker", "q"):
+            wait_until("the worker has caught up", lambda: cluster.api("GET", "queues/new/q").get("messages") == 0)
+        scene.fill("q", 30)
+        comes_first(cluster, "a dead consumer of a queue with a TTL", "QUEUE-NO-CONSUMER", "new/q")
 
 
 @pytest.mark.parametrize("kind", TROUBLES, ids=lambda kind: kind.__name__)
