@@ -145,7 +145,9 @@ Backlog backlog_of(BacklogFacts const& facts)
     backlog.was_brief = !consumed.empty() && (consumed.size() <= k_brief ||
                                               consumed[consumed.size() - 1 - k_brief] + k_brief != consumed.back());
     // Sending dead letters back takes a moment; a worker goes on.
-    if (backlog.role == Role::work || consumed.size() > k_brief) {
+    bool const was_kept_empty =
+        backlog.role == Role::errors && !consumed.empty() && samples[consumed.back() - 1].messages == 0;
+    if (backlog.role == Role::work || consumed.size() > k_brief || was_kept_empty) {
         backlog.redelivered = lasting_redeliveries(samples);
         backlog.role = role_by_use(facts, backlog, consumed);
     }

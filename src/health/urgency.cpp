@@ -40,7 +40,7 @@ auto rank_of(Finding const& finding)
     bool const grows_by_design = backlog.role == flow::Role::batch || backlog.role == flow::Role::buffer;
     auto const negative = [](std::uint64_t count) { return -static_cast<double>(count); };
     return std::tuple(-static_cast<int>(finding.severity), tier_of(finding), finding.backlog.has_value(),
-                      grows_by_design && backlog.trend == flow::Trend::growing, backlog.age,
+                      grows_by_design && backlog.trend == flow::Trend::growing, backlog.messages == 0, backlog.age,
                       backlog.trend == flow::Trend::unknown && backlog.role != flow::Role::work,
                       negative(backlog.growth), negative(backlog.messages), finding.code == k_backlog);
 }

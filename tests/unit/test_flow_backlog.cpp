@@ -66,6 +66,7 @@ TEST_CASE("a queue that was consumed until lately is deserted, even if it is nam
     CHECK(backlog.trend == Trend::deserted);
     CHECK(backlog.age == 2min);
     CHECK_FALSE(backlog.was_brief);
+    CHECK(flow::backlog_of(sampled_minutes(name, {0, 0, 0, 30}, {0, 0, 4})).trend == Trend::deserted);
     CHECK(role_and_trend(sampled_minutes("jobs", {0, 0, 1, 2, 3, 4, 5, 6}, {0, 60})) ==
           std::pair(Role::work, Trend::growing));
 }

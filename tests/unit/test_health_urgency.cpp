@@ -30,6 +30,8 @@ TEST_CASE("findings go by severity, and then from what has just broken to what r
     cluster.leave("d.dlq", {flow::Role::dead_letters, flow::Trend::growing, 9, 4, 1min});
     cluster.leave("orders", {flow::Role::work, flow::Trend::deserted, 1, 1, 1min});
     cluster.snapshot.nodes.at(2).memory_alarm = true;
+    CHECK(health::is_more_urgent({.backlog = {{.trend = flow::Trend::deserted, .messages = 1, .age = 2min}}},
+                                 {.backlog = {{.trend = flow::Trend::deserted}}}));
     std::vector<std::string> names;
     for (auto const& finding : health::findings_of(cluster.snapshot, {})) {
         names.push_back(health::short_name(finding.object));
