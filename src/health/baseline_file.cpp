@@ -99,7 +99,7 @@ void read_known_queue(BaselineTable const& table, Baseline& baseline)
     }
     if ((entry.codes.contains(k_no_consumer) || entry.codes.contains(k_backlog)) && !entry.messages &&
         !entry.messages_max) {
-        table.refuse("messages_max: missing");
+        table.refuse("it needs messages or messages_max");
     }
     if (!baseline.queues.try_emplace({table.text("vhost"), table.text("name")}, entry).second) {
         table.refuse(fmt::format(R"(queue "{}" has an entry already)", table.text("name")));
@@ -156,12 +156,16 @@ Baseline parse_baseline(std::string const& text, std::string const& path)
 {
     auto const root = config::object_in_file(
         text, path, {.made_by = "rmqha monitor check --write-baseline", .example = "version = 1"});
-    BaselineTable const top(root, path + ":1", {"version", "queues", "consumed", "audit"});
+    auto lines = config::entry_lines(text, path);
+    std::vector<std::string> const top_keys{"version", "queues", "consumed", "audit"};
+    auto const stray = std::ranges::find_if(
+        lines, [&](auto const& list) { return !list.second.empty() && std::ranges::count(top_keys, list.first) == 0; });
+    BaselineTable const top(root, fmt::format("{}:{}", path, stray == lines.end() ? 1 : stray->second.front()),
+                            top_keys);
     if (top.count("version") != 1U) {
         top.refuse(top.has("version") ? "this rmqha reads only version = 1" : "not a baseline: version = 1 is missing");
     }
     Baseline baseline;
-    auto lines = config::entry_lines(text, path);
     auto const read = [&](char const* list, std::vector<std::string> const& keys, auto const& read_entry) {
         if (!top.has(list)) {
             return;

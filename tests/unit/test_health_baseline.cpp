@@ -134,7 +134,8 @@ TEST_CASE("a damaged baseline is refused with its line")
 {
     auto const [rest, message] = GENERATE(table<std::string, std::string>({
         {"messages = \"5k\"", "b.toml:3: messages: must be a whole number"},
-        {"", "b.toml:3: messages_max: missing"},
+        {"", "b.toml:3: it needs messages or messages_max"},
+        {"messages = 1\n[[Consumed]]", "b.toml:7: unknown key \"Consumed\""},
         {"mesages_max = 5", "b.toml:3: unknown key \"mesages_max\""},
         {"codes = [\"NODE-DOWN\"]", "b.toml:3: codes: \"NODE-DOWN\" is not a finding about queues"},
         {"messages = 1\n[[queues]]\nvhost = \"/\"\nname = \"q\"\nmessages = 2", "b.toml:7: queue \"q\" has an entry"},
