@@ -54,10 +54,10 @@ std::string objects_text(std::vector<Difference const*> const& group, bool with_
         names.push_back(one->object.name);
     }
     auto const& first = *group.front();
-    return fmt::format("{}{} {}{}{}", to_string(first.object.kind), group.size() == 1 ? "" : "s",
-                       fmt::join(names, ", "),
-                       group.size() > k_shown ? fmt::format(" and {} more", group.size() - k_shown) : "",
-                       with_vhost ? fmt::format(" in vhost {}", first.vhost) : "");
+    return fmt::format(
+        "{}{} {}{}{}", to_string(first.object.kind), group.size() == 1 ? "" : "s", fmt::join(names, ", "),
+        group.size() > k_shown ? fmt::format(" and {} more", group.size() - k_shown) : "",
+        with_vhost && first.object.kind != topology::Kind::vhost ? fmt::format(" in vhost {}", first.vhost) : "");
 }
 
 std::string indented_lines(std::string const& text, int width)

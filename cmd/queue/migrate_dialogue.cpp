@@ -297,6 +297,7 @@ base::ExitCode run_migration(Context& context, PlannedMigration const& planned)
     }
     auto const note_totals = [&] {
         if (queues.size() > 1) {
+            console.flush();
             console.note(totals_text(totals));
         }
     };

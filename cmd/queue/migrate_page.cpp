@@ -370,14 +370,14 @@ std::string totals_text(MigrationTotals const& totals)
     std::vector<std::string> parts;
     auto unfinished = totals.queues;
     for (auto const& [outcome, count] : totals.outcomes) {
-        parts.push_back(fmt::format("{} ({})", outcome, base::format_count(count)));
+        parts.push_back(fmt::format("{} ({})", base::counted(count, "queue"), outcome));
         unfinished -= std::min(count, unfinished);
     }
     if (unfinished > 0) {
-        parts.push_back(fmt::format("not finished ({})", base::format_count(unfinished)));
+        parts.push_back(base::counted(unfinished, "queue") + " (not finished)");
     }
-    return fmt::format("totals for {}: {}{}", base::counted(totals.queues, "queue"), fmt::join(parts, ", "),
-                       totals.counts_messages ? "; " + base::counted(totals.moved, "message") + " moved" : "");
+    return fmt::format("in total: {}{}", fmt::join(parts, ", "),
+                       totals.counts_messages ? "; " + base::counted(totals.moved, "message") : "");
 }
 
 } // namespace rmqha::cmd

@@ -35,7 +35,7 @@ struct MigrationTotals {
     std::uint64_t moved = 0;
 };
 
-/// "totals for 57 queues: messages moved (55), some messages remain (2); 8,683 messages". Pure.
+/// "in total: 55 queues (messages moved), 2 queues (some messages remain); 8,683 messages". Pure.
 std::string totals_text(MigrationTotals const& totals);
 
 } // namespace rmqha::cmd

@@ -38,6 +38,7 @@ TEST_CASE("a vhost that could not be read keeps a plan from being ready")
 
 TEST_CASE("the totals of a migration count the queues that it has not finished")
 {
-    CHECK(cmd::totals_text({5, true, {{"messages moved", 2}, {"some messages remain", 1}}, 1200}) ==
-          "totals for 5 queues: messages moved (2), some messages remain (1), not finished (2); 1,200 messages moved");
+    CHECK(
+        cmd::totals_text({5, true, {{"messages moved", 2}, {"some messages remain", 1}}, 1200}) ==
+        "in total: 2 queues (messages moved), 1 queue (some messages remain), 2 queues (not finished); 1,200 messages");
 }
