@@ -187,6 +187,7 @@ struct Facts {
     std::vector<Connection> blocked{}; ///< by an alarm
     /// By node: messages that quorum queues without a dead-letter exchange dropped at their delivery limit.
     std::map<std::string, std::uint64_t> dropped{};
+    bool has_quorum_queues = true;                        ///< else nobody asks for that
     std::map<std::string, std::uint64_t> failed_logins{}; ///< by node, since its start
     bool are_logins_failing = false;                      ///< see examine_logins()
     std::vector<UsageLimit> usage_limits{};

@@ -87,7 +87,7 @@ void advance_drops(Drops& drops, std::uint64_t count, Facts const& facts)
         drops.count += count;
         drops.suspects = suspects_of_drops(facts, drops);
         drops.last = facts.time;
-    } else if (facts.time - drops.last >= k_drops_shown && !facts.dropped.empty()) {
+    } else if (facts.time - drops.last >= k_drops_shown && (!facts.dropped.empty() || !facts.has_quorum_queues)) {
         drops = {.counters = drops.counters};
     }
     for (auto const& [node, total] : facts.dropped) {

@@ -189,6 +189,20 @@ TEST_CASE("drops at a delivery limit count from the first collection on, and thr
     CHECK(watched.after(1min).empty());
 }
 
+TEST_CASE("drops stay while their counter is not known, but not when the last quorum queue is gone")
+{
+    WatchedQueue watched;
+    watched.facts.queues.clear();
+    watched.facts.dropped["n"] = 0;
+    watched.after(0s);
+    watched.facts.dropped["n"] = 8;
+    watched.after(10s);
+    watched.facts.dropped.clear();
+    CHECK(watched.after(2min).size() == 1);
+    watched.facts.has_quorum_queues = false;
+    CHECK(watched.after(10s).empty());
+}
+
 TEST_CASE("the last drops of a queue that has just got a dead-letter exchange are not blamed on another")
 {
     WatchedQueue watched;
