@@ -677,7 +677,7 @@ If the nodes have zones (see *ZONES* in *rmqha*(1)), it finishes one zone before
 a time. Nodes whose zone is not known come last.
 
 At the end, it waits for the shovels and federation links that ran before (*--wait*), and does not succeed while one of
-them is down. Then it rebalances queue leaders. If anything is in doubt, it stops no further node, says why and how to
+them is down. Then it rebalances queue leaders; those of mirrored queues up to three times, until they are spread. If anything is in doubt, it stops no further node, says why and how to
 continue, and exits with 1. Run it again within a day to continue: nodes that have been restarted since the first run
 began are named, and not restarted again. A run that touched no node leaves nothing to continue.
 *--dry-run* shows the plan, and which nodes the cluster could not spare now. The

@@ -170,14 +170,22 @@ void run_hook(Context& context, RollingOptions const& options, std::string const
 /// Returns why leaders were not rebalanced, or why the queues are not as well replicated as before.
 std::string rebalance_leaders(Context& context, BrokerAccess& access)
 {
+    constexpr int k_most_rounds = 3;
     try {
-        auto const snapshot = access.brokers().ask().snapshot;
-        runner::run_well(access.runner(), access.names().front(),
-                         {.argv = safety::rebalance_command(snapshot),
-                          .input = {},
-                          .deadline = context.clock.now() + k_balance_time},
-                         context.stop);
-        safety::restore_replicas(context, safety::replicas_of(snapshot));
+        auto snapshot = access.brokers().ask().snapshot;
+        for (int round = 1; round <= k_most_rounds; ++round) {
+            runner::run_well(access.runner(), access.names().front(),
+                             {.argv = safety::rebalance_command(snapshot),
+                              .input = {},
+                              .deadline = context.clock.now() + k_balance_time},
+                             context.stop);
+            safety::restore_replicas(context, safety::replicas_of(snapshot));
+            snapshot = access.brokers().ask().snapshot;
+            if (!safety::needs_another_rebalance(snapshot)) {
+                return {};
+            }
+        }
+        context.console.warn("the leaders are still spread unevenly; try again with `rmqha queue rebalance`");
         return {};
     } catch (Error const& error) {
         return error.what();

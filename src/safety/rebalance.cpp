@@ -2,6 +2,7 @@
 
 #include "base/error.hpp"
 #include "base/units.hpp"
+#include "health/findings.hpp"
 #include "health/snapshots.hpp"
 #include "output/console.hpp"
 #include "queues/rebalance.hpp"
@@ -10,6 +11,8 @@
 #include "session/session.hpp"
 
 #include <fmt/format.h>
+
+#include <algorithm>
 
 namespace rmqha::safety {
 
@@ -39,6 +42,17 @@ RebalanceVerdict may_rebalance(health::Snapshot const& snapshot, RebalanceIntent
 std::vector<std::string> rebalance_command(health::Snapshot const& snapshot)
 {
     return {"rabbitmq-queues", "rebalance", may_rebalance(snapshot) ? "all" : "quorum"};
+}
+
+bool needs_another_rebalance(health::Snapshot const& snapshot)
+{
+    auto const is_mirrored = [](health::Queue const& queue) { return queue.mirrors && !queue.mirrors->empty(); };
+    if (!snapshot.queues || std::ranges::none_of(*snapshot.queues, is_mirrored)) {
+        return false;
+    }
+    std::vector<health::Finding> skewed;
+    health::add_leader_findings(snapshot, {}, skewed);
+    return !skewed.empty();
 }
 
 health::Snapshot require_safe_move(session::Session& session)

@@ -32,6 +32,10 @@ RebalanceVerdict may_rebalance(health::Snapshot const& snapshot, RebalanceIntent
 /// RabbitMQ's tool for as many queues as may be rebalanced. Pure.
 std::vector<std::string> rebalance_command(health::Snapshot const& snapshot);
 
+/// Whether the leaders are skewed, and mirrored queues are among them. The broker moves such a leader only to a node
+/// that has a mirror, and the node that was restarted last may have none; each move places the mirrors anew. Pure.
+bool needs_another_rebalance(health::Snapshot const& snapshot);
+
 /// Returns the cluster as it is now. Throws Error(unavailable) if moving leaders can lose messages.
 health::Snapshot require_safe_move(session::Session& session);
 
