@@ -31,7 +31,7 @@ readonly -a RMQHA_BASICS_PACKAGES=(rabbitmq-server python3-pytest python3-pika)
 readonly -a RMQHA_LIVE_PACKAGES=(
     python3-pytest python3-pika python3-yaml python3-celery python3-oslo.messaging python3-paho-mqtt python3-qpid-proton
     haproxy prometheus prometheus-alertmanager openssh-server microsocks tinyproxy-bin openssl chromium nftables
-    rabbitmq-server iproute2 sudo curl procps
+    rabbitmq-server iproute2 sudo curl procps systemd dbus logrotate
 )
 
 # What scripts/brokers can get, the oldest first.

@@ -1,5 +1,6 @@
 """Clusters on the hosts of hosts.py, and an operator who reaches them by ssh."""
 import json
+from pathlib import Path
 
 from lab.hosts import OPERATOR, Server
 from lab.program import ANY, Program
@@ -15,6 +16,7 @@ class Datacenter:
     def __init__(self, network, program):
         self.network = network
         self.variables = {}  # of the reader's shell
+        network.shared.add(Path(program).parent)
         self.operator = network.add_host("operator")
         self.operator.run('install "$PROGRAM" /usr/local/bin/rmqha', PROGRAM=program)
         self.rmqha = Program(*self.operator.argv(["rmqha"], OPERATOR))
@@ -66,8 +68,7 @@ class Datacenter:
 
     def open_gateways(self, host):
         """sshd, and a SOCKS proxy on port 1080."""
-        host.run('mkdir -p /run/sshd; /usr/sbin/sshd -f /dev/null -h "$KEY"; microsocks >/dev/null 2>&1 &',
-                 KEY=self.network.directory / "host")
+        host.run("systemctl restart ssh; microsocks >/dev/null 2>&1 &")
         host.await_listener(1080)
 
     def running_nodes(self, host):

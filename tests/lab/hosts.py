@@ -5,46 +5,44 @@
         rabbit1 = network.add_server("rabbit1", "4.1", upgrades=["4.2"])
         operator.run("ssh admin@rabbit1 sudo systemctl start rabbitmq-server", user=OPERATOR)
 
-sshd, sudo, RabbitMQ and Debian's wrapper around its tools are real; systemctl and apt-get are the scripts in host/. A
-host sees this machine's /etc, /home, /usr and /var through overlays, and the network has no route to the outside. All
-hosts end when this process does.
+systemd, journald, sshd, sudo, RabbitMQ, and Debian's unit and wrapper are real; apt-get is a script in host/. A host sees
+this machine's /etc, /home, /usr and /var through overlays, and the network has no route to the outside. All hosts end
+when this process does.
 """
 import json
 import os
 import shutil
 import subprocess
-import sys
 import tempfile
 from pathlib import Path
 
 from lab.cluster import server_of
-from lab.program import ANY, Unavailable, run
+from lab.program import ANY, ROOT, Unavailable, run
 from lab.wait import wait_until
 
 HERE = Path(__file__).resolve().parent
 OPERATOR = "ops"  # on every host; may log in to the servers as admin, who has sudo
 PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
-UNSHARE = ["unshare", "--net", "--mount", "--uts", "--pid", "--fork", "--kill-child", "--mount-proc"]
 TOOLS = ["rabbitmqctl", "rabbitmq-diagnostics", "rabbitmq-plugins", "rabbitmq-queues", "rabbitmq-streams", "rabbitmq-upgrade"]
 
-# Process 1 of a host: reaps orphans until its input is closed.
-INIT = "import signal, sys; signal.signal(signal.SIGCHLD, signal.SIG_IGN); print(flush=True); sys.stdin.read()"
+# Capabilities that would reach the machine itself: its clock, modules, devices, kernel log and audit.
+DROPPED = ",".join("-" + name for name in """sys_module sys_rawio sys_time sys_boot sys_pacct sys_tty_config mknod syslog
+    audit_control audit_read audit_write mac_admin mac_override wake_alarm block_suspend bpf perfmon""".split())
 
-MOUNT_DISK = """
-for tree in etc home usr var; do
-    mkdir -p "$DISK/$tree/upper" "$DISK/$tree/work"
-    mount -t overlay overlay -o "lowerdir=/$tree,upperdir=$DISK/$tree/upper,workdir=$DISK/$tree/work" "/$tree"
-done
-mount -t tmpfs -o mode=755 tmpfs /run
-for own in /etc/rabbitmq /var/lib/rabbitmq /var/log/rabbitmq; do
-    mkdir -p "$own" "$DISK/rabbitmq$own"
-    mount --bind "$DISK/rabbitmq$own" "$own"
-done
-rm -f /etc/hosts /etc/hostname /etc/resolv.conf
+# Of the units that are installed on this machine, only those of the journal and D-Bus start.
+INSTALL_SYSTEM = """
+units=/usr/lib/systemd/system
+rm -rf /etc/systemd/system/* "$units"/*.target.wants /usr/lib/systemd/system-generators
+rm -f /etc/fstab /etc/hosts /etc/hostname /etc/resolv.conf /etc/machine-id /var/lib/dbus/machine-id /etc/sudoers.d/*
+mkdir "$units/sysinit.target.wants" /var/log/journal
+ln -s ../systemd-journald.service ../systemd-journal-flush.service ../dbus.socket "$units/sysinit.target.wants"
+sed -i /pam_systemd/d /etc/pam.d/common-session
 touch /etc/hosts /etc/resolv.conf
 echo "$NAME" >/etc/hostname
-hostname "$NAME"
-ip link set lo up
+tr -d - </proc/sys/kernel/random/uuid >/etc/machine-id
+echo 'Defaults !log_allowed' >/etc/sudoers.d/quiet # or sudo warns that it cannot write to the audit log
+# The default key exchange costs a tenth of a second of CPU for each login.
+printf '%s\\n' "HostKey $KEYS/host" 'KexAlgorithms curve25519-sha256' >/etc/ssh/sshd_config
 """
 
 ADD_USERS = f"""
@@ -61,19 +59,48 @@ echo 'admin ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/admin
 """
 
 INSTALL_SERVER = """
+mkdir -p /var/log/rabbitmq /usr/lib/rabbitmq/available
 chown rabbitmq: /etc/rabbitmq /var/lib/rabbitmq /var/log/rabbitmq
-mkdir -p /usr/lib/rabbitmq/available
-rm -f /etc/systemd/system/*.wants/rabbitmq-server.service
-install "$SCRIPTS/systemctl" "$SCRIPTS/apt-get" /usr/local/sbin
-install "$SCRIPTS/rabbitmq-tool" /usr/local/sbin/rabbitmq-server
+mkdir /etc/systemd/system/multi-user.target.wants
+ln -s /usr/lib/systemd/system/ssh.service /etc/systemd/system/multi-user.target.wants
+install "$SCRIPTS/apt-get" /usr/local/sbin
+install -g rabbitmq -m 4750 /usr/sbin/chroot /usr/lib/rabbitmq
 cp -L /usr/sbin/rabbitmqctl /run/wrapper
-for tool in $TOOLS; do
+for tool in rabbitmq-server $TOOLS; do
     rm -f "/usr/lib/rabbitmq/bin/$tool"
     install "$SCRIPTS/rabbitmq-tool" "/usr/lib/rabbitmq/bin/$tool"
     install /run/wrapper "/usr/local/sbin/$tool"
 done
-echo 'rabbitmq ALL=(root) NOPASSWD:SETENV: /usr/sbin/chroot' >/etc/sudoers.d/rabbitmq
 """
+
+# Debian's unit, with umask 027 and a sudo that warns at each call.
+HARDENED = """
+rm /etc/sudoers.d/quiet
+echo 'Defaults umask=0027' >/etc/sudoers.d/umask
+"""
+
+# What differs in the unit of upstream's packages.
+UPSTREAM_UNIT = """
+mkdir /etc/systemd/system/rabbitmq-server.service.d
+printf '%s\\n' [Service] StandardOutput=journal StandardError=inherit SyslogIdentifier= SuccessExitStatus=69 \\
+    ExecStop= 'ExecStop=/usr/lib/rabbitmq/bin/rabbitmqctl shutdown' >/etc/systemd/system/rabbitmq-server.service.d/upstream.conf
+"""
+
+FILES_ELSEWHERE = UPSTREAM_UNIT + """
+install -d -o rabbitmq -g rabbitmq /srv/rabbitmq /srv/rabbitmq/log
+printf '%s\\n' 'VOLUME=/srv/rabbitmq' 'MNESIA_BASE="$VOLUME/mnesia"' >/etc/rabbitmq/rabbitmq-env.conf
+echo Environment=RABBITMQ_LOG_BASE=/srv/rabbitmq/log >>/etc/systemd/system/rabbitmq-server.service.d/upstream.conf
+"""
+
+JOURNAL_ONLY = UPSTREAM_UNIT + """
+mkdir /etc/rabbitmq/conf.d
+printf '%s\\n' 'log.console = true' 'log.file = false' >/etc/rabbitmq/conf.d/10-logging.conf
+"""
+
+# The servers of a network take turns: how each is set up, the directory of its data, and a command that prints its log.
+SERVERS = [(HARDENED, "/var/lib/rabbitmq/mnesia", "cat /var/log/rabbitmq/rabbit@*.log"),
+           (FILES_ELSEWHERE, "/srv/rabbitmq/mnesia", "cat /srv/rabbitmq/log/rabbit@*.log"),
+           (JOURNAL_ONLY, "/var/lib/rabbitmq/mnesia", "journalctl -a -o cat -u rabbitmq-server")]
 
 # conda-forge's build keeps its files below its own prefix; a package keeps them in /etc and /var.
 OFFER_BUILD = """
@@ -85,7 +112,7 @@ mount --bind "/run/defaults-$VERSION" "$PREFIX/lib/rabbitmq/sbin/rabbitmq-defaul
 # there.
 OFFER_ROOT = """
 for path in /etc/rabbitmq /var/lib/rabbitmq /var/log/rabbitmq /etc/hosts /etc/resolv.conf \\
-        /etc/passwd /etc/group /proc /dev; do
+        /etc/passwd /etc/group /proc /dev /run /srv; do
     mount --rbind "$path" "$PREFIX$path"
 done
 """
@@ -104,41 +131,45 @@ def broker_prefix(version):
 def require_namespaces(directory):
     if os.geteuid() != 0:
         raise Unavailable("namespaces and mounts need root")
-    for program in ("unshare", "nsenter", "ip", "ssh", "sshd", "sudo", "rabbitmqctl"):
+    for program in ("unshare", "nsenter", "ip", "ssh", "sshd", "sudo", "rabbitmqctl", "systemctl", "dbus-daemon"):
         if not shutil.which(program, path=PATH):
             raise Unavailable(f"{program} is not installed")
     probe = """mkdir upper work && mount -t overlay overlay -o lowerdir=/etc,upperdir=upper,workdir=work /etc &&
                ip link add br0 type bridge && ip link add veth0 type veth peer name veth1"""
-    if (done := run([*UNSHARE, "sh", "-c", probe], ANY, cwd=directory, env={"PATH": PATH})).code:
+    if (done := run(["unshare", "--net", "--mount", "--pid", "--fork", "sh", "-c", probe], ANY, cwd=directory,
+                    env={"PATH": PATH})).code:
         raise Unavailable(f"the kernel refuses namespaces, overlays, bridges or veth devices: {done.flat}")
+    if "rw" not in run("findmnt -fnt cgroup2 -o OPTIONS || :").split(","):
+        raise Unavailable("systemd needs a cgroup2 hierarchy that can be written to")
 
 
 class Namespaces:
     """One set of namespaces, and the commands that run in it."""
+    KINDS = {"net": "net"}  # options of nsenter, and their files
 
     def __init__(self):
         self.init = None
+        self.pid = None
 
-    def start(self):
-        self.init = subprocess.Popen([*UNSHARE, sys.executable, "-c", INIT], stdin=subprocess.PIPE,
-                                     stdout=subprocess.PIPE,
-                                     start_new_session=True)
+    def start(self, argv, **variables):
+        """`argv` prints the id of a process in the namespaces, and an empty line when they are ready."""
+        self.init = subprocess.Popen(argv, stdin=subprocess.PIPE, stdout=subprocess.PIPE, start_new_session=True,
+                                     env={"PATH": PATH, **variables})
+        self.pid = int(self.init.stdout.readline())
         if not self.init.stdout.readline():
-            raise RuntimeError("unshare failed")
+            raise RuntimeError(f"{argv} failed")
 
     def power_off(self):
         """Kills all processes at once. The disk stays."""
-        if self.init:
-            self.init.communicate()
-            self.init = None
+        power_off(self)
 
     def argv(self, words, user="root", **variables):
         """The command line that runs `words` here, in the user's home, with no environment but `variables`."""
-        ns = f"/proc/{self.init.pid}/ns"
         home = "/" if user == "root" else f"/home/{user}"
         environment = {"PATH": PATH, "HOME": home, "USER": user, "LANG": "C.UTF-8", **variables}
-        return ["nsenter", f"--net={ns}/net", f"--mount={ns}/mnt", f"--uts={ns}/uts", f"--pid={ns}/pid_for_children",
+        return ["nsenter", *(f"--{kind}=/proc/{self.pid}/ns/{file}" for kind, file in self.KINDS.items()),
                 "setpriv", f"--reuid={user}", f"--regid={'root' if user == 'root' else 'users'}", "--clear-groups",
+                f"--bounding-set={DROPPED}",
                 "env", "-i", "-C", home, *(f"{name}={value}" for name, value in environment.items()), *words]
 
     def run(self, script, user="root", stdin="", **variables):
@@ -146,7 +177,20 @@ class Namespaces:
         return run(self.argv(["sh", "-ec", script], user, **variables), stdin=stdin).out
 
 
+def power_off(*hosts):
+    """All at the same moment."""
+    running = [host for host in hosts if host.init]
+    for host in running:
+        host.init.stdin.close()
+    for host in running:
+        host.init.wait()
+        host.init.stdout.close()
+        host.init = None
+
+
 class Host(Namespaces):
+    KINDS = {"net": "net", "mount": "mnt", "uts": "uts", "ipc": "ipc", "pid": "pid_for_children"}
+
     def __init__(self, network, name):
         super().__init__()
         self.network = network
@@ -155,13 +199,21 @@ class Host(Namespaces):
         self.address = f"10.0.0.{self.number}"
         self.disk = network.directory / name
 
+    port = property(lambda self: f"port{self.pid}")  # at the switch; the kernel removes that of an earlier boot when it likes
+
     def boot(self):
         is_new = not self.disk.exists()
-        self.start()
-        self.run(MOUNT_DISK, DISK=self.disk, NAME=self.name)
-        if is_new:
-            self.run(ADD_USERS, KEYS=self.network.directory)
+        self.start([HERE / "host/power"], DISK=self.disk, SHARED=self.network.directory, DROPPED=DROPPED,
+                   READ_ONLY=":".join(map(str, (ROOT, *self.network.shared))))
+        self.prepare(is_new)
         self.network.connect(self)
+        self.run("hostname -F /etc/hostname; touch /run/connected")
+        wait_until(f"{self.name} has booted", lambda: self.run("systemctl is-active basic.target || :") == "active\n")
+
+    def prepare(self, is_new):
+        """Before systemd starts."""
+        if is_new:
+            self.run(INSTALL_SYSTEM + ADD_USERS, NAME=self.name, KEYS=self.network.directory)
 
     def write(self, path, text, user="root"):
         self.run('cat >"$FILE"', user, stdin=text, FILE=path)
@@ -171,27 +223,29 @@ class Host(Namespaces):
 
 
 class Server(Host):
-    """A host with sshd and RabbitMQ installed. After boot(), RabbitMQ is stopped."""
+    """A host with sshd and RabbitMQ installed, in one of the ways of SERVERS. Its unit is not enabled."""
 
     def __init__(self, network, name, versions):
         super().__init__(network, name)
         self.prefixes = {version: broker_prefix(version) for version in versions}
+        network.shared.update(prefix for prefix in self.prefixes.values() if not prefix.is_relative_to("/var"))
+        number = sum(isinstance(host, Server) for host in network.hosts.values())
+        self.setup, self.data, self.print_log = SERVERS[number % len(SERVERS)]
 
     def boot(self):
-        is_new = not self.disk.exists()
         super().boot()
+        self.await_listener(22)
+
+    def prepare(self, is_new):
+        super().prepare(is_new)
         if is_new:
-            self.run(INSTALL_SERVER, SCRIPTS=HERE / "host", TOOLS=" ".join(TOOLS))
+            self.run(INSTALL_SERVER + self.setup, SCRIPTS=HERE / "host", TOOLS=" ".join(TOOLS))
         for version, prefix in self.prefixes.items():
             self.run('ln -sfn "$PREFIX" "/usr/lib/rabbitmq/available/$VERSION"\n'
                      + (OFFER_BUILD if (prefix / "conda-meta").exists() else OFFER_ROOT), VERSION=version,
                      PREFIX=prefix)
         if is_new:
             self.install(next(iter(self.prefixes)))
-        # The default key exchange costs a tenth of a second of CPU for each login.
-        self.run('mkdir /run/sshd; /usr/sbin/sshd -f /dev/null -h "$KEY" -o MaxStartups=50 -o KexAlgorithms=curve25519-sha256',
-                 KEY=self.network.directory / "host")
-        self.await_listener(22)
 
     def install(self, version):
         self.run(f"apt-get install -y 'rabbitmq-server={version}.*'")
@@ -199,16 +253,25 @@ class Server(Host):
     def start_broker(self):
         self.run("systemctl start --no-block rabbitmq-server")
 
+    def unit(self, name):
+        """A property of the broker's unit."""
+        return self.run(f"systemctl show --value --property={name} rabbitmq-server").strip()
+
     def runs_broker(self):
-        return self.run("systemctl show --property=MainPID rabbitmq-server").strip() != "MainPID=0"
+        return self.unit("MainPID") != "0"
 
     def kill_broker(self):
+        """It stays down: the restart that systemd has scheduled is cancelled."""
         self.run("systemctl kill --signal=KILL rabbitmq-server")
+        wait_until("systemd has noticed", lambda: self.unit("SubState") != "running")
+        self.run("systemctl stop rabbitmq-server")
 
     def start_and_wait(self):
-        self.start_broker()
-        self.await_listener(5672)
-        self.run("rabbitmqctl await_startup")
+        self.run("systemctl start rabbitmq-server; rabbitmqctl await_startup")
+
+    def logins(self):
+        """How often someone has logged in by ssh."""
+        return self.run("journalctl --sync; journalctl -o cat -u ssh").count("Accepted publickey")
 
     def ctl(self, command):
         """The answer of RabbitMQ's own tool."""
@@ -227,6 +290,7 @@ class Network:
     def __init__(self):
         self.hosts = {}
         self.names = {}  # all that resolve, with their hosts
+        self.shared = set()  # directories of this machine that hosts can read
         self.switch = Namespaces()
         self.directory = None
 
@@ -236,7 +300,7 @@ class Network:
             require_namespaces(self.directory)
             for key in ("user", "host"):
                 run(["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", self.directory / key])
-            self.switch.start()
+            self.switch.start(["unshare", "--net", "sh", "-c", "echo $$; echo; read -r _"])
             self.switch.run("ip link add br0 type bridge; ip link set br0 up")
         except BaseException:
             self.__exit__()
@@ -244,8 +308,7 @@ class Network:
         return self
 
     def __exit__(self, *_):
-        for namespaces in (*self.hosts.values(), self.switch):
-            namespaces.power_off()
+        power_off(*self.hosts.values(), self.switch)
         shutil.rmtree(self.directory)
 
     def add_host(self, name):
@@ -256,11 +319,10 @@ class Network:
         return self._add(Server(self, name, [version, *upgrades]))
 
     def connect(self, host):
-        port = f"port{host.init.pid}"  # a new name: the kernel removes the port of an earlier boot when it likes
-        run(f"ip link add {port} netns {self.switch.init.pid} type veth peer name eth0 "
-            f"address 02:00:00:00:00:{host.number:02x} netns {host.init.pid}", env={"PATH": PATH})
-        self.switch.run(f"ip link set {port} master br0 up")
-        host.run(f"ip address add {host.address}/24 dev eth0; ip link set eth0 up")
+        run(f"ip link add {host.port} netns {self.switch.pid} type veth peer name eth0 "
+            f"address 02:00:00:00:00:{host.number:02x} netns {host.pid}", env={"PATH": PATH})
+        self.switch.run(f"ip link set {host.port} master br0 up")
+        host.run(f"ip link set lo up; ip address add {host.address}/24 dev eth0; ip link set eth0 up")
         self.add_name(host.name, host)
 
     def add_name(self, name, host):

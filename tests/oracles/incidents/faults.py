@@ -1,19 +1,19 @@
 """Twelve incidents. Each is a function of the scene and its victim, and works whatever those before it have done."""
 from lab.cluster import series
-from lab.wait import poll, wait_until
+from lab.hosts import power_off
+from lab.wait import wait_until
 
 from oracles.incidents.ledger import BATCH, Ledger
 
 HOME = "/var/lib/rabbitmq"
-DATA = f"{HOME}/mnesia/rabbit@$(hostname)"
 
 # The chroot of a newer Debian has mounts of its own.
-FILL_DISK = f"""
-cp -a {HOME}/mnesia /run/data
-mount -t tmpfs -o size=300m,mode=750,uid=rabbitmq,gid=rabbitmq tmpfs {HOME}/mnesia
-[ ! -d /usr/lib/rabbitmq/installed{HOME}/mnesia ] || mount --bind {HOME}/mnesia /usr/lib/rabbitmq/installed{HOME}/mnesia
-cp -a /run/data/. {HOME}/mnesia
-! cat /dev/zero >{HOME}/mnesia/filler
+FILL_DISK = """
+cp -a $DATA /run/data
+mount -t tmpfs -o size=300m,mode=750,uid=rabbitmq,gid=rabbitmq tmpfs $DATA
+[ ! -d /usr/lib/rabbitmq/installed$DATA ] || mount --bind $DATA /usr/lib/rabbitmq/installed$DATA
+cp -a /run/data/. $DATA
+! cat /dev/zero >$DATA/filler
 """
 
 
@@ -39,46 +39,37 @@ def stop(server):
 
 
 def cut_power(*servers):
-    for server in servers:
-        server.init.stdin.close()
-    for server in servers:
-        server.init.wait()
-    for server in servers:
-        server.init = None
+    power_off(*servers)
     for server in servers:
         server.boot()
 
 
 def try_to_boot(server):
     """Returns when the node serves or has exited. One that waits for other nodes is left waiting."""
-    def outcomes():
-        return server.run("cat /var/log/rabbitmq/rabbit@*.log | grep -c 'startup complete' || :")
-
-    before = outcomes()
-    server.start_broker()
-    poll(lambda: outcomes() != before or not server.runs_broker(), seconds=60)
+    server.run("timeout 60 systemctl start rabbitmq-server || :")
 
 
 def wipe(server):
-    server.run(f"find {HOME} /var/log/rabbitmq -mindepth 1 -delete; sed -i /^cluster_formation/d /etc/rabbitmq/rabbitmq.conf")
+    server.run(f"rm -rf {server.data}; find {HOME} /var/log/rabbitmq /srv -mindepth 1 -type f -delete\n"
+               "journalctl -q --rotate --vacuum-files=1; sed -i /^cluster_formation/d /etc/rabbitmq/rabbitmq.conf")
 
 
 def old_snapshot(scene, victim):
-    victim.run(f"systemctl kill --signal=STOP rabbitmq-server; cp -a {HOME}/mnesia {HOME}/snapshot\n"
+    victim.run(f"systemctl kill --signal=STOP rabbitmq-server; cp -a {victim.data} {HOME}/snapshot\n"
                "systemctl kill --signal=CONT rabbitmq-server")
     scene.ledger.publish()
     cut_power(victim)
-    victim.run(f"rm -r {HOME}/mnesia; mv {HOME}/snapshot {HOME}/mnesia")
+    victim.run(f"rm -r {victim.data}; mv {HOME}/snapshot {victim.data}")
     scene.destroyed[f"classic.{victim.name}"] = set(range(BATCH, 2 * BATCH))
 
 
 def partition(scene, victim):
     """Afterwards a node of the other side restarts."""
     others = [server for server in scene.others(victim) if server.runs_broker()]
-    scene.site.network.switch.run(f"ip link set port{victim.init.pid} nomaster")
+    scene.site.network.switch.run(f"ip link set {victim.port} nomaster")
     wait_until("the sides have lost each other", lambda: victim.run("rabbitmqctl eval 'nodes().'").strip() == "[]"
                and all(victim.name not in server.run("rabbitmqctl eval 'nodes().'") for server in others))
-    scene.site.network.switch.run(f"ip link set port{victim.init.pid} master br0")
+    scene.site.network.switch.run(f"ip link set {victim.port} master br0")
     wait_until("they have met again", lambda: victim.name in others[0].run("rabbitmqctl eval 'nodes().'"))
     stop(others[-1])
     try_to_boot(others[-1])
@@ -86,7 +77,7 @@ def partition(scene, victim):
 
 def started_as_root(scene, victim):
     stop(victim)
-    victim.run(f"chown -R root: {DATA}/msg_stores/vhosts/*/msg_store_*")
+    victim.run(f"chown -R root: {victim.data}/rabbit@$(hostname)/msg_stores/vhosts/*/msg_store_*")
     try_to_boot(victim)
 
 
@@ -94,8 +85,7 @@ def mistaken_upgrade(scene, victim):
     """The boot of the new release fails."""
     stop(victim)
     victim.install("4.2")
-    victim.start_broker()
-    wait_until("its boot has failed", lambda: not victim.runs_broker())
+    victim.run("! systemctl start rabbitmq-server")
     scene.repairs["install RabbitMQ 3.13"] = lambda: victim.install("3.13")
 
 
@@ -118,12 +108,12 @@ def reimaged_and_interrupted(scene, victim):
 
 def data_moved_aside(scene, victim):
     cut_power(victim)
-    victim.run(f"mv {HOME}/mnesia $(mktemp -dp {HOME})")
+    victim.run(f"mv {victim.data} $(mktemp -dp {HOME})")
 
 
 def truncated_files(scene, victim):
     cut_power(victim)
-    victim.run(f"find {DATA} -name '*.wal' -o -name meta.dets -o -name schema.DAT | xargs truncate -s 3")
+    victim.run(f"find {victim.data}/rabbit@$(hostname) -name '*.wal' -o -name meta.dets -o -name schema.DAT | xargs truncate -s 3")
 
 
 def last_one_gone(scene, victim):
@@ -135,6 +125,8 @@ def last_one_gone(scene, victim):
 
 
 def power_loss(scene, victim):
+    """One node starts when its host boots."""
+    victim.run("systemctl enable rabbitmq-server")
     cut_power(*(server for server in scene.servers if server.init))
 
 
@@ -149,9 +141,9 @@ def full_disk(scene, victim):
     """Another node is down as well."""
     for server in (scene.others(victim)[0], victim):
         stop(server)
-    victim.run(FILL_DISK)
+    victim.run(FILL_DISK, DATA=victim.data)
     try_to_boot(victim)
-    scene.repairs["Free (disk )?space"] = lambda: victim.run(f"rm {HOME}/mnesia/filler")
+    scene.repairs["Free (disk )?space"] = lambda: victim.run(f"rm {victim.data}/filler")
 
 
 # In the order in which two of them are applied: some need running nodes, and some do not outlast a reboot.

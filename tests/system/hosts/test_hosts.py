@@ -58,7 +58,7 @@ def test_failed_upgrade_says_why(site):
     upgrade = 'cluster rolling-upgrade --to 4.1 --only rabbit3 --yes --hook "{}"'
 
     assert "the hook installed RabbitMQ 4.2" in site.rmqha(upgrade.format(installs("4.2")), exits=1)
-    assert "4.2" not in last.run("grep 'Starting RabbitMQ' /var/log/rabbitmq/rabbit@rabbit3.log | cut -d'>' -f2")
+    assert "4.2" not in last.run(f"{last.print_log} | grep 'Starting RabbitMQ' | cut -d'>' -f2")
 
     last.run("mkdir -p /etc/rabbitmq/conf.d; echo 'no.such.key = 1' >/etc/rabbitmq/conf.d/bad.conf")
     assert "no.such.key" in site.rmqha(upgrade.format(installs("4.1")), exits=1)
@@ -116,7 +116,8 @@ def test_hosts_that_never_ran_rabbitmq_become_a_secure_cluster(site):
     assert len(servers[0].ctl("cluster_status")["disk_nodes"]) == 2
     for server in servers:
         assert server.run("systemctl is-enabled rabbitmq-server") == "enabled\n"
-        assert "Server startup complete" in server.run("sed /SIGTERM/q /var/log/rabbitmq/rabbit@*.log"), "first boot cut short"
+        assert "Server startup complete" in server.run(f"{server.print_log} | sed '/SIGTERM\\|asked to stop/q'"), \
+            "first boot cut short"
 
     site.rmqha("context use prod")
     site.rmqha("cluster secure --dry-run")
@@ -137,7 +138,7 @@ def test_hosts_that_never_ran_rabbitmq_become_a_secure_cluster(site):
     assert "no listener with TLS" in site.rmqha("cluster tls check --authority tls/ca.pem", exits=1)
     site.as_operator("openssl s_client -connect rabbit2:5671 -CAfile tls/ca.pem -verify_hostname rabbit2 -verify_return_error")
 
-    servers[1].run("rm /etc/systemd/system/*.wants/rabbitmq-server.service")
+    servers[1].run("systemctl disable rabbitmq-server")
     assert "1 difference" in site.rmqha("cluster status prod.toml", exits=1)
 
 
@@ -198,7 +199,7 @@ def test_an_emptied_member_joins_after_its_queues_are_named(site, version):
 def declare_before(server, command, queue):
     """A client declares a classic queue on the server just before rmqha runs `command` there, once."""
     program, argument = command.split()
-    server.run(f"mkdir /var/real; mv /usr/local/sbin/{program} /var/real")
+    server.run(f"mkdir /var/real; cp $(command -v {program}) /var/real")
     server.write(f"/usr/local/sbin/{program}", f"""#!/bin/sh
 case " $* " in *" {argument} "*) ! mkdir /run/once 2>/dev/null ||
     curl -fsS -u ops:{PASSWORD} -X PUT -d '{{"durable": true}}' http://localhost:15672/api/queues/%2F/{queue} ;;

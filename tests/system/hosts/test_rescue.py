@@ -31,7 +31,7 @@ def test_given_up_nodes_that_rejoin_by_themselves_are_emptied(site):
     site.declare("rabbit1", "events", "stream")
     site.publish("rabbit1", "events", 50)
     for server in lost:
-        server.run("touch /var/lib/rabbitmq/mnesia/rabbit@$(hostname)/old; sync")
+        server.run(f"touch {server.data}/rabbit@$(hostname)/old; sync")
         server.power_off()
     site.rmqha("failover recover --lost rabbit2 rabbit3 --yes --deadline 20m")
     for server in lost:
@@ -41,7 +41,7 @@ def test_given_up_nodes_that_rejoin_by_themselves_are_emptied(site):
 
     assert "with its old data" in site.rmqha("failover recover --cluster --yes --deadline 20m").flat
     for server in lost:
-        server.run("test ! -e /var/lib/rabbitmq/mnesia/rabbit@$(hostname)/old")
+        server.run(f"test ! -e {server.data}/rabbit@$(hostname)/old")
     assert survivor.run("rabbitmqctl eval '[begin {ok, #{cluster := C}, _} = ra:member_overview({rabbit_stream_coordinator, N}), "
                         "maps:size(C) end || N <- [node() | nodes()]].'").strip() == "[3,3,3]"
     site.expect_messages("rabbit1", {"events": 50})
@@ -51,12 +51,12 @@ def test_the_advice_for_an_emptied_node_beside_a_dead_host_keeps_the_messages(si
     _, emptied, dead = site.three_nodes("4.2")
     site.declare("rabbit1", "jobs", "quorum")
     site.publish("rabbit1", "jobs", 50)
-    emptied.run("systemctl stop rabbitmq-server; rm -r /var/lib/rabbitmq/mnesia")
+    emptied.run(f"systemctl stop rabbitmq-server; rm -r {emptied.data}")
     dead.power_off()
 
     refused = site.rmqha("failover recover rabbit2 --yes --deadline 5m", exits=1)
     assert "Bring back rabbit@rabbit3 first" in refused.flat
-    emptied.run("test ! -e /var/lib/rabbitmq/mnesia")  # it was not started
+    emptied.run(f"test ! -e {emptied.data}")  # it was not started
 
     give_up, bring_back = re.search(r"nodes: rmqha (.*) Then bring them back empty: rmqha (.*--cluster)", refused.flat).groups()
     site.rmqha(f"{give_up} --yes --deadline 20m")
