@@ -909,6 +909,9 @@ use _ssh=[USER@]HOST[:PORT]_:
 
 	*--node* _10.0.0.1,name=rabbit@mq1,ssh=admin@mq1.example.com:2222_
 
+A command logs in once on each host, and shares that connection among all it runs there (_ControlMaster_). The connection
+ends with rmqha, even if that is killed. If a master connection of your own is open, rmqha uses that one.
+
 RabbitMQ's tools must run as root or as RabbitMQ's own user. Log in as one of these, or use *--runner-sudo*,
 which runs the tools with _sudo -n_.
 

@@ -14,6 +14,7 @@
 #include "runner/make.hpp"
 #include "runner/ssh.hpp"
 #include "session/session.hpp"
+#include "tunnel/ssh_masters.hpp"
 
 #include <fmt/format.h>
 
@@ -68,7 +69,8 @@ std::unique_ptr<runner::Runner> host_runner(session::Session& context, config::S
     runner::OwnCommands const own{.start = configuration.text("runner.start"),
                                   .stop = configuration.text("runner.stop")};
     if (kind != "docker" && kind != "kubectl") {
-        return runner::make_host_runner(settings, own);
+        static auto const k_masters = std::make_shared<tunnel::SshMasters>(); // a command may make several runners
+        return runner::make_host_runner(settings, own, k_masters);
     }
     if (!own.start.empty() || !own.stop.empty()) {
         throw base::Error(base::ExitCode::usage,

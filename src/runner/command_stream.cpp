@@ -36,4 +36,26 @@ std::string CommandStream::next(base::TimePoint deadline, base::Stop const& stop
     return std::exchange(m_child.output(), {});
 }
 
+std::string ChainedStream::next(base::TimePoint deadline, base::Stop const& stop)
+{
+    if (m_plan) {
+        m_parts = std::exchange(m_plan, nullptr)(deadline, stop);
+    }
+    for (; !m_parts.empty(); m_parts.pop_front()) {
+        if (!m_current) {
+            m_current = std::make_unique<CommandStream>(m_parts.front().command, m_parts.front().settle);
+        }
+        if (auto block = m_current->next(deadline, stop); !block.empty()) {
+            m_within_line = !block.ends_with('\n');
+            return block;
+        }
+        m_current.reset();
+        if (m_parts.size() > 1 && std::exchange(m_within_line, false)) {
+            m_parts.pop_front();
+            return "\n";
+        }
+    }
+    return {};
+}
+
 } // namespace rmqha::runner

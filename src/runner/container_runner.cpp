@@ -19,46 +19,6 @@ using base::ExitCode;
 
 namespace {
 
-/// The output of several commands, one after the other. Which ones, is found out at the first read.
-class ChainedStream final : public Stream {
-public:
-    struct Part {
-        base::Command command;
-        CommandStream::Settle settle;
-    };
-    using Plan = std::function<std::deque<Part>(base::TimePoint, base::Stop const&)>;
-
-    explicit ChainedStream(Plan plan) : m_plan(std::move(plan)) {}
-
-    std::string next(base::TimePoint deadline, base::Stop const& stop) override
-    {
-        if (m_plan) {
-            m_parts = std::exchange(m_plan, nullptr)(deadline, stop);
-        }
-        for (; !m_parts.empty(); m_parts.pop_front()) {
-            if (!m_current) {
-                m_current = std::make_unique<CommandStream>(m_parts.front().command, m_parts.front().settle);
-            }
-            if (auto block = m_current->next(deadline, stop); !block.empty()) {
-                m_within_line = !block.ends_with('\n');
-                return block;
-            }
-            m_current.reset();
-            if (m_parts.size() > 1 && std::exchange(m_within_line, false)) {
-                m_parts.pop_front();
-                return "\n";
-            }
-        }
-        return {};
-    }
-
-private:
-    Plan m_plan;
-    std::deque<Part> m_parts;
-    std::unique_ptr<Stream> m_current; ///< of the first of the parts
-    bool m_within_line = false;
-};
-
 constexpr int k_input_lost = 97;
 
 /// Now and then `kubectl exec -i` ends a program's input before it has arrived, and dd would write an empty file. So

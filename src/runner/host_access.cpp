@@ -1,6 +1,7 @@
 #include "runner/host_access.hpp"
 
 #include "base/last_line.hpp"
+#include "base/random.hpp"
 #include "base/shell.hpp"
 #include "runner/command_stream.hpp"
 #include "runner/ssh.hpp"
@@ -26,12 +27,8 @@ NoProgram no_program(std::string const& node, std::string const& program)
 }
 
 /// Tells what kept a program from being run from what it says of itself.
-void settle(base::Finished& finished, std::string const& node, std::optional<std::string> const& destination,
-            std::string const& program)
+void settle_program(base::Finished& finished, std::string const& node, std::string const& program)
 {
-    if (destination) {
-        settle_ssh(finished, node, *destination);
-    }
     auto const last = base::last_line(finished.errors); // before it sudo may warn, and run the program all the same
     bool const no_sudo = finished.status == 1 && last.starts_with("sudo: ");
     if (finished.status == 127 || (no_sudo && last.ends_with("command not found"))) {
@@ -43,6 +40,15 @@ void settle(base::Finished& finished, std::string const& node, std::optional<std
     }
 }
 
+void settle(base::Finished& finished, std::string const& node, std::optional<std::string> const& destination,
+            std::string const& program)
+{
+    if (destination) {
+        settle_ssh(finished, node, *destination);
+    }
+    settle_program(finished, node, program);
+}
+
 } // namespace
 
 std::string own_host_name()
@@ -52,12 +58,15 @@ std::string own_host_name()
     return name.data();
 }
 
-HostAccess::HostAccess(config::Settings settings) : m_settings(std::move(settings)), m_here(own_host_name()) {}
+HostAccess::HostAccess(config::Settings settings, std::shared_ptr<tunnel::SshMasters> masters)
+    : m_settings(std::move(settings)), m_here(own_host_name()), m_masters(std::move(masters))
+{
+}
 
 base::Finished HostAccess::run(std::string const& node, Job const& job, base::Stop const& stop) const
 {
     auto const destination = destination_of(node);
-    auto command = command_of(destination, sudo(job.argv), job.deadline);
+    auto command = command_of(node, sudo(job.argv), job.deadline, stop);
     command.input = job.input;
     base::Finished finished;
     try {
@@ -79,15 +88,51 @@ std::string HostAccess::run_well(std::string const& node, Job const& job, base::
     return std::move(finished.output);
 }
 
-std::unique_ptr<Stream> HostAccess::read(std::string const& node, std::string const& path, std::uint64_t most) const
+std::vector<base::RunResult> HostAccess::run_all(std::string const& node, std::vector<Words> const& commands,
+                                                 base::TimePoint deadline, base::Stop const& stop) const
 {
     auto const destination = destination_of(node);
-    return std::make_unique<CommandStream>(
-        command_of(destination, in_english(sudo(tail_of(path, most))), base::k_never),
-        [node, path, destination](base::Finished& finished) {
-            settle(finished, node, destination, "tail");
-            require_read(finished, node, path);
-        });
+    std::vector<base::Finished> each;
+    if (destination) {
+        std::vector<std::string> lines;
+        for (auto const& words : commands) {
+            lines.push_back(base::shell_line(sudo(words)));
+        }
+        auto const mark = "rmqha-" + base::random_word(16) + ":";
+        auto all = run_as(ssh_command(node, joined_lines(lines, mark), deadline, stop), node,
+                          {.argv = commands.at(0), .input = {}, .deadline = deadline}, stop);
+        settle_ssh(all, node, *destination);
+        each = split_by_marks(all, mark);
+        if (each.size() != commands.size()) {
+            base::fail(ExitCode::unavailable, "{}: ssh {}: the output is cut off", node, *destination);
+        }
+    }
+    std::vector<base::RunResult> results;
+    for (auto const& words : commands) {
+        try {
+            if (destination) {
+                auto& finished = each.at(results.size());
+                settle_program(finished, node, words.at(0));
+                results.emplace_back(std::move(finished));
+            } else {
+                results.emplace_back(run(node, {.argv = words, .input = {}, .deadline = deadline}, stop));
+            }
+        } catch (Error const& error) {
+            results.emplace_back(error);
+        }
+    }
+    return results;
+}
+
+std::unique_ptr<Stream> HostAccess::read(std::string const& node, std::string const& path, Words const& command) const
+{
+    auto const check = [node, path, program = command.at(0), destination = destination_of(node)](base::Finished& finished) {
+        settle(finished, node, destination, program);
+        require_read(finished, node, path);
+    };
+    return std::make_unique<ChainedStream>([=, this](base::TimePoint deadline, base::Stop const& stop) {
+        return std::deque<ChainedStream::Part>{{command_of(node, sudo(command), deadline, stop), check}};
+    });
 }
 
 std::string HostAccess::typed(std::string const& node, Words const& argv) const
@@ -110,14 +155,23 @@ std::optional<std::string> HostAccess::destination_of(std::string const& node) c
     return ssh_destination(node, m_settings, m_here);
 }
 
-base::Command HostAccess::command_of(std::optional<std::string> const& destination, Words const& words,
-                                     base::TimePoint deadline) const
+base::Command HostAccess::ssh_command(std::string const& node, std::string const& line, base::TimePoint deadline,
+                                      base::Stop const& stop) const
 {
-    auto const left = std::chrono::ceil<base::milliseconds>(deadline - std::chrono::steady_clock::now());
-    base::Command command;
-    command.argv = destination ? ssh_argv(m_settings.runner, *destination, base::shell_line(words), left) : words;
-    command.own_session = true;
-    return command;
+    auto const destination = destination_of(node).value();
+    auto const login = ssh_login(m_settings.runner, destination);
+    auto const master = m_masters->open(login, deadline, stop);
+    if (!master.errors.empty()) {
+        throw ssh_failure(master.errors, node, destination);
+    }
+    return {.argv = ssh_argv(login, master.socket, line), .own_session = true};
+}
+
+base::Command HostAccess::command_of(std::string const& node, Words const& words, base::TimePoint deadline,
+                                     base::Stop const& stop) const
+{
+    return destination_of(node) ? ssh_command(node, base::shell_line(words), deadline, stop)
+                                : base::Command{.argv = words, .own_session = true};
 }
 
 } // namespace rmqha::runner

@@ -3,6 +3,7 @@
 #include "base/error.hpp"
 #include "config/settings.hpp"
 #include "runner/runner.hpp"
+#include "tunnel/ssh_masters.hpp"
 
 #include <memory>
 #include <optional>
@@ -22,13 +23,17 @@ class HostAccess {
 public:
     using Words = std::vector<std::string>;
 
-    explicit HostAccess(config::Settings settings);
+    HostAccess(config::Settings settings, std::shared_ptr<tunnel::SshMasters> masters);
 
     /// Runs the job as it is, by sudo if that is wished. Throws as a Runner does, NoProgram among it.
     base::Finished run(std::string const& node, Job const& job, base::Stop const& stop) const;
     /// The same, and returns what it wrote; throws Error(unavailable) when it did not end with 0.
     std::string run_well(std::string const& node, Job const& job, base::Stop const& stop) const;
-    std::unique_ptr<Stream> read(std::string const& node, std::string const& path, std::uint64_t most) const;
+    /// Runs them one after the other, in one ssh session. Throws only what concerns them all.
+    std::vector<base::RunResult> run_all(std::string const& node, std::vector<Words> const& commands,
+                                         base::TimePoint deadline, base::Stop const& stop) const;
+    /// What `command` prints of `path`. The stream must not outlive this.
+    std::unique_ptr<Stream> read(std::string const& node, std::string const& path, Words const& command) const;
 
     /// What a person would type here for it.
     std::string typed(std::string const& node, Words const& argv) const;
@@ -36,11 +41,14 @@ public:
 private:
     Words sudo(Words words) const;
     std::optional<std::string> destination_of(std::string const& node) const;
-    base::Command command_of(std::optional<std::string> const& destination, Words const& words,
-                             base::TimePoint deadline) const;
+    base::Command ssh_command(std::string const& node, std::string const& line, base::TimePoint deadline,
+                              base::Stop const& stop) const;
+    base::Command command_of(std::string const& node, Words const& words, base::TimePoint deadline,
+                             base::Stop const& stop) const;
 
     config::Settings const m_settings;
     std::string const m_here;
+    std::shared_ptr<tunnel::SshMasters> const m_masters;
 };
 
 std::string own_host_name();

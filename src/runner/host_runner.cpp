@@ -21,8 +21,10 @@ namespace {
 
 class HostRunner final : public Runner {
 public:
-    HostRunner(config::Settings const& settings, OwnCommands const& own)
-        : m_settings(settings.runner), m_access(settings), m_service(make_service(m_settings, own, m_access))
+    HostRunner(config::Settings const& settings, OwnCommands const& own, std::shared_ptr<tunnel::SshMasters> masters)
+        : m_settings(settings.runner),
+          m_access(settings, std::move(masters)),
+          m_service(make_service(m_settings, own, m_access))
     {
     }
 
@@ -65,7 +67,7 @@ public:
 
     std::unique_ptr<Stream> read(std::string const& node, std::string const& path, std::uint64_t most) override
     {
-        return m_access.read(node, path, most);
+        return m_access.read(node, path, in_english(tail_of(path, most)));
     }
 
     std::string describe(std::string const& node, std::vector<std::string> const& argv) const override
@@ -97,9 +99,11 @@ std::vector<std::string> node_names(config::Settings const& settings)
     return names;
 }
 
-std::unique_ptr<Runner> make_host_runner(config::Settings const& settings, OwnCommands const& own)
+std::unique_ptr<Runner> make_host_runner(config::Settings const& settings, OwnCommands const& own,
+                                         std::shared_ptr<tunnel::SshMasters> masters)
 {
-    return std::make_unique<HostRunner>(settings, own);
+    return std::make_unique<HostRunner>(settings, own,
+                                        masters ? std::move(masters) : std::make_shared<tunnel::SshMasters>());
 }
 
 } // namespace rmqha::runner

@@ -6,6 +6,10 @@
 
 #include <string>
 
+namespace rmqha::tunnel {
+class SshMasters;
+}
+
 namespace rmqha::runner {
 
 /// The nodes of a cluster that `rmqha cluster up` made. Throws Error(usage) naming the clusters there are.
@@ -18,8 +22,9 @@ struct OwnCommands {
 };
 
 /// Nodes on hosts of their own, or on this one: with systemd, as packages install them, or with commands of the user's.
-/// Throws Error(usage) when those are of no use.
-std::unique_ptr<Runner> make_host_runner(config::Settings const& settings, OwnCommands const& own = {});
+/// Throws Error(usage) when those are of no use. Without `masters`, it has ssh connections of its own.
+std::unique_ptr<Runner> make_host_runner(config::Settings const& settings, OwnCommands const& own = {},
+                                         std::shared_ptr<tunnel::SshMasters> masters = {});
 
 /// How nodes that run in containers are found. A name may have {node} and {host} for the node's, and is the first part of
 /// its host's name when it is empty: "mq-0" for rabbit@mq-0.mq-nodes.

@@ -129,19 +129,55 @@ std::vector<std::string> ssh_words(RunnerSettings const& settings, std::string c
     return words;
 }
 
-std::vector<std::string> ssh_argv(RunnerSettings const& settings, std::string const& destination,
-                                  std::string const& line, base::milliseconds patience)
+std::vector<std::string> ssh_login(RunnerSettings const& settings, std::string const& destination)
 {
-    auto const seconds = std::clamp<std::int64_t>(std::chrono::ceil<std::chrono::seconds>(patience).count(), 1, 15);
-    auto words =
-        ssh_words(settings, destination, fmt::format("{}; printf '\\n{}%s\\n' $? >&2", line, k_mark.substr(1)));
-    auto const options = {std::string("-o"), std::string("BatchMode=yes"),              //
-                          std::string("-o"), fmt::format("ConnectTimeout={}", seconds), //
-                          std::string("-o"), std::string("ServerAliveInterval=15"),     //
-                          std::string("-o"), std::string("ServerAliveCountMax=4"),      //
-                          std::string("-o"), std::string("LogLevel=ERROR")}; // no banner among the tool's errors
-    words.insert(words.begin() + 1, options);
+    auto words = ssh_words(settings, destination, {});
+    words.pop_back();
+    // With LogLevel=ERROR, no banner is among a tool's errors.
+    words.insert(words.begin() + 1,
+                 {"-o", "BatchMode=yes", "-o", "ConnectTimeout=15", "-o", "ServerAliveInterval=5", "-o",
+                  "ServerAliveCountMax=6", "-o", "ClearAllForwardings=yes", "-o", "LogLevel=ERROR"});
     return words;
+}
+
+std::vector<std::string> ssh_argv(std::vector<std::string> login, std::string const& socket, std::string const& line)
+{
+    if (!socket.empty()) { // if the master has gone, or the server allows no further session, ssh logs in by itself
+        login.insert(login.begin() + 1, {"-S", socket, "-o", "ControlMaster=no"});
+    }
+    login.push_back(fmt::format("{}; printf '\\n{}%s\\n' $? >&2", line, k_mark.substr(1)));
+    return login;
+}
+
+std::string joined_lines(std::vector<std::string> const& lines, std::string const& mark)
+{
+    std::string all;
+    for (auto const& line : lines) {
+        all += fmt::format("{0}{1}; echo {2}$?; echo {2} >&2", all.empty() ? "" : "; ", line, mark);
+    }
+    return all;
+}
+
+std::vector<base::Finished> split_by_marks(base::Finished const& all, std::string const& mark)
+{
+    // Returns the text before the next mark, and the rest of that line.
+    auto const take = [&](std::string_view& text) {
+        auto const at = std::min(text.find(mark), text.size());
+        auto const rest = text.substr(std::min(at + mark.size(), text.size()));
+        auto const end = std::min(rest.find('\n'), rest.size());
+        auto parts = std::pair(std::string(text.substr(0, at)), rest.substr(0, end));
+        text = rest.substr(std::min(end + 1, rest.size()));
+        return parts;
+    };
+    std::vector<base::Finished> each;
+    std::string_view output = all.output;
+    std::string_view errors = all.errors;
+    while (output.find(mark) != std::string_view::npos) {
+        auto [text, status] = take(output);
+        auto& one = each.emplace_back(base::Finished{.status = 1, .output = std::move(text), .errors = take(errors).first});
+        std::from_chars(status.data(), status.data() + status.size(), one.status);
+    }
+    return each;
 }
 
 void settle_ssh(base::Finished& finished, std::string const& node, std::string const& destination)
@@ -151,21 +187,29 @@ void settle_ssh(base::Finished& finished, std::string const& node, std::string c
         auto const* const from = errors.data() + mark + k_mark.size();
         if (std::from_chars(from, errors.data() + errors.size(), finished.status).ec == std::errc()) {
             errors.resize(mark);
+            while (errors.starts_with("mux_client_")) { // ssh has done without its master
+                errors.erase(0, std::min(errors.find('\n'), errors.size() - 1) + 1);
+            }
             return;
         }
     }
+    throw ssh_failure(errors, node, destination);
+}
+
+Error ssh_failure(std::string const& errors, std::string const& node, std::string const& destination)
+{
     auto const known =
         std::ranges::find_if(k_failures, [&](auto const& one) { return errors.find(one.said) != std::string::npos; });
     auto reason = base::last_line(errors);
     reason.erase(0, reason.starts_with("ssh: ") ? 5 : 0);
     if (known == k_failures.end()) {
-        throw Error(ExitCode::unavailable, fmt::format("{}: ssh {}: {}", node, destination,
+        return Error(ExitCode::unavailable, fmt::format("{}: ssh {}: {}", node, destination,
                                                        reason.empty() ? "the connection was lost" : reason));
     }
     if (reason.find(known->said) == std::string::npos) {
         reason = known->said;
     }
-    throw Error(known->code, fmt::format("{}: ssh {}: {}", node, destination, reason),
+    return Error(known->code, fmt::format("{}: ssh {}: {}", node, destination, reason),
                 fmt::format(fmt::runtime(known->hint), base::shell_word(destination)));
 }
 

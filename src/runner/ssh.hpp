@@ -24,13 +24,23 @@ std::string node_name(config::Node const& node, std::string const& here);
 std::vector<std::string> ssh_words(config::RunnerSettings const& settings, std::string const& destination,
                                    std::string const& line);
 
-/// The same for a program that can answer no question and must not wait for ever. Its end says how `line` ended, which
-/// ssh's own exit status does not: 255 may be either's.
-std::vector<std::string> ssh_argv(config::RunnerSettings const& settings, std::string const& destination,
-                                  std::string const& line, base::milliseconds patience);
+/// ssh up to the destination, for a program that can answer no question and must not wait for ever.
+std::vector<std::string> ssh_login(config::RunnerSettings const& settings, std::string const& destination);
 
-/// How the line of an ssh_argv() ended, by what is left of it; takes its mark off `finished.errors`. Throws Error when
-/// ssh could not run it, or lost it: no_host, unavailable, timeout, denied.
+/// Runs `line` by that login, through the master at `socket` if there is one. The end of its errors says how `line`
+/// ended, which ssh's own exit status does not: 255 may be either's.
+std::vector<std::string> ssh_argv(std::vector<std::string> login, std::string const& socket, std::string const& line);
+
+/// One line that runs several, and marks where each has ended. `mark` must not occur in what they print.
+std::string joined_lines(std::vector<std::string> const& lines, std::string const& mark);
+/// What each of them has printed, and how it ended.
+std::vector<base::Finished> split_by_marks(base::Finished const& all, std::string const& mark);
+
+/// What it means that ssh has ended with these words: no_host, unavailable, timeout, denied.
+base::Error ssh_failure(std::string const& errors, std::string const& node, std::string const& destination);
+
+/// How the line of an ssh_argv() ended, by what is left of it; takes its mark off `finished.errors`. Throws
+/// ssh_failure() when ssh could not run it, or lost it.
 void settle_ssh(base::Finished& finished, std::string const& node, std::string const& destination);
 
 } // namespace rmqha::runner

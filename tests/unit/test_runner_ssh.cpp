@@ -1,5 +1,6 @@
 #include "runner/ssh.hpp"
 
+#include "base/stop.hpp"
 #include "support/catch.hpp"
 
 using namespace rmqha;
@@ -81,16 +82,23 @@ TEST_CASE("ssh is given user, port and configuration as it takes them", "[runner
     CHECK(runner::ssh_words(settings, "ops@a", "id") == Words{"ssh", "-F", "/etc/s", "ops@a", "id"});
 }
 
-TEST_CASE("ssh never asks, and gives up before the deadline", "[runner]")
+TEST_CASE("ssh never asks, and does not wait for ever", "[runner]")
 {
-    auto const has = [](base::milliseconds left, std::string const& word) {
-        auto const argv = runner::ssh_argv({}, "a", "id", left);
-        return std::count(argv.begin(), argv.end(), word) == 1;
-    };
-    CHECK(has(1h, "BatchMode=yes"));
-    CHECK(has(1h, "ConnectTimeout=15"));
-    CHECK(has(2500ms, "ConnectTimeout=3"));
-    CHECK(has(-1s, "ConnectTimeout=1"));
+    auto const argv = runner::ssh_argv(runner::ssh_login({}, "a"), "/s", "id");
+    for (auto const* const word : {"BatchMode=yes", "ConnectTimeout=15", "ServerAliveInterval=5", "/s", "a"}) {
+        CHECK(std::ranges::count(argv, word) == 1);
+    }
+}
+
+TEST_CASE("commands that share a session keep their own output, errors and status", "[runner]")
+{
+    auto const line = runner::joined_lines({"printf a", "sh -c 'echo b; printf c >&2; exit 3'", "true"}, "MARK:");
+    auto const each = runner::split_by_marks(base::run({.argv = {"sh", "-c", line}}, base::k_never, base::Stop()), "MARK:");
+    Words found;
+    for (auto const& one : each) {
+        found.push_back(std::to_string(one.status) + "|" + one.output + "|" + one.errors);
+    }
+    CHECK(found == Words{"0|a|", "3|b\n|c", "0||"});
 }
 
 TEST_CASE("how a tool ended is told from how ssh did", "[runner]")
